@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "coordinator/config/host_name.h"
+#include "coordinator/config/provider_schema.h"
 #include "coordinator/config/readers.h"
 #include "coordinator/config/section.h"
 #include "coordinator/config/tree.h"
@@ -38,7 +39,6 @@ void read_cluster(Diagnostics& errors, Section& top, Config& config) {
 
 void fill_defaults(Config& config) {
   if (config.consul.image.empty()) config.consul.image = "skep/consul:1.8.7";
-  if (config.galera.image.empty()) config.galera.image = "skep/mariadb:10.11";
   if (config.probe_image.empty()) config.probe_image = "skep/probe:1";
   if (config.galera.cluster_name.empty()) config.galera.cluster_name = config.cluster;
   for (NodeConfig& node : config.nodes) {
@@ -46,10 +46,12 @@ void fill_defaults(Config& config) {
   }
 }
 
-/// Warns about default images, which only the local provider's registry serves.
+/// Warns about default images, which only a registry on this computer serves.
 void check_images(Diagnostics& warnings, const Tree& nodes, const Config& config) {
-  if (config.provider == ProviderKind::Local) return;
-  for (const std::string& image : {config.galera.image, config.consul.image, config.probe_image}) {
+  if (config.capabilities.on_this_computer) return;
+  const std::string server =
+      config.galera.image.empty() ? kDefaultServerImage : config.galera.image;
+  for (const std::string& image : {server, config.consul.image, config.probe_image}) {
     if (!image.starts_with("skep/")) continue;
     warnings.add(
         nodes.location, "nodes",
@@ -59,9 +61,27 @@ void check_images(Diagnostics& warnings, const Tree& nodes, const Config& config
   }
 }
 
+/// Selects the provider and reads its section. Other providers' sections are checked, but not used.
+const config::ProviderSchema& read_provider(
+    Section& top, std::span<const config::ProviderSchema* const> providers, Config& config,
+    Subnets& subnets) {
+  std::vector<std::string> names;
+  for (const auto* provider : providers) names.push_back(provider->name());
+  const config::ProviderSchema* selected = providers.front();
+  top.read_choice("provider", names, [&](std::size_t n) { selected = providers[n]; });
+  config.provider = selected->name();
+  config.capabilities = selected->capabilities();
+  for (const auto* provider : providers) {
+    Config unused;
+    provider->read_section(top, provider == selected ? config : unused, subnets);
+  }
+  return *selected;
+}
+
 }  // namespace
 
-ParsedConfig parse_config(const std::string& path, const std::string& text) {
+ParsedConfig config::parse(const std::string& path, const std::string& text,
+                           std::span<const ProviderSchema* const> providers) {
   ParsedConfig parsed;
   Config& config = parsed.config;
   config.path = path;
@@ -78,33 +98,25 @@ ParsedConfig parse_config(const std::string& path, const std::string& text) {
   Subnets subnets;
   Section top(errors, yaml.tree, "");
   read_cluster(errors, top, config);
-  top.read_choice("provider", {"local", "hosts", "softlayer"},
-                  [&](std::size_t n) { config.provider = static_cast<ProviderKind>(n); });
+  const ProviderSchema& provider = read_provider(top, providers, config, subnets);
   top.read_choice("recover", {"auto", "ask"},
                   [&](std::size_t n) { config.recover = static_cast<RecoveryMode>(n); });
-  config::read_softlayer(top.section("softlayer"), config);
   top.read_choice("drift", {"repair", "report"},
                   [&](std::size_t n) { config.report_drift = n == 1; });
   const Tree* nodes = top.find("nodes");
-  config::read_nodes(errors, nodes, config);
-  config::read_local(top.section("local"), config, subnets);
+  config::read_nodes(errors, nodes, provider, config);
   config::read_network(top.section("network"), config, subnets);
-  config::read_disks(top.section("disks"), config);
+  config::read_disks(top.section("disks"), provider, config);
   config::read_resolv(top.section("resolv"), config);
   config::read_engine(top.section("engine"), config);
   config::read_consul(top.section("consul"), config);
   config::read_galera(top.section("galera"), config);
   config::read_watch(top.section("watch"), config);
   top.report_unknown_keys();
-  config::check_nodes(errors, warnings, nodes, config, subnets);
-  config::check_softlayer(errors, config);
+  config::check_nodes(errors, warnings, nodes, config);
+  provider.finish(errors, config, subnets);
   config::check_subnets(errors, config, subnets);
 
-  if (config.provider == ProviderKind::SoftLayer) {
-    // SoftLayer's private network is all of 10.0.0.0/8, so keep the overlay outside it.
-    if (!subnets.private_network) config.private_subnet = "10.0.0.0/8";
-    if (!subnets.overlay) config.overlay_subnet = "172.30.0.0/24";
-  }
   fill_defaults(config);
   if (nodes != nullptr) check_images(warnings, *nodes, config);
   parsed.errors = errors.sorted();

@@ -2,28 +2,41 @@
 
 #pragma once
 
-#include <array>
+#include <any>
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "common/ids.h"
 #include "common/units.h"
-#include "coordinator/config/softlayer.h"
+#include "coordinator/config/provider_capabilities.h"
 #include "protocol/node_spec.h"
 
 namespace skep::coordinator {
 
-enum class ProviderKind : std::uint8_t { Local, Hosts, SoftLayer };
 /// Whether a cluster that has no Primary Component (no group of Galera members with a quorum)
 /// recovers by itself or waits for `skep recover`.
 enum class RecoveryMode : std::uint8_t { Automatic, Manual };
-/// What the local provider runs each node in.
-enum class MachineKind : std::uint8_t { Automatic, Vm, Container };
 
-/// One entry of `nodes`. The addresses and SSH settings apply only to the hosts provider.
+/// An arbitrator runs garbd instead of MariaDB. It votes in Galera but stores no data.
+enum class NodeRole : std::uint8_t { Data, Arbitrator };
+
+/// Returns whether `text` can be given to ssh as a host, and cannot be taken for an option.
+inline bool is_ssh_address(const std::string& text) {
+  return !text.starts_with('-') && text.find_first_of(" @/'\"\\") == std::string::npos;
+}
+
+/// How a machine relates to skep.yaml (model/roster.h).
+enum class Listing : std::uint8_t {
+  Current,      // It is the machine of a listed node.
+  Replacement,  // It is about to take over from such a machine.
+  Deleted,      // Its node is no longer listed.
+};
+
+/// One entry of `nodes`. The addresses and SSH settings are set only for existing machines.
 struct NodeConfig {
   NodeId name;
+  NodeRole role = NodeRole::Data;
   std::string address;          // The IP address or DNS name for SSH.
   std::string private_address;  // The address in network.private.
   std::string user = "root";
@@ -31,15 +44,13 @@ struct NodeConfig {
   std::string key;   // The path of the SSH private key.
   std::string disk;  // Such as "/dev/vdb". If empty, the only empty disk is used.
   int line = 0;      // The node's line in skep.yaml, for messages.
-  GuestShape guest;  // The virtual server to order. SoftLayer only.
-};
+  /// The machine to order, in a type that only the provider knows. May be empty.
+  std::any provider_settings{};
 
-struct LocalConfig {
-  MachineKind machines = MachineKind::Automatic;
-  Bytes memory = mib(1536);  // VMs only.
-  std::uint32_t cores = 2;   // VMs only.
-  Bytes disk = gib(8);       // The size of the data disk.
-  std::string subnet;        // If empty, a free subnet is chosen.
+  // Set by resolve_roster().
+  Listing listing = Listing::Current;
+  std::string outdated_address{};  // What skep.yaml still says after `skep replace --with`.
+  bool role_edited = false;        // skep.yaml names another role than `role`, the recorded one.
 };
 
 /// Alerts and metrics of `skep serve`. An empty value disables that output.
@@ -51,12 +62,16 @@ struct WatchConfig {
   bool operator==(const WatchConfig&) const = default;
 };
 
+/// The release series of MariaDB for a new cluster, and the image that has each series as a tag.
+inline constexpr const char* kDefaultSeries = "11.8";
+inline constexpr const char* kDefaultServerImage = "skep/mariadb";
+
 struct Config {
   std::string path;  // The path of skep.yaml.
   std::string cluster;
-  ProviderKind provider = ProviderKind::Local;
-  LocalConfig local;
-  SoftLayerConfig softlayer;
+  std::string provider;  // Its name, for messages and for providers/registry.h.
+  ProviderCapabilities capabilities;
+  std::any provider_settings;  // Its section of skep.yaml, in a type that only it knows.
   std::vector<NodeConfig> nodes;
   WatchConfig watch;
 
@@ -66,6 +81,7 @@ struct Config {
   protocol::ResolvSpec resolv;
   protocol::EngineSpec engine;
   protocol::ConsulSpec consul;
+  /// `image` and `series` are empty unless they are set; see policy/server_settings.h.
   protocol::GaleraSpec galera;
   /// Whether agents only report drift (changes made to a node outside Skep) instead of undoing it.
   bool report_drift = false;
@@ -88,19 +104,7 @@ struct ParsedConfig {
   std::vector<Diagnostic> warnings;  // Allowed but risky, such as an even number of nodes.
 };
 
-/// Parses and validates `text`, collecting all errors. `path` is stored in the result but not read.
-ParsedConfig parse_config(const std::string& path, const std::string& text);
-
 /// Returns the path of skep.yaml in `directory` or its nearest ancestor, or "" if there is none.
 std::string find_config(const std::string& directory);
-
-/// Returns the provider's name as written in skep.yaml.
-constexpr const char* to_string(ProviderKind provider) {
-  constexpr std::array kNames{"local", "hosts", "softlayer"};
-  return kNames[static_cast<std::size_t>(provider)];
-}
-
-/// Returns the commented skep.yaml that `skep init` writes.
-std::string starter_config(ProviderKind provider, const std::string& cluster);
 
 }  // namespace skep::coordinator

@@ -24,6 +24,8 @@ inline constexpr Bytes kMaxConfigSize = kib(256);
 /// The most nodes that a cluster may have.
 /// The protocol and the overlay's /24 allow more, but Galera is untested beyond a few dozen nodes.
 inline constexpr std::size_t kMaxNodes = 64;
+/// A host name of 63 characters must also hold the suffix of a replacement, such as "-gen999".
+inline constexpr std::size_t kMaxNodeNameLength = 56;
 /// A certificate that expires within this time is due for renewal and raises a warning.
 inline constexpr Duration kCertificateExpiryWarning{std::chrono::hours(24 * 30)};
 

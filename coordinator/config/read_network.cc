@@ -1,4 +1,4 @@
-// Reads the `local` and `network` sections and checks their subnets against each other.
+// Reads the `network` section and checks all subnets against each other.
 
 #include <algorithm>
 #include <array>
@@ -19,6 +19,16 @@ constexpr std::array kDockerNetworks{
     DockerNetwork{"Docker's docker_gwbridge", {.address = 172U << 24U | 18U << 16U, .prefix = 16}},
     DockerNetwork{"Docker's ingress network", {.address = 10U << 24U, .prefix = 24}}};
 constexpr const char* kUsePrivateSubnet = "use a private range such as 10.78.0.0/24";
+
+void check_overlap(Diagnostics& errors, const std::optional<ConfiguredSubnet>& first,
+                   const std::optional<ConfiguredSubnet>& second) {
+  if (!first || !second || !first->subnet.overlaps(second->subnet)) return;
+  errors.add(second->location, second->key,
+             to_string(second->subnet) + " overlaps " + first->key + " (" +
+                 to_string(first->subnet) + "); choose a different subnet");
+}
+
+}  // namespace
 
 void read_subnet(Section& section, const std::string& key, bool public_allowed, std::string& out,
                  std::optional<ConfiguredSubnet>& configured) {
@@ -46,28 +56,6 @@ void read_subnet(Section& section, const std::string& key, bool public_allowed, 
       .location = value->location, .key = section.full_key(key), .subnet = *subnet};
 }
 
-void check_overlap(Diagnostics& errors, const std::optional<ConfiguredSubnet>& first,
-                   const std::optional<ConfiguredSubnet>& second) {
-  if (!first || !second || !first->subnet.overlaps(second->subnet)) return;
-  errors.add(second->location, second->key,
-             to_string(second->subnet) + " overlaps " + first->key + " (" +
-                 to_string(first->subnet) + "); choose a different subnet");
-}
-
-}  // namespace
-
-void read_local(Section section, Config& config, Subnets& subnets) {
-  LocalConfig& local = config.local;
-  section.read_choice("machines", {"automatic", "vm", "container"},
-                      [&](std::size_t n) { local.machines = static_cast<MachineKind>(n); });
-  section.read_bytes("memory", mib(512), local.memory);
-  section.read_number("cores", 1, 256,
-                      [&](std::uint64_t n) { local.cores = static_cast<std::uint32_t>(n); });
-  section.read_bytes("disk", gib(2), local.disk);
-  read_subnet(section, "subnet", false, local.subnet, subnets.local);
-  section.report_unknown_keys();
-}
-
 void read_network(Section section, Config& config, Subnets& subnets) {
   bool public_allowed = false;
   section.read_bool("public_subnet", public_allowed);
@@ -79,7 +67,7 @@ void read_network(Section section, Config& config, Subnets& subnets) {
 
 void check_subnets(Diagnostics& errors, const Config& config, const Subnets& subnets) {
   check_overlap(errors, subnets.private_network, subnets.overlay);
-  check_overlap(errors, subnets.local, subnets.overlay);
+  check_overlap(errors, subnets.provider, subnets.overlay);
   const auto conflict = std::ranges::find_if(kDockerNetworks, [&](const DockerNetwork& item) {
     return subnets.overlay && item.subnet.overlaps(subnets.overlay->subnet);
   });
@@ -92,11 +80,6 @@ void check_subnets(Diagnostics& errors, const Config& config, const Subnets& sub
     errors.add(subnets.overlay->location, subnets.overlay->key,
                to_string(subnets.overlay->subnet) + " is too small for " +
                    std::to_string(config.nodes.size()) + " nodes; use a /24");
-  }
-  if (config.provider == ProviderKind::Hosts && !subnets.private_network) {
-    if (!config.private_subnet.empty()) return;
-    errors.add(Location{}, "network.private",
-               "missing; set the subnet in which the hosts reach each other, such as 10.0.8.0/24");
   }
 }
 

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string_view>
 
 #include "common/strings.h"
 #include "coordinator/config/host_name.h"
+#include "coordinator/config/provider_schema.h"
 #include "coordinator/config/readers.h"
+#include "protocol/server_settings.h"
 
 namespace skep::coordinator::config {
 namespace {
@@ -47,10 +50,23 @@ void read_image(Section& section, std::string& out) {
                      text.find_first_of(" \t'\"\\$") == std::string::npos;
   if (!valid) {
     section.add_error(*value, "image",
-                      "\"" + text + "\" is not an image name such as skep/mariadb:10.11");
+                      "\"" + text + "\" is not an image name such as skep/mariadb:11.8");
     return;
   }
   out = text;
+}
+
+void read_version(Section& section, protocol::GaleraSpec& galera) {
+  const Tree* value = section.find("version");
+  std::string& series = galera.series;
+  if (value == nullptr || !section.read_scalar(*value, section.full_key("version"), series)) return;
+  const std::string tagged = protocol::series_of_image(galera.image);
+  if (series.empty() || protocol::series_of_version(series) != series) {
+    section.add_error(*value, "version",
+                      "\"" + series + "\" is not a release series such as 10.11 or 11.8");
+  } else if (!tagged.empty() && tagged != series) {
+    section.add_error(*value, "version", "galera.image has MariaDB " + tagged + "; change both");
+  }
 }
 
 /// Reads a list of strings. Each invalid item is dropped and reported, followed by `complaint`.
@@ -103,22 +119,11 @@ void read_docker_share(Section& section, protocol::DiskSpec& disk) {
   disk.docker_percent = static_cast<std::uint8_t>(percent);
 }
 
-/// Returns the OS code of the first guest that runs Enterprise Linux, or "" if none does.
-std::string find_enterprise_linux_os(const Config& config) {
-  if (config.provider != ProviderKind::SoftLayer) return "";
-  for (const NodeConfig& node : config.nodes) {
-    for (const char* family : {"CENTOS", "REDHAT", "ROCKY", "ALMA"}) {
-      if (node.guest.os.starts_with(family)) return node.guest.os;
-    }
-  }
-  return "";
-}
-
 /// Docker's Enterprise Linux packages lack btrfs support. The agent would detect that too, but only
 /// after the guests were paid for.
-void read_file_system(Section& section, const Config& config, protocol::FileSystem& file_system) {
+void read_file_system(Section& section, const std::string& el_os,
+                      protocol::FileSystem& file_system) {
   using protocol::FileSystem;
-  const std::string el_os = find_enterprise_linux_os(config);
   if (!el_os.empty()) file_system = FileSystem::Xfs;
   section.read_choice("file_system", {"xfs", "btrfs"},
                       [&](std::size_t n) { file_system = static_cast<FileSystem>(n); });
@@ -150,6 +155,7 @@ void read_settings(Section& section, std::vector<std::string>& out) {
                       "expected a map of MariaDB options, such as {max_connections: 400}");
     return;
   }
+  std::set<std::string> seen;
   for (const Entry& entry : value->entries) {
     const std::string key = "settings." + entry.key;
     std::string normalized = entry.key;
@@ -165,6 +171,9 @@ void read_settings(Section& section, std::vector<std::string>& out) {
     } else if (std::ranges::find(kManagedSettings, normalized) != kManagedSettings.end()) {
       section.errors().add(entry.location, section.full_key(key),
                            "Skep manages this option; remove it");
+    } else if (!seen.insert(normalized).second) {
+      section.errors().add(entry.location, section.full_key(key),
+                           "this option is already set with another spelling");
     } else if (section.read_scalar(entry.value, section.full_key(key), text)) {
       out.push_back(entry.key + "=" + text);
     }
@@ -173,11 +182,11 @@ void read_settings(Section& section, std::vector<std::string>& out) {
 
 }  // namespace
 
-void read_disks(Section section, Config& config) {
+void read_disks(Section section, const ProviderSchema& provider, Config& config) {
   protocol::DiskSpec& disk = config.disk;
   section.read_choice("layout", {"automatic", "lvm", "plain"},
                       [&](std::size_t n) { disk.layout = static_cast<protocol::Layout>(n); });
-  read_file_system(section, config, disk.file_system);
+  read_file_system(section, provider.os_without_btrfs(config), disk.file_system);
   read_docker_share(section, disk);
   section.read_bytes("mysql", mib(512), disk.mysql);
   read_path(section, "data_path", disk.mysql_path);
@@ -255,6 +264,7 @@ void read_client_port(Section& client, std::uint16_t& port) {
 void read_galera(Section section, Config& config) {
   protocol::GaleraSpec& galera = config.galera;
   read_image(section, galera.image);
+  read_version(section, galera);
   const Tree* name = section.find("cluster_name");
   if (name != nullptr &&
       section.read_scalar(*name, section.full_key("cluster_name"), galera.cluster_name) &&

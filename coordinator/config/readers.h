@@ -21,21 +21,19 @@ struct ConfiguredSubnet {
 };
 
 struct Subnets {
-  std::optional<ConfiguredSubnet> local;
+  std::optional<ConfiguredSubnet> provider;         // A subnet that the provider creates.
   std::optional<ConfiguredSubnet> private_network;  // network.private
   std::optional<ConfiguredSubnet> overlay;          // network.subnet
 };
 
-void read_local(Section section, Config& config, Subnets& subnets);
-/// Call this before read_nodes(), because nodes inherit their server settings from this section.
-void read_softlayer(Section section, Config& config);
-/// Reads the settings of a SoftLayer guest (virtual server) from the `softlayer` section or from
-/// one node. Settings that are absent keep their value in `shape`.
-void read_guest(Section& section, GuestShape& shape);
-/// Reports missing and conflicting SoftLayer settings.
-void check_softlayer(Diagnostics& errors, const Config& config);
+class ProviderSchema;
+
+/// Reads the subnet at `key` into both `out` and `configured`.
+void read_subnet(Section& section, const std::string& key, bool public_allowed, std::string& out,
+                 std::optional<ConfiguredSubnet>& configured);
+
 void read_network(Section section, Config& config, Subnets& subnets);
-void read_disks(Section section, Config& config);
+void read_disks(Section section, const ProviderSchema& provider, Config& config);
 void read_resolv(Section section, Config& config);
 void read_engine(Section section, Config& config);
 void read_consul(Section section, Config& config);
@@ -43,12 +41,13 @@ void read_galera(Section section, Config& config);
 void read_watch(Section section, Config& config);
 
 /// Reads the node list. `nodes` is the value of the top-level key `nodes`, or null if it is absent.
-void read_nodes(Diagnostics& errors, const Tree* nodes, Config& config);
+void read_nodes(Diagnostics& errors, const Tree* nodes, const ProviderSchema& provider,
+                Config& config);
 
-/// Checks the number of nodes, and that their addresses are unique and in the private network.
+/// Checks the number of nodes.
 void check_nodes(Diagnostics& errors, Diagnostics& warnings, const Tree* nodes,
-                 const Config& config, const Subnets& subnets);
-/// Reports subnets that overlap, are too small or are missing.
+                 const Config& config);
+/// Reports subnets that overlap or are too small.
 void check_subnets(Diagnostics& errors, const Config& config, const Subnets& subnets);
 
 }  // namespace skep::coordinator::config

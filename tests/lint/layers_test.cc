@@ -1,7 +1,9 @@
-// Checks that every #include in the product follows the layers in the table below.
+// Checks that every #include in the product follows the layers in the table below, and that
+// only the registry knows the individual providers.
 
 #include <gtest/gtest.h>
 
+#include <cctype>
 #include <cstddef>
 #include <filesystem>
 #include <fstream>
@@ -38,7 +40,7 @@ const std::vector<Component> kComponents{
         Layer{"providers/"},
         Layer{"pki/", "ssh/", "store/"},
         Layer{"core/"},
-        Layer{"health/"},
+        Layer{"health/", "operations/"},
         Layer{"policy/"},
         Layer{"model/"},
         Layer{"config/", "version.h"},
@@ -47,7 +49,7 @@ const std::vector<Component> kComponents{
         Layer{"cmd/"},
         Layer{"runtime/"},
         Layer{"core/"},
-        Layer{"reconcile/", "health/"},
+        Layer{"reconcile/", "health/", "tasks/"},
         Layer{"reconcilers/"},
         Layer{"reconcilers/shared/"},
         Layer{"reconcile/reconciler.h", "reconcile/context.", "reconcile/serving.h"},
@@ -122,6 +124,44 @@ TEST(LayersTest, EveryIncludeFollowsTheTable) {
     }
     EXPECT_GT(checked, 0) << component.directory;
   }
+}
+
+/// Returns whether the line uses the provider's headers, namespace or classes, or has its name as a
+/// string. "local" and "hosts" are also ordinary words, so prose may use them, but no other name.
+bool names_provider(std::string line, const std::string& provider) {
+  for (char& c : line) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const auto has = [&](const std::string& text) { return line.find(text) != std::string::npos; };
+  if (provider != "local" && provider != "hosts") return has(provider);
+  return has("providers/" + provider + "/") || has(provider + "::") || has(provider + "provider") ||
+         (has("provider") && has('"' + provider + '"'));
+}
+
+TEST(LayersTest, OnlyTheRegistryNamesAProvider) {
+  const fs::path root = SOURCE_ROOT;
+  std::vector<std::string> providers;
+  for (const auto& entry : fs::directory_iterator(root / "coordinator/providers")) {
+    if (entry.is_directory()) providers.push_back(entry.path().filename());
+  }
+  ASSERT_FALSE(providers.empty());
+  for (const auto& entry : fs::recursive_directory_iterator(root / "coordinator")) {
+    const std::string file = fs::relative(entry.path(), root);
+    if (!entry.is_regular_file() || file.ends_with(".md")) continue;
+    if (file == "coordinator/providers/registry.cc") continue;
+    std::ifstream text(entry.path());
+    for (std::string line; std::getline(text, line);) {
+      for (const std::string& provider : providers) {
+        if (file.starts_with("coordinator/providers/" + provider + "/")) continue;
+        EXPECT_FALSE(names_provider(line, provider)) << file << ": " << line;
+      }
+    }
+  }
+}
+
+TEST(LayersTest, TellsProviderNamesFromOrdinaryWords) {
+  EXPECT_TRUE(names_provider("// Asks SoftLayer.", "softlayer"));
+  EXPECT_TRUE(names_provider("if (view.provider == \"hosts\")", "hosts"));
+  EXPECT_TRUE(names_provider("local::run_tool(argv);", "local"));
+  EXPECT_FALSE(names_provider("run `skep local start`", "local"));
 }
 
 TEST(LayersTest, IncludesOnlyPointDownwards) {

@@ -1,6 +1,6 @@
 #include "coordinator/providers/hosts/hosts.h"
 
-#include <algorithm>
+#include "coordinator/providers/ssh_keys.h"
 
 namespace skep::coordinator {
 namespace {
@@ -13,7 +13,8 @@ Machine to_machine(const NodeConfig& node) {
           .ssh_port = node.port,
           .ssh_user = node.user,
           .ssh_key = node.key,
-          .private_address = node.private_address};
+          .private_address = node.private_address,
+          .id = node.address + ":" + std::to_string(node.port)};
 }
 
 }  // namespace
@@ -22,18 +23,25 @@ Result<ProviderEnvironment> HostsProvider::prepare() {
   return ProviderEnvironment{.private_subnet = config_.private_subnet};
 }
 
-Result<Machine> HostsProvider::order(const NodeId& node) {
-  const auto found = std::ranges::find(config_.nodes, node, &NodeConfig::name);
-  if (found == config_.nodes.end()) {
-    return Error{Code::NotFound, node.value + " is not listed in " + config_.path};
+Result<Machine> HostsProvider::order(const NodeConfig& node, const std::string& /*approval*/) {
+  if (node.address.empty()) {
+    return Error{Code::NotFound, node.name.value + " has no address in " + config_.path};
   }
-  return to_machine(*found);
+  return to_machine(node);
 }
 
-Result<std::vector<Machine>> HostsProvider::describe() {
+Result<std::vector<Machine>> HostsProvider::describe(std::span<const NodeConfig> nodes) {
   std::vector<Machine> result;
-  for (const NodeConfig& node : config_.nodes) result.push_back(to_machine(node));
+  for (const NodeConfig& node : nodes) result.push_back(to_machine(node));
   return result;
+}
+
+Result<void> HostsProvider::destroy(const NodeId& node, const std::string& /*machine_id*/) {
+  return forget_host_key(state_directory_, node);
+}
+
+Result<Inventory> HostsProvider::discover() {
+  return Inventory{.machines = *describe(config_.nodes)};
 }
 
 }  // namespace skep::coordinator

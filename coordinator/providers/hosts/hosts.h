@@ -9,18 +9,23 @@ namespace skep::coordinator {
 
 class HostsProvider : public Provider {
  public:
-  explicit HostsProvider(const Config& config) : config_(config) {}
+  HostsProvider(const Config& config, std::string state_directory)
+      : config_(config), state_directory_(std::move(state_directory)) {}
 
   /// Returns no address to listen on: hosts may be unable to reach the coordinator, so their agents
   /// connect through an SSH tunnel (ssh/relay.h).
   Result<ProviderEnvironment> prepare() override;
-  /// Returns the configured machine. Fails with Code::NotFound if the node is not in skep.yaml.
-  Result<Machine> order(const NodeId& node) override;
+  /// Returns the configured machine. Fails with Code::NotFound if the node has no address.
+  Result<Machine> order(const NodeConfig& node, const std::string& approval) override;
   /// Reports every machine as running. Only an SSH connection can show otherwise.
-  Result<std::vector<Machine>> describe() override;
+  Result<std::vector<Machine>> describe(std::span<const NodeConfig> nodes) override;
+  /// Only forgets the host key. The host itself is left to the operator.
+  Result<void> destroy(const NodeId& node, const std::string& machine_id) override;
+  Result<Inventory> discover() override;
 
  private:
   const Config& config_;
+  const std::string state_directory_;
 };
 
 }  // namespace skep::coordinator

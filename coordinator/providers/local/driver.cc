@@ -11,6 +11,7 @@
 #include "common/strings.h"
 #include "coordinator/providers/local/subnet.h"
 #include "coordinator/providers/local/tool.h"
+#include "coordinator/providers/ssh_keys.h"
 
 namespace skep::coordinator::local {
 namespace {
@@ -28,27 +29,6 @@ std::uint32_t host_number(const DriverContext& context, const NodeId& node) {
   const auto found = context.environment.host_numbers.find(node);
   CHECK(found != context.environment.host_numbers.end(), "the node has no host number");
   return found->second;
-}
-
-Result<void> ensure_ssh_key(const std::string& path, const std::string& comment) {
-  // The public key is written last, so if it exists the pair is complete.
-  if (::access((path + ".pub").c_str(), F_OK) == 0) return {};
-  // ssh-keygen does not sync, so its files can be empty after a power cut. Copy them durably.
-  const std::string temporary = path + ".new";
-  for (const std::string& suffix : {temporary, temporary + ".pub"}) {
-    if (auto cleared = remove_file(suffix); !cleared) return cleared;
-  }
-  auto created =
-      run_tool({"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", temporary});
-  if (!created) return std::move(created).error();
-  for (const auto& [suffix, mode] : {std::pair{"", 0600U}, std::pair{".pub", 0644U}}) {
-    auto text = read_required_file(temporary + suffix);
-    if (!text) return std::move(text).error();
-    auto saved = replace_file(path + suffix, *text, mode);
-    if (!saved) return saved;
-    if (auto cleared = remove_file(temporary + suffix); !cleared) return cleared;
-  }
-  return {};
 }
 
 Result<MachineIdentity> make_identity(const DriverContext& context, const NodeId& node) {

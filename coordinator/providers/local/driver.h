@@ -8,7 +8,7 @@
 
 #include "common/ids.h"
 #include "common/result.h"
-#include "coordinator/config/config.h"
+#include "coordinator/providers/local/config.h"
 #include "coordinator/providers/local/first_boot.h"
 #include "coordinator/providers/local/record.h"
 
@@ -52,9 +52,6 @@ std::uint32_t host_number(const DriverContext& context, const NodeId& node);
 
 /// Returns the identity for a new machine, generating its SSH host key if necessary.
 Result<MachineIdentity> make_identity(const DriverContext& context, const NodeId& node);
-
-/// Generates an Ed25519 key pair at `path` and `path`.pub, unless it exists.
-Result<void> ensure_ssh_key(const std::string& path, const std::string& comment);
 
 /// Returns the address at which machines reach the host: the subnet's first, or 10.0.2.2 for VMs.
 std::string host_address_for_machines(const EnvironmentRecord& environment);

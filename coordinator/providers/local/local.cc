@@ -10,6 +10,7 @@
 
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/machine_name.h"
 #include "common/reason.h"
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/disk.h"
@@ -18,6 +19,8 @@
 #include "coordinator/providers/local/network.h"
 #include "coordinator/providers/local/services.h"
 #include "coordinator/providers/local/tool.h"
+#include "coordinator/providers/settings.h"
+#include "coordinator/providers/ssh_keys.h"
 
 namespace skep::coordinator {
 namespace {
@@ -60,6 +63,19 @@ Result<void> require_root() {
                  "managing local machines requires root; run the command with sudo");
 }
 
+/// Gives each new node the next number. Existing nodes keep theirs even if skep.yaml is reordered.
+Result<void> assign_host_numbers(EnvironmentRecord& environment,
+                                 std::span<const NodeConfig> nodes) {
+  std::uint32_t next = kFirstHost;
+  for (const auto& [node, host] : environment.host_numbers) next = std::max(next, host + 1);
+  for (const NodeConfig& node : nodes) {
+    if (environment.host_numbers.try_emplace(node.name, next).second) ++next;
+  }
+  if (next > 255)
+    return Error{Code::Invalid, "local.subnet has no free address for another machine"};
+  return {};
+}
+
 }  // namespace
 
 std::string local_cache_directory() {
@@ -71,6 +87,7 @@ std::string local_cache_directory() {
 
 LocalProvider::LocalProvider(const Config& config, ClusterId cluster, Options options)
     : config_(config),
+      settings_(settings_as<LocalConfig>(config.provider_settings)),
       cluster_(std::move(cluster)),
       options_(std::move(options)),
       paths_{canonical_path(options_.state_directory)} {}
@@ -95,7 +112,7 @@ Result<EnvironmentRecord> LocalProvider::new_environment() const {
     return Error{Code::Invalid, "the cluster has no ID yet; run `skep up` first"};
   }
   EnvironmentRecord environment{.cluster = cluster_};
-  MachineKind kind = config_.local.machines;
+  MachineKind kind = settings_.machines;
   if (kind == MachineKind::Automatic) {
     kind = local::kvm_works(options_.cache_directory) ? MachineKind::Vm : MachineKind::Container;
   }
@@ -105,23 +122,25 @@ Result<EnvironmentRecord> LocalProvider::new_environment() const {
   if (const auto overlay = parse_subnet(config_.overlay_subnet)) {
     taken->push_back(*overlay);
   }
-  auto subnet = config_.local.subnet.empty() ? local::choose_subnet(cluster_, *taken)
-                                             : local::check_subnet(config_.local.subnet, *taken);
+  auto subnet = settings_.subnet.empty() ? local::choose_subnet(cluster_, *taken)
+                                         : local::check_subnet(settings_.subnet, *taken);
   if (!subnet) return std::move(subnet).error();
   environment.subnet = to_string(*subnet);
   return environment;
 }
 
-/// Gives each new node the next number. Existing nodes keep theirs even if skep.yaml is reordered.
-Result<void> LocalProvider::assign_host_numbers(EnvironmentRecord& environment) const {
-  std::uint32_t next = kFirstHost;
-  for (const auto& [node, host] : environment.host_numbers) next = std::max(next, host + 1);
-  for (const NodeConfig& node : config_.nodes) {
-    if (environment.host_numbers.try_emplace(node.name, next).second) ++next;
-  }
-  if (next > 255)
-    return Error{Code::Invalid, "local.subnet has no free address for another machine"};
-  return {};
+/// Returns the environment, in which `node` has an address. prepare() only knows skep.yaml's nodes.
+Result<EnvironmentRecord> LocalProvider::environment_with(const NodeConfig& node) const {
+  auto environment = existing_environment();
+  if (!environment || environment->host_numbers.contains(node.name)) return environment;
+  auto lock = local::wait_for_lock(paths_.local() + "/lock");
+  if (!lock) return std::move(lock).error();
+  environment = existing_environment();  // It may have changed while we waited.
+  if (!environment) return environment;
+  auto result = assign_host_numbers(*environment, std::span(&node, 1));
+  if (result) result = local::save_environment(paths_, *environment);
+  if (!result) return std::move(result).error();
+  return environment;
 }
 
 Result<void> LocalProvider::set_up_network(EnvironmentRecord& environment) const {
@@ -156,19 +175,18 @@ Result<ProviderEnvironment> LocalProvider::prepare() {
   auto environment = existing_environment();
   if (!environment && environment.error().code == Code::NotFound) environment = new_environment();
   if (!environment) return std::move(environment).error();
-  if (config_.local.machines != MachineKind::Automatic &&
-      kind_name(config_.local.machines) != environment->machine_kind) {
+  if (settings_.machines != MachineKind::Automatic &&
+      kind_name(settings_.machines) != environment->machine_kind) {
     return refusal(Reason::ImmutableSetting,
                    "local.machines cannot be changed for existing machines; set it to " +
                        environment->machine_kind +
                        ", or delete them and their data with `skep local destroy`");
   }
-  result = assign_host_numbers(*environment);
+  result = assign_host_numbers(*environment, config_.nodes);
   // Save first, so that resources created by an interrupted command can be found again.
   if (result) result = local::save_environment(paths_, *environment);
   if (result) result = set_up_network(*environment);
-  if (result)
-    result = local::ensure_ssh_key(paths_.ssh_key(), "skep " + environment->cluster.value);
+  if (result) result = ensure_ssh_key(paths_.ssh_key(), "skep " + environment->cluster.value);
   if (result) result = local::start_services(driver_context(*environment));
   if (!result) return std::move(result).error();
   const bool vm = environment->machine_kind == "vm";
@@ -181,18 +199,19 @@ Result<ProviderEnvironment> LocalProvider::prepare() {
       .registry = host_address + ":" + std::to_string(environment->registry_port)};
 }
 
-Result<Machine> LocalProvider::ensure_running(const EnvironmentRecord& environment,
-                                              const NodeId& node, bool may_create) {
-  if (!environment.host_numbers.contains(node)) return no_such_machine(node);
+Result<Machine> LocalProvider::order(const NodeConfig& wanted, const std::string& /*approval*/) {
+  if (auto allowed = require_root(); !allowed) return std::move(allowed).error();
+  const auto environment = environment_with(wanted);
+  if (!environment) return environment.error();
+  const NodeId& node = wanted.name;
   auto created = make_directory(paths_.machine(node));
   if (!created) return std::move(created).error();
   auto lock = local::wait_for_lock(paths_.machine(node) + "/lock");
   if (!lock) return std::move(lock).error();
   auto record = local::load_machine(paths_, node);
   if (!record) return std::move(record).error();
-  const auto driver = make_driver(environment);
+  const auto driver = make_driver(*environment);
   if (!*record) {
-    if (!may_create) return no_such_machine(node);
     auto new_record = driver->create(node);
     if (!new_record)
       return std::move(new_record).error().within(node.value + ": cannot create the machine");
@@ -202,13 +221,7 @@ Result<Machine> LocalProvider::ensure_running(const EnvironmentRecord& environme
   }
   auto started = driver->start(std::move(**record));
   if (!started) return std::move(started).error().within(node.value);
-  return to_machine(environment, *started);
-}
-
-Result<Machine> LocalProvider::order(const NodeId& node) {
-  auto environment = existing_environment();
-  if (!environment) return std::move(environment).error();
-  return ensure_running(*environment, node, true);
+  return to_machine(*environment, *started);
 }
 
 Machine LocalProvider::to_machine(const EnvironmentRecord& environment,
@@ -228,10 +241,11 @@ Machine LocalProvider::to_machine(const EnvironmentRecord& environment,
       .host_key = record.host_key,
       .private_address = address,
       .message = running ? "" : "powered off; run `skep local start " + record.node.value + "`",
-      .console = local::read_last_console_line(paths_.machine(record.node) + "/console.log")};
+      .console = local::read_last_console_line(paths_.machine(record.node) + "/console.log"),
+      .id = record.host_key};
 }
 
-Result<std::vector<Machine>> LocalProvider::describe() {
+Result<std::vector<Machine>> LocalProvider::list() {
   auto environment = existing_environment();
   if (!environment && environment.error().code == Code::NotFound) return std::vector<Machine>{};
   if (!environment) return std::move(environment).error();
@@ -244,22 +258,41 @@ Result<std::vector<Machine>> LocalProvider::describe() {
   return result;
 }
 
-Result<std::vector<LocalMachine>> LocalProvider::list() {
-  auto described = describe();
-  if (!described) return std::move(described).error();
-  if (described->empty()) return std::vector<LocalMachine>{};
-  auto environment = existing_environment();
-  if (!environment) return std::move(environment).error();
-  std::vector<LocalMachine> all;
-  for (const Machine& machine : *described) {
-    all.push_back({.node = machine.node,
-                   .kind = machine.kind,
-                   .running = machine.running,
-                   .address = machine.private_address,
-                   .ssh = machine.ssh_address + ":" + std::to_string(machine.ssh_port),
-                   .process = make_driver(*environment)->main_process(machine.node).value_or(0)});
+Result<std::vector<Machine>> LocalProvider::describe(std::span<const NodeConfig> nodes) {
+  auto machines = list();
+  if (!machines) return machines;
+  std::erase_if(*machines, [&](const Machine& machine) {
+    return std::ranges::find(nodes, machine.node, &NodeConfig::name) == nodes.end();
+  });
+  return machines;
+}
+
+Result<Inventory> LocalProvider::discover() {
+  auto machines = list();
+  if (!machines) return std::move(machines).error();
+  std::erase_if(*machines, [&](const Machine& machine) {
+    return std::ranges::count(config_.nodes, configured_name(machine.node), &NodeConfig::name) == 0;
+  });
+  return Inventory{.machines = std::move(*machines)};
+}
+
+Result<std::vector<Prerequisite>> LocalProvider::check() {
+  const auto cache = local::check_cache(options_.cache_directory);
+  std::vector<Prerequisite> results{
+      {"cache", cache ? options_.cache_directory : cache.error().message, cache.has_value()}};
+  for (const char* tool : {"ssh", "ssh-keygen", "ip"}) {
+    const bool found = local::tool_succeeds({"sh", "-c", std::string("command -v ") + tool});
+    results.push_back({tool, found ? "found" : "not installed; run packaging/dependencies", found});
   }
-  return all;
+  return results;
+}
+
+ProviderEnvironment LocalProvider::saved_environment() const {
+  const auto environment = existing_environment();
+  if (!environment) return {};
+  return {.private_subnet = environment->subnet,
+          .registry = local::host_address_for_machines(*environment) + ":" +
+                      std::to_string(environment->registry_port)};
 }
 
 Result<void> LocalProvider::power_off(const NodeId& node) {
@@ -275,22 +308,6 @@ Result<void> LocalProvider::power_off(const NodeId& node) {
   auto stopped = make_driver(*environment)->power_off(node);
   if (!stopped) return std::move(stopped).error().within(node.value);
   return {};
-}
-
-Result<Machine> LocalProvider::start(const NodeId& node) {
-  auto result = require_root();
-  if (!result) return std::move(result).error();
-  auto environment = existing_environment();
-  if (!environment) return std::move(environment).error();
-  {
-    auto lock = local::wait_for_lock(paths_.local() + "/lock");
-    if (!lock) return std::move(lock).error();
-    // A reboot of the host removes the network and stops the services.
-    result = set_up_network(*environment);
-    if (result) result = local::start_services(driver_context(*environment));
-    if (!result) return std::move(result).error();
-  }
-  return ensure_running(*environment, node, false);
 }
 
 Result<void> LocalProvider::console(const NodeId& node) {
@@ -312,15 +329,20 @@ Result<void> LocalProvider::remove(const EnvironmentRecord& environment, const N
   return result;
 }
 
-Result<void> LocalProvider::destroy(const NodeId& node) {
-  auto result = require_root();
-  if (!result) return result;
-  auto environment = existing_environment();
-  if (!environment) return std::move(environment).error();
-  if (!environment->host_numbers.contains(node)) return no_such_machine(node);
+Result<void> LocalProvider::destroy(const NodeId& node, const std::string& machine_id) {
+  if (auto allowed = require_root(); !allowed) return allowed;
   auto lock = local::wait_for_lock(paths_.local() + "/lock");
   if (!lock) return std::move(lock).error();
-  return remove(*environment, node);
+  const auto environment = existing_environment();
+  if (!environment) return environment.error();
+  const auto record = local::load_machine(paths_, node);
+  if (!record) return record.error();
+  if (*record && !machine_id.empty() && (*record)->host_key != machine_id) return {};
+  // Without a record, an interrupted order() or destroy() may still have left files.
+  if (environment->host_numbers.contains(node)) {
+    if (auto removed = remove(*environment, node); !removed) return removed;
+  }
+  return forget_host_key(paths_.state, node);
 }
 
 Result<void> LocalProvider::destroy_all() {
@@ -360,7 +382,7 @@ local::DriverContext LocalProvider::driver_context(const EnvironmentRecord& envi
   return {.paths = paths_,
           .cache = options_.cache_directory,
           .program = options_.program.empty() ? own_executable() : options_.program,
-          .config = config_.local,
+          .config = settings_,
           .environment = environment};
 }
 

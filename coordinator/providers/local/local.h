@@ -9,21 +9,12 @@
 
 #include "coordinator/config/config.h"
 #include "coordinator/providers/local/driver.h"
+#include "coordinator/providers/machine_control.h"
 #include "coordinator/providers/provider.h"
 
 namespace skep::coordinator {
 
-/// One line of `skep local list`.
-struct LocalMachine {
-  NodeId node;
-  std::string kind;  // "container" or "vm".
-  bool running = false;
-  std::string address;  // The private address.
-  std::string ssh;      // Such as "10.77.3.11:22" or "127.0.0.1:21011".
-  int process = 0;      // The PID of the supervisor or QEMU, or 0 if the machine is off.
-};
-
-class LocalProvider : public Provider {
+class LocalProvider : public Provider, public MachineControl {
  public:
   struct Options {
     std::string state_directory;  // The absolute path of .skep.
@@ -38,36 +29,26 @@ class LocalProvider : public Provider {
   /// Fails with Code::NotFound if the images have not been built. Fails with Code::Refused without
   /// root, if the subnet is in use, or if existing machines have another cluster ID or kind.
   Result<ProviderEnvironment> prepare() override;
-  Result<Machine> order(const NodeId& node) override;
-  Result<std::vector<Machine>> describe() override;
+  Result<Machine> order(const NodeConfig& wanted, const std::string& approval) override;
+  Result<std::vector<Machine>> describe(std::span<const NodeConfig> nodes) override;
+  /// A machine's ID is its host key. Its address stays reserved for a new machine of that name.
+  Result<void> destroy(const NodeId& node, const std::string& machine_id) override;
+  Result<Inventory> discover() override;
+  Result<std::vector<Prerequisite>> check() override;
+  MachineControl* machine_control() override { return this; }
 
-  Result<std::vector<LocalMachine>> list();
-
-  /// Kills the machine without a shutdown. Unsynced writes survive in the host's page cache.
-  Result<void> power_off(const NodeId& node);
-
-  /// Starts an existing machine, and restores the network and services after a reboot of the host.
-  Result<Machine> start(const NodeId& node);
-
-  /// Attaches the terminal to the machine until the user detaches. May replace this process.
-  Result<void> console(const NodeId& node);
-
-  /// Deletes the machine with its disk and keys. Idempotent. The node keeps its address, and
-  /// order() creates a new machine for it.
-  Result<void> destroy(const NodeId& node);
-
-  /// Deletes the cluster's machines, disks, network, keys and services, but not the image cache. An
-  /// interrupted call can be repeated.
-  Result<void> destroy_all();
+  Result<std::vector<Machine>> list() override;
+  ProviderEnvironment saved_environment() const override;
+  Result<void> power_off(const NodeId& node) override;
+  Result<void> console(const NodeId& node) override;
+  Result<void> destroy_all() override;
 
  private:
   Result<local::EnvironmentRecord> existing_environment() const;
   Result<local::EnvironmentRecord> new_environment() const;
-  Result<void> assign_host_numbers(local::EnvironmentRecord& environment) const;
+  Result<local::EnvironmentRecord> environment_with(const NodeConfig& node) const;
   Result<void> set_up_network(local::EnvironmentRecord& environment) const;
   Result<void> remove(const local::EnvironmentRecord& environment, const NodeId& node) const;
-  Result<Machine> ensure_running(const local::EnvironmentRecord& environment, const NodeId& node,
-                                 bool may_create);
   Machine to_machine(const local::EnvironmentRecord& environment,
                      const local::MachineRecord& record) const;
   std::unique_ptr<local::MachineDriver> make_driver(
@@ -75,6 +56,7 @@ class LocalProvider : public Provider {
   local::DriverContext driver_context(const local::EnvironmentRecord& environment) const;
 
   const Config& config_;
+  const LocalConfig settings_;
   const ClusterId cluster_;
   const Options options_;
   const local::StatePaths paths_;

@@ -1,8 +1,8 @@
 #include "coordinator/providers/softlayer/approval.h"
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/explanation.h"
 #include "common/json.h"
 #include "common/sha256.h"
 #include "coordinator/providers/softlayer/request.h"
@@ -15,29 +15,21 @@ constexpr std::size_t kDigestLength = 32;
 
 }  // namespace
 
-OrderApproval make_approval(const Config& config, std::span<const Quote> quotes) {
-  OrderApproval approval;
-  for (const Quote& quote : quotes) {
-    const std::string price = format_money(quote.recurring) + " " + format_money(quote.setup) +
-                              " " + quote.currency + (quote.hourly ? " hourly" : " monthly");
-    for (const NodeId& node : quote.nodes) {
-      const auto configured = std::ranges::find(config.nodes, node, &NodeConfig::name);
-      if (configured == config.nodes.end()) continue;
-      approval[node] =
-          sha256(dump_json(order_template(make_order(config, *configured))) + "\n" + price)
-              .substr(0, kDigestLength);
-    }
-  }
-  return approval;
+std::string approval_digest(const Config& config, const NodeConfig& node, const Quote& quote,
+                            std::size_t guests_bought) {
+  const std::string price = format_money(quote.recurring) + " " + format_money(quote.setup) + " " +
+                            quote.currency + (quote.hourly ? " hourly" : " monthly");
+  const std::string order = dump_json(order_template(make_order(config, node)));
+  return sha256(order + "\n" + price + "\n" + std::to_string(guests_bought))
+      .substr(0, kDigestLength);
 }
 
-std::set<NodeId> approved_nodes(const OrderApproval& approved, const OrderApproval& current) {
-  std::set<NodeId> nodes;
-  for (const auto& [node, digest] : current) {
-    const auto before = approved.find(node);
-    if (before != approved.end() && before->second == digest) nodes.insert(node);
-  }
-  return nodes;
+Error not_approved_error(bool outdated) {
+  return refusal(
+      Reason::OrderNotApproved,
+      outdated ? "the guest was not ordered: its order or price differs from what was approved"
+               : "the guest was not ordered: its price has not been approved",
+      {.fix = {"Run `skep up` and confirm the price, or run `skep up --order`."}});
 }
 
 }  // namespace skep::coordinator::softlayer

@@ -1,28 +1,24 @@
-// Records exactly which orders and prices the operator approved. Pure.
+// Records exactly which order and price the operator approved. Pure.
 //
-// Before ordering, the provider recomputes the approval from the current skep.yaml and prices. It
-// orders only the nodes for which nothing has changed.
+// Before ordering, the provider recomputes the digest from the current skep.yaml and price. It
+// orders only if nothing has changed.
 
 #pragma once
 
-#include <map>
-#include <set>
-#include <span>
+#include <cstddef>
 #include <string>
 
-#include "common/ids.h"
-#include "coordinator/config/config.h"
 #include "coordinator/providers/softlayer/price.h"
 
 namespace skep::coordinator::softlayer {
 
-/// Maps each approved node to a digest of its order and price.
-using OrderApproval = std::map<NodeId, std::string>;
+/// Returns a digest of the node's order and of its price in `quote`. `guests_bought` counts the
+/// node's earlier guests (OrderJournal::guests_bought), so that a purchase uses the approval up.
+std::string approval_digest(const Config& config, const NodeConfig& node, const Quote& quote,
+                            std::size_t guests_bought);
 
-/// Returns an approval for every node in `quotes`.
-OrderApproval make_approval(const Config& config, std::span<const Quote> quotes);
-
-/// Returns the nodes that have the same digest in both arguments.
-std::set<NodeId> approved_nodes(const OrderApproval& approved, const OrderApproval& current);
+/// Returns a refusal with Reason::OrderNotApproved.
+/// `outdated` means that there is an approval, but for other guests or another price.
+Error not_approved_error(bool outdated);
 
 }  // namespace skep::coordinator::softlayer

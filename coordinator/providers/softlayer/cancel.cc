@@ -6,6 +6,7 @@
 #include "common/explanation.h"
 #include "common/json.h"
 #include "common/reason.h"
+#include "common/strings.h"
 #include "coordinator/providers/softlayer/order.h"
 
 namespace skep::coordinator::softlayer {
@@ -31,7 +32,7 @@ Result<std::vector<CancelTarget>> Canceller::find_guests(std::span<const NodeId>
 }
 
 Result<std::vector<CancelTarget>> Canceller::find_duplicates(std::span<const NodeId> nodes) {
-  auto guests = api_.guests(config_.softlayer.domain, {});
+  auto guests = api_.guests(softlayer_config(config_).domain, {});
   if (!guests) return std::move(guests).error();
   std::vector<CancelTarget> targets;
   for (const NodeId& node : nodes) {
@@ -49,7 +50,7 @@ Result<std::vector<CancelTarget>> Canceller::find_duplicates(std::span<const Nod
 }
 
 Result<std::vector<CancelTarget>> Canceller::find_orphans() {
-  auto guests = api_.guests(config_.softlayer.domain, {});
+  auto guests = api_.guests(softlayer_config(config_).domain, {});
   if (!guests) return std::move(guests).error();
   const std::vector<Purchase> purchases = journal_.purchases();
   const std::set<GuestId> cancelled = journal_.cancelled();
@@ -57,7 +58,10 @@ Result<std::vector<CancelTarget>> Canceller::find_orphans() {
   for (Guest& guest : *guests) {
     const auto marker = guest.marker();
     if (!marker || marker->cluster != config_.cluster) continue;
-    if (cancelled.contains(guest.id) && !guest.billed) continue;
+    // A cancelled guest stays listed while it is reclaimed, and the ledger may be lost by then.
+    const bool being_reclaimed =
+        contains(guest.transaction, "RECLAIM") || contains(guest.transaction, "TEAR_DOWN");
+    if ((cancelled.contains(guest.id) || being_reclaimed) && !guest.billed) continue;
     // Skip a guest that is recorded, or that an order of unknown outcome may account for.
     const bool known = std::ranges::any_of(purchases, [&](const Purchase& purchase) {
       return (purchase.state == PurchaseState::Active && purchase.guest == guest.id) ||
@@ -77,7 +81,7 @@ Result<std::optional<Guest>> Canceller::recheck(const CancelTarget& target) {
   if (!guest) return std::move(guest).error();
   if (!*guest) return std::optional<Guest>{};
   const Guest& current = **guest;
-  bool ours = current.domain == config_.softlayer.domain;
+  bool ours = current.domain == softlayer_config(config_).domain;
   if (target.nonce.empty()) {
     const auto purchases = journal_.purchases();
     ours = ours && current.hostname == target.node.value &&
@@ -181,9 +185,9 @@ Result<void> Canceller::settle_as_guest(const NodeId& node, GuestId id) {
         Reason::MachineMismatch,
         describe(**guest) + " was not ordered by Skep: its user data has no owner marker");
   }
-  if ((*guest)->hostname != node.value || (*guest)->domain != config_.softlayer.domain) {
+  if ((*guest)->hostname != node.value || (*guest)->domain != softlayer_config(config_).domain) {
     return refusal(Reason::MachineMismatch, describe(**guest) + " is not named " + node.value +
-                                                "." + config_.softlayer.domain);
+                                                "." + softlayer_config(config_).domain);
   }
   for (const Purchase& item : journal_.purchases()) {
     if (item.guest == id) {

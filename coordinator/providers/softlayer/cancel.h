@@ -25,12 +25,12 @@ struct CancelTarget {
   bool gone = false;  // The guest no longer exists, so only the journal needs updating.
 };
 
-/// Not thread-safe.
+/// Several threads may use it at once, but only one for each node.
 class Canceller {
  public:
   /// The referenced objects must outlive this one.
-  Canceller(const Config& config, Ledger& ledger, ApiClient& api, Dependencies deps)
-      : config_(config), journal_(ledger), api_(api), deps_(std::move(deps)) {}
+  Canceller(const Config& config, OrderJournal& journal, ApiClient& api, Dependencies deps)
+      : config_(config), journal_(journal), api_(api), deps_(std::move(deps)) {}
 
   /// Returns the recorded guests of `nodes`. Fails with Reason::OrderOutcomeUnknown if an order has
   /// to be settled first.
@@ -60,7 +60,7 @@ class Canceller {
   Result<Purchase> unknown_purchase(const NodeId& node) const;
 
   const Config& config_;
-  OrderJournal journal_;
+  OrderJournal& journal_;
   ApiClient& api_;
   Dependencies deps_;
 };

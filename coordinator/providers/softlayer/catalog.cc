@@ -64,7 +64,7 @@ class CatalogChecker {
 
   void check_node(const NodeConfig& node) {
     node_ = &node;
-    const GuestShape& desired = node.guest;
+    const GuestShape& desired = guest_shape(node);
     check_offered("datacenter", desired.datacenter,
                   offers(json_at(options_, "datacenters"), value_at("template.datacenter.name")));
     if (desired.image.empty()) {
@@ -113,9 +113,9 @@ class CatalogChecker {
   }
 
   void add_error(const std::string& key, std::string message) {
-    const auto line = node_->guest.lines.find(key);
+    const auto line = guest_shape(*node_).lines.find(key);
     // A default has no line of its own, so point to the node.
-    errors_.insert({line == node_->guest.lines.end() ? node_->line : line->second,
+    errors_.insert({line == guest_shape(*node_).lines.end() ? node_->line : line->second,
                     "softlayer." + key, std::move(message)});
   }
 
@@ -180,9 +180,9 @@ class CatalogChecker {
       if (!router_name.empty() && !router_name.starts_with(router)) {
         add_error(key, std::to_string(id) + " is a " + (router == "fcr" ? "private" : "public") +
                            " VLAN (router " + router_name + ")");
-      } else if (!datacenter.empty() && datacenter != node_->guest.datacenter) {
+      } else if (!datacenter.empty() && datacenter != guest_shape(*node_).datacenter) {
         add_error(key, std::to_string(id) + " is in " + datacenter + ", not in " +
-                           node_->guest.datacenter);
+                           guest_shape(*node_).datacenter);
       }
       return;
     }
@@ -202,7 +202,7 @@ class CatalogChecker {
 std::vector<Diagnostic> check_catalog(const Config& config, const Json& options,
                                       const Json& vlans) {
   CatalogChecker check(options, vlans);
-  check.check_extra(config.softlayer);
+  check.check_extra(softlayer_config(config));
   for (const NodeConfig& node : config.nodes) check.check_node(node);
   return check.errors();
 }
@@ -210,8 +210,8 @@ std::vector<Diagnostic> check_catalog(const Config& config, const Json& options,
 std::vector<std::uint64_t> configured_vlans(const Config& config) {
   std::set<std::uint64_t> ids;
   for (const NodeConfig& node : config.nodes) {
-    ids.insert(node.guest.public_vlan);
-    ids.insert(node.guest.private_vlan);
+    ids.insert(guest_shape(node).public_vlan);
+    ids.insert(guest_shape(node).private_vlan);
   }
   ids.erase(0);
   return {ids.begin(), ids.end()};

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "common/json.h"
-#include "coordinator/config/config.h"
+#include "coordinator/providers/softlayer/config.h"
 
 namespace skep::coordinator::softlayer {
 

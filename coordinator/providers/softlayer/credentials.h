@@ -8,7 +8,7 @@
 #include "common/result.h"
 #include "common/secret.h"
 #include "common/time.h"
-#include "coordinator/config/config.h"
+#include "coordinator/providers/softlayer/config.h"
 #include "coordinator/providers/softlayer/http_client.h"
 
 namespace skep::coordinator::softlayer {

@@ -5,6 +5,7 @@
 namespace skep::coordinator::softlayer {
 
 std::vector<Purchase> OrderJournal::purchases() const {
+  const std::lock_guard guard(mutex_);
   const std::set<GuestId> gone = cancelled();
   const auto ready = ledger_.facts().all(fact::kGuestWasReady);
   std::vector<Purchase> all;
@@ -28,32 +29,51 @@ std::vector<Purchase> OrderJournal::purchases() const {
 std::optional<Purchase> OrderJournal::current_purchase(const NodeId& node) const {
   std::optional<Purchase> newest;
   for (Purchase& purchase : purchases()) {
-    const bool current =
-        purchase.state == PurchaseState::Unknown || purchase.state == PurchaseState::Active;
-    if (purchase.node == node && current) newest = std::move(purchase);
+    if (purchase.node == node && purchase.is_current()) newest = std::move(purchase);
   }
   return newest;
 }
 
+std::vector<NodeId> OrderJournal::purchased_nodes() const {
+  std::set<NodeId> nodes;
+  for (const Purchase& purchase : purchases()) {
+    if (purchase.is_current()) nodes.insert(purchase.node);
+  }
+  return {nodes.begin(), nodes.end()};
+}
+
+std::size_t OrderJournal::guests_bought(const NodeId& node) const {
+  std::size_t count = 0;
+  for (const Purchase& purchase : purchases()) {
+    if (purchase.node == node && purchase.state != PurchaseState::NotBought) ++count;
+  }
+  return count;
+}
+
 Result<void> OrderJournal::begin_purchase(const NodeId& node, const Nonce& nonce, Utc at) {
+  const std::lock_guard guard(mutex_);
   auto begun = ledger_.begin({.node = node, .params = PurchaseIntent{nonce.value}, .at = at});
   if (!begun) return std::move(begun).error();
   return {};
 }
 
 Result<void> OrderJournal::record_bought(const Purchase& purchase, GuestId guest) {
+  const std::lock_guard guard(mutex_);
   return ledger_.end(purchase.intent, IntentState::Done, {.guest_id = guest});
 }
 
 Result<void> OrderJournal::record_not_bought(const Purchase& purchase, const std::string& message) {
+  const std::lock_guard guard(mutex_);
   return ledger_.end(purchase.intent, IntentState::Failed, {.message = message});
 }
 
 Result<void> OrderJournal::record_ready(const Purchase& purchase) {
+  const std::lock_guard guard(mutex_);
   return ledger_.put({{fact::kGuestWasReady.of(std::to_string(purchase.guest)), true}});
 }
 
 Result<void> OrderJournal::begin_cancel(const NodeId& node, GuestId guest, Utc at) {
+  const std::lock_guard guard(mutex_);
   for (const Intent& intent : ledger_.intents(IntentKind::Cancel)) {
     if (intent.as<CancelIntent>().guest_id == guest) return {};  // An earlier attempt opened it.
   }
@@ -63,6 +83,7 @@ Result<void> OrderJournal::begin_cancel(const NodeId& node, GuestId guest, Utc a
 }
 
 Result<void> OrderJournal::record_cancelled(GuestId guest) {
+  const std::lock_guard guard(mutex_);
   for (const Intent& intent : ledger_.intents(IntentKind::Cancel)) {
     if (intent.as<CancelIntent>().guest_id == guest && intent.state == IntentState::Open) {
       return ledger_.end(intent.id, IntentState::Done, {});
@@ -72,6 +93,7 @@ Result<void> OrderJournal::record_cancelled(GuestId guest) {
 }
 
 std::set<GuestId> OrderJournal::cancelled() const {
+  const std::lock_guard guard(mutex_);
   std::set<GuestId> guests;
   for (const Intent& intent : ledger_.intents(IntentKind::Cancel)) {
     if (intent.state == IntentState::Done) guests.insert(intent.as<CancelIntent>().guest_id);
@@ -80,14 +102,17 @@ std::set<GuestId> OrderJournal::cancelled() const {
 }
 
 bool OrderJournal::owns_key(const std::string& fingerprint) const {
+  const std::lock_guard guard(mutex_);
   return ledger_.get(fact::kOwnsSshKey.of(fingerprint));
 }
 
 Result<void> OrderJournal::record_key(const std::string& fingerprint) {
+  const std::lock_guard guard(mutex_);
   return ledger_.put({{fact::kOwnsSshKey.of(fingerprint), true}});
 }
 
 Result<void> OrderJournal::forget_key(const std::string& fingerprint) {
+  const std::lock_guard guard(mutex_);
   return ledger_.put({{fact::kOwnsSshKey.of(fingerprint), kUnset}});
 }
 

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -36,9 +37,14 @@ struct Purchase {
   GuestId guest = 0;
   Utc at;              // When the purchase began.
   bool ready = false;  // The guest has been ready at least once.
+
+  bool is_current() const {
+    return state == PurchaseState::Unknown || state == PurchaseState::Active;
+  }
 };
 
-/// Not thread-safe. Writes are durable when they return, and fail with the ledger's errors.
+/// Thread-safe if nothing else uses the ledger connection. Writes are durable when they return, and
+/// fail with the ledger's errors.
 class OrderJournal {
  public:
   explicit OrderJournal(Ledger& ledger) : ledger_(ledger) {}
@@ -47,6 +53,10 @@ class OrderJournal {
   std::vector<Purchase> purchases() const;
   /// Returns the node's newest purchase that is Unknown or Active.
   std::optional<Purchase> current_purchase(const NodeId& node) const;
+  /// Returns the nodes that have a current purchase, sorted by name.
+  std::vector<NodeId> purchased_nodes() const;
+  /// Returns how many guests were or may have been bought for the node, including cancelled ones.
+  std::size_t guests_bought(const NodeId& node) const;
 
   /// Records a purchase in the state Unknown. Call this before sending the order.
   Result<void> begin_purchase(const NodeId& node, const Nonce& nonce, Utc at);
@@ -68,6 +78,7 @@ class OrderJournal {
 
  private:
   Ledger& ledger_;
+  mutable std::recursive_mutex mutex_;
 };
 
 }  // namespace skep::coordinator::softlayer

@@ -30,9 +30,9 @@ Error unavailable_error(const Config& config, const NodeConfig& node, const ApiR
   int line = node.line;
   std::string key = "nodes." + node.name.value;
   for (const ErrorKeyword& item : kErrorKeywords) {
-    const auto configured = node.guest.lines.find(item.key);
+    const auto configured = guest_shape(node).lines.find(item.key);
     if (response.message.find(item.keyword) == std::string::npos ||
-        configured == node.guest.lines.end()) {
+        configured == guest_shape(node).lines.end()) {
       continue;
     }
     line = configured->second;
@@ -41,7 +41,7 @@ Error unavailable_error(const Config& config, const NodeConfig& node, const ApiR
   }
   return {Code::Invalid, config.path + ":" + std::to_string(line) + ": " + key +
                              ": SoftLayer cannot provide " + node.name.value +
-                             " as configured in " + node.guest.datacenter + ": " +
+                             " as configured in " + guest_shape(node).datacenter + ": " +
                              response.message};
 }
 
@@ -94,12 +94,11 @@ Result<Quote> parse_quote(const Json& container, bool hourly) {
 }
 
 Result<std::vector<Quote>> fetch_quotes(ApiClient& api, const Config& config,
-                                        std::span<const NodeId> nodes) {
+                                        std::span<const NodeConfig> nodes) {
   std::vector<Quote> quotes;
-  for (const NodeConfig& node : config.nodes) {
-    if (std::ranges::find(nodes, node.name) == nodes.end()) continue;
+  for (const NodeConfig& node : nodes) {
     const auto same_shape = std::ranges::find_if(
-        quotes, [&](const Quote& item) { return item.shape.same_as(node.guest); });
+        quotes, [&](const Quote& item) { return item.shape.same_as(guest_shape(node)); });
     if (same_shape != quotes.end()) {
       same_shape->nodes.push_back(node.name);
       continue;
@@ -112,10 +111,10 @@ Result<std::vector<Quote>> fetch_quotes(ApiClient& api, const Config& config,
     const ApiResponse priced = api.call(verify);
     if (priced.status == ApiStatus::Rejected) return unavailable_error(config, node, priced);
     if (!priced.ok()) return to_error(priced, verify.action);
-    auto quote = parse_quote(priced.value, node.guest.hourly);
+    auto quote = parse_quote(priced.value, guest_shape(node).hourly);
     if (!quote) return std::move(quote).error().within(verify.action);
     quote->nodes = {node.name};
-    quote->shape = node.guest;
+    quote->shape = guest_shape(node);
     quotes.push_back(std::move(*quote));
   }
   return quotes;

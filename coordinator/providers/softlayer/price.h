@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "common/json.h"
-#include "coordinator/config/config.h"
 #include "coordinator/model/view.h"
 #include "coordinator/providers/softlayer/api_client.h"
+#include "coordinator/providers/softlayer/config.h"
 
 namespace skep::coordinator::softlayer {
 
@@ -40,7 +40,7 @@ Result<Quote> parse_quote(const Json& container, bool hourly);
 /// Returns one quote for each distinct shape among `nodes`. Fails with Code::Invalid, naming the
 /// line in skep.yaml, if a shape is not available in its datacenter.
 Result<std::vector<Quote>> fetch_quotes(ApiClient& api, const Config& config,
-                                        std::span<const NodeId> nodes);
+                                        std::span<const NodeConfig> nodes);
 
 /// Returns text such as "4 cores, 8 GiB, CENTOS_7_64, disks 25 + 100 GB (SAN), in tor01".
 std::string describe(const GuestShape& shape);

@@ -16,16 +16,7 @@ namespace {
 constexpr int kMaxDecisions = 8;
 
 bool private_only(const NodeConfig& node) {
-  return node.guest.private_only;
-}
-
-/// `outdated` means that there is an approval, but for other guests or another price.
-Error not_approved_error(bool outdated) {
-  return refusal(
-      Reason::OrderNotApproved,
-      outdated ? "the guest was not ordered: its order or price differs from what was approved"
-               : "the guest was not ordered: its price has not been approved",
-      {.fix = {"Run `skep up` and confirm the price, or run `skep up --order`."}});
+  return guest_shape(node).private_only;
 }
 
 Error wrong_account_error(const std::vector<Purchase>& active) {
@@ -59,15 +50,16 @@ OrderFacts Provisioner::gather_facts(const NodeConfig& node) {
   const Now now = deps_.clock.now();
   OrderFacts facts{.cluster = config_.cluster,
                    .node = node.name,
-                   .domain = config_.softlayer.domain,
+                   .domain = softlayer_config(config_).domain,
                    .private_only = private_only(node),
                    .purchase = journal_.current_purchase(node.name),
                    .cancelled = journal_.cancelled(),
                    .candidates = {},
                    .pending_orders = {}};
   NodeTracking& tracking = tracking_[node.name];
-  facts.listed =
-      poll_count_ > tracking.last_stale_poll && now.tick - polled_at_ <= kMaxPollInterval;
+  tracking.private_only = facts.private_only;
+  facts.listed = polled_names_.contains(node.name) && poll_count_ > tracking.last_stale_poll &&
+                 now.tick - polled_at_ <= kMaxPollInterval;
   facts.polls =
       static_cast<std::uint32_t>(poll_count_ - std::min(poll_count_, tracking.last_stale_poll));
   for (const Guest& guest : guests_) {
@@ -126,8 +118,8 @@ Result<std::vector<Provisioner::PendingOrder>> Provisioner::pending_orders() {
 }
 
 void Provisioner::count_idle_poll(const Guest& guest) {
-  const auto node = std::ranges::find(config_.nodes, NodeId(guest.hostname), &NodeConfig::name);
-  const bool only_private = node != config_.nodes.end() && private_only(*node);
+  const auto node = tracking_.find(NodeId(guest.hostname));
+  const bool only_private = node != tracking_.end() && node->second.private_only;
   std::uint32_t& polls = idle_polls_[guest.id];
   polls = is_idle(guest, only_private) ? polls + 1 : 0;
 }
@@ -146,6 +138,16 @@ void Provisioner::store_poll(std::vector<Guest> guests, std::vector<PendingOrder
   pending_ = std::move(pending);
   polled_at_ = deps_.clock.now().tick;
   ++poll_count_;
+}
+
+/// Includes the names that later calls are likely to ask about, so that they can share the poll.
+std::set<NodeId> Provisioner::names_to_poll() {
+  const std::lock_guard guard(mutex_);
+  std::set<NodeId> names;
+  for (const auto& [name, tracking] : tracking_) names.insert(name);
+  for (const NodeId& name : journal_.purchased_nodes()) names.insert(name);
+  for (const NodeConfig& node : config_.nodes) names.insert(node.name);
+  return names;
 }
 
 /// Polls if the interval has passed or `force` is set. Returns whether there is a new guest list.
@@ -167,27 +169,26 @@ Result<bool> Provisioner::refresh(bool force) {
     for (const Purchase& purchase : journal_.purchases())
       unknown |= purchase.state == PurchaseState::Unknown;
   }
-  std::vector<NodeId> names;
-  for (const NodeConfig& node : config_.nodes) names.push_back(node.name);
-  auto guests = api_.guests(config_.softlayer.domain, names);
+  std::set<NodeId> names = names_to_poll();
+  auto guests =
+      api_.guests(softlayer_config(config_).domain, std::vector(names.begin(), names.end()));
   if (!guests) return std::move(guests).error();
   std::vector<PendingOrder> pending;
   if (unknown) {
     if (auto orders = pending_orders()) pending = std::move(*orders);
   }
   const std::lock_guard guard(mutex_);
+  polled_names_ = std::move(names);
   store_poll(std::move(*guests), std::move(pending));
   return true;
 }
 
-Result<OrderStatus> Provisioner::order(const NodeId& name) {
-  const auto node = std::ranges::find(config_.nodes, name, &NodeConfig::name);
-  if (node == config_.nodes.end()) {
-    return Error{Code::NotFound, name.value + " is not listed in " + config_.path};
-  }
+Result<OrderStatus> Provisioner::order(const NodeConfig& node,
+                                       const Result<OrderOptions>& authorization) {
+  const NodeId& name = node.name;
   bool refreshed = false;
   for (int i = 0; i < kMaxDecisions; ++i) {
-    Decision decision = decide(gather_facts(*node));
+    Decision decision = decide(gather_facts(node));
     Result<void> result;
     switch (decision.step) {
       case OrderStep::Refresh: {
@@ -205,11 +206,12 @@ Result<OrderStatus> Provisioner::order(const NodeId& name) {
         return to_status(name, std::move(decision));
       }
       case OrderStep::FetchGuest:
-        result = fetch_guest(name, gather_facts(*node).purchase->guest);
+        result = fetch_guest(name, gather_facts(node).purchase->guest);
         if (!result) return std::move(result).error();
         continue;
       case OrderStep::Buy:
-        return buy(*node);
+        if (!authorization) return authorization.error();
+        return buy(node, *authorization);
       case OrderStep::Adopt:
         result = adopt(name, decision.guest);
         if (!result) return std::move(result).error();
@@ -238,6 +240,12 @@ Result<OrderStatus> Provisioner::order(const NodeId& name) {
     }
   }
   return Error{Code::Unavailable, name.value + ": SoftLayer keeps returning inconsistent results"};
+}
+
+void Provisioner::forget(const NodeId& node) {
+  const std::lock_guard after_current_poll(poll_mutex_);
+  const std::lock_guard guard(mutex_);
+  tracking_[node] = {.last_stale_poll = poll_count_};
 }
 
 Result<void> Provisioner::fetch_guest(const NodeId& node, GuestId id) {
@@ -270,17 +278,15 @@ Result<void> Provisioner::verify_account() {
   return wrong_account_error(active);
 }
 
-Result<OrderStatus> Provisioner::buy(const NodeConfig& node) {
-  const bool approved = !options_.approved || options_.approved->contains(node.name);
-  if (!options_.may_order || !approved) return not_approved_error(options_.may_order);
+Result<OrderStatus> Provisioner::buy(const NodeConfig& node, const OrderOptions& options) {
   if (auto verified = verify_account(); !verified) return std::move(verified).error();
   OwnerMarker marker{.cluster = config_.cluster, .node = node.name, .nonce = {}};
   GuestOrder guest_order = make_order(config_, node);
-  guest_order.keys = options_.keys;
+  guest_order.keys = options.keys;
   {
     const std::lock_guard guard(mutex_);
     marker.nonce = generate_nonce(deps_.random);
-    auto user_data = add_marker(marker, options_.user_data);
+    auto user_data = add_marker(marker, options.user_data);
     if (!user_data) return std::move(user_data).error();
     guest_order.user_data = std::move(*user_data);
     CHECK(!journal_.current_purchase(node.name),
@@ -308,7 +314,9 @@ Result<OrderStatus> Provisioner::buy(const NodeConfig& node) {
 Result<void> Provisioner::record_outcome(const NodeConfig& node, const ApiResponse& response) {
   const std::lock_guard guard(mutex_);
   NodeTracking& tracking = tracking_[node.name];
-  tracking = {.last_stale_poll = poll_count_, .ordered_at = deps_.clock.now().tick};
+  tracking = {.private_only = tracking.private_only,
+              .last_stale_poll = poll_count_,
+              .ordered_at = deps_.clock.now().tick};
   poll_interval_ = kMinPollInterval;
   const auto purchase = journal_.current_purchase(node.name);
   CHECK(purchase && purchase->state == PurchaseState::Unknown, "the order has no open intent");
@@ -343,7 +351,8 @@ void Provisioner::tag_guest(const NodeId& node, const Guest& guest) {
   {
     const std::lock_guard guard(mutex_);
     std::vector<std::string> desired{"skep", config_.cluster};
-    desired.insert(desired.end(), config_.softlayer.tags.begin(), config_.softlayer.tags.end());
+    desired.insert(desired.end(), softlayer_config(config_).tags.begin(),
+                   softlayer_config(config_).tags.end());
     for (const std::string& tag : desired) {
       if (std::ranges::find(tags, tag) != tags.end()) continue;
       tags.push_back(tag);
@@ -362,14 +371,14 @@ void Provisioner::tag_guest(const NodeId& node, const Guest& guest) {
             {{"guest", guest.id}, {"error", tagged.message + noted.message}});
 }
 
-Result<std::vector<OrderStatus>> Provisioner::statuses() {
+Result<std::vector<OrderStatus>> Provisioner::statuses(std::span<const NodeConfig> nodes) {
   auto fresh = refresh(false);
   if (!fresh) return std::move(fresh).error();
   std::vector<OrderStatus> all;
   bool found = false;
   // may_run, disregarding that the account reports the guest as gone.
   std::vector<bool> may_run_per_journal;
-  for (const NodeConfig& node : config_.nodes) {
+  for (const NodeConfig& node : nodes) {
     OrderFacts facts = gather_facts(node);
     if (!facts.purchase) continue;
     Decision decision = decide(facts);
@@ -396,20 +405,6 @@ Result<std::vector<OrderStatus>> Provisioner::statuses() {
   // could then let a recovery bootstrap a second cluster next to the running one.
   for (std::size_t i = 0; !found && i < all.size(); ++i) all[i].may_run = may_run_per_journal[i];
   return all;
-}
-
-bool Provisioner::has_purchases() {
-  const std::lock_guard guard(mutex_);
-  return !journal_.purchases().empty();
-}
-
-std::vector<NodeId> Provisioner::nodes_to_order() {
-  const std::lock_guard guard(mutex_);
-  std::vector<NodeId> nodes;
-  for (const NodeConfig& node : config_.nodes) {
-    if (!journal_.current_purchase(node.name)) nodes.push_back(node.name);
-  }
-  return nodes;
 }
 
 }  // namespace skep::coordinator::softlayer

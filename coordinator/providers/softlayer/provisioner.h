@@ -9,6 +9,7 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,10 +22,8 @@ namespace skep::coordinator::softlayer {
 
 /// Settings that apply to every order.
 struct OrderOptions {
-  std::string user_data;                     // The operator's user data, without the owner marker.
-  std::vector<std::int64_t> keys;            // The IDs of SSH keys.
-  bool may_order = false;                    // Whether the operator approved any order.
-  std::optional<std::set<NodeId>> approved;  // If set, only these nodes may be ordered.
+  std::string user_data{};           // The operator's user data, without the owner marker.
+  std::vector<std::int64_t> keys{};  // The IDs of SSH keys.
 };
 
 /// The progress of one node's order.
@@ -42,27 +41,25 @@ struct OrderStatus {
 class Provisioner {
  public:
   /// The referenced objects must outlive this one.
-  Provisioner(const Config& config, Ledger& ledger, ApiClient& api, Dependencies deps)
-      : config_(config), journal_(ledger), api_(api), deps_(std::move(deps)) {}
-
-  void set_options(OrderOptions order_options) { options_ = std::move(order_options); }
+  Provisioner(const Config& config, OrderJournal& journal, ApiClient& api, Dependencies deps)
+      : config_(config), journal_(journal), api_(api), deps_(std::move(deps)) {}
 
   /// Advances the node's order until it has to wait. Does not wait for provisioning. An error with
   /// Code::Unavailable is transient; others need the operator.
-  Result<OrderStatus> order(const NodeId& node);
+  ///
+  /// `authorization` matters only if a guest has to be bought. If it is an error, none is bought.
+  Result<OrderStatus> order(const NodeConfig& node, const Result<OrderOptions>& authorization);
 
-  /// Returns the status of each configured node that has a current purchase. Changes nothing.
-  Result<std::vector<OrderStatus>> statuses();
+  /// Call this after cancelling the node's guest, which the last poll still shows as billed.
+  void forget(const NodeId& node);
 
-  /// Returns whether the journal has any purchase, including failed and cancelled ones.
-  bool has_purchases();
-
-  /// Returns the configured nodes that have no current purchase.
-  std::vector<NodeId> nodes_to_order();
+  /// Returns the status of each of `nodes` that has a current purchase. Changes nothing.
+  Result<std::vector<OrderStatus>> statuses(std::span<const NodeConfig> nodes);
 
  private:
   /// In-memory state for one node.
   struct NodeTracking {
+    bool private_only = false;          // From the shape that the node was last called with.
     std::uint64_t last_stale_poll = 0;  // Polls up to this number predate the node's order.
     std::optional<Tick> ordered_at;
     std::optional<Tick> down_since;  // When its previously ready guest stopped running.
@@ -80,6 +77,7 @@ class Provisioner {
   };
 
   OrderFacts gather_facts(const NodeConfig& node);
+  std::set<NodeId> names_to_poll();
   Result<bool> refresh(bool force);
   void store_poll(std::vector<Guest> guests, std::vector<PendingOrder> pending);
   void count_idle_poll(const Guest& guest);
@@ -87,7 +85,7 @@ class Provisioner {
   /// Fails with Reason::WrongAccount if the account has none of the guests that were once ready. A
   /// new guest would be billed to the wrong account and be outside the others' private network.
   Result<void> verify_account();
-  Result<OrderStatus> buy(const NodeConfig& node);
+  Result<OrderStatus> buy(const NodeConfig& node, const OrderOptions& options);
   /// Fetches a guest that the list lacks.
   Result<void> fetch_guest(const NodeId& node, GuestId id);
   Result<void> record_outcome(const NodeConfig& node, const ApiResponse& response);
@@ -97,17 +95,17 @@ class Provisioner {
   void tag_guest(const NodeId& node, const Guest& guest);
 
   const Config& config_;
-  OrderJournal journal_;
+  OrderJournal& journal_;
   ApiClient& api_;
   Dependencies deps_;
-  OrderOptions options_;
 
   std::mutex poll_mutex_;  // Allows one poll at a time. Acquire it before `mutex_`.
-  std::mutex mutex_;       // Guards `journal_` and the members below.
+  std::mutex mutex_;       // Guards the members below.
   std::uint64_t poll_count_ = 0;
   Tick polled_at_;
   Duration poll_interval_{kMinPollInterval};
-  std::string poll_summary_;  // Summarizes the last poll, to detect changes.
+  std::string poll_summary_;       // Summarizes the last poll, to detect changes.
+  std::set<NodeId> polled_names_;  // The last poll says nothing about other host names.
   std::vector<Guest> guests_;
   std::vector<PendingOrder> pending_;
   /// For each guest, the number of consecutive polls in which is_idle() was true.

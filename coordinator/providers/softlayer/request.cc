@@ -174,12 +174,12 @@ Request delete_key(std::int64_t id) {
 
 GuestOrder make_order(const Config& config, const NodeConfig& node) {
   return {.node = node.name,
-          .shape = node.guest,
-          .domain = config.softlayer.domain,
+          .shape = guest_shape(node),
+          .domain = softlayer_config(config).domain,
           .user_data = {},
-          .post_install = config.softlayer.post_install,
+          .post_install = softlayer_config(config).post_install,
           .keys = {},
-          .extra = config.softlayer.extra};
+          .extra = softlayer_config(config).extra};
 }
 
 Json order_template(const GuestOrder& order) {

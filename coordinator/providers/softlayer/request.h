@@ -11,7 +11,7 @@
 
 #include "common/ids.h"
 #include "common/json.h"
-#include "coordinator/config/config.h"
+#include "coordinator/providers/softlayer/config.h"
 #include "coordinator/providers/softlayer/guest.h"
 #include "coordinator/providers/softlayer/http_client.h"
 

@@ -1,21 +1,23 @@
 #include "coordinator/providers/softlayer/softlayer.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <thread>
 
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json.h"
+#include "common/machine_name.h"
 #include "common/reason.h"
-#include "coordinator/providers/local/driver.h"
-#include "coordinator/providers/local/tool.h"
+#include "coordinator/providers/softlayer/approval.h"
 #include "coordinator/providers/softlayer/catalog.h"
 #include "coordinator/providers/softlayer/curl_client.h"
+#include "coordinator/providers/ssh_keys.h"
 
 namespace skep::coordinator {
 namespace {
 
+using softlayer::OrderOptions;
 using softlayer::OrderStatus;
 using softlayer::OrderStep;
 
@@ -42,8 +44,8 @@ softlayer::Dependencies make_dependencies(const Clock& clock, Random& random) {
 
 /// Prefixes an authentication error with the location of softlayer.credentials.
 Error with_credentials_line(Error error, const Config& config) {
-  const auto line = config.softlayer.lines.find("credentials");
-  if (error.code != Code::Denied || line == config.softlayer.lines.end()) return error;
+  const auto line = softlayer_config(config).lines.find("credentials");
+  if (error.code != Code::Denied || line == softlayer_config(config).lines.end()) return error;
   return std::move(error).within(config.path + ":" + std::to_string(line->second) +
                                  ": softlayer.credentials");
 }
@@ -57,42 +59,33 @@ std::string format_errors(const Config& config, const std::vector<Diagnostic>& e
   return text;
 }
 
+/// Returns "" for an empty `path`. Fails if the file cannot carry an owner marker.
+Result<std::string> read_user_data(const std::string& path) {
+  if (path.empty()) return std::string();
+  auto text = read_file(path, Bytes{softlayer::kMaxUserDataBytes});
+  if (!text) return std::move(text).error();
+  if (!*text) return Error{Code::Invalid, path + ": no such file"};
+  if (auto marked = softlayer::add_marker({}, **text); !marked) return marked;
+  return std::move(**text);
+}
+
 }  // namespace
 
 SoftLayerProvider::SoftLayerProvider(const Config& config, std::unique_ptr<Ledger> ledger,
-                                     Options options)
+                                     std::string state_directory)
     : config_(config),
-      options_(std::move(options)),
+      state_directory_(std::move(state_directory)),
       ledger_(std::move(ledger)),
-      client_(make_http_client(config.softlayer)),
+      client_(make_http_client(softlayer_config(config))),
       api_(*client_, make_dependencies(clock_, random_),
-           [this] { return softlayer::load_credentials(config_.softlayer.credentials); }),
+           [this] { return softlayer::load_credentials(softlayer_config(config_).credentials); }),
       journal_(*ledger_),
-      provisioner_(config, *ledger_, api_, make_dependencies(clock_, random_)),
-      canceller_(config, *ledger_, api_, make_dependencies(clock_, random_)) {}
+      provisioner_(config, journal_, api_, make_dependencies(clock_, random_)),
+      canceller_(config, journal_, api_, make_dependencies(clock_, random_)),
+      access_(config, state_directory_),
+      account_(journal_, canceller_, access_) {}
 
 SoftLayerProvider::~SoftLayerProvider() = default;
-
-std::string SoftLayerProvider::private_key_path() const {
-  const std::string& given = config_.softlayer.ssh_key;
-  constexpr std::string_view kPublic = ".pub";
-  if (given.empty()) return options_.state_directory + "/softlayer/ssh_key";
-  return given.ends_with(kPublic) ? given.substr(0, given.size() - kPublic.size()) : given;
-}
-
-Result<softlayer::PublicKey> SoftLayerProvider::public_key() const {
-  const std::string path = private_key_path() + ".pub";
-  auto text = read_file(path, kib(16));
-  if (!text) return std::move(text).error();
-  if (!*text) return Error{Code::NotFound, path + ": no such file"};
-  auto output = local::run_tool({"ssh-keygen", "-l", "-E", "md5", "-f", path});
-  if (!output) return std::move(output).error();
-  auto fingerprint = softlayer::parse_fingerprint(*output);
-  if (!fingerprint) return std::move(fingerprint).error().within(path);
-  std::string line = **text;
-  while (line.ends_with('\n')) line.pop_back();
-  return softlayer::PublicKey{.text = std::move(line), .fingerprint = std::move(*fingerprint)};
-}
 
 Result<std::vector<Diagnostic>> SoftLayerProvider::check_catalog() {
   const softlayer::Request options_request = softlayer::get_options();
@@ -111,104 +104,149 @@ Result<std::vector<Diagnostic>> SoftLayerProvider::check_catalog() {
 
 Result<ProviderEnvironment> SoftLayerProvider::prepare() {
   const ProviderEnvironment environment{.private_subnet = config_.private_subnet};
-  if (provisioner_.nodes_to_order().empty()) return environment;
+  const std::vector<NodeId> purchased = journal_.purchased_nodes();
+  const auto has_guest = [&](const NodeConfig& node) {
+    return std::ranges::count(purchased, configured_name(node.name), configured_name) > 0;
+  };
+  if (std::ranges::all_of(config_.nodes, has_guest)) return environment;
   auto errors = check_catalog();
   if (!errors) return std::move(errors).error();
   if (!errors->empty()) return Error{Code::Invalid, format_errors(config_, *errors)};
-  softlayer::OrderOptions order_options;
-  if (!options_.approved.empty()) {
-    // Fetch current prices: a service may be resuming with an approval that is days old.
-    auto quotes = prices(provisioner_.nodes_to_order());
-    if (!quotes) return std::move(quotes).error();
-    order_options.may_order = true;
-    order_options.approved =
-        softlayer::approved_nodes(options_.approved, make_approval(config_, *quotes));
-  }
-  if (const std::string& path = config_.softlayer.user_data; !path.empty()) {
-    auto text = read_file(path, Bytes{softlayer::kMaxUserDataBytes});
-    if (!text) return std::move(text).error();
-    if (!*text) return Error{Code::Invalid, "softlayer.user_data: " + path + ": no such file"};
-    order_options.user_data = std::move(**text);
-    const auto marked = softlayer::add_marker({}, order_options.user_data);
-    if (!marked) return Error(marked.error()).within("softlayer.user_data");
-  }
-  if (config_.softlayer.ssh_key.empty()) {
-    auto created = make_directory(options_.state_directory + "/softlayer", 0700);
-    if (created) created = local::ensure_ssh_key(private_key_path(), "skep " + config_.cluster);
-    if (!created) return std::move(created).error();
-  }
-  auto key = public_key();
-  if (!key) return std::move(key).error().within("softlayer.ssh_key");
-  auto id = softlayer::ensure_key(api_, journal_, *key, "skep " + config_.cluster);
-  if (!id) return std::move(id).error();
-  order_options.keys = {*id};
-  provisioner_.set_options(std::move(order_options));
+  if (auto options = order_options(); !options) return std::move(options).error();
   return environment;
 }
 
-Machine SoftLayerProvider::to_machine(const NodeId& node, const softlayer::Guest& guest) const {
-  return {.node = node,
-          .kind = "guest",
-          .running = false,
-          .ssh_address =
-              config_.softlayer.ssh_over_public ? guest.public_address : guest.private_address,
-          .ssh_user = "root",
-          .ssh_key = private_key_path(),
-          .private_address = guest.private_address,
-          .message = ""};
+Result<PriceQuote> SoftLayerProvider::quote(std::span<const NodeConfig> nodes) {
+  if (nodes.empty()) return PriceQuote{};
+  auto errors = check_catalog();
+  if (!errors) return std::move(errors).error();
+  if (!errors->empty()) return PriceQuote{.errors = std::move(*errors)};
+  const auto prices = softlayer::fetch_quotes(api_, config_, nodes);
+  if (!prices) return prices.error();
+  PriceQuote result{.lines = softlayer::plan_lines(*prices)};
+  for (const softlayer::Quote& price : *prices) {
+    for (const NodeId& name : price.nodes) {
+      const NodeConfig& node = *std::ranges::find(nodes, name, &NodeConfig::name);
+      result.approval[name] = approval_digest(config_, node, price, journal_.guests_bought(name));
+    }
+  }
+  return result;
 }
 
-Result<Machine> SoftLayerProvider::order(const NodeId& node) {
-  auto status = provisioner_.order(node);
+/// Reads the user data and uploads the SSH key, once.
+Result<OrderOptions> SoftLayerProvider::order_options() {
+  const std::lock_guard guard(options_mutex_);
+  if (order_options_) return *order_options_;
+  auto user_data = read_user_data(softlayer_config(config_).user_data);
+  if (!user_data) return std::move(user_data).error().within("softlayer.user_data");
+  if (auto generated = access_.generate_key(); !generated) return std::move(generated).error();
+  auto key = access_.public_key();
+  if (!key) return std::move(key).error().within("softlayer.ssh_key");
+  auto id = softlayer::ensure_key(api_, journal_, *key, "skep " + config_.cluster);
+  if (!id) return std::move(id).error();
+  order_options_ = OrderOptions{.user_data = std::move(*user_data), .keys = {*id}};
+  return *order_options_;
+}
+
+/// Succeeds only if the node needs a guest, and `approval` covers it.
+Result<OrderOptions> SoftLayerProvider::authorize(const NodeConfig& node,
+                                                  const std::string& approval) {
+  if (approval.empty() || journal_.current_purchase(node.name)) {
+    return softlayer::not_approved_error(false);
+  }
+  // Fetch the current price: a service may be resuming with an approval that is days old.
+  const auto prices = softlayer::fetch_quotes(api_, config_, std::span(&node, 1));
+  if (!prices) return prices.error();
+  const std::size_t bought = journal_.guests_bought(node.name);
+  if (approval != approval_digest(config_, node, prices->front(), bought)) {
+    return softlayer::not_approved_error(true);
+  }
+  return order_options();
+}
+
+Result<Machine> SoftLayerProvider::order(const NodeConfig& node, const std::string& approval) {
+  auto status = provisioner_.order(node, authorize(node, approval));
   if (!status) return std::move(status).error();
   if (status->step == OrderStep::Blocked) {
     return refusal(status->reason, status->message, status->explanation);
   }
-  Machine machine = to_machine(node, status->guest);
+  Machine machine = access_.to_machine(node.name, status->guest);
   machine.running = status->step == OrderStep::Ready;
   machine.message = status->message;
   return machine;
 }
 
-Result<std::vector<Machine>> SoftLayerProvider::describe() {
+Result<std::vector<Machine>> SoftLayerProvider::describe(std::span<const NodeConfig> nodes) {
   // Avoid needing credentials or the network before the first order.
-  if (!provisioner_.has_purchases()) return std::vector<Machine>{};
-  auto statuses = provisioner_.statuses();
+  if (journal_.purchases().empty()) return std::vector<Machine>{};
+  auto statuses = provisioner_.statuses(nodes);
   if (!statuses) return std::move(statuses).error();
   std::vector<Machine> result;
   for (const OrderStatus& status : *statuses) {
-    Machine machine = to_machine(status.node, status.guest);
+    Machine machine = access_.to_machine(status.node, status.guest);
     machine.running = status.step == OrderStep::Ready;
     machine.may_run = status.may_run;
+    machine.missing = status.reason == Reason::MachineNotFound;
     machine.message = full_text(status.message, status.explanation);
     result.push_back(std::move(machine));
   }
   return result;
 }
 
-std::vector<NodeId> SoftLayerProvider::purchased_nodes() {
-  std::set<NodeId> nodes;
-  for (const softlayer::Purchase& purchase : journal_.purchases()) {
-    if (journal_.current_purchase(purchase.node)) nodes.insert(purchase.node);
+Result<void> SoftLayerProvider::destroy(const NodeId& node, const std::string& machine_id) {
+  const auto purchase = journal_.current_purchase(node);
+  if (purchase && !machine_id.empty() && machine_id != std::to_string(purchase->guest)) return {};
+  if (purchase && purchase->state == softlayer::PurchaseState::Unknown) {
+    // Without an approval, order() only searches. The next call cancels what it has found.
+    const auto search = order({.name = node}, "");
+    return search ? Error{Code::Unavailable, search->message} : search.error();
   }
-  return {nodes.begin(), nodes.end()};
+  const auto targets = canceller_.find_guests(std::span(&node, 1));
+  if (!targets) return targets.error();
+  for (const softlayer::CancelTarget& target : *targets) {
+    // cancel() would wait, but provisioning takes too long to occupy a worker.
+    if (!target.guest.transaction.empty()) {
+      return Error{Code::Unavailable, softlayer::describe(target.guest) +
+                                          " is still billed, and cannot be cancelled during " +
+                                          target.guest.transaction};
+    }
+    if (auto cancelled = canceller_.cancel(target); !cancelled) return cancelled;
+    provisioner_.forget(node);
+  }
+  if (auto forgotten = forget_host_key(state_directory_, node); !forgotten) return forgotten;
+  return journal_.purchased_nodes().empty() ? remove_key() : Result<void>{};
 }
 
-Result<std::vector<softlayer::Quote>> SoftLayerProvider::prices(std::span<const NodeId> nodes) {
-  return softlayer::fetch_quotes(api_, config_, nodes);
-}
-
-std::string SoftLayerProvider::generated_key_fingerprint() const {
-  if (!config_.softlayer.ssh_key.empty()) return "";
-  const auto key = public_key();
-  return key ? key->fingerprint : "";
-}
-
+/// Removes the cluster's SSH key from the account, if Skep added it.
 Result<void> SoftLayerProvider::remove_key() {
-  auto key = public_key();
+  const std::lock_guard guard(options_mutex_);
+  order_options_.reset();
+  const auto key = access_.public_key();
   // If there is no public key, none was uploaded.
   if (!key) return {};
   return softlayer::remove_key(api_, journal_, key->fingerprint);
+}
+
+Result<Inventory> SoftLayerProvider::discover() {
+  return account_.discover(config_.nodes, clock_.now().utc);
+}
+
+Result<std::vector<Prerequisite>> SoftLayerProvider::check() {
+  const auto errors = check_catalog();
+  if (!errors) return errors.error();
+  std::vector<Prerequisite> results{{"SoftLayer", "credentials accepted"}};
+  for (const Diagnostic& item : *errors) {
+    results.push_back(
+        {config_.path + ":" + std::to_string(item.line), item.key + ": " + item.message, false});
+  }
+  if (!errors->empty()) return results;
+  const auto prices = softlayer::fetch_quotes(api_, config_, config_.nodes);
+  if (!prices) return prices.error();
+  for (const softlayer::Quote& price : *prices) {
+    results.push_back(
+        {"price", softlayer::describe(price.shape) + ": " + softlayer::describe(price)});
+  }
+  return results;
 }
 
 }  // namespace skep::coordinator

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -10,56 +12,45 @@
 #include "common/random.h"
 #include "coordinator/config/config.h"
 #include "coordinator/providers/provider.h"
-#include "coordinator/providers/softlayer/approval.h"
+#include "coordinator/providers/softlayer/access.h"
+#include "coordinator/providers/softlayer/account.h"
 #include "coordinator/providers/softlayer/cancel.h"
-#include "coordinator/providers/softlayer/keys.h"
-#include "coordinator/providers/softlayer/price.h"
 #include "coordinator/providers/softlayer/provisioner.h"
 
 namespace skep::coordinator {
 
 class SoftLayerProvider : public Provider {
  public:
-  struct Options {
-    std::string state_directory;        // The absolute path of .skep.
-    softlayer::OrderApproval approved;  // Only these orders are placed.
-  };
-
   /// `config` must outlive the provider. `ledger` must be a separate connection to the cluster's
   /// database, because worker threads write purchases to it.
-  SoftLayerProvider(const Config& config, std::unique_ptr<Ledger> ledger, Options options);
+  SoftLayerProvider(const Config& config, std::unique_ptr<Ledger> ledger,
+                    std::string state_directory);
   ~SoftLayerProvider() override;
 
-  /// Checks the catalog and the approval, and uploads the SSH key. Makes no API call if there is
+  /// Checks the catalog and uploads the SSH key. Makes no API call if there is
   /// nothing to order. Fails with Code::Denied for bad credentials, and with Code::Invalid if
   /// skep.yaml asks for something that SoftLayer does not offer.
   Result<ProviderEnvironment> prepare() override;
+  Result<PriceQuote> quote(std::span<const NodeConfig> nodes) override;
   /// Does not wait for provisioning: the machine is not `running` until its guest is ready.
-  Result<Machine> order(const NodeId& node) override;
-  Result<std::vector<Machine>> describe() override;
-
-  /// Returns the nodes for which `skep up` would order a guest.
-  std::vector<NodeId> nodes_to_order() { return provisioner_.nodes_to_order(); }
-  /// Returns the nodes with an active or unknown purchase, even if skep.yaml no longer lists them.
-  std::vector<NodeId> purchased_nodes();
-  Result<std::vector<softlayer::Quote>> prices(std::span<const NodeId> nodes);
-  /// Returns an error for each setting that SoftLayer does not offer.
-  Result<std::vector<Diagnostic>> check_catalog();
-
-  softlayer::Canceller& canceller() { return canceller_; }
-  /// Removes the cluster's SSH key from the account, if Skep added it.
-  Result<void> remove_key();
-  /// Returns the fingerprint of the SSH key that Skep generated for the cluster.
-  /// Returns "" if no key has been generated or the operator's own key is used.
-  std::string generated_key_fingerprint() const;
-  Machine to_machine(const NodeId& node, const softlayer::Guest& guest) const;
+  Result<Machine> order(const NodeConfig& node, const std::string& approval) override;
+  Result<std::vector<Machine>> describe(std::span<const NodeConfig> nodes) override;
+  /// A machine's ID is its guest's. Destroying the last one also removes the uploaded SSH key.
+  Result<void> destroy(const NodeId& node, const std::string& machine_id) override;
+  Result<Inventory> discover() override;
+  /// Checks the credentials, and that SoftLayer offers every configured guest.
+  Result<std::vector<Prerequisite>> check() override;
+  BillingAccount* billing_account() override { return &account_; }
 
  private:
-  Result<softlayer::PublicKey> public_key() const;
-  std::string private_key_path() const;
+  /// Returns an error for each setting that SoftLayer does not offer.
+  Result<std::vector<Diagnostic>> check_catalog();
+  Result<softlayer::OrderOptions> order_options();
+  Result<softlayer::OrderOptions> authorize(const NodeConfig& node, const std::string& approval);
+  Result<void> remove_key();
 
   const Config& config_;
-  const Options options_;
+  const std::string state_directory_;
   const std::unique_ptr<Ledger> ledger_;
   SystemClock clock_;
   SystemRandom random_;
@@ -68,6 +59,11 @@ class SoftLayerProvider : public Provider {
   softlayer::OrderJournal journal_;
   softlayer::Provisioner provisioner_;
   softlayer::Canceller canceller_;
+  const softlayer::GuestAccess access_;
+  softlayer::Account account_;
+
+  std::mutex options_mutex_;
+  std::optional<softlayer::OrderOptions> order_options_;
 };
 
 }  // namespace skep::coordinator

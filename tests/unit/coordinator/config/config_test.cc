@@ -9,6 +9,8 @@
 #include "coordinator/config/host_name.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/config/spelling.h"
+#include "coordinator/providers/registry.h"
+#include "coordinator/providers/softlayer/config.h"
 #include "tests/support/golden.h"
 
 namespace skep::coordinator {
@@ -36,16 +38,48 @@ std::string only_error(const std::string& text) {
 
 constexpr const char* kMinimal = "cluster: vega\nnodes: [sw1, sw2, sw3]\n";
 
+TEST(ConfigTest, RejectsAnOptionInTwoSpellings) {
+  const auto parsed = parse_config(
+      "skep.yaml", "cluster: vega\nnodes: [sw1]\ngalera: {settings: {back-log: 5, back_log: 6}}\n");
+  EXPECT_EQ(parsed.errors.size(), 1U);
+}
+
+TEST(ConfigTest, VersionIsAReleaseSeriesThatMatchesTheImage) {
+  const auto with = [](const std::string& galera) {
+    return parse_config("skep.yaml", "cluster: vega\nnodes: [sw1]\ngalera: {" + galera + "}\n");
+  };
+  EXPECT_EQ(with("version: 10.10").config.galera.series, "10.10");
+  EXPECT_EQ(with("version: '11.8', image: 'mariadb:11.8.3'").errors.size(), 0U);
+  EXPECT_EQ(with("version: 11.8.3").errors.size(), 1U);
+  EXPECT_EQ(with("version: 11.8, image: 'mariadb:10.11'").errors.size(), 1U);
+}
+
+TEST(ConfigTest, LeavesSpaceForTheNamesOfReplacements) {
+  EXPECT_THAT(only_error("cluster: vega\nnodes: [sw1-gen2]\n"), HasSubstr("reserved"));
+  EXPECT_THAT(only_error("cluster: vega\nnodes: [" + std::string(57, 'a') + "]\n"),
+              HasSubstr("too long"));
+}
+
+TEST(ConfigTest, AllowsOneArbitratorBesideTwoDataNodes) {
+  const std::string start = "cluster: vega\nnodes: [{name: sw1, role: arbitrator}, sw2";
+  const ParsedConfig parsed = parse_config("vega.yaml", start + ", sw3]\n");
+  ASSERT_THAT(parsed.errors, IsEmpty());
+  EXPECT_EQ(parsed.config.nodes[0].role, NodeRole::Arbitrator);
+  EXPECT_EQ(parsed.config.nodes[1].role, NodeRole::Data);
+  EXPECT_THAT(only_error(start + "]\n"), HasSubstr("at least two data nodes"));
+  EXPECT_THAT(only_error(start + ", {name: sw3, role: arbitrator}]\n"), HasSubstr("only one"));
+}
+
 TEST(ConfigTest, FillsEveryDefault) {
   const ParsedConfig parsed = parse_config("vega.yaml", kMinimal);
   ASSERT_THAT(parsed.errors, IsEmpty());
   EXPECT_THAT(parsed.warnings, IsEmpty());
   const Config& config = parsed.config;
-  EXPECT_EQ(config.provider, ProviderKind::Local);
+  EXPECT_EQ(config.provider, "local");
   ASSERT_EQ(config.nodes.size(), 3U);
   EXPECT_EQ(config.nodes[2].name.value, "sw3");
   EXPECT_EQ(config.nodes[2].line, 2);
-  EXPECT_EQ(config.galera.image, "skep/mariadb:10.11");
+  EXPECT_EQ(config.galera.image, "");
   EXPECT_EQ(config.galera.cluster_name, "vega");
   EXPECT_EQ(config.consul.image, "skep/consul:1.8.7");
   EXPECT_EQ(config.probe_image, "skep/probe:1");
@@ -280,27 +314,24 @@ TEST(ConfigTest, RejectsOversizedInputAndAliases) {
 }
 
 TEST(ConfigTest, EveryStarterIsValid) {
-  for (const ProviderKind provider :
-       {ProviderKind::Local, ProviderKind::Hosts, ProviderKind::SoftLayer}) {
-    const ParsedConfig parsed = parse_config("skep.yaml", starter_config(provider, "vega"));
+  for (const ProviderType* provider : provider_types()) {
+    const ParsedConfig parsed = parse_config("skep.yaml", starter_config(*provider, "vega"));
     EXPECT_THAT(locations(parsed.errors), IsEmpty());
-    EXPECT_EQ(parsed.config.provider, provider);
+    EXPECT_EQ(parsed.config.provider, provider->name());
   }
 }
 
-class StarterTest : public testing::TestWithParam<ProviderKind> {};
+class StarterTest : public testing::TestWithParam<const char*> {};
 
 TEST_P(StarterTest, IsValidWithAllSettingsUncommented) {
-  std::string text = starter_config(GetParam(), "vega");
+  std::string text = starter_config(provider_type(GetParam()), "vega");
   for (auto at = text.find("\n# "); at != std::string::npos; at = text.find("\n# ", at + 1)) {
     text.erase(at + 1, 2);
   }
   EXPECT_THAT(locations(parse_config("skep.yaml", text).errors), IsEmpty()) << text;
 }
 
-INSTANTIATE_TEST_SUITE_P(Providers, StarterTest,
-                         testing::Values(ProviderKind::Local, ProviderKind::Hosts,
-                                         ProviderKind::SoftLayer));
+INSTANTIATE_TEST_SUITE_P(Providers, StarterTest, testing::Values("local", "hosts", "softlayer"));
 
 constexpr const char* kGuests = R"(cluster: vega
 provider: softlayer
@@ -334,7 +365,7 @@ TEST(ConfigTest, ReadsEveryKeyOfAGuest) {
   const ParsedConfig parsed = parse_config("vega.yaml", kGuests);
   ASSERT_THAT(locations(parsed.errors), IsEmpty());
   const Config& config = parsed.config;
-  const GuestShape& first = config.nodes[0].guest;
+  const GuestShape& first = guest_shape(config.nodes[0]);
   EXPECT_EQ(first.datacenter, "tor01");
   EXPECT_EQ(first.cores, 4U);
   EXPECT_EQ(first.memory, gib(8));
@@ -344,23 +375,25 @@ TEST(ConfigTest, ReadsEveryKeyOfAGuest) {
   EXPECT_EQ(first.nic_mbps, 1000U);
   EXPECT_EQ(first.public_vlan, 1111111U);
   EXPECT_EQ(first.lines.at("os"), 11);
-  EXPECT_EQ(config.nodes[1].guest.datacenter, "mon01");
-  EXPECT_EQ(config.nodes[1].guest.lines.at("datacenter"), 5);
-  EXPECT_EQ(config.nodes[1].guest.os, "UBUNTU_LATEST_64");
-  EXPECT_EQ(config.nodes[2].guest.flavor, "B1_2X4X25");
-  EXPECT_THAT(config.nodes[2].guest.disks_gb, ElementsAre(100U, 200U));
-  EXPECT_FALSE(first.same_as(config.nodes[1].guest));
-  EXPECT_EQ(config.softlayer.extra.at("dedicatedAccountHostOnlyFlag"), "true");
-  EXPECT_EQ(config.softlayer.extra.at("supplementalCreateObjectOptions.bootMode"), "\"HVM\"");
-  EXPECT_EQ(config.softlayer.extra.at("placementGroupId"), "4711");
-  EXPECT_EQ(config.softlayer.extra.at("notes"), "\"007\"") << "007 is not a valid JSON number";
+  EXPECT_EQ(guest_shape(config.nodes[1]).datacenter, "mon01");
+  EXPECT_EQ(guest_shape(config.nodes[1]).lines.at("datacenter"), 5);
+  EXPECT_EQ(guest_shape(config.nodes[1]).os, "UBUNTU_LATEST_64");
+  EXPECT_EQ(guest_shape(config.nodes[2]).flavor, "B1_2X4X25");
+  EXPECT_THAT(guest_shape(config.nodes[2]).disks_gb, ElementsAre(100U, 200U));
+  EXPECT_FALSE(first.same_as(guest_shape(config.nodes[1])));
+  EXPECT_EQ(softlayer_config(config).extra.at("dedicatedAccountHostOnlyFlag"), "true");
+  EXPECT_EQ(softlayer_config(config).extra.at("supplementalCreateObjectOptions.bootMode"),
+            "\"HVM\"");
+  EXPECT_EQ(softlayer_config(config).extra.at("placementGroupId"), "4711");
+  EXPECT_EQ(softlayer_config(config).extra.at("notes"), "\"007\"")
+      << "007 is not a valid JSON number";
   EXPECT_EQ(config.overlay_subnet, "172.30.0.0/24");
 }
 
 // The nodes would reject btrfs only after their guests were paid for.
 TEST(ConfigTest, EnterpriseLinuxGuestsUseXfs) {
   using protocol::FileSystem;
-  const std::string text = starter_config(ProviderKind::SoftLayer, "vega");
+  const std::string text = starter_config(provider_type("softlayer"), "vega");
   EXPECT_EQ(parse_config("f", text).config.disk.file_system, FileSystem::Xfs);
   const ParsedConfig btrfs = parse_config("f", text + "disks: {file_system: btrfs}\n");
   ASSERT_EQ(btrfs.errors.size(), 1U);
@@ -408,7 +441,7 @@ TEST(ConfigTest, AllowsPlainHttpOnlyToLoopback) {
 }
 
 TEST(ConfigTest, SurvivesAnyInput) {
-  const std::string good = starter_config(ProviderKind::Hosts, "vega") +
+  const std::string good = starter_config(provider_type("hosts"), "vega") +
                            "extra: {a: [1, {b: c}], d: \"x\\ty\", e: 'z'}\n";
   constexpr std::uint64_t kSeed = 20261123;
   SCOPED_TRACE("seed " + std::to_string(kSeed));

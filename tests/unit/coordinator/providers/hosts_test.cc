@@ -4,6 +4,10 @@
 
 #include <gtest/gtest.h>
 
+#include "common/files.h"
+#include "coordinator/ssh/ssh_installer.h"
+#include "tests/support/temp_directory.h"
+
 namespace skep::coordinator {
 namespace hosts_test {
 
@@ -24,9 +28,9 @@ Config two_hosts() {
 
 TEST(Hosts, DescribesConfiguredMachines) {
   const Config config = two_hosts();
-  HostsProvider provider(config);
+  HostsProvider provider(config, "");
 
-  const auto all = provider.describe();
+  const auto all = provider.describe(config.nodes);
 
   ASSERT_TRUE(all);
   ASSERT_EQ(all->size(), 2U);
@@ -41,7 +45,7 @@ TEST(Hosts, DescribesConfiguredMachines) {
 TEST(Hosts, UsesRelay) {
   const Config config = two_hosts();
 
-  const auto environment = HostsProvider(config).prepare();
+  const auto environment = HostsProvider(config, "").prepare();
 
   ASSERT_TRUE(environment);
   EXPECT_EQ(environment->private_subnet, "10.0.8.0/24");
@@ -49,13 +53,25 @@ TEST(Hosts, UsesRelay) {
   EXPECT_TRUE(environment->registry.empty());
 }
 
-TEST(Hosts, RejectsUnlistedNode) {
+TEST(Hosts, RejectsNodeWithoutAddress) {
   const Config config = two_hosts();
 
-  const auto machine = HostsProvider(config).order(NodeId("sw9"));
+  const auto machine = HostsProvider(config, "").order({.name = NodeId("sw9")}, "");
 
   ASSERT_FALSE(machine);
   EXPECT_EQ(machine.error().code, Code::NotFound);
+}
+
+TEST(Hosts, DestroyForgetsTheHostKey) {
+  const Config config = two_hosts();
+  const test::TempDirectory directory;
+  const std::string pinned = install::known_hosts_path(directory.path(), NodeId("sw1"));
+  ASSERT_TRUE(replace_file(pinned, "sw1 ssh-ed25519 AAAA\n"));
+  HostsProvider provider(config, directory.path());
+
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE(provider.destroy(NodeId("sw1"), "203.0.113.5:2222"));
+
+  EXPECT_FALSE(read_file(pinned)->has_value());
 }
 
 }  // namespace hosts_test

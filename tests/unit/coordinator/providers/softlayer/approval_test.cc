@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <set>
+
 namespace skep::coordinator::softlayer {
 namespace approval_test {
 
@@ -12,24 +14,33 @@ using testing::IsEmpty;
 class ApprovalTest : public testing::Test {
  protected:
   ApprovalTest() {
-    config.softlayer.domain = "example.com";
+    softlayer_config(config).domain = "example.com";
     for (const char* name : {"sw1", "sw2"}) {
       NodeConfig node;
       node.name = NodeId(name);
-      node.guest.datacenter = "tor01";
+      guest_shape(node).datacenter = "tor01";
       config.nodes.push_back(node);
       quote.nodes.push_back(node.name);
     }
     quote.recurring = 2'170;
     quote.currency = "USD";
-    approved = current();
+    for (const NodeConfig& node : config.nodes) approved.insert(digest(node));
   }
-  OrderApproval current() const { return make_approval(config, std::vector<Quote>{quote}); }
-  std::set<NodeId> still_approved() const { return approved_nodes(approved, current()); }
+  std::string digest(const NodeConfig& node) const {
+    return approval_digest(config, node, quote, guests_bought);
+  }
+  std::set<NodeId> still_approved() const {
+    std::set<NodeId> nodes;
+    for (const NodeConfig& node : config.nodes) {
+      if (approved.contains(digest(node))) nodes.insert(node.name);
+    }
+    return nodes;
+  }
 
   Config config;
   Quote quote;
-  OrderApproval approved;
+  std::size_t guests_bought = 0;
+  std::set<std::string> approved;
 };
 
 TEST_F(ApprovalTest, RemainsValidIfNothingChanged) {
@@ -51,12 +62,12 @@ TEST_F(ApprovalTest, IsInvalidatedByAnyPriceChange) {
 }
 
 TEST_F(ApprovalTest, IsInvalidatedOnlyForChangedOrders) {
-  config.nodes[1].guest.disks_gb = {1000};
+  guest_shape(config.nodes[1]).disks_gb = {1000};
   EXPECT_THAT(still_approved(), ElementsAre(NodeId("sw1")));
-  config.nodes[1].guest.disks_gb = {25};
-  config.nodes[0].guest.nic_mbps = 1000;
+  guest_shape(config.nodes[1]).disks_gb = {25};
+  guest_shape(config.nodes[0]).nic_mbps = 1000;
   EXPECT_THAT(still_approved(), ElementsAre(NodeId("sw2")));
-  config.softlayer.extra["dedicatedAccountHostOnlyFlag"] = "true";
+  softlayer_config(config).extra["dedicatedAccountHostOnlyFlag"] = "true";
   EXPECT_THAT(still_approved(), IsEmpty());
 }
 
@@ -67,8 +78,9 @@ TEST_F(ApprovalTest, DoesNotCoverAddedNode) {
   EXPECT_THAT(still_approved(), ElementsAre(NodeId("sw1"), NodeId("sw2")));
 }
 
-TEST_F(ApprovalTest, EmptyApprovalCoversNothing) {
-  EXPECT_THAT(approved_nodes({}, current()), IsEmpty());
+TEST_F(ApprovalTest, IsUsedUpByAPurchase) {
+  guests_bought = 1;
+  EXPECT_THAT(still_approved(), IsEmpty());
 }
 
 }  // namespace approval_test

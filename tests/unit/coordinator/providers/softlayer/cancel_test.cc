@@ -50,7 +50,7 @@ class NewGuestClient : public HttpClient {
 void expect_cancelled(int hidden, Utc ordered) {
   Config config;
   config.cluster = "vega";
-  config.softlayer.domain = "example.com";
+  softlayer_config(config).domain = "example.com";
   const auto ledger = make_memory_ledger();
   OrderJournal journal(*ledger);
   const NodeId node("sw1");
@@ -63,7 +63,7 @@ void expect_cancelled(int hidden, Utc ordered) {
   ApiClient service(client, deps, []() -> Result<Credentials> {
     return Credentials{.user = "skep", .key = Secret("key")};
   });
-  Canceller cancel(config, *ledger, service, deps);
+  Canceller cancel(config, journal, service, deps);
 
   const auto targets = cancel.find_guests(std::array{node});
   ASSERT_TRUE(targets);

@@ -11,8 +11,9 @@ namespace catalog_test {
 
 TEST(CatalogTest, RejectsExtraPropertyThatSkepManages) {
   Config config;
-  config.softlayer.extra = {{"dedicatedAccountHostOnlyFlag", "true"}, {"domain", "\"other.com\""}};
-  config.softlayer.lines["extra.domain"] = 12;
+  softlayer_config(config).extra = {{"dedicatedAccountHostOnlyFlag", "true"},
+                                    {"domain", "\"other.com\""}};
+  softlayer_config(config).lines["extra.domain"] = 12;
 
   const auto errors = check_catalog(config, Json::object(), Json::array());
 

@@ -14,9 +14,9 @@
 #include "common/files.h"
 #include "common/log.h"
 #include "common/processes.h"
+#include "coordinator/providers/softlayer/approval.h"
 #include "coordinator/providers/softlayer/curl_client.h"
 #include "coordinator/providers/softlayer/softlayer.h"
-#include "coordinator/runtime/state/adopt_guests.h"
 #include "tests/fakes/softlayer/server.h"
 #include "tests/support/temp_directory.h"
 
@@ -35,37 +35,44 @@ class SoftLayerHttpTest : public testing::Test {
     service.fingerprint = lab::md5_fingerprint;
     config.path = "vega.yaml";
     config.cluster = "vega";
-    config.provider = ProviderKind::SoftLayer;
-    config.softlayer.domain = "example.com";
-    config.softlayer.endpoint = server.base();
-    config.softlayer.credentials.file = directory.path() + "/cred";
-    config.softlayer.shape.datacenter = "tor01";
+    config.provider = "softlayer";
+    softlayer_config(config).domain = "example.com";
+    softlayer_config(config).endpoint = server.base();
+    softlayer_config(config).credentials.file = directory.path() + "/cred";
+    softlayer_config(config).shape.datacenter = "tor01";
     for (const char* name : {"sw1", "sw2"}) {
       NodeConfig node;
       node.name = NodeId(name);
-      node.guest = config.softlayer.shape;
+      guest_shape(node) = softlayer_config(config).shape;
       config.nodes.push_back(node);
     }
-    EXPECT_TRUE(replace_file(config.softlayer.credentials.file,
+    EXPECT_TRUE(replace_file(softlayer_config(config).credentials.file,
                              std::string("username = skep\napi_key = ") + kSecretKey + "\n", 0600));
   }
 
   std::unique_ptr<SoftLayerProvider> provider_with(OrderApproval approved) {
+    approval = std::move(approved);
     auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
     EXPECT_TRUE(ledger);
-    return std::make_unique<SoftLayerProvider>(
-        config, std::move(*ledger),
-        SoftLayerProvider::Options{.state_directory = directory.path(),
-                                   .approved = std::move(approved)});
+    return std::make_unique<SoftLayerProvider>(config, std::move(*ledger), directory.path());
   }
-  /// Approves all outstanding orders at their current prices.
+  /// Approves a new guest for every node at its current price.
   OrderApproval approve() {
-    const auto unapproved = provider_with({});
-    const auto quotes = unapproved->prices(unapproved->nodes_to_order());
-    EXPECT_TRUE(quotes) << (quotes ? "" : quotes.error().message);
-    return quotes ? make_approval(config, *quotes) : OrderApproval{};
+    const auto quote = provider_with({})->quote(config.nodes);
+    EXPECT_TRUE(quote) << (quote ? "" : quote.error().message);
+    return quote ? quote->approval : OrderApproval{};
   }
   std::unique_ptr<SoftLayerProvider> provider() { return provider_with(approve()); }
+  /// Orders a configured node with the latest approval.
+  Result<Machine> order(Provider& cloud, const NodeId& name) {
+    return cloud.order(*std::ranges::find(config.nodes, name, &NodeConfig::name), approval[name]);
+  }
+  void finish_provisioning() {
+    constexpr Duration kLongEnough{20 * 60'000};
+    server.advance(kLongEnough);
+    skipped += kLongEnough;
+  }
+  std::size_t billed() { return service.billed(clock.now().tick + skipped).size(); }
   /// Injects `fault` into the next call whose URL contains `text`.
   void inject_once(std::string text, ApiFault fault) {
     server.locked([&] {
@@ -81,7 +88,7 @@ class SoftLayerHttpTest : public testing::Test {
   ApiClient make_api(HttpClient& client) {
     return {client,
             {.clock = clock, .random = random, .sleep = [this](Duration) { ++sleeps; }},
-            [this] { return load_credentials(config.softlayer.credentials); }};
+            [this] { return load_credentials(softlayer_config(config).credentials); }};
   }
 
   test::TempDirectory directory;
@@ -90,46 +97,110 @@ class SoftLayerHttpTest : public testing::Test {
   Config config;
   SystemClock clock;
   SystemRandom random;
+  OrderApproval approval;
+  Duration skipped{0};
   int sleeps = 0;
 };
 
 TEST_F(SoftLayerHttpTest, PricesOrdersOnceAndCancels) {
   const auto cloud = provider();
-  const auto prices = cloud->prices(cloud->nodes_to_order());
+  const auto prices = cloud->quote(config.nodes);
   ASSERT_TRUE(prices) << prices.error().message;
-  ASSERT_EQ(prices->size(), 1U);
-  EXPECT_THAT(describe(prices->front()), HasSubstr("USD an hour each"));
+  ASSERT_EQ(prices->lines.size(), 2U);
+  EXPECT_THAT(prices->lines.back().detail, HasSubstr("USD an hour each"));
   ASSERT_TRUE(cloud->prepare());
   for (int i = 0; i < 2; ++i) {
     for (const auto& node : config.nodes) {
-      const auto machine = cloud->order(node.name);
+      const auto machine = order(*cloud, node.name);
       ASSERT_TRUE(machine) << machine.error().message;
       EXPECT_FALSE(machine->running);
     }
   }
   EXPECT_EQ(service.orders(), 2U);
   EXPECT_EQ(service.keys().size(), 1U);
-  server.advance(Duration{20 * 60'000});
+  finish_provisioning();
   // A new process finds the guests in the ledger and cancels them.
   const auto other = provider();
-  EXPECT_TRUE(other->nodes_to_order().empty());
-  const std::vector<NodeId> nodes{NodeId("sw1"), NodeId("sw2")};
-  const auto targets = other->canceller().find_guests(nodes);
-  ASSERT_TRUE(targets);
-  for (const CancelTarget& guest : *targets) ASSERT_TRUE(other->canceller().cancel(guest));
-  ASSERT_TRUE(other->remove_key());
-  EXPECT_TRUE(service.billed(clock.now().tick + Duration{20 * 60'000}).empty());
+  EXPECT_EQ(other->billing_account()->purchased_nodes().size(), 2U);
+  for (const auto& node : config.nodes) ASSERT_TRUE(other->destroy(node.name, ""));
+  EXPECT_EQ(billed(), 0U);
   EXPECT_TRUE(service.keys().empty());
+}
+
+TEST_F(SoftLayerHttpTest, OrdersASuccessorThatIsNotInTheFile) {
+  const auto cloud = provider();
+  ASSERT_TRUE(order(*cloud, NodeId("sw2")));
+  std::vector<NodeConfig> successors{config.nodes[0], config.nodes[1]};
+  successors[0].name = NodeId("sw1-gen2");
+  successors[1].name = NodeId("sw2-gen2");
+  guest_shape(successors[1]).cores = 2;
+  const auto quote = cloud->quote(successors);
+  ASSERT_TRUE(quote);
+  const auto buy = [&](const NodeConfig& node) {
+    return cloud->order(node, quote->approval.at(node.name));
+  };
+
+  for (int i = 0; i < 2; ++i) ASSERT_TRUE(buy(successors[1]));
+  EXPECT_NE(cloud->describe(successors)->at(0).id, "");
+
+  // The last poll is recent, but did not ask for this name.
+  server.locked([&] { service.add_guest("sw1-gen2", "example.com", "x", clock.now().tick); });
+  const auto conflict = buy(successors[0]);
+  ASSERT_FALSE(conflict);
+  EXPECT_EQ(conflict.error().reason, Reason::MachineNameConflict);
+  EXPECT_EQ(service.orders(), 2U);
+}
+
+TEST_F(SoftLayerHttpTest, ReplacesAGuestInPlaceOnlyOnce) {
+  const NodeId node("sw1");
+  const auto cloud = provider();
+  ASSERT_TRUE(order(*cloud, node));
+  finish_provisioning();
+  const std::string old_id = order(*cloud, node)->id;
+  const OrderApproval replacement = cloud->quote(config.nodes)->approval;
+
+  for (int i = 0; i < 2; ++i) ASSERT_TRUE(cloud->destroy(node, old_id));
+  EXPECT_TRUE(cloud->describe(config.nodes)->empty());
+  const auto used_up = order(*cloud, node);
+  ASSERT_FALSE(used_up);
+  EXPECT_EQ(used_up.error().reason, Reason::OrderNotApproved);
+
+  approval = replacement;
+  ASSERT_TRUE(order(*cloud, node));
+  finish_provisioning();
+  ASSERT_TRUE(cloud->destroy(node, old_id));
+  EXPECT_EQ(billed(), 1U) << "the new guest has another ID";
+  EXPECT_EQ(service.keys().size(), 1U);
+}
+
+TEST_F(SoftLayerHttpTest, DestroysAnAbandonedOrderWhoseReplyWasLost) {
+  const NodeId node("sw1");
+  const auto cloud = provider();
+  inject_once("Virtual_Guest/createObject", ApiFault::LostAfter);
+  ASSERT_THAT(order(*cloud, node)->message, HasSubstr("no clear response"));
+  server.advance(Duration{90'000});  // Into the first provisioning transaction.
+
+  for (const char* stage : {"searching", "provisioning"}) {
+    const auto early = cloud->destroy(node, "");
+    ASSERT_FALSE(early) << stage;
+    EXPECT_EQ(early.error().code, Code::Unavailable) << stage;
+  }
+  finish_provisioning();
+
+  EXPECT_TRUE(cloud->destroy(node, ""));
+  finish_provisioning();
+  EXPECT_EQ(billed(), 0U);
+  EXPECT_EQ(service.orders(), 1U);
 }
 
 TEST_F(SoftLayerHttpTest, FindsGuestAfterLostReplyWithoutOrderingAgain) {
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
   inject_once("createObject", ApiFault::LostAfter);
-  const auto lost = cloud->order(NodeId("sw1"));
+  const auto lost = order(*cloud, NodeId("sw1"));
   ASSERT_TRUE(lost) << lost.error().message;
   EXPECT_THAT(lost->message, HasSubstr("no clear response"));
-  const auto found = cloud->order(NodeId("sw1"));
+  const auto found = order(*cloud, NodeId("sw1"));
   ASSERT_TRUE(found) << found.error().message;
   EXPECT_THAT(found->message, HasSubstr("guest 10"));
   EXPECT_EQ(service.orders(), 1U);
@@ -140,20 +211,20 @@ TEST_F(SoftLayerHttpTest, UnknownOutcomeSurvivesRestart) {
     const auto cloud = provider();
     ASSERT_TRUE(cloud->prepare());
     inject_once("createObject", ApiFault::EmptyBefore);
-    ASSERT_TRUE(cloud->order(NodeId("sw1")));
+    ASSERT_TRUE(order(*cloud, NodeId("sw1")));
   }
   const auto other = provider();
-  const auto again = other->order(NodeId("sw1"));
+  const auto again = order(*other, NodeId("sw1"));
   ASSERT_TRUE(again) << again.error().message;
   EXPECT_THAT(again->message, HasSubstr("not known yet"));
   EXPECT_EQ(service.orders(), 0U);
-  ASSERT_TRUE(other->canceller().settle_as_not_bought(NodeId("sw1"), "anna"));
+  ASSERT_TRUE(other->billing_account()->settle_as_not_bought(NodeId("sw1"), "anna"));
   // The approval was given while the first order was unsettled, so it does not cover a new one.
   ASSERT_TRUE(other->prepare());
-  EXPECT_FALSE(other->order(NodeId("sw1")));
+  EXPECT_FALSE(order(*other, NodeId("sw1")));
   const auto approved = provider();
   ASSERT_TRUE(approved->prepare());
-  ASSERT_TRUE(approved->order(NodeId("sw1")));
+  ASSERT_TRUE(order(*approved, NodeId("sw1")));
   EXPECT_EQ(service.orders(), 1U);
 }
 
@@ -162,18 +233,19 @@ TEST_F(SoftLayerHttpTest, RefusesToSettleOrderWithForeignGuest) {
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
   inject_once("createObject", ApiFault::LostBefore);
-  ASSERT_TRUE(cloud->order(node));
+  ASSERT_TRUE(order(*cloud, node));
   const auto add_foreign = [&](const char* user_data) {
     GuestId guest = 0;
     server.locked(
         [&] { guest = service.add_guest("sw1", "example.com", user_data, clock.now().tick); });
     return guest;
   };
-  const auto taken = cloud->canceller().settle_as_guest(node, add_foreign("#cloud-config\n"));
+  const auto taken =
+      cloud->billing_account()->settle_as_guest(node, add_foreign("#cloud-config\n"));
   ASSERT_FALSE(taken);
   EXPECT_EQ(taken.error().code, Code::Refused);
   // Without user data to check, the operator's choice is accepted.
-  EXPECT_TRUE(cloud->canceller().settle_as_guest(node, add_foreign("")));
+  EXPECT_TRUE(cloud->billing_account()->settle_as_guest(node, add_foreign("")));
 }
 
 TEST_F(SoftLayerHttpTest, RetriesReadsAfterTransientFaults) {
@@ -300,7 +372,7 @@ TEST_F(SoftLayerHttpTest, VerifiesTlsAgainstConfiguredCa) {
 }
 
 TEST_F(SoftLayerHttpTest, ObtainsAndRenewsToken) {
-  ASSERT_TRUE(replace_file(config.softlayer.credentials.file,
+  ASSERT_TRUE(replace_file(softlayer_config(config).credentials.file,
                            std::string("iam_api_key = ") + kSecretKey + "\n", 0600));
   service.bearer = "token-1";
   server.token_response =
@@ -318,9 +390,9 @@ TEST_F(SoftLayerHttpTest, ObtainsAndRenewsToken) {
 }
 
 TEST_F(SoftLayerHttpTest, ReportsWrongCredentialsWithoutRetryingOrQuotingThem) {
-  ASSERT_TRUE(replace_file(config.softlayer.credentials.file,
+  ASSERT_TRUE(replace_file(softlayer_config(config).credentials.file,
                            "username = skep\napi_key = PLANTED-wrong\n", 0600));
-  config.softlayer.lines["credentials"] = 7;
+  softlayer_config(config).lines["credentials"] = 7;
   const auto environment = provider_with({})->prepare();
   ASSERT_FALSE(environment);
   EXPECT_EQ(environment.error().code, Code::Denied);
@@ -331,8 +403,8 @@ TEST_F(SoftLayerHttpTest, ReportsWrongCredentialsWithoutRetryingOrQuotingThem) {
 }
 
 TEST_F(SoftLayerHttpTest, ReportsMissingCredentialsWithoutCallingApi) {
-  config.softlayer.credentials.file = directory.path() + "/nowhere";
-  config.softlayer.lines["credentials"] = 7;
+  softlayer_config(config).credentials.file = directory.path() + "/nowhere";
+  softlayer_config(config).lines["credentials"] = 7;
   const auto environment = provider_with({})->prepare();
   ASSERT_FALSE(environment);
   EXPECT_EQ(environment.error().code, Code::Denied);
@@ -343,11 +415,11 @@ TEST_F(SoftLayerHttpTest, ReportsMissingCredentialsWithoutCallingApi) {
 }
 
 TEST_F(SoftLayerHttpTest, ReportsCatalogErrorsBeforeOrdering) {
-  config.nodes[1].guest.datacenter = "tor1";
-  config.nodes[1].guest.lines["datacenter"] = 9;
-  config.nodes[1].guest.disks_gb = {27};
-  config.nodes[0].guest.public_vlan = 2222222;
-  config.nodes[0].guest.private_vlan = 99;
+  guest_shape(config.nodes[1]).datacenter = "tor1";
+  guest_shape(config.nodes[1]).lines["datacenter"] = 9;
+  guest_shape(config.nodes[1]).disks_gb = {27};
+  guest_shape(config.nodes[0]).public_vlan = 2222222;
+  guest_shape(config.nodes[0]).private_vlan = 99;
   const auto environment = provider_with({})->prepare();
   ASSERT_FALSE(environment);
   EXPECT_EQ(environment.error().code, Code::Invalid);
@@ -361,12 +433,11 @@ TEST_F(SoftLayerHttpTest, ReportsCatalogErrorsBeforeOrdering) {
 }
 
 TEST_F(SoftLayerHttpTest, ReportsDatacenterLimitWhenPricing) {
-  config.nodes[1].guest.datacenter = "mon01";
-  config.nodes[1].guest.cores = 32;
-  config.nodes[1].guest.lines["cores"] = 12;
+  guest_shape(config.nodes[1]).datacenter = "mon01";
+  guest_shape(config.nodes[1]).cores = 32;
+  guest_shape(config.nodes[1]).lines["cores"] = 12;
   const auto unapproved = provider_with({});
-  EXPECT_TRUE(unapproved->check_catalog()->empty());
-  const auto prices = unapproved->prices(unapproved->nodes_to_order());
+  const auto prices = unapproved->quote(config.nodes);
   ASSERT_FALSE(prices);
   EXPECT_EQ(prices.error().code, Code::Invalid);
   EXPECT_THAT(prices.error().message,
@@ -378,7 +449,7 @@ TEST_F(SoftLayerHttpTest, ReportsDatacenterLimitWhenPricing) {
 TEST_F(SoftLayerHttpTest, OrdersOnlyApprovedGuests) {
   const OrderApproval approved = approve();
   const auto refused = [&](SoftLayerProvider& cloud, const char* node) {
-    const auto ordered = cloud.order(NodeId(node));
+    const auto ordered = order(cloud, NodeId(node));
     return !ordered && ordered.error().code == Code::Refused ? ordered.error().message : "";
   };
   const auto unapproved = provider_with({});
@@ -386,72 +457,84 @@ TEST_F(SoftLayerHttpTest, OrdersOnlyApprovedGuests) {
   EXPECT_THAT(refused(*unapproved, "sw1"), HasSubstr("price has not been approved"));
 
   // After the approval, one node's disk changes and another node is added.
-  config.nodes[1].guest.disks_gb = {1000};
+  guest_shape(config.nodes[1]).disks_gb = {1000};
   NodeConfig more = config.nodes[0];
   more.name = NodeId("sw3");
   config.nodes.push_back(more);
   const auto cloud = provider_with(approved);
   ASSERT_TRUE(cloud->prepare());
   EXPECT_THAT(refused(*cloud, "sw2"), HasSubstr("differs from what was approved"));
-  EXPECT_THAT(refused(*cloud, "sw3"), HasSubstr("differs from what was approved"));
+  EXPECT_THAT(refused(*cloud, "sw3"), HasSubstr("price has not been approved"));
   EXPECT_EQ(service.orders(), 0U);
-  ASSERT_TRUE(cloud->order(NodeId("sw1")));
+  ASSERT_TRUE(order(*cloud, NodeId("sw1")));
   EXPECT_EQ(service.orders(), 1U);
 }
 
 TEST_F(SoftLayerHttpTest, OrdersNothingIfPriceChanged) {
-  const auto unapproved = provider_with({});
-  auto quotes = unapproved->prices(unapproved->nodes_to_order());
+  CurlClient client({.base = server.base()});
+  ApiClient api = make_api(client);
+  auto quotes = fetch_quotes(api, config, config.nodes);
   ASSERT_TRUE(quotes);
   quotes->front().recurring -= 1;
-  const auto cloud = provider_with(make_approval(config, *quotes));
+  const auto cloud = provider_with(
+      {{NodeId("sw1"), approval_digest(config, config.nodes[0], quotes->front(), 0)}});
   ASSERT_TRUE(cloud->prepare());
-  EXPECT_FALSE(cloud->order(NodeId("sw1")));
+  EXPECT_FALSE(order(*cloud, NodeId("sw1")));
   EXPECT_EQ(service.orders(), 0U);
 }
 
 TEST_F(SoftLayerHttpTest, AdoptsMarkedGuestsAfterLedgerLoss) {
   const auto before = provider();
   ASSERT_TRUE(before->prepare());
-  for (const auto& node : config.nodes) ASSERT_TRUE(before->order(node.name));
-  server.advance(Duration{20 * 60'000});
-  const std::string key = before->generated_key_fingerprint();
-  EXPECT_NE(key, "");
+  for (const auto& node : config.nodes) ASSERT_TRUE(order(*before, node.name));
+  finish_provisioning();
   for (const char* end : {"", "-wal", "-shm"}) {
     std::filesystem::remove(directory.path() + "/ledger.db" + end);
   }
   {
     const auto lost = provider();
     ASSERT_TRUE(lost->prepare());
-    const auto stopped = lost->order(NodeId("sw1"));
+    const auto stopped = order(*lost, NodeId("sw1"));
     ASSERT_FALSE(stopped);
     EXPECT_THAT(full_text(stopped.error()), HasSubstr("skep orphans"));
   }
-  const auto guests = provider_with({})->canceller().find_orphans();
-  ASSERT_TRUE(guests);
-  ASSERT_EQ(guests->size(), 2U);
-  StateFile state{.cluster = "vega", .at = clock.now().utc, .facts = {}};
-  ASSERT_TRUE(adopt_guests(state, *guests, key));
+  const auto inventory = provider_with({})->discover();
+  ASSERT_TRUE(inventory);
+  ASSERT_EQ(inventory->machines.size(), 2U);
   {
     const auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
     ASSERT_TRUE(ledger);
-    ASSERT_TRUE((*ledger)->put(state.facts.to_updates()));
-    for (const Intent& intent : state.intents) {
+    ASSERT_TRUE((*ledger)->put(inventory->facts));
+    for (const Intent& intent : inventory->intents) {
       const auto id = (*ledger)->begin(intent);
       ASSERT_TRUE(id);
       ASSERT_TRUE((*ledger)->end(*id, intent.state, intent.outcome));
     }
   }
   const auto after = provider_with({});
-  EXPECT_TRUE(after->nodes_to_order().empty());
-  EXPECT_TRUE(after->canceller().find_orphans()->empty());
-  const auto machine = after->order(NodeId("sw1"));
+  EXPECT_EQ(after->billing_account()->purchased_nodes().size(), 2U);
+  EXPECT_TRUE(after->billing_account()->find_untracked()->empty());
+  const auto machine = order(*after, NodeId("sw1"));
   ASSERT_TRUE(machine) << machine.error().message;
   EXPECT_TRUE(machine->running);
   EXPECT_EQ(service.orders(), 2U);
   // The new ledger also records that Skep owns the SSH key.
-  ASSERT_TRUE(after->remove_key());
+  for (const auto& node : config.nodes) ASSERT_TRUE(after->destroy(node.name, ""));
   EXPECT_TRUE(service.keys().empty());
+}
+
+TEST_F(SoftLayerHttpTest, DoesNotAdoptAGuestThatWasJustCancelled) {
+  const auto before = provider();
+  for (const auto& node : config.nodes) ASSERT_TRUE(order(*before, node.name));
+  finish_provisioning();
+  ASSERT_TRUE(before->destroy(NodeId("sw2"), ""));
+
+  const auto inventory =
+      SoftLayerProvider(config, make_memory_ledger(), directory.path()).discover();
+
+  ASSERT_TRUE(inventory);
+  ASSERT_EQ(inventory->machines.size(), 1U);
+  EXPECT_EQ(inventory->machines.front().node, NodeId("sw1"));
 }
 
 // This happens if `skep cancel` runs with another account's credentials.
@@ -459,7 +542,7 @@ TEST_F(SoftLayerHttpTest, RefusesToOrderIfCancelledGuestIsStillBilled) {
   const NodeId node("sw1");
   const auto before = provider();
   ASSERT_TRUE(before->prepare());
-  ASSERT_TRUE(before->order(node));
+  ASSERT_TRUE(order(*before, node));
   {
     const auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
     ASSERT_TRUE(ledger);
@@ -470,10 +553,10 @@ TEST_F(SoftLayerHttpTest, RefusesToOrderIfCancelledGuestIsStillBilled) {
   }
   const auto after = provider();
   ASSERT_TRUE(after->prepare());
-  const auto stopped = after->order(node);
+  const auto stopped = order(*after, node);
   ASSERT_FALSE(stopped);
   EXPECT_THAT(full_text(stopped.error()), HasSubstr("skep orphans"));
-  EXPECT_EQ(after->canceller().find_orphans()->size(), 1U);
+  EXPECT_EQ(after->billing_account()->find_untracked()->size(), 1U);
   EXPECT_EQ(service.orders(), 1U);
 }
 
@@ -490,7 +573,7 @@ TEST_F(SoftLayerHttpTest, RefusesToOrderInWrongAccount) {
   record_ready(NodeId("sw1"), 77);
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
-  const auto refused = cloud->order(NodeId("sw2"));
+  const auto refused = order(*cloud, NodeId("sw2"));
   ASSERT_FALSE(refused);
   EXPECT_THAT(full_text(refused.error()), HasSubstr("in the ledger: 77 of sw1"));
   EXPECT_EQ(service.orders(), 0U);
@@ -498,7 +581,7 @@ TEST_F(SoftLayerHttpTest, RefusesToOrderInWrongAccount) {
   server.locked([&] {
     record_ready(NodeId("sw0"), service.add_guest("sw0", "example.com", "", clock.now().tick));
   });
-  ASSERT_TRUE(cloud->order(NodeId("sw2")));
+  ASSERT_TRUE(order(*cloud, NodeId("sw2")));
   EXPECT_EQ(service.orders(), 1U);
 }
 
@@ -515,7 +598,7 @@ TEST_F(SoftLayerHttpTest, DoesNotReportGuestsAsOffInWrongAccount) {
   };
   bought(NodeId("sw1"), 1);
   bought(NodeId("sw2"), 2);
-  const auto other_account = provider_with({})->describe();
+  const auto other_account = provider_with({})->describe(config.nodes);
   ASSERT_TRUE(other_account) << other_account.error().message;
   ASSERT_EQ(other_account->size(), 2U);
   for (const Machine& machine : *other_account) EXPECT_TRUE(!machine.running && machine.may_run);
@@ -523,24 +606,25 @@ TEST_F(SoftLayerHttpTest, DoesNotReportGuestsAsOffInWrongAccount) {
   GuestId here = 0;
   server.locked([&] { here = service.add_guest("sw1", "example.com", "", clock.now().tick); });
   bought(NodeId("sw1"), here);
-  const auto own_account = provider_with({})->describe();
+  const auto own_account = provider_with({})->describe(config.nodes);
   ASSERT_TRUE(own_account) << own_account.error().message;
   EXPECT_FALSE(own_account->back().may_run) << "sw2 is gone";
+  EXPECT_TRUE(own_account->back().missing);
 }
 
 TEST_F(SoftLayerHttpTest, ReusesExistingKeyAndDoesNotRemoveIt) {
   ASSERT_TRUE(run(
       {.argv = {"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory.path() + "/own"}}));
-  config.softlayer.ssh_key = directory.path() + "/own.pub";
+  softlayer_config(config).ssh_key = directory.path() + "/own.pub";
   CurlClient client({.base = server.base()});
   ApiClient api = make_api(client);
-  std::string text = **read_file(config.softlayer.ssh_key);
+  std::string text = **read_file(softlayer_config(config).ssh_key);
   text.pop_back();
   ASSERT_TRUE(api.call(create_key("existing key", text)).ok());
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
   EXPECT_EQ(service.keys().size(), 1U);
-  ASSERT_TRUE(cloud->remove_key());
+  for (const auto& node : config.nodes) ASSERT_TRUE(cloud->destroy(node.name, ""));
   EXPECT_EQ(service.keys().size(), 1U);
 }
 
@@ -548,7 +632,7 @@ TEST_F(SoftLayerHttpTest, ReportsMissingOrderPermission) {
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
   server.locked([&] { service.forbidden = {"createObject"}; });
-  const auto refused = cloud->order(NodeId("sw1"));
+  const auto refused = order(*cloud, NodeId("sw1"));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::Refused);
   EXPECT_THAT(refused.error().message, HasSubstr("permission to createObject"));
@@ -556,30 +640,28 @@ TEST_F(SoftLayerHttpTest, ReportsMissingOrderPermission) {
   EXPECT_FALSE(refused.error().explanation.fix.empty());
   // Once the permission is granted, a retry succeeds.
   server.locked([&] { service.forbidden.clear(); });
-  EXPECT_TRUE(cloud->order(NodeId("sw1")));
+  EXPECT_TRUE(order(*cloud, NodeId("sw1")));
   EXPECT_EQ(service.orders(), 1U);
 }
 
 TEST_F(SoftLayerHttpTest, KeepsGuestInLedgerIfCancellationIsForbidden) {
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
-  ASSERT_TRUE(cloud->order(NodeId("sw1")));
-  server.advance(Duration{20 * 60'000});
+  ASSERT_TRUE(order(*cloud, NodeId("sw1")));
+  finish_provisioning();
   server.locked([&] { service.forbidden = {"deleteObject"}; });
   const std::vector<NodeId> nodes{NodeId("sw1")};
-  const auto targets = cloud->canceller().find_guests(nodes);
-  ASSERT_TRUE(targets);
-  const auto refused = cloud->canceller().cancel(targets->front());
+  const auto refused = cloud->destroy(nodes.front(), "");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::Refused);
   EXPECT_THAT(refused.error().message, HasSubstr("permission to deleteObject"));
-  EXPECT_EQ(cloud->canceller().find_guests(nodes)->size(), 1U);
+  EXPECT_EQ(cloud->billing_account()->find_guests(nodes)->size(), 1U);
   EXPECT_EQ(service.billed(clock.now().tick).size(), 1U);
 }
 
 TEST_F(SoftLayerHttpTest, DoesNotLeakCredentialsToFilesChildrenLogsOrMessages) {
   // Pass the key through the environment, to check that child processes do not inherit it.
-  config.softlayer.credentials = {.environment = true};
+  softlayer_config(config).credentials = {.environment = true};
   std::filesystem::remove(directory.path() + "/cred");
   ::setenv("SL_USERNAME", "skep", 1);
   ::setenv("SL_API_KEY", kSecretKey, 1);
@@ -590,11 +672,11 @@ TEST_F(SoftLayerHttpTest, DoesNotLeakCredentialsToFilesChildrenLogsOrMessages) {
     const auto environment = cloud->prepare();
     ASSERT_TRUE(environment) << environment.error().message;
     inject_once("createObject", ApiFault::ErrorAfter);
-    for (const auto& node : config.nodes) message += cloud->order(node.name)->message;
+    for (const auto& node : config.nodes) message += order(*cloud, node.name)->message;
     inject_once("getVirtualGuests", ApiFault::Html);
     server.locked([&] { service.forbidden = {"getObject"}; });
     const std::vector<NodeId> nodes{NodeId("sw2")};
-    message += cloud->canceller().find_guests(nodes).error().message;
+    message += cloud->billing_account()->find_guests(nodes).error().message;
   }
   const auto child = run({.argv = {"sh", "-c", "env; cat /proc/*/cmdline"}});
   ASSERT_TRUE(child);

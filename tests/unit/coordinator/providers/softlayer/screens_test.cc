@@ -6,6 +6,7 @@
 #include "coordinator/cli/render/errors.h"
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/plan.h"
+#include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/catalog.h"
 #include "coordinator/providers/softlayer/price.h"
 #include "coordinator/providers/softlayer/provisioner.h"
@@ -61,9 +62,7 @@ class SoftLayerScreens : public testing::Test {
     return std::move(parsed.config);
   }
   std::vector<Quote> quote_all(const Config& config) {
-    std::vector<NodeId> nodes;
-    for (const NodeConfig& node : config.nodes) nodes.push_back(node.name);
-    const auto quotes = fetch_quotes(service, config, nodes);
+    const auto quotes = fetch_quotes(service, config, config.nodes);
     EXPECT_TRUE(quotes) << (quotes ? "" : quotes.error().message);
     return quotes ? *quotes : std::vector<Quote>{};
   }
@@ -103,11 +102,11 @@ TEST_F(SoftLayerScreens, ShowsCatalogErrorsWithLines) {
 // An operator who is asked too early would settle the order as not bought and order a duplicate.
 TEST_F(SoftLayerScreens, SearchesForFullPeriodAfterOrderTimesOut) {
   const Config config = sim::orders::make_config(1);
-  const NodeId node = config.nodes.front().name;
+  const NodeConfig& node = config.nodes.front();
   const auto ledger = make_memory_ledger();
-  Provisioner provisioner(config, *ledger, service,
+  OrderJournal journal(*ledger);
+  Provisioner provisioner(config, journal, service,
                           {.clock = clock, .random = random, .sleep = {}});
-  provisioner.set_options({.user_data = "", .keys = {}, .may_order = true});
   network.latency = [](const Request& request) {
     return request.kind == RequestKind::Order ? 2 * kOrderTimeout : Duration{1'000};
   };
@@ -115,10 +114,10 @@ TEST_F(SoftLayerScreens, SearchesForFullPeriodAfterOrderTimesOut) {
     return ask.target.find("createObject") == std::string::npos ? fakes::ApiFault::None
                                                                 : fakes::ApiFault::LostBefore;
   };
-  ASSERT_TRUE(provisioner.order(node));
+  ASSERT_TRUE(provisioner.order(node, OrderOptions{}));
   const auto step_after = [&](Duration time) {
     clock.advance(time);
-    const auto status = provisioner.order(node);
+    const auto status = provisioner.order(node, OrderOptions{});
     EXPECT_TRUE(status) << (status ? "" : status.error().message);
     return status ? status->step : OrderStep::Refresh;
   };

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "common/units.h"
+#include "coordinator/config/readers.h"
+#include "coordinator/providers/settings.h"
 
 namespace skep::coordinator {
 
@@ -60,4 +62,23 @@ struct SoftLayerConfig {
   std::map<std::string, int> lines;
 };
 
+/// Returns the section's settings in a Config. They are const if `config` is.
+auto& softlayer_config(auto& config) {
+  return settings_as<SoftLayerConfig>(config.provider_settings);
+}
+
+/// Returns the guest to order for a NodeConfig. It is const if `node` is.
+auto& guest_shape(auto& node) {
+  return settings_as<GuestShape>(node.provider_settings);
+}
+
+namespace config {
+
+void read_softlayer(Section section, Config& config);
+/// Reads a guest's settings from the section or from one node. Absent ones keep their value.
+void read_guest(Section& section, GuestShape& shape);
+/// Reports missing and conflicting settings.
+void check_softlayer(Diagnostics& errors, const Config& config);
+
+}  // namespace config
 }  // namespace skep::coordinator

@@ -1,12 +1,8 @@
-// Reads the `softlayer` section and each node's overrides of it.
+#include "coordinator/providers/softlayer/config.h"
 
 #include <algorithm>
 #include <string_view>
 #include <tuple>
-
-#include "coordinator/config/host_name.h"
-#include "coordinator/config/readers.h"
-#include "coordinator/config/softlayer.h"
 
 namespace skep::coordinator {
 
@@ -226,7 +222,7 @@ void read_guest(Section& section, GuestShape& shape) {
 }
 
 void read_softlayer(Section section, Config& config) {
-  SoftLayerConfig& softlayer = config.softlayer;
+  SoftLayerConfig& softlayer = softlayer_config(config);
   for (const char* key : {"domain", "credentials", "endpoint", "ssh_key", "user_data",
                           "post_install", "ssh_over", "tags"}) {
     record_line(section, key, softlayer.lines);
@@ -253,8 +249,7 @@ void read_softlayer(Section section, Config& config) {
 }
 
 void check_softlayer(Diagnostics& errors, const Config& config) {
-  if (config.provider != ProviderKind::SoftLayer) return;
-  const SoftLayerConfig& softlayer = config.softlayer;
+  const SoftLayerConfig& softlayer = softlayer_config(config);
   const auto line = [&](const char* key) {
     const auto found = softlayer.lines.find(key);
     return Location{.line = found == softlayer.lines.end() ? 1 : found->second, .column = 1};
@@ -290,7 +285,7 @@ void check_softlayer(Diagnostics& errors, const Config& config) {
                 "\"" + tag + "\" is not a valid tag (lower-case letters, digits, spaces and -_.:)");
   }
   for (const NodeConfig& node : config.nodes) {
-    if (!node.guest.datacenter.empty()) continue;
+    if (!guest_shape(node).datacenter.empty()) continue;
     add_error("datacenter", "missing; set the datacenter to order in, such as tor01");
     break;
   }

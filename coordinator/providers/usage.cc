@@ -1,10 +1,10 @@
-#include "coordinator/providers/softlayer/usage.h"
+#include "coordinator/providers/usage.h"
 
 #include <algorithm>
 
 #include "coordinator/ssh/argv.h"
 
-namespace skep::coordinator::softlayer {
+namespace skep::coordinator {
 namespace {
 
 constexpr std::string_view kEndMarker = "end-of-report";
@@ -49,4 +49,4 @@ std::optional<std::vector<std::string>> parse_usage(std::string_view output) {
   return std::nullopt;
 }
 
-}  // namespace skep::coordinator::softlayer
+}  // namespace skep::coordinator

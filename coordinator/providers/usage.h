@@ -1,4 +1,4 @@
-// Detects whether a SoftLayer guest (virtual server) is in use: whether it has an agent, a disk
+// Detects whether a billed guest (virtual server) is in use: whether it has an agent, a disk
 // that Skep has set up, or a database. Pure.
 //
 // `skep orphans` never cancels a guest that is in use, even if Skep has no record of it.
@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace skep::coordinator::softlayer {
+namespace skep::coordinator {
 
 /// Returns a shell script to run as root on the guest. `mysql_path` is the disks.data_path setting.
 std::string usage_script(const std::string& mysql_path);
@@ -19,4 +19,4 @@ std::string usage_script(const std::string& mysql_path);
 /// the output is incomplete, in which case the guest must not be considered unused.
 std::optional<std::vector<std::string>> parse_usage(std::string_view output);
 
-}  // namespace skep::coordinator::softlayer
+}  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-#include "coordinator/providers/softlayer/usage.h"
+#include "coordinator/providers/usage.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include "common/processes.h"
 #include "tests/support/temp_directory.h"
 
-namespace skep::coordinator::softlayer {
+namespace skep::coordinator {
 namespace usage_test {
 
 using testing::Contains;
@@ -56,4 +56,4 @@ TEST_F(UsageScriptTest, FindsDatabaseInConfiguredPath) {
 }
 
 }  // namespace usage_test
-}  // namespace skep::coordinator::softlayer
+}  // namespace skep::coordinator

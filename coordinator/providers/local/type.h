@@ -1,0 +1,11 @@
+// The local provider's entry in the registry.
+
+#pragma once
+
+#include "coordinator/providers/provider_type.h"
+
+namespace skep::coordinator {
+
+const ProviderType& local_type();
+
+}  // namespace skep::coordinator

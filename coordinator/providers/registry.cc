@@ -1,0 +1,32 @@
+#include "coordinator/providers/registry.h"
+
+#include <algorithm>
+#include <array>
+#include <vector>
+
+#include "common/check.h"
+#include "coordinator/providers/hosts/type.h"
+#include "coordinator/providers/local/type.h"
+#include "coordinator/providers/softlayer/type.h"
+
+namespace skep::coordinator {
+
+std::span<const ProviderType* const> provider_types() {
+  static const std::array kTypes{&local_type(), &hosts_type(), &softlayer_type()};
+  return kTypes;
+}
+
+const ProviderType& provider_type(std::string_view name) {
+  const auto types = provider_types();
+  const auto found = std::ranges::find(types, name, &ProviderType::name);
+  CHECK(found != types.end(), "the provider is not in the registry");
+  return **found;
+}
+
+ParsedConfig parse_config(const std::string& path, const std::string& text) {
+  const auto types = provider_types();
+  const std::vector<const config::ProviderSchema*> schemas(types.begin(), types.end());
+  return config::parse(path, text, schemas);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,23 @@
+// The list of providers. Nothing else outside a provider's own directory names it.
+
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "coordinator/config/config.h"
+#include "coordinator/providers/provider_type.h"
+
+namespace skep::coordinator {
+
+/// Returns all providers. The first is the default.
+std::span<const ProviderType* const> provider_types();
+
+/// Returns the provider called `name`, which must exist, as Config::provider does after parsing.
+const ProviderType& provider_type(std::string_view name);
+
+/// Parses and validates `text`, collecting all errors. `path` is stored in the result but not read.
+ParsedConfig parse_config(const std::string& path, const std::string& text);
+
+}  // namespace skep::coordinator

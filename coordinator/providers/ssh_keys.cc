@@ -1,0 +1,46 @@
+#include "coordinator/providers/ssh_keys.h"
+
+#include <unistd.h>
+
+#include "common/files.h"
+#include "common/processes.h"
+#include "common/strings.h"
+#include "coordinator/ssh/ssh_installer.h"
+
+namespace skep::coordinator {
+
+Result<std::string> run_ssh_keygen(std::vector<std::string> arguments) {
+  constexpr Duration kTimeout{10'000};  // It takes tens of milliseconds.
+  arguments.insert(arguments.begin(), "ssh-keygen");
+  auto result = skep::run({.argv = arguments, .timeout = kTimeout});
+  if (!result) return std::move(result).error();
+  if (result->status == 0) return std::move(result->out);
+  return Error{Code::Unavailable, join(arguments, " ") + ": " + trim(result->err)};
+}
+
+Result<void> ensure_ssh_key(const std::string& path, const std::string& comment) {
+  // The public key is written last, so if it exists the pair is complete.
+  if (::access((path + ".pub").c_str(), F_OK) == 0) return {};
+  // ssh-keygen does not sync, so its files can be empty after a power cut. Copy them durably.
+  const std::string temporary = path + ".new";
+  for (const std::string& suffix : {temporary, temporary + ".pub"}) {
+    if (auto cleared = remove_file(suffix); !cleared) return cleared;
+  }
+  auto created = run_ssh_keygen({"-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", temporary});
+  if (!created) return std::move(created).error();
+  for (const auto& [suffix, mode] : {std::pair{"", 0600U}, std::pair{".pub", 0644U}}) {
+    auto text = read_file(temporary + suffix);
+    if (!text) return std::move(text).error();
+    if (!*text) return Error{Code::NotFound, temporary + suffix + ": no such file"};
+    auto saved = replace_file(path + suffix, **text, mode);
+    if (!saved) return saved;
+    if (auto cleared = remove_file(temporary + suffix); !cleared) return cleared;
+  }
+  return {};
+}
+
+Result<void> forget_host_key(const std::string& state_directory, const NodeId& node) {
+  return remove_file(install::known_hosts_path(state_directory, node));
+}
+
+}  // namespace skep::coordinator
