@@ -1,5 +1,6 @@
 # Pure code: every cluster-wide decision. The simulator links this library.
-skep_library(skep_coordinator_core core/*.cc health/*.cc model/*.cc policy/*.cc)
+skep_library(skep_coordinator_core core/*.cc health/*.cc model/*.cc operations/*.cc
+  operations/*/*.cc policy/*.cc)
 target_link_libraries(skep_coordinator_core PUBLIC skep_messages)
 
 skep_library(skep_store store/*.cc)

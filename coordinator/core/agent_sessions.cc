@@ -52,8 +52,8 @@ EventKind event_for_state(ReconcilerState state) {
 bool member_state_changed(const protocol::GaleraSample& before, const protocol::GaleraSample& now) {
   const auto significant = [](const protocol::GaleraSample& sample) {
     return std::tie(sample.container_running, sample.answered, sample.may_serve, sample.ready,
-                    sample.size, sample.state, sample.cluster_status, sample.state_uuid,
-                    sample.view, sample.fault);
+                    sample.size, sample.arbitrators, sample.state, sample.cluster_status,
+                    sample.state_uuid, sample.view, sample.fault);
   };
   return significant(before) != significant(now);
 }
@@ -151,7 +151,7 @@ Error duplicate_node_error(const NodeId& node) {
 
 bool AgentSessions::on_message(const MessageReceived& event) {
   NodeState* node = run_.fleet().find(event.node);
-  // Ignore agents that skep.yaml does not list.
+  // Ignore agents that are not in the roster.
   if (node == nullptr) return false;
   if (const auto* hello = std::get_if<protocol::Hello>(&event.message)) {
     on_hello(*node, *hello);
@@ -330,8 +330,7 @@ bool AgentSessions::detect_silent_agents() {
     }
     phase_changed = phase_changed || node.phase != before;
   }
-  if (run_.request().kind == RunKind::Watch && run_.uses_relay() && run_.listening())
-    reconnect_relays();
+  if (run_.request().maintains() && run_.uses_relay() && run_.listening()) reconnect_relays();
   return phase_changed;
 }
 

@@ -5,6 +5,7 @@
 #include "common/limits.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/model/roster.h"
 
 namespace skep::coordinator {
 namespace {
@@ -30,6 +31,18 @@ std::optional<CallKind> call_for(Phase phase) {
   return std::nullopt;
 }
 
+/// Returns whether the cluster is known to be stopped or without a Primary Component.
+bool is_out_of_service(const PolicyInput& input) {
+  if (!is_gate_open(input.state, fact::kBootstrapGate) || input.state.has(fact::kDown)) return true;
+  bool any_down = false;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.phase != Phase::Online || !node.health || node.arbitrator) continue;
+    if (!node.non_primary_since) return false;
+    any_down = any_down || input.now.tick - *node.non_primary_since > kAgentSilenceTimeout;
+  }
+  return any_down;
+}
+
 }  // namespace
 
 std::vector<DueCall> due_calls(const Fleet& fleet, Tick now) {
@@ -42,6 +55,25 @@ std::vector<DueCall> due_calls(const Fleet& fleet, Tick now) {
   return calls;
 }
 
+bool may_bring_up(const PolicyInput& input, const DueCall& call) {
+  const ClusterState& state = input.state;
+  const NodeConfig& machine = *find_in_roster(input.config.nodes, call.node);
+  // A node that a recovery excludes must stay off.
+  if (std::ranges::count(input.request.missing, call.node) > 0) return false;
+  if (is_discarding_cluster(input) || host_owner(state, machine) != call.node) return false;
+  const bool staying = machine.listing != Listing::Deleted && !is_retiring(state, call.node);
+  if (staying && machine.listing == Listing::Current) return true;
+  if (is_detached(state, call.node) || !state.has(fact::kAgentKey.of(call.node))) return false;
+  // A destruction that has started continues, unless it has become unsafe.
+  const Operation* operation = current_operation(state);
+  const bool blocked = operation != nullptr && operation->obstacle;
+  if (state.has(fact::kMachineToDestroy.of(call.node)) && !blocked) return false;
+  if (call.kind != CallKind::Order) return true;
+  // A machine that is being removed is started only if a bootstrap may need its data.
+  return input.fleet.find(call.node)->machine_exists == true &&
+         (staying || is_out_of_service(input));
+}
+
 bool is_describe_due(const Fleet& fleet, bool in_flight, std::optional<Tick> last, Tick now,
                      bool monitoring) {
   if (in_flight) return false;
@@ -51,7 +83,8 @@ bool is_describe_due(const Fleet& fleet, bool in_flight, std::optional<Tick> las
         (node.phase == Phase::Booting || node.phase == Phase::Reachable) && node.calls.failures > 0;
     // Monitoring never starts a machine, but an operator may have.
     const bool off = monitoring && (node.phase == Phase::Absent || node.phase == Phase::Booting);
-    return node.phase == Phase::Unknown || node.phase == Phase::Lost || ssh_failing || off;
+    const bool unknown = node.phase == Phase::Unknown || !node.machine_exists.has_value();
+    return unknown || node.phase == Phase::Lost || ssh_failing || off;
   });
   const Duration interval = monitoring ? kMonitorDescribeInterval : kHeartbeatInterval;
   return needed && (!last || now - *last >= interval);

@@ -10,6 +10,7 @@
 #include "common/time.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/model/fleet.h"
+#include "coordinator/model/policy_input.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {
@@ -27,6 +28,9 @@ struct DueCall {
 
 /// Returns the next call for each node that needs one and is neither busy nor waiting to retry.
 std::vector<DueCall> due_calls(const Fleet& fleet, Tick now);
+
+/// Returns whether `skep up` or `skep recover` may make `call` without an operation asking for it.
+bool may_bring_up(const PolicyInput& input, const DueCall& call);
 
 /// Returns true if the provider should list all machines: when the coordinator starts, and while an
 /// agent is silent or SSH fails. `in_flight` says that a listing is under way, and `last` is when

@@ -9,13 +9,14 @@
 
 #include "common/explanation.h"
 #include "common/time.h"
-#include "coordinator/core/limits.h"
 #include "coordinator/core/node_progress.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -23,8 +24,8 @@ namespace {
 
 /// How long `skep recover` waits for nodes that were not listed as missing.
 constexpr Duration kRecoverConnectTimeout{30'000};
-/// How long `skep pause` waits for acknowledgments. Agents connect within a few seconds.
-constexpr Duration kPauseAckTimeout{15'000};
+/// How long a run waits for a spec to be acknowledged. Agents connect within a few seconds.
+constexpr Duration kAckTimeout{15'000};
 /// The run gives up after this many failed bootstraps.
 constexpr std::size_t kMaxBootstrapAttempts = 3;
 
@@ -67,7 +68,15 @@ bool teardown_blocked_by_excluded(const PolicyInput& input) {
 
 }  // namespace
 
-std::optional<RunOutcome> CompletionChecker::check() {
+bool is_fleet_observed(const PolicyInput& input) {
+  return std::ranges::all_of(input.fleet.nodes,
+                             [&](const NodeState& node) { return is_observed(input.state, node); });
+}
+
+std::optional<RunOutcome> CompletionChecker::check(bool operating,
+                                                   const std::optional<Error>& operation_error) {
+  if (operation_error) return after_specs_arrive(failed_run(*operation_error));
+  if (operating) return check_operating();
   switch (run_.request().kind) {
     case RunKind::Observe:
       return check_observe();
@@ -79,6 +88,9 @@ std::optional<RunOutcome> CompletionChecker::check() {
       return check_down();
     case RunKind::Pause:
       return check_pause();
+    case RunKind::Operate:
+      if (auto outcome = check_server_roles()) return after_specs_arrive(std::move(*outcome));
+      break;
     case RunKind::Watch:
       break;
   }
@@ -89,8 +101,7 @@ std::optional<RunOutcome> CompletionChecker::check_observe() const {
   if (run_.request().watch) return std::nullopt;
   const Duration timeout =
       run_.request().timeout.count() > 0 ? run_.request().timeout : kObserveTimeout;
-  const bool all = std::ranges::all_of(
-      run_.fleet().nodes, [&](const NodeState& node) { return is_observed(run_.state(), node); });
+  const bool all = is_fleet_observed(run_.policy_input());
   if (all || run_.now().tick - run_.started_at().tick >= timeout) return RunOutcome{};
   return std::nullopt;
 }
@@ -112,6 +123,48 @@ std::optional<RunOutcome> CompletionChecker::check_up() const {
   return check_nodes();
 }
 
+/// The steps of an operation judge single nodes. Only a problem of the whole cluster ends the run.
+std::optional<RunOutcome> CompletionChecker::check_operating() const {
+  if (is_discarding_cluster(run_.policy_input())) return std::nullopt;
+  const ClusterState& state = run_.state();
+  const bool running = is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown);
+  if (!running && (run_.request().brings_up() || open_recovery(state) != nullptr)) {
+    auto outcome = check_up();
+    // With --until, the cluster does not get far enough for the operation to continue.
+    const bool stops_early = run_.request().until < protocol::Stage::Serving;
+    return outcome && (outcome->error || stops_early) ? outcome : std::nullopt;
+  }
+  auto error = run_.listening() ? check_history(run_.policy_input()) : std::nullopt;
+  if (!error) error = check_outage(run_.policy_input());
+  return error ? std::optional(failed_run(std::move(*error))) : std::nullopt;
+}
+
+/// An operation's last spec may be the one that lets a stopped member run again.
+std::optional<RunOutcome> CompletionChecker::after_specs_arrive(RunOutcome outcome) const {
+  const bool in_transit = std::ranges::any_of(run_.fleet().nodes, [&](const NodeState& node) {
+    return node.phase == Phase::Online && node.acked_generation < node.assign.generation &&
+           run_.now().tick - node.generation_sent_at < kAckTimeout;
+  });
+  return in_transit ? std::nullopt : std::optional(std::move(outcome));
+}
+
+/// Roles change only while all nodes are serving. Otherwise a later run changes them.
+std::optional<RunOutcome> CompletionChecker::check_server_roles() const {
+  const PolicyInput input = run_.policy_input();
+  const NodeState* changing = pending_role_change(input);
+  if (changing == nullptr || input.state.has(fact::kDown)) return RunOutcome{};
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.phase != Phase::Online || stuck_error(node, input.now.tick)) return RunOutcome{};
+  }
+  const auto is_recent = [&](const NodeState& node) {
+    return input.now.tick - node.generation_sent_at <= kStallTimeout;
+  };
+  if (std::ranges::any_of(input.fleet.nodes, is_recent)) return std::nullopt;
+  return failed_run({Code::TimedOut, "its role in Consul and the swarm has not changed as needed",
+                     Reason::AwaitingRoleChange},
+                    changing->name);
+}
+
 std::optional<RunOutcome> CompletionChecker::check_nodes() const {
   bool all_done = true;
   // Prefer an error that needs the operator, then a node's own error over that of a node that is
@@ -128,6 +181,7 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() const {
   for (const NodeState& node : run_.fleet().nodes) {
     if (std::ranges::find(run_.request().missing, node.name) != run_.request().missing.end())
       continue;
+    if (is_detached(run_.state(), node.name)) continue;
     const bool resumed =
         std::ranges::find(run_.request().resume, node.name) != run_.request().resume.end();
     if (is_paused(run_.state(), node.name) && !resumed) continue;
@@ -152,7 +206,7 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() const {
     gated = progress.error;
     gated_node = node.name;
   }
-  if (all_done) return RunOutcome{};
+  if (all_done) return check_server_roles();
   std::optional<Error> error;
   if (worst) error = std::move(worst->error);
   if (!error && gated && stalled) {
@@ -193,12 +247,12 @@ std::optional<RunOutcome> CompletionChecker::check_recover() {
   if (!gate.refused) {
     error.message +=
         ". Nothing was changed. To recover without a node that is permanently lost, run `" +
-        recover_command(run_.config().provider, "NODE") + "`";
+        recover_command(run_.config().capabilities, "NODE") + "`";
   }
   return failed_run(std::move(error));
 }
 
-/// Refuses a teardown if skep.yaml omits a node that the ledger has.
+/// Refuses a teardown if skep.yaml omits a node that `skep adopt` skipped.
 std::optional<RunOutcome> CompletionChecker::check_unlisted_nodes() const {
   if (!is_tearing_down(run_.policy_input())) return std::nullopt;
   const std::string names = unlisted_node_names(run_.policy_input());
@@ -224,7 +278,7 @@ std::optional<RunOutcome> CompletionChecker::check_pause() const {
     if (named && !acknowledged) silent += (silent.empty() ? "" : ", ") + node.name.value;
   }
   if (silent.empty()) return RunOutcome{};
-  if (run_.now().tick - run_.started_at().tick < kPauseAckTimeout) return std::nullopt;
+  if (run_.now().tick - run_.started_at().tick < kAckTimeout) return std::nullopt;
   return failed_run({Code::Unavailable,
                      silent + " did not acknowledge the pause. It is recorded, and the service, "
                               "`skep up` or `skep pause` will apply it once the agent reconnects",

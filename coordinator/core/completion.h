@@ -18,6 +18,9 @@ struct RunOutcome {
   std::optional<std::int64_t> lose_after;
 };
 
+/// Returns whether every node has either reported its health or is known to have no agent running.
+bool is_fleet_observed(const PolicyInput& input);
+
 class CompletionChecker {
  public:
   /// `run` must outlive this object, and must not have saved anything yet.
@@ -25,7 +28,8 @@ class CompletionChecker {
       : run_(run), intents_before_(run.state().intents.size()) {}
 
   /// Returns the outcome, or nullopt while the run should continue. Monitoring never completes.
-  std::optional<RunOutcome> check();
+  /// The arguments are the results of OperationRunner::is_busy() and evaluate().
+  std::optional<RunOutcome> check(bool operating, const std::optional<Error>& operation_error);
 
   /// Returns true if the requested recovery has started, in this run or an earlier one.
   bool recovery_started() const { return recovery_started_; }
@@ -33,11 +37,14 @@ class CompletionChecker {
  private:
   std::optional<RunOutcome> check_observe() const;
   std::optional<RunOutcome> check_up() const;
+  std::optional<RunOutcome> check_operating() const;
+  std::optional<RunOutcome> after_specs_arrive(RunOutcome outcome) const;
   std::optional<RunOutcome> check_nodes() const;
   std::optional<RunOutcome> check_pause() const;
   std::optional<RunOutcome> check_recover();
   std::optional<RunOutcome> check_down();
   std::optional<RunOutcome> check_unlisted_nodes() const;
+  std::optional<RunOutcome> check_server_roles() const;
 
   RunState& run_;
   /// How many intents (records of irreversible actions) existed when the run began. Any further

@@ -26,6 +26,7 @@ Core::Core(Config config, Request request, ClusterState state, ClusterKeys keys,
       publisher_(run_, {.ca_certificate = std::move(keys.ca_certificate),
                         .gossip_key = std::move(keys.gossip_key),
                         .root_password = std::move(keys.root_password)}),
+      operations_(run_),
       completion_(run_) {}
 
 std::vector<Action> Core::handle(std::span<const Event> events, Now now) {
@@ -38,7 +39,7 @@ std::vector<Action> Core::handle(std::span<const Event> events, Now now) {
   if (!finished() && sessions_.detect_silent_agents()) changed = true;
   // Evaluation is expensive. Without new input, it only has to notice timeouts.
   if (changed || !evaluated_at_ || now.tick - *evaluated_at_ >= kEvaluationInterval) evaluate();
-  if (!finished()) machines_.start_due_calls();
+  if (!finished()) machines_.start_due_calls(operations_.effect());
   return run_.take_effects();
 }
 
@@ -46,7 +47,10 @@ bool Core::dispatch(const Event& event) {
   struct Handler {
     Core& core;
     MachineManager& machines;
-    void operator()(const Started&) const { core.finish_on_error(machines.on_started()); }
+    void operator()(const Started&) const {
+      core.finish_on_error(core.operations_.check_request());
+      if (!core.finished()) core.finish_on_error(machines.on_started());
+    }
     void operator()(const EnvironmentPrepared& e) const {
       core.finish_on_error(machines.on_prepared(e));
     }
@@ -55,6 +59,7 @@ bool Core::dispatch(const Event& event) {
       core.finish_on_error(machines.on_described(e));
     }
     void operator()(const MachineOrdered& e) const { machines.on_ordered(e); }
+    void operator()(const MachineDestroyed& e) const { machines.on_destroyed(e); }
     void operator()(const SshChecked& e) const { machines.on_ssh_checked(e); }
     void operator()(const AgentInstalled& e) const { machines.on_installed(e); }
     void operator()(const CertificateSigned& e) const { core.sessions_.on_signed(e); }
@@ -82,15 +87,23 @@ void Core::evaluate() {
     sessions_.sign_due_certificates();
     evaluate_health();
   }
-  if (!finished()) publisher_.publish();
-  log_stage_changes();
   if (finished()) return;
-  if (auto outcome = completion_.check()) finish(std::move(*outcome));
+  if (!operation_error_) {
+    if (auto result = operations_.evaluate(); !result) operation_error_ = std::move(result).error();
+  }
+  for (const NodeId& machine : run_.take_removed()) {
+    monitor_.forget(machine);
+    stages_.erase(machine);
+  }
+  if (operations_.may_publish()) publisher_.publish();
+  log_stage_changes();
+  if (auto outcome = completion_.check(operations_.is_busy(), operation_error_))
+    finish(std::move(*outcome));
 }
 
 void Core::evaluate_health() {
   for (const Condition& critical : monitor_.evaluate(run_.policy_input())) {
-    if (run_.request().kind != RunKind::Watch) continue;
+    if (!run_.request().maintains()) continue;
     if (critical.latched)
       run_.save(Put{{{fact::kLatchedCondition.of(to_string(critical.reason)), critical.message}}});
     run_.log_event(critical.node, "", EventKind::HealthCritical, critical.message);
@@ -105,9 +118,7 @@ void Core::log_stage_changes() {
     if (!inserted && entry->second == stage) continue;
     entry->second = stage;
     // The initial stage is not a change.
-    if (inserted &&
-        (stage == protocol::Stage::Ordered || run_.request().kind == RunKind::Watch))
-      continue;
+    if (inserted && (stage == protocol::Stage::Ordered || run_.request().maintains())) continue;
     run_.log_event(node.name, "", EventKind::StageReached, std::string(protocol::to_string(stage)));
   }
 }
@@ -170,6 +181,7 @@ View Core::view(Now now) const {
     node.verdict = monitor_.node_health(*run_.fleet().find(node.name), now.tick);
     explain_verdict(node);
   }
+  operations_.describe(view);
   view.changes = changes();
   if (outcome_) {
     view.error = outcome_->error;

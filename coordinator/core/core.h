@@ -18,6 +18,7 @@
 #include "coordinator/core/completion.h"
 #include "coordinator/core/events.h"
 #include "coordinator/core/machine_manager.h"
+#include "coordinator/core/operation_runner.h"
 #include "coordinator/core/run_state.h"
 #include "coordinator/core/spec_publisher.h"
 #include "coordinator/health/health_monitor.h"
@@ -67,11 +68,13 @@ class Core {
   MachineManager machines_;
   AgentSessions sessions_;
   SpecPublisher publisher_;
+  OperationRunner operations_;
   CompletionChecker completion_;
   std::optional<Tick> evaluated_at_;
   Tick health_evaluated_at_;
   /// Each node's stage (how far its setup has come), as last written to the event log.
   std::map<NodeId, protocol::Stage> stages_;
+  std::optional<Error> operation_error_;
   std::optional<RunOutcome> outcome_;
   bool interrupted_ = false;
 };

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/result.h"
+#include "coordinator/config/config.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/model/enrollment.h"
 #include "coordinator/model/machine.h"
@@ -29,6 +30,10 @@ struct MachinesDescribed {
 struct MachineOrdered {
   NodeId node;
   Result<Machine> machine;
+};
+struct MachineDestroyed {
+  NodeId node;
+  Result<void> result;
 };
 struct SshChecked {
   NodeId node;
@@ -52,8 +57,8 @@ struct TimerTick {};    // Sent at least once per kLoopInterval.
 struct Interrupted {};  // The operator asked to stop, for example with Ctrl-C.
 
 using Event = std::variant<Started, EnvironmentPrepared, Listening, MachinesDescribed,
-                           MachineOrdered, SshChecked, AgentInstalled, MessageReceived,
-                           CertificateSigned, TimerTick, Interrupted>;
+                           MachineOrdered, MachineDestroyed, SshChecked, AgentInstalled,
+                           MessageReceived, CertificateSigned, TimerTick, Interrupted>;
 
 // Effects: work that the core asks the event loop to do.
 
@@ -65,9 +70,21 @@ struct Listen {
   std::uint16_t port = 0;  // 0 selects a free port.
 };
 /// Asks the provider to list the cluster's machines.
-struct DescribeMachines {};
+struct DescribeMachines {
+  std::vector<NodeConfig> nodes;  // The roster.
+};
 /// Asks the provider to create or start the machine for `node`.
 struct OrderMachine {
+  NodeConfig node;
+  std::string approval{};  // The node's entry in an OrderApproval, or empty.
+};
+/// Asks the provider to destroy a machine, as Provider::destroy() describes.
+struct DestroyMachine {
+  NodeId node;
+  std::string machine_id;
+};
+/// Revokes the key of a removed machine's agent, and closes its relay.
+struct ForgetMachine {
   NodeId node;
 };
 struct CheckSsh {
@@ -105,8 +122,8 @@ struct LogEvent {
 };
 struct Finish {};  // Ends the event loop. Core::view() then has the outcome.
 
-using Action =
-    std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine, CheckSsh, InstallAgent,
-                 AuthorizeAgent, OpenRelay, SignCertificate, Send, Save, LogEvent, Finish>;
+using Action = std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine,
+                            DestroyMachine, ForgetMachine, CheckSsh, InstallAgent, AuthorizeAgent,
+                            OpenRelay, SignCertificate, Send, Save, LogEvent, Finish>;
 
 }  // namespace skep::coordinator

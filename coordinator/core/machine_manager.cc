@@ -6,6 +6,7 @@
 
 #include "common/explanation.h"
 #include "common/strings.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/policy/node_number.h"
 #include "coordinator/policy/pause.h"
 
@@ -20,14 +21,13 @@ constexpr std::uint32_t kMaxUpgradeAttempts = 5;
 constexpr const char* kRelayEndpoint = "ipc:///run/skep/relay.sock";
 constexpr const char* kRelayedAddress = "127.0.0.1";
 
-/// Under a new name, the agent would no longer manage the member that already runs on the host.
-Error host_renamed_error(const NodeState& node, const NodeId& old_name, const std::string& file) {
-  return {Code::Refused,
-          node.machine->private_address + " is already enrolled as " + old_name.value +
-              ", and a host cannot be renamed. Restore that name in " + file +
-              ". To remove the node, power it off and run `skep replace " + old_name.value +
-              "` before deleting its entry",
-          Reason::HostRenamed};
+/// Returns the approval that this command, or the command that started the operation, was given.
+std::string approval_for(const PolicyInput& input, const NodeId& machine) {
+  const OrderApproval& requested = input.request.approved_orders;
+  if (requested.contains(machine)) return requested.at(machine);
+  const Operation* operation = current_operation(input.state);
+  if (operation == nullptr || !operation->approved_orders.contains(machine)) return "";
+  return operation->approved_orders.at(machine);
 }
 
 }  // namespace
@@ -59,6 +59,10 @@ Result<void> MachineManager::on_prepared(const EnvironmentPrepared& event) {
                     {fact::kPrivateSubnet, environment.private_subnet},
                     {fact::kRegistry, environment.registry}};
   facts.append(assign_node_numbers(run_.config(), run_.state()));
+  for (const NodeConfig& node : run_.config().nodes) {
+    if (run_.request().brings_up() && run_.state().has(fact::kRosterEntry.of(node.name)))
+      facts.add(roster_update(node));
+  }
   const bool known = run_.state().facts.undo_of(facts).empty();
   if (run_.may_write() && !known) run_.save(Put{facts});
   for (const NodeConfig& node : run_.config().nodes) {
@@ -90,6 +94,8 @@ Result<void> MachineManager::on_listening(const Listening& event) {
 
 Result<void> MachineManager::on_described(const MachinesDescribed& event) {
   describing_ = false;
+  // The listing may omit a new machine, or show one that has been destroyed.
+  if (described_roster_ != run_.roster_revision()) return {};
   described_at_ = run_.now().tick;
   if (!event.machines) {
     for (NodeState& node : run_.fleet().nodes) {
@@ -104,6 +110,7 @@ Result<void> MachineManager::on_described(const MachinesDescribed& event) {
     const auto machine = std::ranges::find(*event.machines, node.name, &Machine::node);
     // The call in flight will return newer information than this listing.
     if (node.calls.busy) continue;
+    node.machine_exists = machine != event.machines->end();
     if (machine == event.machines->end() || !machine->running) {
       if (machine != event.machines->end()) {
         node.machine = *machine;
@@ -138,6 +145,7 @@ void MachineManager::on_ordered(const MachineOrdered& event) {
                             "cannot order the machine: " + one_line(error), run_.now().tick);
   }
   node->machine = *event.machine;
+  node->machine_exists = true;
   if (!event.machine->running) {
     // The machine is still provisioning. The provider enforces the timeout for that.
     mark_call_pending(node->calls, run_.now().tick);
@@ -153,6 +161,23 @@ void MachineManager::on_ordered(const MachineOrdered& event) {
   run_.log_event(node->name, "", EventKind::MachineRunning, event.machine->kind + " is running");
   const bool enrolled = run_.state().has(fact::kAgentKey.of(node->name));
   run_.transition(*node, enrolled ? PhaseEvent::EnrolledMachineOn : PhaseEvent::MachineOn);
+}
+
+void MachineManager::on_destroyed(const MachineDestroyed& event) {
+  NodeState* node = run_.fleet().find(event.node);
+  if (node == nullptr) return;
+  node->destruction.busy = false;
+  node->destruction_refused.reset();
+  if (event.result) {
+    node->destroyed = true;
+    ++changes_;
+    return run_.log_event(node->name, "", EventKind::MachineDestroyed, "");
+  }
+  const Error& error = event.result.error();
+  if (error.code == Code::Refused) node->destruction_refused = error;
+  if (node->destruction.message != one_line(error))
+    run_.log_event(node->name, "", EventKind::DestroyFailed, one_line(error));
+  mark_call_failed(node->destruction, node->name.value, one_line(error), run_.now().tick);
 }
 
 void MachineManager::on_ssh_checked(const SshChecked& event) {
@@ -199,7 +224,8 @@ void MachineManager::on_installed(const AgentInstalled& event) {
   }
   mark_call_succeeded(node->calls);
   std::vector<Entry> entries{Put{{{fact::kAgentKey.of(node->name), enrolled.agent_key},
-                                  {fact::kHostKey.of(node->name), enrolled.host_key}}}};
+                                  {fact::kHostKey.of(node->name), enrolled.host_key},
+                                  roster_update(config_of(*node))}}};
   if (const Intent* open = run_.state().open(IntentKind::Install, node->name)) {
     entries.push_back(End::done(*open, enrolled.agent_key));
   }
@@ -211,20 +237,24 @@ void MachineManager::on_installed(const AgentInstalled& event) {
   run_.transition(*node, PhaseEvent::Installed);
 }
 
-void MachineManager::start_due_calls() {
-  const bool monitoring = run_.request().kind == RunKind::Watch;
+void MachineManager::start_due_calls(const std::optional<operations::MachineEffect>& effect) {
+  if (described_roster_ != run_.roster_revision()) described_at_.reset();
+  const bool monitoring = run_.request().maintains();
   if (is_describe_due(run_.fleet(), describing_, described_at_, run_.now().tick, monitoring) &&
       (run_.listening() || !run_.request().brings_up())) {
     describing_ = true;
-    run_.emit(DescribeMachines{});
+    described_roster_ = run_.roster_revision();
+    run_.emit(DescribeMachines{run_.config().nodes});
   }
-  if (!run_.request().brings_up() || !run_.listening()) return;
-  upgrade_agents();
+  const bool provisions = effect && effect->kind == operations::MachineEffect::Kind::Provision;
+  if (effect && !provisions) start_destruction(*effect);
+  const bool brings_up = run_.request().brings_up();
+  if (!run_.listening() || (!brings_up && !provisions)) return;
+  if (brings_up) upgrade_agents();
   for (const DueCall& call : due_calls(run_.fleet(), run_.now().tick)) {
-    // A node that a recovery excludes must stay off.
-    const bool missing =
-        std::ranges::find(run_.request().missing, call.node) != run_.request().missing.end();
-    if (!missing && !is_paused(run_.state(), call.node)) start_call(call);
+    const bool wanted = (provisions && effect->node == call.node) ||
+                        (brings_up && may_bring_up(run_.policy_input(), call));
+    if (wanted && !is_paused(run_.state(), call.node)) start_call(call);
   }
 }
 
@@ -240,27 +270,34 @@ void MachineManager::upgrade_agents() {
   }
 }
 
+const NodeConfig& MachineManager::config_of(const NodeState& node) const {
+  return *find_in_roster(run_.config().nodes, node.name);
+}
+
+void MachineManager::start_order(const NodeState& node) {
+  if (run_.state().open(IntentKind::Provision, node.name) == nullptr) {
+    // From here on the machine may cost money, so it must not drop out of the roster.
+    run_.save({Put{{roster_update(config_of(node))}},
+               Begin{{.node = node.name, .params = ProvisionIntent{}, .at = run_.now().utc}}});
+  }
+  if (!node.calls.provisioning)
+    run_.log_event(node.name, "", EventKind::MachineOrdered, "the machine is not running");
+  run_.emit(OrderMachine{config_of(node), approval_for(run_.policy_input(), node.name)});
+}
+
+void MachineManager::start_destruction(const operations::MachineEffect& effect) {
+  NodeState& node = *run_.fleet().find(effect.node);
+  // An order in flight could create the machine again.
+  if (node.calls.busy || node.destruction.busy || node.destroyed) return;
+  if (run_.now().tick < node.destruction.retry_at) return;
+  node.destruction.busy = true;
+  run_.emit(DestroyMachine{effect.node, effect.machine_id});
+}
+
 void MachineManager::start_call(const DueCall& call) {
   NodeState& node = *run_.fleet().find(call.node);
-  // An enrolled node may be upgraded even if another node once had its address.
-  const bool known = run_.state().has(fact::kAgentKey.of(node.name));
-  if (call.kind == CallKind::Install && run_.config().provider == ProviderKind::Hosts && !known) {
-    for (const NodeId& other : enrolled_nodes_at(run_.state(), node.machine->private_address)) {
-      if (run_.fleet().find(other) == nullptr)
-        return run_.refuse(node, host_renamed_error(node, other, run_.config().path));
-    }
-  }
   node.calls.busy = true;
-  if (call.kind == CallKind::Order) {
-    if (run_.state().open(IntentKind::Provision, node.name) == nullptr) {
-      run_.save(Begin{{.node = node.name, .params = ProvisionIntent{}, .at = run_.now().utc}});
-    }
-    if (!node.calls.provisioning) {
-      run_.log_event(node.name, "", EventKind::MachineOrdered,
-                     "listed in " + run_.config().path + " but not running");
-    }
-    return run_.emit(OrderMachine{node.name});
-  }
+  if (call.kind == CallKind::Order) return start_order(node);
   Machine machine = *node.machine;
   if (machine.host_key.empty()) machine.host_key = run_.state().get(fact::kHostKey.of(node.name));
   if (call.kind == CallKind::CheckSsh) return run_.emit(CheckSsh{std::move(machine)});

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "common/explanation.h"
-#include "coordinator/core/limits.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/report.h"
 #include "coordinator/model/serving.h"

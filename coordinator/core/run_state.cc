@@ -1,8 +1,10 @@
 #include "coordinator/core/run_state.h"
 
+#include <algorithm>
 #include <cstddef>
 
 #include "common/explanation.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/policy/node_number.h"
 
 namespace skep::coordinator {
@@ -33,15 +35,30 @@ EventKind event_for_phase(Phase phase) {
 /// Events kept for the timeline and the critical path: 64 nodes x 16 reconcilers x 8 events.
 constexpr std::size_t kMaxRunEvents = 8'192;
 
+Config ordered_roster(const Config& parsed, const ClusterState& state) {
+  return sort_by_node_number(resolve_roster(parsed, state.facts), state);
+}
+
+bool forgets_machine(const std::vector<Entry>& entries, const NodeId& machine) {
+  return std::ranges::any_of(entries, [&](const Entry& entry) {
+    const auto* put = std::get_if<Put>(&entry);
+    const FactUpdate* key = put == nullptr ? nullptr : put->facts.find(fact::kAgentKey.of(machine));
+    return key != nullptr && !key->value;
+  });
+}
+
 }  // namespace
 
 RunState::RunState(Config config, Request request, ClusterState state, Now now)
-    : config_(sort_by_node_number(std::move(config), state)),
+    : parsed_config_(std::move(config)),
+      config_(ordered_roster(parsed_config_, state)),
       request_(std::move(request)),
       state_(std::move(state)),
       fleet_(make_fleet(config_, now.tick)),
       started_at_(now),
-      now_(now) {}
+      now_(now) {
+  update_server_roles();
+}
 
 void RunState::set_environment(ProviderEnvironment environment) {
   environment_ = std::move(environment);
@@ -55,7 +72,42 @@ PolicyInput RunState::policy_input() const {
 void RunState::save(std::vector<Entry> entries) {
   ++revision_;
   for (const Entry& entry : entries) state_.apply(entry);
+  update_server_roles();
   emit(Save{std::move(entries)});
+}
+
+void RunState::save_and_update_roster(std::vector<Entry> entries) {
+  std::vector<NodeId> removed;
+  for (const NodeState& node : fleet_.nodes) {
+    if (forgets_machine(entries, node.name)) removed.push_back(node.name);
+  }
+  save(std::move(entries));
+  Config roster = ordered_roster(parsed_config_, state_);
+  if (removed.empty() && roster.nodes.size() == config_.nodes.size()) return;
+
+  config_ = std::move(roster);
+  Fleet previous = std::exchange(fleet_, make_fleet(config_, now_.tick));
+  for (NodeState& node : fleet_.nodes) {
+    NodeState* known = previous.find(node.name);
+    if (known == nullptr || std::ranges::count(removed, node.name) > 0) continue;
+    known->server = node.server;
+    node = std::move(*known);
+  }
+  update_server_roles();
+  ++roster_revision_;
+  for (const NodeId& machine : removed) {
+    emit(ForgetMachine{machine});
+    removed_.push_back(machine);
+  }
+}
+
+/// Until the ledger names the servers, the choice of make_fleet() applies.
+void RunState::update_server_roles() {
+  const auto is_server = [&](const NodeState& node) {
+    return state_.has(fact::kServer.of(node.name));
+  };
+  if (std::ranges::none_of(fleet_.nodes, is_server)) return;
+  for (NodeState& node : fleet_.nodes) node.server = is_server(node);
 }
 
 void RunState::log_event(const NodeId& node, const std::string& reconciler, EventKind kind,

@@ -18,6 +18,7 @@ class RunState {
   /// `state` is the content of the ledger (the coordinator's database) at the start time `now`.
   RunState(Config config, Request request, ClusterState state, Now now);
 
+  /// Returns skep.yaml with the roster (model/roster.h) as its nodes, in node order.
   const Config& config() const { return config_; }
   const Request& request() const { return request_; }
   /// Returns the ledger's content, including entries that are queued but not yet written.
@@ -52,6 +53,13 @@ class RunState {
   /// Applies `entries` to state() and queues one atomic ledger write for them.
   void save(std::vector<Entry> entries);
   void save(Entry entry) { save(std::vector{std::move(entry)}); }
+  /// Like save(), for entries that may add or remove machines. This invalidates all references
+  /// into config() and fleet().
+  void save_and_update_roster(std::vector<Entry> entries);
+  /// Returns a counter that increases whenever a machine is added or removed.
+  std::uint64_t roster_revision() const { return roster_revision_; }
+  /// Returns the machines that were removed since the last call.
+  std::vector<NodeId> take_removed() { return std::exchange(removed_, {}); }
   /// Adds an entry to the event log. An empty `node` means the whole cluster.
   void log_event(const NodeId& node, const std::string& reconciler, EventKind kind,
                  const std::string& message, Duration duration = Duration{0});
@@ -70,6 +78,9 @@ class RunState {
   bool take_health_invalid() { return std::exchange(health_invalid_, false); }
 
  private:
+  void update_server_roles();
+
+  Config parsed_config_;
   Config config_;
   Request request_;
   ClusterState state_;
@@ -80,6 +91,8 @@ class RunState {
   bool listening_ = false;
   bool health_invalid_ = true;
   std::uint64_t revision_ = 0;
+  std::uint64_t roster_revision_ = 0;
+  std::vector<NodeId> removed_;
   std::vector<Action> effects_;
   std::vector<LedgerEvent> events_;
 };

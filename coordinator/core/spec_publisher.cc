@@ -49,7 +49,7 @@ void SpecPublisher::publish() {
 /// Monitoring maintains a bootstrapped cluster. It leaves an interrupted bring-up or teardown to
 /// the operator.
 bool SpecPublisher::may_publish() const {
-  if (run_.request().kind == RunKind::Watch) {
+  if (run_.request().maintains()) {
     const bool bootstrapped =
         is_gate_open(run_.state(), fact::kBootstrapGate) || open_recovery(run_.state()) != nullptr;
     return bootstrapped && !is_down_in_progress(run_.state()) && !is_down_complete(run_.state());
@@ -67,8 +67,8 @@ void SpecPublisher::record_decisions() {
     const bool tearing_down = is_tearing_down(input);
     if (run_.request().kind == RunKind::Down && !tearing_down) break;
     auto decision = run_.request().kind == RunKind::Pause ? plan_pause(input)
-                    : tearing_down ? plan_down(input, run_.started_at().tick)
-                                   : next_decision(input);
+                    : tearing_down                        ? plan_down(input, run_.started_at().tick)
+                                                          : next_decision(input);
     if (!decision) break;
     run_.save(std::move(decision->entries));
     run_.log_event(decision->node, "", decision->event, decision->message);
@@ -157,6 +157,7 @@ void SpecPublisher::send_spec(NodeState& node, protocol::NodeSpec spec) {
     node.last_ready_at = run_.now().tick;
   }
   if (spec.down && node.teardown_generation == 0) node.teardown_generation = node.assign.generation;
+  if (!spec.down) node.teardown_generation = 0;
   node.assign.reconcile_now = !node.sent;
   node.assign.term = run_.state().get(fact::kTerm);
   node.assign.instance = run_.state().get(fact::kInstanceId);

@@ -34,6 +34,12 @@ class ConsistencyChecker {
   void add_sample(const NodeState& node, Tick at, std::int64_t high_water_mark,
                   const std::string& state_uuid);
 
+  /// Drops the samples of a machine that has been removed.
+  void forget(const NodeId& node) {
+    causal_reads_.erase(node);
+    rejoins_.erase(node);
+  }
+
   /// Adds to `conditions` whichever of ViewMismatch, CausalReadBehind, DataInconsistent and
   /// CommittedRowsLost currently apply. Adds nothing before Galera is first bootstrapped.
   void evaluate(const Fleet& fleet, const ExpectedMembers& expected, Conditions& conditions);

@@ -7,6 +7,7 @@
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/planned_maintenance.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -32,7 +33,9 @@ ExpectedMembers expected_members(const PolicyInput& input) {
   if (is_torn_down(input) || !bootstrapped) return expected;
   for (const NodeState& node : input.fleet.nodes) {
     if (is_member(input.state, node)) ++expected.members;
-    if (is_paused(input.state, node.name)) expected.paused.insert(node.name);
+    const bool in_maintenance = planned_maintenance(input.state, node).has_value();
+    if (in_maintenance && is_member(input.state, node)) ++expected.in_maintenance;
+    if (in_maintenance || is_paused(input.state, node.name)) expected.paused.insert(node.name);
   }
   return expected;
 }
@@ -56,6 +59,20 @@ void check_outage(const PolicyInput& input, Conditions& conditions) {
     conditions.critical(error->reason, std::move(error->message));
 }
 
+void check_operation(const PolicyInput& input, Conditions& conditions) {
+  const Operation* operation = current_operation(input.state);
+  if (operation == nullptr) return;
+  const std::string subject =
+      "operation " + std::to_string(operation->id) + " (" + operation->title + ")";
+  if (operation->obstacle) {
+    conditions.warn(Reason::OperationBlocked,
+                    subject + " is blocked: " + operation->obstacle->message);
+  } else if (!input.request.runs_operations()) {
+    conditions.warn(Reason::OperationSuspended,
+                    subject + " is unfinished. Run `skep operation resume` to continue it");
+  }
+}
+
 Severity severity_after(const Condition& condition, Duration duration) {
   if (condition.critical_after && duration >= *condition.critical_after) return Severity::Critical;
   if (condition.warning_after && duration >= *condition.warning_after) return Severity::Warning;
@@ -69,7 +86,13 @@ void HealthMonitor::add_sample(const NodeState& node, const ClusterState& state,
   const Tick at = now.tick - node.health->age;
   trends_[node.name].add_sample(*node.health, at);
   consistency_.add_sample(node, at, state.get(fact::kHighestSeqno), state.get(fact::kStateUuid));
-  quorum_.add_sample(node, at);
+  // Operations cause leader elections on purpose.
+  if (current_operation(state) == nullptr) quorum_.add_sample(node, at);
+}
+
+void HealthMonitor::forget(const NodeId& node) {
+  trends_.erase(node);
+  consistency_.forget(node);
 }
 
 void HealthMonitor::restore_latched(const ClusterState& state, Tick now) {
@@ -93,10 +116,14 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     conditions.set_node(node.name);
     const Trend& trend = trends_[node.name];
-    if (torn_down) continue;
+    if (torn_down || input.state.has(fact::kHasLeft.of(node.name))) continue;
     check_set_aside_data(node, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.info(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
+      continue;
+    }
+    if (const auto work = planned_maintenance(input.state, node)) {
+      conditions.info(Reason::NodeInMaintenance, *work);
       continue;
     }
     check_host_health(node, trend, input.state, input.now, conditions);
@@ -110,13 +137,14 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
     if (expected.members > 0) consistency_.evaluate(input.fleet, expected, conditions);
     quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
     check_outage(input, conditions);
+    check_operation(input, conditions);
   }
 
   restore_latched(input.state, now);
   std::vector<Condition> newly_critical;
   std::map<Key, TrackedCondition> tracked;
   for (Condition& condition : conditions.take()) {
-    // A node that was removed from skep.yaml sends no samples, but may be the leader.
+    // A node that `skep adopt` skipped sends no samples, but may be the leader.
     const bool no_leader =
         condition.reason == Reason::ConsulNoLeader || condition.reason == Reason::SwarmNoLeader;
     if (no_leader && !unlisted_node_names(input).empty()) continue;

@@ -29,6 +29,9 @@ class HealthMonitor {
   /// Records `node.health`. Call once for each sample, after updating the node.
   void add_sample(const NodeState& node, const ClusterState& state, Now now);
 
+  /// Drops the samples of a machine that has been removed.
+  void forget(const NodeId& node);
+
   /// Runs the checks and returns the conditions that have just become critical or latched. A
   /// condition that is no longer found is cleared, unless it is latched. Call about once a second,
   /// and whenever a node changes state.

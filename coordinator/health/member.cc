@@ -179,6 +179,18 @@ void check_gcache(const GaleraSample& sample, const Trend& trend, Conditions& co
                   kTrendWindow);
 }
 
+/// A missing arbitrator leaves the cluster as exposed to the next failure as a missing data member.
+void check_arbitrator(const NodeState& node, const Membership& members, Conditions& conditions) {
+  if (!node.health->galera.container_running) {
+    conditions.critical(Reason::MemberDown, "garbd is not running", kMemberDownCriticalAfter,
+                        Duration{0});
+  } else if (!is_arbitrating(node, members)) {
+    conditions.critical(Reason::ArbitratorNotVoting,
+                        "garbd is running, but is not in the view of the serving members",
+                        kUnresponsiveCriticalAfter, kUnresponsiveWarnAfter);
+  }
+}
+
 }  // namespace
 
 void check_set_aside_data(const NodeState& node, Conditions& conditions) {
@@ -201,6 +213,7 @@ void check_set_aside_data(const NodeState& node, Conditions& conditions) {
 void check_member_health(const NodeState& node, const Trend& trend, const Membership& members,
                          const ExpectedMembers& expected, Conditions& conditions) {
   if (!node.health) return;
+  if (node.arbitrator) return check_arbitrator(node, members, conditions);
   const GaleraSample& sample = node.health->galera;
   if (!sample.fault.empty()) conditions.critical(Reason::MemberStartFailed, sample.fault);
   if (!sample.container_running) {

@@ -37,8 +37,10 @@ struct ExpectedMembers {
   std::string state_uuid;
   /// How many nodes have joined since the cluster was last brought up.
   std::uint32_t members = 0;
-  /// The nodes that the operator has paused. They may be down, as long as a majority remains.
+  /// The nodes that are paused or in maintenance. They may be down, as long as a majority remains.
   std::set<NodeId> paused;
+  /// How many of `members` are in maintenance. They leave cleanly, which lowers Galera's quorum.
+  std::uint32_t in_maintenance = 0;
 };
 
 /// Adds the conditions that currently apply to `node`, which must be an expected member.

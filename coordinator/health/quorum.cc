@@ -33,9 +33,9 @@ struct VoterCount {
 
 VoterCount count_voters(const Fleet& fleet, const ExpectedMembers& expected,
                         protocol::RaftGroup group) {
-  VoterCount count{.total = server_count(fleet.nodes.size())};
-  for (std::size_t i = 0; i < count.total; ++i) {
-    const NodeState& node = fleet.nodes[i];
+  VoterCount count{.total = count_servers(fleet.nodes)};
+  for (const NodeState& node : fleet.nodes) {
+    if (!node.server) continue;
     const bool reporting = node.phase == Phase::Online && node.health;
     count.all_reporting = count.all_reporting && reporting;
     if (reporting && is_voter(*node.health, group)) {
@@ -93,16 +93,17 @@ void check_galera_quorum(const Fleet& fleet, const ExpectedMembers& expected,
                          Conditions& conditions) {
   const auto desired = expected.members;
   if (desired == 0) return;
-  const auto present =
-      static_cast<std::uint32_t>(std::ranges::count_if(fleet.nodes, [&](const NodeState& node) {
-        return accepts_queries(node, expected.state_uuid);
-      }));
+  const Membership members = membership(fleet, expected.state_uuid);
+  const auto is_present = [&](const NodeState& node) {
+    return accepts_queries(node, expected.state_uuid) || is_arbitrating(node, members);
+  };
+  const auto present = static_cast<std::uint32_t>(std::ranges::count_if(fleet.nodes, is_present));
   if (present == desired) return;
   const bool only_paused_missing = std::ranges::all_of(fleet.nodes, [&](const NodeState& node) {
-    return accepts_queries(node, expected.state_uuid) || expected.paused.contains(node.name);
+    return is_present(node) || expected.paused.contains(node.name);
   });
   const std::string message = fmt::format("Galera: {} of {} members serving", present, desired);
-  if (present < desired / 2 + 1) {
+  if (present < (desired - expected.in_maintenance) / 2 + 1) {
     conditions.critical(Reason::MembersMissing,
                         present == 0 ? "Galera: no member is serving" : message, kRecheckDelay,
                         Duration{0});

@@ -97,6 +97,11 @@ bool is_down_complete(const ClusterState& state) {
   return state.get(fact::kDown) == DownState::Done;
 }
 
+const Operation* current_operation(const ClusterState& state) {
+  const std::vector<Operation>& unfinished = state.get(fact::kOperations);
+  return unfinished.empty() ? nullptr : &unfinished.back();
+}
+
 ClusterState read_cluster_state(const Ledger& ledger) {
   return {.facts = ledger.facts(), .intents = ledger.intents()};
 }
@@ -109,21 +114,6 @@ Result<void> write(Ledger& ledger, const std::vector<Entry>& entries) {
     }
     return {};
   });
-}
-
-FactUpdates machine_removal_updates(const Ledger& ledger, std::span<const NodeId> nodes) {
-  FactUpdates updates;
-  const NodeId survivor = ledger.get(fact::kQuorumRecovery).survivor;
-  for (const NodeId& node : nodes) {
-    for (FactId id = 0; id < kFactCount; ++id) {
-      if (kFactSchema[id].scope == FactScope::Node) updates.add({id, node.value, kUnset});
-    }
-    // A replacement takes over the overlay address and the roles of the old machine.
-    updates.keep(fact::kNodeNumber.of(node));
-    // A replacement has no Raft state to recover a quorum from.
-    if (node == survivor) updates.unset(fact::kQuorumRecovery);
-  }
-  return updates;
 }
 
 }  // namespace skep::coordinator

@@ -81,13 +81,13 @@ bool is_gate_open(const ClusterState& state, Fact<Incarnation> gate);
 bool is_down_in_progress(const ClusterState& state);
 bool is_down_complete(const ClusterState& state);
 
+/// Returns the operation that is running or blocked, or null. Valid until `state` changes.
+const Operation* current_operation(const ClusterState& state);
+
 /// Reads all facts and intents.
 ClusterState read_cluster_state(const Ledger& ledger);
 
 /// Writes the entries in one synced transaction.
 Result<void> write(Ledger& ledger, const std::vector<Entry>& entries);
-
-/// Returns the updates that remove what the ledger knows about the machines of `nodes`.
-FactUpdates machine_removal_updates(const Ledger& ledger, std::span<const NodeId> nodes);
 
 }  // namespace skep::coordinator

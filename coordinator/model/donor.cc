@@ -4,6 +4,7 @@
 #include <array>
 
 #include "common/explanation.h"
+#include "common/machine_name.h"
 
 namespace skep::coordinator {
 namespace {
@@ -35,7 +36,7 @@ NodeState* find_recent_donor(Fleet& fleet, const NodeId& joiner, Tick now) {
 }
 
 protocol::LogRequest donor_log_request(const NodeId& donor) {
-  return {.container = "db-" + donor.value, .lines = kDonorLogLines};
+  return {.container = "db-" + configured_name(donor).value, .lines = kDonorLogLines};
 }
 
 std::vector<std::string> donor_evidence(const NodeId& donor, const std::vector<std::string>& log) {

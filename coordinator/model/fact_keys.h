@@ -14,7 +14,9 @@
 
 #include "common/ids.h"
 #include "common/time.h"
+#include "coordinator/model/operation.h"
 #include "protocol/findings.h"
+#include "protocol/node_spec.h"
 #include "protocol/position.h"
 #include "protocol/stage.h"
 
@@ -50,6 +52,19 @@ struct QuorumRecoveryRequest {
   bool operator==(const QuorumRecoveryRequest&) const = default;
 };
 
+/// The part of a node's entry in skep.yaml that is needed to reach and manage its machine.
+struct RosterEntry {
+  std::string address;
+  std::string private_address;
+  std::string user;
+  std::uint32_t port = 0;
+  std::string key;
+  std::string disk;
+  bool arbitrator = false;
+
+  bool operator==(const RosterEntry&) const = default;
+};
+
 /// A serialized API document that the service keeps across restarts. No policy reads one.
 struct JsonObject {
   std::string text;
@@ -60,7 +75,9 @@ struct JsonObject {
 using FactValue = std::variant<bool, std::uint64_t, Seqno, std::string, ClusterId, InstanceId,
                                NodeId, Utc, Duration, DownState, Exclusion, QuorumRecoveryRequest,
                                std::vector<QuorumRecoveryRequest>, JsonObject, protocol::Position,
-                               protocol::SavedView, protocol::QuorumRecovery, protocol::Stage>;
+                               protocol::SavedView, protocol::QuorumRecovery, protocol::Stage,
+                               std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>,
+                               Maintenance, protocol::TaskSpec, protocol::ServerSettings>;
 
 enum class FactScope : std::uint8_t { Cluster, Node, Named };
 

@@ -8,6 +8,7 @@
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/report.h"
+#include "coordinator/model/servers.h"
 
 namespace skep::coordinator {
 namespace {
@@ -144,6 +145,8 @@ Fleet make_fleet(const Config& config, Tick now) {
   for (const NodeConfig& node : config.nodes) {
     NodeState state;
     state.name = node.name;
+    state.arbitrator = node.role == NodeRole::Arbitrator;
+    state.server = fleet.nodes.size() < server_count(config.nodes.size());
     state.phase_since = now;
     state.last_progress = now;
     state.last_ready_at = now;
@@ -235,9 +238,11 @@ void update_node(NodeState& node, const protocol::Health& health, Tick now) {
   if (same_boot && health.sequence <= node.health->sequence) return;
   // A rising seqno is progress only for a member that is catching up.
   const bool catching_up = health.galera.state != "Synced";
+  const protocol::GaleraTransfer& transfer = health.galera.transfer;
   if (!node.health || node.health->galera.phase != health.galera.phase ||
       node.health->galera.probe_error != health.galera.probe_error ||
       node.health->galera.state != health.galera.state ||
+      (transfer.in_progress && transfer.bytes > node.health->galera.transfer.bytes) ||
       (catching_up && node.health->galera.last_committed != health.galera.last_committed)) {
     node.last_progress = now;
   }
@@ -318,6 +323,13 @@ const ReconcilerStatus* blocking_reconciler(const NodeState& node) {
     if (waits_for_operator(reconciler.report)) return &reconciler;
   }
   return worst;
+}
+
+const protocol::Report* crash_loop_report(const NodeState& node) {
+  const ReconcilerStatus* galera = node.reconciler(protocol::reconciler::kGalera);
+  const bool looping = node.phase == Phase::Online && galera != nullptr &&
+                       galera->report.reason == Reason::MemberCrashLoop;
+  return looping ? &galera->report : nullptr;
 }
 
 Reason connection_reason(const NodeState& node) {

@@ -5,7 +5,7 @@
 // the machine. A node's phase is the state of our connection to it (phase.h), whereas its stage is
 // how far its setup has come (protocol/stage.h).
 //
-// A run is the execution of one operation, such as `skep up`. Agents outlive runs and repeat their
+// A run is the execution of one request, such as `skep up`. Agents outlive runs and repeat their
 // old reports, so much of this file tells fresh observations from those that predate this run.
 
 #pragma once
@@ -91,12 +91,21 @@ struct CallState {
 
 struct NodeState {
   NodeId name;
+  bool arbitrator = false;  // The node's role is NodeRole::Arbitrator.
+  /// The node is meant to be a Consul server and swarm manager (servers.h).
+  bool server = false;
   Phase phase = Phase::Unknown;
   Tick phase_since;
   /// When the machine started or the agent went offline. kEnrollTimeout counts from this time.
   Tick silent_since;
   std::string phase_message = "waiting for the provider";
   std::optional<Machine> machine;
+  /// Whether the provider has a machine for the node. Unset until it has answered.
+  std::optional<bool> machine_exists;
+  /// The calls that destroy the machine, and whether one has succeeded.
+  CallState destruction;
+  bool destroyed = false;
+  std::optional<Error> destruction_refused;
   /// The agent's build differs from the one we would install.
   bool agent_outdated = false;
   /// This run has upgraded the agent, or has given up trying.
@@ -192,11 +201,12 @@ struct Fleet {
   std::vector<NodeState> nodes;  // In the order of Config::nodes.
   std::unordered_map<std::string, std::size_t> index_by_name;
 
-  /// Returns null if the node is not in skep.yaml.
+  /// Returns null if the node is not in the roster (roster.h).
   NodeState* find(const NodeId& node);
   const NodeState* find(const NodeId& node) const;
 };
 
+/// Returns the initial state of each node, with the first server_count() nodes as servers.
 Fleet make_fleet(const Config& config, Tick now);
 
 /// Applies the transition for `event`, if the node's phase has one.
@@ -220,6 +230,9 @@ protocol::Stage verified_stage_since(const NodeState& node, Generation since);
 
 /// Returns the most relevant reconciler that has refused, is failing or is waiting, or null.
 const ReconcilerStatus* blocking_reconciler(const NodeState& node);
+
+/// Returns the member's report if MariaDB has exited repeatedly and is about to restart, or null.
+const protocol::Report* crash_loop_report(const NodeState& node);
 
 /// Returns why the node's agent is not connected. The result is meaningful only if the agent is
 /// offline or the last call in `node.calls` has failed.

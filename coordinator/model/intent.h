@@ -70,28 +70,21 @@ struct DiskGrantIntent {
   bool operator==(const DiskGrantIntent&) const = default;
 };
 
-/// The node's machine is destroyed so that a new one can replace it.
-struct ReplaceIntent {
-  std::string machine_id;  // A SoftLayer guest ID, or the host key of a local machine.
-  bool operator==(const ReplaceIntent&) const = default;
-};
-
-/// A SoftLayer guest is ordered for the node.
+/// A billed guest (virtual server) is ordered for the node.
 struct PurchaseIntent {
   std::string nonce;  // Identifies the guest if the response to the order is lost.
   bool operator==(const PurchaseIntent&) const = default;
 };
 
-/// The node's SoftLayer guest is cancelled.
+/// The node's billed guest is cancelled.
 struct CancelIntent {
   std::int64_t guest_id = 0;
   bool operator==(const CancelIntent&) const = default;
 };
 
-using IntentParams =
-    std::variant<ProvisionIntent, InstallIntent, SwarmInitIntent, NetworkCreateIntent,
-                 BootstrapIntent, RecoveryIntent, PermitIntent, DiskGrantIntent, ReplaceIntent,
-                 PurchaseIntent, CancelIntent>;
+using IntentParams = std::variant<ProvisionIntent, InstallIntent, SwarmInitIntent,
+                                  NetworkCreateIntent, BootstrapIntent, RecoveryIntent,
+                                  PermitIntent, DiskGrantIntent, PurchaseIntent, CancelIntent>;
 
 /// The alternatives of IntentParams, in the same order.
 enum class IntentKind : std::uint8_t {
@@ -103,14 +96,13 @@ enum class IntentKind : std::uint8_t {
   Recovery,
   Permit,
   DiskGrant,
-  Replace,
   Purchase,
   Cancel,
 };
 
 constexpr std::array<std::string_view, std::variant_size_v<IntentParams>> enum_names(IntentKind) {
-  return {"provision", "install",    "swarm_init", "network_create", "bootstrap", "recovery",
-          "permit",    "disk_grant", "replace",    "purchase",       "cancel"};
+  return {"provision", "install", "swarm_init", "network_create", "bootstrap",
+          "recovery",  "permit",  "disk_grant", "purchase",       "cancel"};
 }
 
 enum class IntentState : std::uint8_t { Open, Done, Failed };

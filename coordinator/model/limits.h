@@ -18,6 +18,9 @@ inline constexpr Duration kObserveTimeout{3'000};
 /// A node is stuck once a reconciler has failed for this long. By then the agent has retried after
 /// 0.5, 1, 2, 4, 8, 16 and 30 s.
 inline constexpr Duration kFailureTimeout{75'000};
+/// A node that makes no progress for this long is stuck. This must exceed the agent's longest
+/// silent step, a package transaction of 5 minutes.
+inline constexpr Duration kStallTimeout{360'000};
 /// How many write sets a serving member may lag behind: 50 ms at 20,000 a second.
 inline constexpr std::int64_t kMaxServingLag = 1'000;
 /// Consecutive healthy samples before a member counts as serving (galera.md 0.7).

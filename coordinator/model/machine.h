@@ -27,6 +27,9 @@ struct Machine {
   std::string private_address;
   std::string message;  // The provider's current activity or error.
   std::string console;  // The last line on its console, if the provider can read it.
+  /// Tells this machine from others that had or will have its name. Empty if not known yet.
+  std::string id{};
+  bool missing = false;  // It was bought, but the provider's account does not have it.
 };
 
 /// What all machines of a cluster share. It is known before any of them exists.

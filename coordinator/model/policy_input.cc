@@ -20,4 +20,14 @@ bool is_tearing_down(const PolicyInput& input) {
   return input.request.brings_up() && is_down_in_progress(input.state);
 }
 
+bool is_discarding_cluster(const PolicyInput& input) {
+  const auto discards = [](const OperationParams& params) {
+    const auto* removal = std::get_if<RemoveParams>(&params);
+    return removal != nullptr && removal->whole_cluster;
+  };
+  const Operation* current = current_operation(input.state);
+  return (input.request.operation && discards(*input.request.operation)) ||
+         (current != nullptr && discards(current->params));
+}
+
 }  // namespace skep::coordinator

@@ -54,4 +54,7 @@ struct Gate {
 /// Returns whether a teardown was requested, or an interrupted one must be finished first.
 bool is_tearing_down(const PolicyInput& input);
 
+/// Returns whether the request or the current operation destroys all machines of the cluster.
+bool is_discarding_cluster(const PolicyInput& input);
+
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// The operation that the coordinator is asked to run, such as `skep up`, and its options.
+// What the coordinator is asked to do in one run, such as `skep up`, and its options.
 
 #pragma once
 
@@ -8,15 +8,17 @@
 
 #include "common/ids.h"
 #include "common/time.h"
+#include "coordinator/model/operation.h"
 #include "protocol/stage.h"
 
 namespace skep::coordinator {
 
 /// Observe only reads the cluster's status. Watch monitors and maintains it, as `skep serve` does
-/// between commands. The others are the commands of the same name. See coordinator/README.md.
-enum class RunKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch };
+/// between commands. Operate starts, resumes or aborts an operation, and waits for its result.
+/// The others are the commands of the same name. See coordinator/README.md.
+enum class RunKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch, Operate };
 
-/// The comment of each option starts with the kinds of operation to which it applies.
+/// The comment of each option starts with the kinds of run to which it applies.
 struct Request {
   RunKind kind = RunKind::Observe;
   bool purge = false;      // Down: also remove the packages that Skep installed.
@@ -31,9 +33,23 @@ struct Request {
   std::vector<NodeId> assume_off;  // Recover: nodes that the operator confirms are off.
   std::vector<NodeId> pause;       // Pause: the nodes to pause.
   std::vector<NodeId> resume;      // Up: the nodes to resume.
+  /// Operate: the operation to start. Without this or `abort_operation`, the current one resumes.
+  std::optional<OperationParams> operation = {};
+  std::optional<OperationId> abort_operation = {};  // Operate: the operation to abort.
+  /// Operate: unique for each command, so that repeating a request starts no second operation.
+  std::string token = {};
+  OrderApproval approved_orders = {};  // Up, Operate: the machines that may be bought.
+  /// Up: the machines that are no longer in skep.yaml and that the operator agreed to destroy.
+  std::vector<NodeId> confirmed_removals = {};
+  bool backup_confirmed = false;  // Up: the operator has a backup, as a major upgrade requires.
 
   /// Returns whether the run provisions nodes and waits for them to come up.
   bool brings_up() const { return kind == RunKind::Up || kind == RunKind::Recover; }
+
+  /// Returns whether the run looks after a running cluster, but does not bring up a stopped one.
+  bool maintains() const { return kind == RunKind::Watch || kind == RunKind::Operate; }
+  /// Returns whether unfinished operations make progress during the run.
+  bool runs_operations() const { return kind == RunKind::Up || maintains(); }
 
   bool operator==(const Request&) const = default;
 };

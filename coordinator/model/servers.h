@@ -1,4 +1,5 @@
-// Determines which nodes are servers: the voters of Consul and the managers of the swarm.
+// Counts the servers: the voters of Consul and the managers of the swarm. A new cluster's servers
+// are its first nodes. policy/server_roles.h moves the role as nodes come and go.
 
 #pragma once
 
@@ -13,12 +14,19 @@ namespace skep::coordinator {
 
 inline constexpr std::size_t kMaxServers = 5;
 
-/// Returns how many of the first nodes are servers: an odd number up to kMaxServers. A cluster of
+/// Returns how many servers a cluster should have: an odd number up to kMaxServers. A cluster of
 /// two has two servers, because demoting one while shrinking from three would break the quorum.
 constexpr std::size_t server_count(std::size_t nodes) {
   if (nodes <= 2) return nodes;
   const std::size_t odd = nodes % 2 == 1 ? nodes : nodes - 1;
   return std::min(odd, kMaxServers);
+}
+
+/// Returns how many of `nodes` are servers now. The items have a `server` flag.
+template <typename Nodes>
+std::size_t count_servers(const Nodes& nodes) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(nodes, [](const auto& node) { return node.server; }));
 }
 
 struct Survivors {
@@ -33,10 +41,10 @@ struct Survivors {
 /// Returns the servers that are not `missing`. `nodes` is in node order; its items have a `name`.
 template <typename Nodes>
 Survivors surviving_servers(const Nodes& nodes, std::span<const NodeId> missing) {
-  Survivors found{.total = server_count(nodes.size()), .remaining = {}};
-  for (std::size_t i = 0; i < found.total; ++i) {
-    const NodeId& name = nodes[i].name;
-    if (std::ranges::find(missing, name) == missing.end()) found.remaining.push_back(name);
+  Survivors found{.total = count_servers(nodes), .remaining = {}};
+  for (const auto& node : nodes) {
+    if (node.server && std::ranges::count(missing, node.name) == 0)
+      found.remaining.push_back(node.name);
   }
   return found;
 }

@@ -1,12 +1,34 @@
 #include "coordinator/model/serving.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "coordinator/model/limits.h"
 
 namespace skep::coordinator {
 
 using namespace std::string_view_literals;
+
+namespace {
+
+bool is_joined_arbitrator(const NodeState& node) {
+  return node.arbitrator && node.phase == Phase::Online && node.health &&
+         node.health->galera.container_running && node.health->galera.size > 0;
+}
+
+std::string describe_not_arbitrating(const NodeState& node, const Membership& members) {
+  if (!node.health->galera.container_running) return "garbd is not running";
+  if (!is_joined_arbitrator(node)) return "garbd has not joined the cluster";
+  if (!is_arbitrating(node, members)) return "garbd is not in the view of the serving members";
+  if (node.health->good_samples < kMinGoodSamples) return "waiting for a second healthy sample";
+  return {};
+}
+
+}  // namespace
+
+bool is_arbitrating(const NodeState& node, const Membership& members) {
+  return is_joined_arbitrator(node) && members.arbitrators_seen >= members.arbitrators_joined;
+}
 
 bool is_synced(const NodeState& node, const std::string& state_uuid) {
   if (node.phase != Phase::Online || !node.health || state_uuid.empty()) return false;
@@ -30,21 +52,27 @@ bool accepts_queries(const NodeState& node, const std::string& state_uuid) {
 
 Membership membership(const Fleet& fleet, const std::string& state_uuid) {
   Membership members;
+  std::optional<std::uint32_t> seen;
   for (const NodeState& node : fleet.nodes) {
     if (node.phase != Phase::Online || !node.health) continue;
     // A member that is starting or partitioned is not expected in the others' view.
     const protocol::GaleraSample& sample = node.health->galera;
     if (sample.answered && sample.cluster_status == "Primary") ++members.primary_count;
+    if (is_joined_arbitrator(node)) ++members.arbitrators_joined;
+    if (accepts_queries(node, state_uuid))
+      seen = std::min(seen.value_or(sample.arbitrators), sample.arbitrators);
     if (is_synced(node, state_uuid)) {
       members.highest_seqno = std::max(members.highest_seqno, node.health->galera.last_committed);
     }
   }
+  members.arbitrators_seen = seen.value_or(0);
   return members;
 }
 
 std::string describe_not_serving(const NodeState& node, const Membership& members,
                                  const std::string& state_uuid) {
   if (node.phase != Phase::Online || !node.health) return "the agent is not reporting";
+  if (node.arbitrator) return describe_not_arbitrating(node, members);
   const protocol::GaleraSample& sample = node.health->galera;
   if (!sample.container_running) return "MariaDB is not running";
   if (!sample.answered)

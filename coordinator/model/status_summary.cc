@@ -7,9 +7,10 @@
 namespace skep::coordinator {
 namespace {
 
-/// Returns whether MariaDB accepts queries, even if the node is not fully verified.
+/// Returns whether MariaDB accepts queries, or garbd votes, even if the node is not fully verified.
 bool accepts_clients(const NodeView& node) {
   if (node.condition != NodeCondition::None || !node.health) return false;
+  if (node.arbitrator) return node.stage >= protocol::Stage::Bootstrapped;
   const protocol::GaleraSample& sample = node.health->galera;
   return sample.answered && sample.ready && sample.cluster_status == "Primary";
 }
@@ -45,12 +46,37 @@ bool has_reached_target(const View& view) {
   });
 }
 
+bool is_healthy_in_maintenance(const View& view) {
+  return view.serving && view.verdict.severity < Severity::Warning &&
+         std::ranges::any_of(view.nodes, &NodeView::in_maintenance) &&
+         std::ranges::all_of(view.nodes, [](const NodeView& node) {
+           return node.in_maintenance || serves_clients(node) ||
+                  node.condition == NodeCondition::Paused;
+         });
+}
+
+const NodeView* find_node(const View& view, const NodeId& machine) {
+  const auto found = std::ranges::find(view.nodes, machine, &NodeView::name);
+  return found == view.nodes.end() ? nullptr : &*found;
+}
+
+const OperationView* find_operation(const View& view, OperationId id) {
+  const auto found = std::ranges::find(view.operations, id, &OperationView::id);
+  return found == view.operations.end() ? nullptr : &*found;
+}
+
+const OperationView* current_operation(const View& view) {
+  const bool none = view.operations.empty() || is_final(view.operations.back().state);
+  return none ? nullptr : &view.operations.back();
+}
+
 std::string describe_cluster(const View& view) {
   if (view.down) {
     return view.state_uuid.empty() ? "is stopped and has no data" : "is stopped; its data is kept";
   }
   const auto members = static_cast<std::size_t>(std::ranges::count_if(view.nodes, accepts_clients));
   if (!view.serving) return "is not serving";
+  if (is_healthy_in_maintenance(view)) return "is serving during maintenance";
   if (is_fully_serving(view)) {
     const std::size_t paused = paused_count(view);
     return paused == 0 ? "is serving" : "is serving, " + plural(paused, "node") + " paused";

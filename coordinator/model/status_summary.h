@@ -19,5 +19,13 @@ std::size_t paused_count(const View& view);
 bool is_fully_serving(const View& view);
 /// Returns whether all unpaused nodes have reached View::target_stage.
 bool has_reached_target(const View& view);
+/// Returns whether a node is in maintenance, and the cluster is serving and otherwise healthy.
+bool is_healthy_in_maintenance(const View& view);
+
+/// Each returns null if `view` has no such entry.
+const NodeView* find_node(const View& view, const NodeId& machine);
+const OperationView* find_operation(const View& view, OperationId id);
+/// The unfinished operation that runs now or would run next.
+const OperationView* current_operation(const View& view);
 
 }  // namespace skep::coordinator

@@ -86,6 +86,8 @@ std::string_view to_string(PlanAction action) {
       return "prepare";
     case PlanAction::Bootstrap:
       return "bootstrap";
+    case PlanAction::Remove:
+      return "remove";
     case PlanAction::AddSetting:
       return "add_setting";
     case PlanAction::ChangeSetting:

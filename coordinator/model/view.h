@@ -1,5 +1,5 @@
 // A snapshot of the cluster's status. Terminal output, JSON, alerts and metrics are built from it.
-// It is unrelated to Galera's membership views. A run is one operation, such as `skep up`.
+// It is unrelated to Galera's membership views. A run is one command, such as `skep up`.
 
 #pragma once
 
@@ -14,6 +14,8 @@
 #include "common/reason.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "coordinator/config/config.h"
+#include "coordinator/config/provider_capabilities.h"
 #include "coordinator/model/ledger.h"
 #include "coordinator/model/verdict.h"
 #include "protocol/messages.h"
@@ -92,8 +94,18 @@ struct Why {
   std::string impact;            // What it means for the cluster.
 };
 
+/// The progress of a state transfer (SST) that a node is receiving.
+struct TransferView {
+  NodeId donor;  // Empty if unknown.
+  Bytes copied;
+  std::optional<Bytes> total;  // An estimate, and never less than `copied`.
+  Bytes rate;                  // Per second.
+  std::optional<Duration> remaining;
+};
+
 struct NodeView {
   NodeId name;
+  bool arbitrator = false;  // Votes in Galera, but has no data and accepts no clients.
   protocol::Stage stage = protocol::Stage::Ordered;
   NodeCondition condition = NodeCondition::None;
   std::string condition_message;
@@ -104,12 +116,20 @@ struct NodeView {
   std::optional<Duration> last_seen;  // Time since the agent's last message, if any.
   std::string address;                // On the private network.
   std::string machine_kind;
+  std::string machine_id;  // Machine::id. Empty if the provider has not reported a machine.
+  Listing listing = Listing::Current;
+  std::string new_address;  // Set while skep.yaml still has the address of a replaced host.
+  bool server = false;      // Is meant to be a Consul server and swarm manager.
+  bool isolated = false;    // Cannot be voting: it is powered off, or a recovery excluded it.
+  Maintenance maintenance = Maintenance::None;
   std::optional<protocol::Health> health;
   PositionView position;
   Verdict verdict;
   std::vector<ReconcilerView> reconcilers;
   std::vector<Span> spans;
   Why why;
+  bool in_maintenance = false;  // An operation explains why the node is not serving.
+  std::optional<TransferView> transfer{};
 };
 
 enum class PlanAction : std::uint8_t {
@@ -122,6 +142,7 @@ enum class PlanAction : std::uint8_t {
   Install,        // Install the agent.
   Prepare,        // Reconcile the node until it is serving.
   Bootstrap,      // Start a new Primary Component.
+  Remove,         // Take a machine out of the cluster.
   AddSetting,     // A key was added to skep.yaml.
   ChangeSetting,  // A key has another value.
   RemoveSetting,  // A key was removed.
@@ -137,9 +158,27 @@ struct PlanLine {
   std::string consequence{};  // "rolling restart of MariaDB: sw1, sw2". May be empty.
 };
 
+/// An Operation and what it is doing now.
+struct OperationView {
+  OperationId id = 0;
+  std::string kind;
+  std::string title;
+  OperationState state = OperationState::Running;
+  Utc started_at;
+  Duration duration{0};
+  std::vector<Step> steps;  // The current step is always shown as Running.
+  std::string activity;     // What the current step is doing or waiting for. May be empty.
+  std::optional<Error> obstacle;
+  std::optional<Error> failure;
+  OperationParams params{};              // Never print these: settings may contain credentials.
+  bool suspended = false;                // It is unfinished, but this run does not advance it.
+  std::optional<Error> abort_refusal{};  // For the current operation: why it cannot be aborted.
+};
+
 struct View {
   std::string cluster;
   std::string provider;
+  ProviderCapabilities capabilities{};
   Utc at;
   /// The setup stage that all nodes are meant to reach.
   protocol::Stage target_stage = protocol::Stage::Serving;
@@ -153,6 +192,11 @@ struct View {
   Duration elapsed{0};                // The time since the run started.
   std::optional<Duration> remaining;  // The time left, estimated from earlier runs.
   std::vector<NodeView> nodes;
+  /// Recently finished operations, followed by the unfinished ones. The current one is last.
+  std::vector<OperationView> operations;
+  OperationId followed_operation = 0;  // The one that this run has started or resumed, if any.
+  /// MariaDB's rolled-out settings, if the cluster has data. They may contain credentials.
+  std::optional<protocol::ServerSettings> server_settings;
   /// What `skep up` would do now.
   std::vector<PlanLine> plan;
   /// How many checks of their machines the reconcilers of all nodes have reported.

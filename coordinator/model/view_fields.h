@@ -22,6 +22,9 @@ constexpr PositionSource highest(PositionSource) {
 constexpr PlanAction highest(PlanAction) {
   return PlanAction::Restart;
 }
+constexpr Listing highest(Listing) {
+  return Listing::Deleted;
+}
 constexpr NodeCondition highest(NodeCondition) {
   return NodeCondition::Refused;
 }
@@ -82,9 +85,19 @@ void fields(M& m, F&& f) {
   f("impact", m.impact);
 }
 
+template <protocol::Is<TransferView> M, typename F>
+void fields(M& m, F&& f) {
+  f("donor", m.donor);
+  f("copied", m.copied);
+  f("total", m.total);
+  f("rate", m.rate);
+  f("remaining_ms", m.remaining);
+}
+
 template <protocol::Is<NodeView> M, typename F>
 void fields(M& m, F&& f) {
   f("name", m.name);
+  f("arbitrator", m.arbitrator);
   f("stage", m.stage);
   f("condition", m.condition);
   f("condition_message", m.condition_message);
@@ -95,12 +108,20 @@ void fields(M& m, F&& f) {
   f("last_seen_ms", m.last_seen);
   f("address", m.address);
   f("machine_kind", m.machine_kind);
+  f("machine_id", m.machine_id);
+  f("listing", m.listing);
+  f("new_address", m.new_address);
+  f("server", m.server);
+  f("isolated", m.isolated);
+  f("maintenance", m.maintenance);
   f("health", m.health);
   f("position", m.position);
   f("verdict", m.verdict);
   f("reconcilers", m.reconcilers);
   f("spans", m.spans);
   f("why", m.why);
+  f("in_maintenance", m.in_maintenance);
+  f("transfer", m.transfer);
 }
 
 template <protocol::Is<PlanLine> M, typename F>
@@ -112,10 +133,30 @@ void fields(M& m, F&& f) {
   f("disruptive", m.disruptive);
 }
 
+template <protocol::Is<OperationView> M, typename F>
+void fields(M& m, F&& f) {
+  f("id", m.id);
+  f("kind", m.kind);
+  f("title", m.title);
+  f("state", m.state);
+  f("started_at_ms", m.started_at);
+  f("duration_ms", m.duration);
+  f("steps", m.steps);
+  f("activity", m.activity);
+  f("obstacle", m.obstacle);
+  f("failure", m.failure);
+  f("params", m.params);
+  f("suspended", m.suspended);
+  f("abort_refusal", m.abort_refusal);
+}
+
 template <protocol::Is<View> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
   f("provider", m.provider);
+  f("manages_machines", m.capabilities.manages_machines);
+  f("billed", m.capabilities.billed);
+  f("on_this_computer", m.capabilities.on_this_computer);
   f("time_ms", m.at);
   f("target_stage", m.target_stage);
   f("serving", m.serving);
@@ -125,6 +166,9 @@ void fields(M& m, F&& f) {
   f("elapsed_ms", m.elapsed);
   f("remaining_ms", m.remaining);
   f("nodes", m.nodes);
+  f("operations", m.operations);
+  f("followed_operation", m.followed_operation);
+  f("server_settings", m.server_settings);
   f("plan", m.plan);
   f("observations", m.observations);
   f("oldest_observation_ms", m.oldest_observation);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/check.h"
+#include "common/machine_name.h"
 
 namespace skep::coordinator {
 namespace {
@@ -78,15 +79,20 @@ std::optional<BootstrapDecision> check_existing_primary(const BootstrapHistory& 
 std::optional<BootstrapDecision> check_none_running(std::span<const RecoveredPosition> nodes) {
   const auto node = std::ranges::find_if(nodes, &RecoveredPosition::running);
   if (node == nodes.end()) return std::nullopt;
-  return defer_bootstrap(Reason::MemberStillRunning, "waiting for MariaDB on " + node->node.value +
-                                                         " to find its peers or stop");
+  return defer_bootstrap(Reason::MemberStillRunning,
+                         fmt::format("waiting for {} on {} to find its peers or stop",
+                                     node->arbitrator ? "garbd" : "MariaDB", node->node.value));
 }
 
 BootstrapDecision choose_first_bootstrap(const BootstrapHistory& history,
                                          std::span<const RecoveredPosition> nodes) {
   const auto last = std::ranges::find(nodes, history.last_bootstrap_node, &RecoveredPosition::node);
-  if (last == nodes.end())
-    return bootstrap_from(nodes.front(), std::nullopt, "all data directories are empty");
+  if (last == nodes.end() || last->arbitrator) {
+    const auto first = std::ranges::find(nodes, false, &RecoveredPosition::arbitrator);
+    if (first == nodes.end())
+      return refuse_bootstrap(Reason::NoNodeHasData, "cannot bootstrap: there is no data node");
+    return bootstrap_from(*first, std::nullopt, "all data directories are empty");
+  }
   if (last->data == DataState::HasState && last->position.usable()) {
     return bootstrap_from(*last, last->position,
                           "continuing with the data of this node's earlier attempt");
@@ -259,9 +265,9 @@ std::string describe_uuid_mismatch(const NodeId& node, const std::string& uuid,
   return fmt::format(
       "MariaDB on {0} is Primary with state UUID {1}, but the cluster's is {2}. If other nodes "
       "have the right data, save what you need from {0} and stop every member with the wrong UUID "
-      "(`skep ssh {0} -- docker stop -t 300 db-{0}`). Then move their data directories away and "
+      "(`skep ssh {0} -- docker stop -t 300 db-{3}`). Then move their data directories away and "
       "run `skep up`",
-      node.value, uuid, pinned);
+      node.value, uuid, pinned, configured_name(node).value);
 }
 
 BootstrapHistory bootstrap_history(const ClusterState& state) {

@@ -50,7 +50,7 @@ struct BootstrapDecision {
   Divergence divergence;
 };
 
-/// Chooses the highest seqno with the pinned UUID, or the first node of a new cluster.
+/// Chooses the highest seqno with the pinned UUID, or the first data node of a new cluster.
 ///
 /// Waits until all `nodes` (at least one) have reported and no member is running. Refuses if a node
 /// has unknown data or another UUID, if none has usable data, if the best seqno is below the

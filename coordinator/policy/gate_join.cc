@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "coordinator/model/roster.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/pause.h"
@@ -35,7 +36,7 @@ const NodeState* smallest_donor(const PolicyInput& input) {
 
 /// Refuses if an SST would not fit on the node's volume.
 Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
-  const NodeState* donor = node.health ? smallest_donor(input) : nullptr;
+  const NodeState* donor = node.health && !node.arbitrator ? smallest_donor(input) : nullptr;
   if (donor == nullptr || !node.health->volumes.contains("mysql")) return Gate::pass();
   const Bytes size = node.health->volumes.at("mysql").size;
   const Bytes data = data_size(*donor);
@@ -58,6 +59,7 @@ bool is_held_for_space(const PolicyInput& input, const NodeState& node) {
 }
 
 bool may_join(const PolicyInput& input, const NodeState& node) {
+  if (is_retiring(input.state, node.name) && is_detached(input.state, node.name)) return false;
   return !is_member(input.state, node.name) && !is_paused(input.state, node.name) &&
          node.phase == Phase::Online && verified_stage(node, true) >= protocol::Stage::Networked &&
          !stuck_error(node, input.now.tick) && gate_excluded(input, node).open &&
@@ -73,7 +75,7 @@ bool is_joining(const PolicyInput& input, const NodeState& node) {
 bool is_catching_up(const PolicyInput& input, const NodeState& node) {
   const bool running =
       node.phase == Phase::Online && node.health && node.health->galera.container_running;
-  return is_member(input.state, node.name) && running &&
+  return is_member(input.state, node.name) && running && !node.arbitrator &&
          !holds_data(node, input.state.get(fact::kStateUuid));
 }
 

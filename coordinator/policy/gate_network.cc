@@ -1,16 +1,14 @@
 #include "coordinator/policy/gate_network.h"
 
-#include "coordinator/model/servers.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 
 const NodeState* choose_network_creator(const PolicyInput& input) {
-  const auto& nodes = input.fleet.nodes;
-  for (std::size_t i = 0; i < server_count(nodes.size()); ++i) {
-    if (nodes[i].phase == Phase::Online &&
-        verified_stage(nodes[i], true) >= protocol::Stage::Swarmed) {
-      return &nodes[i];
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.server && node.phase == Phase::Online &&
+        verified_stage(node, true) >= protocol::Stage::Swarmed) {
+      return &node;
     }
   }
   return nullptr;

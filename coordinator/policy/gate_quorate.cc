@@ -10,14 +10,15 @@ Gate gate_quorate(const PolicyInput& input) {
   // Once Consul has formed, each server can rejoin on its own.
   if (is_gate_open(input.state, fact::kQuorateGate)) return Gate::pass();
   const auto& nodes = input.fleet.nodes;
-  const std::size_t required = server_count(nodes.size());
+  const std::size_t required = count_servers(nodes);
   std::size_t available = 0;
   std::string missing;
-  for (std::size_t i = 0; i < required; ++i) {
-    if (verified_stage(nodes[i], true) >= protocol::Stage::Prepared) {
+  for (const NodeState& node : nodes) {
+    if (!node.server) continue;
+    if (verified_stage(node, true) >= protocol::Stage::Prepared) {
       ++available;
     } else {
-      missing += ", " + describe_node(nodes[i]);
+      missing += ", " + describe_node(node);
     }
   }
   if (available == required) return Gate::pass();

@@ -1,19 +1,16 @@
 #include "coordinator/policy/gate_swarm.h"
 
 #include <algorithm>
-#include <span>
 
-#include "coordinator/model/servers.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 
 const NodeState* choose_swarm_initializer(const PolicyInput& input) {
-  const auto& nodes = input.fleet.nodes;
-  for (std::size_t i = 0; i < server_count(nodes.size()); ++i) {
-    if (nodes[i].phase == Phase::Online &&
-        verified_stage(nodes[i], true) >= protocol::Stage::Quorate) {
-      return &nodes[i];
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.server && node.phase == Phase::Online &&
+        verified_stage(node, true) >= protocol::Stage::Quorate) {
+      return &node;
     }
   }
   return nullptr;
@@ -31,8 +28,8 @@ bool is_swarm_gone(const PolicyInput& input) {
   const auto running = [](const NodeState& node) {
     return node.health && node.health->galera.container_running;
   };
-  const auto managers = std::span(nodes).first(server_count(nodes.size()));
-  return std::ranges::all_of(managers, is_outside) && std::ranges::none_of(nodes, running);
+  const auto may_manage = [&](const NodeState& node) { return node.server && !is_outside(node); };
+  return std::ranges::none_of(nodes, may_manage) && std::ranges::none_of(nodes, running);
 }
 
 Gate gate_swarm(const PolicyInput& input, const NodeState& node) {

@@ -1,5 +1,5 @@
 // Gives each node a stable number, so that reordering skep.yaml changes nothing. The number
-// determines the node's overlay address and whether it is a Consul server and swarm manager.
+// determines the node's overlay address and which nodes are the servers of a new cluster.
 
 #pragma once
 

@@ -1,19 +1,36 @@
 #include "coordinator/policy/pending_changes.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
 
+#include "common/machine_name.h"
+#include "common/strings.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator {
+namespace {
+
+std::string describe_removal(const Config& config) {
+  return config.capabilities.manages_machines ? "drain, leave the cluster and destroy the machine"
+                                              : "drain, leave the cluster and release the host";
+}
+
+}  // namespace
 
 std::vector<PlanLine> pending_changes(const PolicyInput& input) {
   const ClusterState& state = input.state;
   std::map<PlanAction, std::vector<NodeId>> nodes;
   for (const NodeState& node : input.fleet.nodes) {
+    if (find_in_roster(input.config.nodes, node.name)->listing == Listing::Deleted ||
+        is_retiring(state, node.name)) {
+      nodes[PlanAction::Remove].push_back(node.name);
+      continue;
+    }
     if (is_paused(state, node.name)) {
       nodes[PlanAction::Skip].push_back(node.name);
       continue;
@@ -35,11 +52,15 @@ std::vector<PlanLine> pending_changes(const PolicyInput& input) {
   add(PlanAction::Start, "power on");
   add(PlanAction::Install, "install the agent");
   add(PlanAction::Prepare, "set up the disk, Docker, Consul, swarm and MariaDB as needed");
-  if (nodes[PlanAction::Prepare].size() == input.fleet.nodes.size()) {
+  const auto is_serving_now = [&](const NodeState& node) {
+    return displayed_stage(input, node) == protocol::Stage::Serving;
+  };
+  if (nodes[PlanAction::Skip].empty() && std::ranges::none_of(input.fleet.nodes, is_serving_now)) {
     lines.push_back({PlanAction::Bootstrap, input.config.cluster,
                      state.has(fact::kStateUuid) ? "bootstrap from the node with the highest seqno"
                                                  : "bootstrap a new, empty cluster"});
   }
+  add(PlanAction::Remove, describe_removal(input.config));
   add(PlanAction::Keep, "");
   add(PlanAction::Skip, "paused; skipped until `skep resume`");
   for (const NodeState& node : input.fleet.nodes) {
@@ -51,6 +72,31 @@ std::vector<PlanLine> pending_changes(const PolicyInput& input) {
                      .disruptive = true});
   }
   return lines;
+}
+
+void add_node_changes(const Config& desired, View& view) {
+  std::vector<NodeId> added;
+  for (const NodeConfig& node : desired.nodes) added.push_back(node.name);
+  std::vector<NodeId> deleted;
+  for (const NodeView& node : view.nodes) {
+    const NodeId name = configured_name(node.name);
+    std::erase(added, name);
+    if (node.listing != Listing::Deleted && find_in_roster(desired.nodes, name) == nullptr)
+      deleted.push_back(node.name);
+  }
+  if (!added.empty()) {
+    if (desired.capabilities.manages_machines)
+      view.plan.push_back({PlanAction::Create, join_names(added), "create the machine"});
+    view.plan.push_back({PlanAction::Prepare, join_names(added), "set up and join the cluster"});
+  }
+  if (deleted.empty()) return;
+  for (PlanLine& line : view.plan) {
+    std::vector<std::string> names = split_fields(line.target);
+    for (const NodeId& machine : deleted) std::erase(names, machine.value);
+    line.target = join(names, " ");
+  }
+  std::erase_if(view.plan, [](const PlanLine& line) { return line.target.empty(); });
+  view.plan.push_back({PlanAction::Remove, join_names(deleted), describe_removal(desired)});
 }
 
 }  // namespace skep::coordinator

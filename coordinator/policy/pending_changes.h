@@ -13,4 +13,8 @@ namespace skep::coordinator {
 /// that are already serving are listed in one PlanAction::Keep line, which has no detail.
 std::vector<PlanLine> pending_changes(const PolicyInput& input);
 
+/// Adds to `view.plan` the nodes that `desired` adds or deletes. The service's view lacks them,
+/// because it follows the skep.yaml of the last `skep up`.
+void add_node_changes(const Config& desired, View& view);
+
 }  // namespace skep::coordinator

@@ -1,11 +1,11 @@
 #include "coordinator/policy/permit.h"
 
 #include <algorithm>
-#include <span>
 
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/report.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/model/serving.h"
 
@@ -62,26 +62,30 @@ struct Raft {
 constexpr Raft kConsul{protocol::RaftGroup::Consul, protocol::Stage::Quorate};
 constexpr Raft kSwarm{protocol::RaftGroup::Swarm, protocol::Stage::Swarmed};
 
-/// Returns whether the Raft group tolerates a restart of `node`, which must be requesting a permit.
+/// Returns whether the Raft group tolerates a restart of `node`.
 /// A group of two never keeps its quorum, but must be allowed to restart anyway.
 bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, const Raft& raft) {
-  const ReconcilerStatus& requester = *permit_requester(node);
+  const ReconcilerStatus* requester = permit_requester(node);
   // A manager with a hung Docker daemon has no vote to lose, and the restart restores it.
-  const bool restores_vote = raft.group == kSwarm.group && is_for_hung_docker(requester);
-  const std::size_t total = server_count(fleet.nodes.size());
+  const bool restores_vote =
+      raft.group == kSwarm.group && requester != nullptr && is_for_hung_docker(*requester);
+  const std::size_t total = count_servers(fleet.nodes);
   std::size_t available = 0;
   bool any_voter = false;
-  for (const NodeState& entry : std::span(fleet.nodes).first(total)) {
-    const bool votes = entry.health && is_voter(*entry.health, raft.group);
+  for (const NodeState& entry : fleet.nodes) {
+    if (!entry.server) continue;
+    const bool votes =
+        entry.phase == Phase::Online && entry.health && is_voter(*entry.health, raft.group);
     any_voter = any_voter || votes;
     if (&entry == &node ? restores_vote : votes) ++available;
   }
   const bool needed = raft.group == kConsul.group && node.consul_findings().needed_for_quorum;
-  // A third voter that was removed from skep.yaml may still count. Then wait for the second.
+  // A third voter that was just removed may still count. Then wait for the second.
   if (total <= 2) return available + 1 >= total || !needed || !any_voter;
   if (needed) return false;
   // If the group has no voters at all, permit only the changes that could bring it back.
-  return 2 * available > total || (!any_voter && requester.report.stage <= raft.stage);
+  return 2 * available > total ||
+         (!any_voter && requester != nullptr && requester->report.stage <= raft.stage);
 }
 
 }  // namespace
@@ -101,8 +105,13 @@ std::vector<std::string> manual_stop_commands(const NodeState& node, Tick now) {
       now - requester->state_since <= kFailureTimeout)
     return {};
   const std::string pkill = "skep ssh " + node.name.value + " -- pkill ";
+  if (node.arbitrator) return {pkill + "-TERM -x garbd  # so that Skep can restart Docker"};
   return {pkill + "-TERM -x mariadbd  # stop MariaDB cleanly, so that Skep can restart Docker",
           pkill + "-KILL -x mariadbd  # only if MariaDB is frozen and ignores SIGTERM"};
+}
+
+bool is_known_serving(const PolicyInput& input, const NodeState& node) {
+  return is_serving(input, node) && has_fresh_sample(input, node);
 }
 
 std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& node) {
@@ -111,8 +120,11 @@ std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& 
     return intent.node.value + " holds the permit";
   }
   for (const NodeState& other : input.fleet.nodes) {
-    if (&other == &node || (is_serving(input, other) && has_fresh_sample(input, other))) continue;
-    return other.name.value + " is not known to be serving";
+    if (&other == &node) continue;
+    if (input.state.has(fact::kMaintenance.of(other.name)))
+      return "an operation is working on " + other.name.value;
+    if (is_detached(input.state, other.name)) continue;
+    if (!is_known_serving(input, other)) return other.name.value + " is not known to be serving";
   }
   if (!keeps_quorum_without(input.fleet, node, kConsul)) return "Consul would lose its quorum";
   if (!keeps_quorum_without(input.fleet, node, kSwarm)) return "the swarm would lose its quorum";

@@ -25,7 +25,10 @@ const ReconcilerStatus* permit_requester(const NodeState& node);
 /// returns the commands that stop MariaDB by hand, after which none is needed. Otherwise empty.
 std::vector<std::string> manual_stop_commands(const NodeState& node, Tick now);
 
-/// Returns why the node cannot get the permit, or "" if it can. The node must be requesting it.
+/// Returns whether the node is serving according to a health sample that has just arrived.
+bool is_known_serving(const PolicyInput& input, const NodeState& node);
+
+/// Returns why the node may not be disrupted now, or "" if it may. Operations use the same rule.
 std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& node);
 /// Returns the first node that can get the permit now, or null. All others must be serving.
 const NodeState* next_permit_holder(const PolicyInput& input);

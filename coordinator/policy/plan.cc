@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <span>
 #include <utility>
 
 #include "common/explanation.h"
@@ -16,12 +15,15 @@
 #include "coordinator/policy/gate_network.h"
 #include "coordinator/policy/gate_quorate.h"
 #include "coordinator/policy/gate_swarm.h"
+#include "coordinator/policy/mixed_series.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan_bootstrap.h"
 #include "coordinator/policy/plan_disk.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/server_roles.h"
+#include "coordinator/policy/server_settings.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -78,7 +80,7 @@ std::optional<Decision> open_quorate_gate(const PolicyInput& input) {
     return std::nullopt;
   return Decision{.entries = {Put{{{fact::kQuorateGate, current_incarnation(input.state)}}}},
                   .event = EventKind::GateOpened,
-                  .message = "all " + std::to_string(server_count(input.fleet.nodes.size())) +
+                  .message = "all " + std::to_string(count_servers(input.fleet.nodes)) +
                              " Consul servers are ready to start"};
 }
 
@@ -105,9 +107,8 @@ std::optional<Decision> plan_swarm(const PolicyInput& input) {
 /// Returns whether an edit of skep.yaml made the creator a worker, which cannot create networks.
 bool was_demoted(const PolicyInput& input, const Intent* creation) {
   if (creation == nullptr || creation->state != IntentState::Open) return false;
-  const auto& nodes = input.fleet.nodes;
-  const auto workers = std::span(nodes).subspan(server_count(nodes.size()));
-  return std::ranges::find(workers, creation->node, &NodeState::name) != workers.end();
+  const NodeState* creator = input.fleet.find(creation->node);
+  return creator != nullptr && !creator->server;
 }
 
 std::optional<Decision> plan_network(const PolicyInput& input) {
@@ -155,15 +156,20 @@ bool is_in_separate_primary(const PolicyInput& input, const NodeState& node) {
 std::optional<Decision> record_members(const PolicyInput& input) {
   if (!is_gate_open(input.state, fact::kBootstrapGate)) return std::nullopt;
   const std::string& uuid = input.state.get(fact::kStateUuid);
+  const Membership members = membership(input.fleet, uuid);
   Put put;
   std::string names;
+  auto missing = std::ranges::count_if(
+      input.fleet.nodes, [&](const NodeState& node) { return !is_member(input.state, node.name); });
   for (const NodeState& node : input.fleet.nodes) {
-    if (node.first_generation == 0 || !is_synced(node, uuid) || is_in_separate_primary(input, node))
-      continue;
+    const bool joined = is_synced(node, uuid) || is_arbitrating(node, members);
+    if (node.first_generation == 0 || !joined || is_in_separate_primary(input, node)) continue;
     if (is_member(input.state, node.name)) continue;
     put.facts.set(fact::kMember.of(node.name), current_incarnation(input.state));
     put.facts.unset(fact::kExcluded.of(node.name));
     put.facts.unset(fact::kMemberBeforeRecovery.of(node.name));
+    put.facts.unset(fact::kNeverJoined.of(node.name));
+    if (--missing == 0) put.facts.set(fact::kFormedEpoch, input.state.get(fact::kEpoch));
     names += (names.empty() ? "" : ", ") + node.name.value;
   }
   if (put.facts.empty()) return std::nullopt;
@@ -178,7 +184,8 @@ std::optional<Decision> begin_join(const PolicyInput& input) {
   const NodeState* next = now.highest_seqno < 0 ? nullptr : next_joiner(input);
   if (next == nullptr || is_join_allowed(input.state, next->name)) return std::nullopt;
   const Incarnation incarnation = current_incarnation(input.state);
-  return Decision{.entries = {Put{{{fact::kJoinAllowed.of(next->name), incarnation}}}},
+  return Decision{.entries = {Put{{{fact::kJoinAllowed.of(next->name), incarnation},
+                                   {fact::kNeverJoined.of(next->name), kUnset}}}},
                   .node = next->name,
                   .event = EventKind::JoinStarted,
                   .message = "joining the cluster"};
@@ -188,12 +195,6 @@ std::optional<Decision> plan_permits(const PolicyInput& input) {
   for (const Intent& intent : input.state.intents) {
     if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;
     const NodeState* holder = input.fleet.find(intent.node);
-    if (holder == nullptr && is_unenrolled(input.state, intent.node)) {
-      return Decision{.entries = {End::failed(intent, "the node was removed")},
-                      .node = intent.node,
-                      .event = EventKind::PermitReleased,
-                      .message = "the holder was removed from the cluster"};
-    }
     if (holder == nullptr) continue;
     const bool revoked = is_permit_revoked(input.state, intent.node);
     const bool finished = has_finished_with_permit(input, *holder);
@@ -247,6 +248,7 @@ std::optional<Decision> next_decision(const PolicyInput& input) {
   // In bring-up order. The first step that has something to record wins.
   static constexpr std::array kSteps{plan_resume,
                                      begin_incarnation,
+                                     apply_settings_while_stopped,
                                      end_disk_grant,
                                      open_quorate_gate,
                                      plan_swarm,
@@ -260,6 +262,8 @@ std::optional<Decision> next_decision(const PolicyInput& input) {
                                      end_bootstrap,
                                      end_recovery,
                                      record_members,
+                                     follow_serving_series,
+                                     plan_server_roles,
                                      begin_join,
                                      plan_permits};
   for (const auto& step : kSteps) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "coordinator/model/report.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/plan_recover.h"
@@ -40,6 +41,8 @@ Put bootstrapped_facts(const PolicyInput& input, const NodeId& first, const std:
            {fact::kMember.of(first), incarnation},
            {fact::kExcluded.of(first), kUnset},
            {fact::kMemberBeforeRecovery.of(first), kUnset}}};
+  if (input.fleet.nodes.size() == 1)
+    put.facts.set(fact::kFormedEpoch, input.state.get(fact::kEpoch));
   const Intent* open = open_recovery(input.state);
   const auto common = input.state.find(fact::kLastCommonPosition);
   for (const NodeId& node : open == nullptr ? std::vector<NodeId>{} : excluded_nodes(*open)) {
@@ -203,6 +206,7 @@ std::vector<RecoveredPosition> recovered_positions(const PolicyInput& input) {
   std::vector<RecoveredPosition> all;
   all.reserve(input.fleet.nodes.size());
   for (const NodeState& node : input.fleet.nodes) {
+    if (is_detached(input.state, node.name)) continue;
     if (!is_excluded_by_open_recovery(input.state, node.name))
       all.push_back(recovered_position(input.state, node));
   }
@@ -219,7 +223,7 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input) {
             fmt::format("cannot bootstrap: {} may have the newest data but is not in {}. Add it "
                         "back. To continue without it, then run `{}`",
                         unlisted, input.config.path,
-                        recover_command(input.config.provider, unlisted)))};
+                        recover_command(input.config.capabilities, unlisted)))};
   }
   if (const NodeState* primary = find_restored_primary(input)) {
     return {.gate = Gate::pass(),
@@ -227,16 +231,6 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input) {
             .message = primary->name.value + " is Primary again, so no bootstrap is needed"};
   }
   BootstrapHistory history = bootstrap_history(state);
-  // The others' empty data directories do not prove that an earlier first bootstrap failed.
-  const NodeId& bootstrap_node = history.last_bootstrap_node;
-  const bool is_unlisted =
-      input.fleet.find(bootstrap_node) == nullptr && !is_unenrolled(state, bootstrap_node);
-  if (history.state_uuid.empty() && is_unlisted) {
-    return {.gate = Gate::refuse(Reason::NodeNotInConfig,
-                                 "cannot bootstrap: " + bootstrap_node.value +
-                                     " may have data from an earlier attempt. " +
-                                     describe_awaited_node(input, bootstrap_node))};
-  }
   history.lose_after = input.request.lose_after;
   history.unlisted_nodes = unlisted_node_names(input);
   if (const Intent* open = open_recovery(state)) {

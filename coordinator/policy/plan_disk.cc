@@ -2,14 +2,14 @@
 
 namespace skep::coordinator {
 
-Result<void> grant_disk(Ledger& ledger, const NodeId& node, const std::string& disk, Utc now) {
+std::vector<Entry> disk_grant_entries(const ClusterState& state, const NodeId& node,
+                                      const std::string& disk, Utc now) {
   std::vector<Entry> entries;
-  for (const Intent& entry : ledger.intents(IntentKind::DiskGrant)) {
-    if (entry.node != node || entry.state != IntentState::Open) continue;
-    entries.emplace_back(End::failed(entry, "superseded by a new grant"));
+  if (const Intent* previous = state.open(IntentKind::DiskGrant, node)) {
+    entries.emplace_back(End::failed(*previous, "superseded by a new grant"));
   }
   entries.emplace_back(Begin{{.node = node, .params = DiskGrantIntent{disk}, .at = now}});
-  return write(ledger, entries);
+  return entries;
 }
 
 std::optional<std::string> granted_disk(const ClusterState& state, const NodeId& node) {

@@ -9,9 +9,10 @@
 
 namespace skep::coordinator {
 
-/// Records a grant, replacing the node's previous one. `disk` is the disk's serial number, or its
-/// device path if it has none.
-Result<void> grant_disk(Ledger& ledger, const NodeId& node, const std::string& disk, Utc now);
+/// Returns the entries that record a grant, replacing the node's previous one. `disk` is the disk's
+/// serial number, or its device path if it has none.
+std::vector<Entry> disk_grant_entries(const ClusterState& state, const NodeId& node,
+                                      const std::string& disk, Utc now);
 
 /// Returns the disk of the node's open grant, if it has one.
 std::optional<std::string> granted_disk(const ClusterState& state, const NodeId& node);

@@ -6,7 +6,9 @@
 #include <map>
 
 #include "common/explanation.h"
+#include "common/machine_name.h"
 #include "common/strings.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
@@ -111,7 +113,7 @@ Gate gate_powered_off(const PolicyInput& input, const NodeState& node) {
     return Gate::wait(Reason::AwaitingProvider,
                       "waiting for the provider to report the power state of " + name);
   // For existing hosts, only the operator can know the power state.
-  const bool knows_power_state = input.config.provider != ProviderKind::Hosts;
+  const bool knows_power_state = input.config.capabilities.manages_machines;
   const std::string majority = describe_missing_majority(input);
   const bool alone = may_serve_alone(input.state, node, input.fleet);
   if (knows_power_state && (!majority.empty() || alone)) {
@@ -132,10 +134,18 @@ Gate gate_powered_off(const PolicyInput& input, const NodeState& node) {
                                   name, why));
 }
 
+bool excludes_all_data(const PolicyInput& input) {
+  return std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
+    return node.arbitrator || is_detached(input.state, node.name) ||
+           is_listed(input.request.missing, node.name);
+  });
+}
+
 /// Opens when every node that is not missing is online and has sent two samples.
 Gate gate_others_online(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (is_listed(input.request.missing, node.name)) continue;
+    if (is_detached(input.state, node.name)) continue;
     if (node.phase == Phase::Online && node.health && node.samples >= 2) continue;
     return Gate::wait(Reason::NodeUnreachable,
                       "waiting for all nodes to report: " + describe_node(node));
@@ -145,11 +155,12 @@ Gate gate_others_online(const PolicyInput& input) {
 
 /// Returns whether Galera may still restore a Primary Component. That requires a saved view that
 /// all of its members still have. Also true while a node has not checked.
-bool may_restore_primary(const Fleet& fleet) {
+bool may_restore_primary(const PolicyInput& input) {
   std::map<protocol::SavedView, std::size_t> holders;  // How many nodes have each view.
-  for (const NodeState& node : fleet.nodes) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_detached(input.state, node.name)) continue;
     // A node that has not joined since the last bootstrap does not start MariaDB.
-    if (node.sent && !node.sent->galera.run) continue;
+    if (node.arbitrator || (node.sent && !node.sent->galera.run)) continue;
     const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
     const bool observed = reconciler != nullptr && node.non_primary_since &&
                           reconciler->observed_at >= *node.non_primary_since &&
@@ -188,15 +199,37 @@ protocol::Stage highest_reachable_stage(const Fleet& fleet, Tick now) {
                                                                   : protocol::Stage::Prepared;
 }
 
+/// Returns how far an operation has taken a single-node cluster out of service.
+Maintenance only_member_maintenance(const PolicyInput& input) {
+  if (input.fleet.nodes.size() != 1) return Maintenance::None;
+  return input.state.get(fact::kMaintenance.of(input.fleet.nodes.front().name));
+}
+
+/// The only member has no cluster to rejoin, so restarting it implies a bootstrap.
+bool may_recover_unasked(const PolicyInput& input) {
+  return input.config.recover == RecoveryMode::Automatic ||
+         only_member_maintenance(input) >= Maintenance::Stopped;
+}
+
 bool needs_automatic_recovery(const PolicyInput& input) {
-  const bool may_restore = may_restore_primary(input.fleet);
+  if (!paused_node_names(input).empty() || !unlisted_node_names(input).empty()) return false;
+  if (const Maintenance maintenance = only_member_maintenance(input);
+      maintenance >= Maintenance::Stopped) {
+    if (maintenance != Maintenance::Starting) return false;
+    const NodeState& node = input.fleet.nodes.front();
+    const bool exited =
+        node.phase == Phase::Online && node.health && !node.health->galera.container_running;
+    if (exited && node.galera_findings().stopped) return true;
+  }
+  const bool may_restore = may_restore_primary(input);
   const Duration timeout = may_restore ? kPrimaryRestoreTimeout : kUnrestorableViewTimeout;
   const bool all_non_primary = std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
+    if (is_detached(input.state, node.name)) return true;
     // While a component forms, nodes briefly report different views.
     const bool view_stable = may_restore || input.now.tick - node.view_since >= timeout;
     return view_stable && is_long_non_primary(node, input.now.tick, timeout);
   });
-  return all_non_primary && paused_node_names(input).empty() && unlisted_node_names(input).empty();
+  return all_non_primary;
 }
 
 Decision start_recovery(const PolicyInput& input, const std::vector<NodeId>& missing,
@@ -304,6 +337,7 @@ bool is_fenced(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
   // After `skep down` there is no member to stop, and Docker is not running.
   if (is_primary(node) || !is_gate_open(state, fact::kQuorateGate)) return false;
+  if (is_detached(state, node.name)) return false;
   if (is_excluded(state, node.name)) return !is_join_allowed(state, node.name);
   const Epoch epoch = state.get(fact::kEpoch);
   if (is_gate_open(state, fact::kBootstrapGate) || bootstrap_intent(state, epoch) != nullptr)
@@ -346,7 +380,7 @@ Gate gate_recovery(const PolicyInput& input) {
         Reason::NodeNotInConfig,
         fmt::format("cannot recover: {} may be Primary or have the newest data, but is not in {}. "
                     "Add it back. If it is permanently lost and powered off, then run `{}`",
-                    names, input.config.path, recover_command(input.config.provider, names)));
+                    names, input.config.path, recover_command(input.config.capabilities, names)));
   }
   for (const NodeState& node : input.fleet.nodes) {
     if (!is_primary(node)) continue;
@@ -363,8 +397,8 @@ Gate gate_recovery(const PolicyInput& input) {
         Reason::MemberMayBeServing,
         fmt::format("cannot recover: MariaDB on {0} accepts connections but does not answer the "
                     "agent ({1}), so it may be serving. If it is hung, run "
-                    "`skep ssh {0} -- docker restart db-{0}`",
-                    name, describe_phase(node.health->galera)));
+                    "`skep ssh {0} -- docker restart db-{2}`",
+                    name, describe_phase(node.health->galera), configured_name(node.name).value));
   }
   if (const std::string message = describe_conflicting_recovery(input); !message.empty())
     return Gate::refuse(Reason::RecoveryInProgress, message);
@@ -378,10 +412,10 @@ Gate gate_recovery(const PolicyInput& input) {
       return Gate::refuse(Reason::NodeNotInConfig, name.value + " is not in " + input.config.path);
     if (Gate gate = gate_powered_off(input, *node); !gate.open) return gate;
   }
-  if (input.request.missing.size() == input.fleet.nodes.size()) {
-    return Gate::refuse(
-        Reason::AllNodesMissing,
-        "cannot exclude every node. Use --missing only for nodes that are permanently lost");
+  if (excludes_all_data(input)) {
+    return Gate::refuse(Reason::AllNodesMissing,
+                        "cannot exclude every node that has data. Use --missing only for nodes "
+                        "that are permanently lost");
   }
   if (std::string message = describe_quorum_recovery_refusal(input, input.request.missing);
       !message.empty()) {
@@ -390,9 +424,9 @@ Gate gate_recovery(const PolicyInput& input) {
   return Gate::pass();
 }
 
-std::string recover_command(ProviderKind provider, const std::string& nodes) {
+std::string recover_command(ProviderCapabilities provider, const std::string& nodes) {
   std::string command = "skep recover --missing " + nodes;
-  if (provider == ProviderKind::Hosts) command += " --assume-off " + nodes;
+  if (!provider.manages_machines) command += " --assume-off " + nodes;
   return command;
 }
 
@@ -407,6 +441,7 @@ std::optional<Error> check_outage(const PolicyInput& input) {
   const protocol::Stage required_stage = highest_reachable_stage(input.fleet, now);
   for (const NodeState& node : input.fleet.nodes) {
     if (is_paused(state, node.name) && !is_primary(node)) continue;
+    if (is_detached(state, node.name)) continue;
     // An agent that rejects this ledger sends no samples, but its member may be serving.
     if (node.refused && node.hello) return std::nullopt;
     if (is_long_non_primary(node, now, kPrimaryRestoreTimeout, required_stage)) {
@@ -426,7 +461,7 @@ std::optional<Error> check_outage(const PolicyInput& input) {
                                "Run `skep resume {1}`",
                                join_names(waiting), names));
   }
-  const ProviderKind provider = input.config.provider;
+  const ProviderCapabilities provider = input.config.capabilities;
   // An unlisted node blocks both automatic and manual recovery.
   const std::string unlisted = unreachable.empty() ? unlisted_node_names(input) : "";
   if (!unlisted.empty()) {
@@ -438,7 +473,7 @@ std::optional<Error> check_outage(const PolicyInput& input) {
             unlisted, input.config.path, recover_command(provider, unlisted)));
   }
   if (unreachable.empty()) {
-    if (input.config.recover == RecoveryMode::Automatic) return std::nullopt;
+    if (may_recover_unasked(input)) return std::nullopt;
     return refusal(Reason::RecoveryRequired,
                    "no member is Primary, and Galera cannot restore the cluster on its own. Run "
                    "`skep recover` to bootstrap from the highest position");
@@ -464,9 +499,7 @@ std::optional<Decision> begin_recovery(const PolicyInput& input) {
                : restart_recovery(input, missing, "the operator excluded " + join_names(missing));
   }
   if (open != nullptr || !is_gate_open(state, fact::kBootstrapGate)) return std::nullopt;
-  if (input.config.recover != RecoveryMode::Automatic || !needs_automatic_recovery(input)) {
-    return std::nullopt;
-  }
+  if (!may_recover_unasked(input) || !needs_automatic_recovery(input)) return std::nullopt;
   return start_recovery(input, {}, "all nodes are online, but no member is Primary");
 }
 

@@ -58,7 +58,7 @@ bool is_recovery_complete(const PolicyInput& input);
 Gate gate_recovery(const PolicyInput& input);
 
 /// Returns the `skep recover` command that excludes `nodes`, which are separated by spaces.
-std::string recover_command(ProviderKind provider, const std::string& nodes);
+std::string recover_command(ProviderCapabilities provider, const std::string& nodes);
 
 /// Returns a refusal if the cluster is in a full outage that only the operator can end.
 std::optional<Error> check_outage(const PolicyInput& input);

@@ -5,7 +5,7 @@
 namespace skep::coordinator {
 
 RecoveredPosition recovered_position(const NodeState& node) {
-  RecoveredPosition recovered{.node = node.name};
+  RecoveredPosition recovered{.node = node.name, .arbitrator = node.arbitrator};
   const protocol::PositionFindings& found = node.position_findings();
   if (node.phase != Phase::Online) {
     recovered.unavailable = describe_node(node);
@@ -15,7 +15,7 @@ RecoveredPosition recovered_position(const NodeState& node) {
     recovered.unavailable = node.name.value + " has not inspected its data directory yet";
     return recovered;
   }
-  recovered.data = found.data;
+  recovered.data = node.arbitrator ? DataState::Empty : found.data;
   recovered.foreign = found.foreign;
   recovered.running = found.running;
   recovered.interrupted_ddl = found.interrupted_ddl;

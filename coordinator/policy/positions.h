@@ -36,6 +36,7 @@ struct RecoveredPosition {
   bool excluded = false;         // A recovery continued without the node, which has not rejoined.
   bool interrupted_ddl = false;  // MariaDB stopped during a schema change.
   bool inconsistent = false;     // Galera declared the data inconsistent.
+  bool arbitrator = false;       // It has no data, and `running` refers to garbd.
   bool force_sst = false;        // The data has diverged and must be replaced by a full copy.
 };
 

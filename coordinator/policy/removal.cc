@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/machine_name.h"
 #include "common/reason.h"
 #include "coordinator/model/servers.h"
 #include "protocol/reconciler_names.h"
@@ -42,7 +43,7 @@ std::vector<std::string> quorum_fix(std::uint32_t size, const View& view, const 
   if (size != 2) return fix;
   const std::string& name = node.value;
   // Disable the agent, so that the member does not start if the host is reused.
-  const bool hosts = view.provider == "hosts";
+  const bool hosts = !view.capabilities.manages_machines;
   fix.emplace_back("Or, to continue with a single node, run these commands and retry:");
   fix.push_back("skep ssh " + name + " -- " +
                 (hosts ? "sh -c 'systemctl disable skep-agent; poweroff -f'" : "poweroff -f"));
@@ -77,20 +78,34 @@ std::optional<RemovalRefusal> check_ahead_of_cluster(const NodeView& node, std::
   return std::nullopt;
 }
 
+RemovalRefusal one_at_a_time(const NodeView& node, const NodeView& idle) {
+  return {Reason::OneRemovalAtATime,
+          node.name.value + " is an active member, and " + idle.name.value +
+              " is not serving. Only one node may be out of service at a time",
+          {"skep why " + idle.name.value}};
+}
+
 std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeView& node,
                                                    std::optional<std::int64_t> lose_after) {
   const std::string& name = node.name.value;
   std::uint32_t available = 0;
   std::uint32_t size = 0;  // The Galera view, which may include members with offline agents.
   std::int64_t best = -1;
+  bool has_copy = false;
   const NodeView* idle = nullptr;
   for (const NodeView& other : view.nodes) {
     if (other.name == node.name) continue;
-    if (!is_serving(other)) {
+    // Aborting a replacement must not have to wait for the end of its state transfer.
+    const bool is_donor = node.listing == Listing::Replacement && !is_in_primary(node) &&
+                          is_in_primary(other) &&
+                          other.health->galera.phase == protocol::GaleraPhase::Donating;
+    if (!is_serving(other) && !is_donor) {
       idle = &other;
       continue;
     }
     ++available;
+    if (other.arbitrator) continue;
+    has_copy = true;
     size = std::max(size, other.health->galera.size);
     best = std::max(best, other.health->galera.last_committed);
   }
@@ -103,18 +118,18 @@ std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeV
         {"skep up", fmt::format("skep replace {} --lose-after {}", name, *at)},
         *at};
   }
-  if (available == 0) {
+  if (!has_copy && node.arbitrator) {
+    return RemovalRefusal{Reason::RemovalBreaksQuorum,
+                          "no data member is serving. Recover the cluster first",
+                          {"skep status", "skep recover --dry-run"}};
+  }
+  if (!has_copy) {
     return RemovalRefusal{
         Reason::RemovalMayLoseData,
         "no other member is serving, so " + name + " may have the only copy of the newest data",
         {"skep status", "skep recover --dry-run"}};
   }
-  if (is_in_primary(node) && idle != nullptr) {
-    return RemovalRefusal{Reason::OneRemovalAtATime,
-                          name + " is an active member, and " + idle->name.value +
-                              " is not serving. Only one node may be out of service at a time",
-                          {"skep why " + idle->name.value}};
-  }
+  if (is_in_primary(node) && idle != nullptr) return one_at_a_time(node, *idle);
   if (2 * available <= size) {
     return RemovalRefusal{
         Reason::RemovalBreaksQuorum,
@@ -124,7 +139,7 @@ std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeV
         quorum_fix(size, view, node.name)};
   }
   if (auto refused = check_ahead_of_cluster(node, best, lose_after)) return refused;
-  if (!is_in_primary(node) && best < view.highest_seqno) {
+  if (!node.arbitrator && !is_in_primary(node) && best < view.highest_seqno) {
     return RemovalRefusal{
         Reason::RemovalMayLoseData,
         fmt::format("the other members are at seqno {}, but {} was committed, so {} may "
@@ -140,21 +155,30 @@ struct VoterGroup {
   const char* label;
 };
 
+constexpr VoterGroup kVoterGroups[] = {{protocol::RaftGroup::Consul, "Consul"},
+                                       {protocol::RaftGroup::Swarm, "the swarm"}};
+
+bool votes_in_group(const NodeView& node, const VoterGroup& voters) {
+  return has_current_health(node) && is_voter(*node.health, voters.group);
+}
+
 bool leads_group(const NodeView& node, const VoterGroup& voters) {
   return has_current_health(node) && is_leader(*node.health, voters.group);
 }
 
 std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId& node,
                                                  bool isolated, const VoterGroup& voters) {
-  const std::size_t all = server_count(view.nodes.size());
+  std::size_t all = 0;
   std::size_t available = 0;
   bool has_leader = false;
   bool votes = false;
-  for (std::size_t i = 0; i < all; ++i) {
-    const NodeView& other = view.nodes[i];
+  for (const NodeView& other : view.nodes) {
+    // A node that is being demoted still counts until it has given up its vote.
+    if (!other.server && !votes_in_group(other, voters)) continue;
+    ++all;
     if (other.name == node) {
       votes = true;
-    } else if (has_current_health(other) && is_voter(*other.health, voters.group)) {
+    } else if (votes_in_group(other, voters)) {
       ++available;
       has_leader = has_leader || leads_group(other, voters);
     }
@@ -210,6 +234,8 @@ std::optional<RemovalRefusal> check_inconsistent_data(const NodeView& node) {
 }  // namespace
 
 bool is_in_primary(const NodeView& node) {
+  if (node.arbitrator)
+    return has_current_health(node) && node.stage >= protocol::Stage::Bootstrapped;
   return has_current_health(node) && node.health->galera.answered &&
          node.health->galera.cluster_status == "Primary";
 }
@@ -232,21 +258,43 @@ std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node
     return RemovalRefusal{
         Reason::ClusterNotCreated,
         "the cluster was never bootstrapped, so a new machine has no data to copy",
-        view.provider == "local"
+        view.capabilities.on_this_computer
             ? std::vector<std::string>{"skep local destroy", "skep up"}
             : std::vector<std::string>{"skep cancel " + node.value, "skep up"}};
   }
   if (!safely_stopped) {
     if (auto refused = check_galera_removal(view, *found, lose_after)) return refused;
   }
-  for (const VoterGroup& voters : {VoterGroup{protocol::RaftGroup::Consul, "Consul"},
-                                   VoterGroup{protocol::RaftGroup::Swarm, "the swarm"}}) {
+  for (const VoterGroup& voters : kVoterGroups) {
     // A stopped group has no quorum to lose.
     const auto has_leader = [&](const NodeView& other) { return leads_group(other, voters); };
     if (safely_stopped && std::ranges::none_of(view.nodes, has_leader)) continue;
     if (auto refused = check_raft_removal(view, node, isolated, voters)) return refused;
   }
   return check_inconsistent_data(*found);
+}
+
+std::optional<RemovalRefusal> check_vote_removal(const View& view, const NodeView& node) {
+  // In an outage, it is enough that the other servers will form a majority when they are back.
+  if (!view.serving && count_servers(view.nodes) > 2) return std::nullopt;
+  for (const VoterGroup& voters : kVoterGroups) {
+    if (auto refused = check_raft_removal(view, node.name, node.isolated, voters)) return refused;
+  }
+  return std::nullopt;
+}
+
+std::optional<RemovalRefusal> check_retirement(const View& view, const NodeView& node,
+                                               std::optional<std::int64_t> lose_after) {
+  if (!is_in_primary(node) || view.state_uuid.empty())
+    return check_removal(view, node.name, node.isolated, lose_after);
+  for (const NodeView& other : view.nodes) {
+    if (other.name != node.name && !is_serving(other)) return one_at_a_time(node, other);
+  }
+  return check_inconsistent_data(node);
+}
+
+NodeId replacement_name(const NodeView& node) {
+  return is_in_primary(node) ? successor_name(node.name) : node.name;
 }
 
 }  // namespace skep::coordinator

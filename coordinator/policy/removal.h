@@ -30,4 +30,17 @@ bool is_in_primary(const NodeView& node);
 std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node, bool isolated,
                                             std::optional<std::int64_t> lose_after = {});
 
+/// Checks only the quorums of Consul and the swarm, for a machine that has no data.
+std::optional<RemovalRefusal> check_vote_removal(const View& view, const NodeView& node);
+
+/// Returns why replacing or removing `node` cannot start, or nullopt. A member of the Primary
+/// Component hands over its votes and stops cleanly before check_removal() applies to it, so it
+/// only needs the other nodes to be serving.
+std::optional<RemovalRefusal> check_retirement(const View& view, const NodeView& node,
+                                               std::optional<std::int64_t> lose_after = {});
+
+/// Returns the name of the machine that `skep replace` orders for `node`. An active member gets a
+/// successor beside it. Any other machine is destroyed first, and the new one takes its name.
+NodeId replacement_name(const NodeView& node);
+
 }  // namespace skep::coordinator

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/strings.h"
+#include "coordinator/policy/server_settings.h"
 #include "protocol/enum_names.h"
 
 namespace skep::coordinator {
@@ -23,7 +24,8 @@ enum class ApplyBy : std::uint8_t {
   RestartProbe,
   NewDisk,
   StoppedCluster,
-  NewCluster,
+  Upgrade,
+  Downgrade,
 };
 
 struct Setting {
@@ -52,14 +54,15 @@ bool may_be_secret(const std::string& option) {
 }
 
 /// Returns the settings by their key in skep.yaml. A new key needs a line here.
-Settings list_settings(const Config& config) {
+Settings list_settings(const Config& config, const protocol::ServerSettings& server) {
   Settings all;
   const auto add = [&](const char* key, ApplyBy apply, std::string_view value,
                        bool secret = false) {
     if (!value.empty()) all[key] = {apply, std::string(value), secret};
   };
   const auto& galera = config.galera;
-  add("galera.image", ApplyBy::RestartMariaDb, galera.image);
+  add("galera.version", ApplyBy::Upgrade, server.series);
+  add("galera.image", ApplyBy::RestartMariaDb, server.image);
   add("galera.client.port", ApplyBy::RestartMariaDb, std::to_string(galera.client_port));
   add("galera.buffer_pool", ApplyBy::RestartMariaDb, exact_size(galera.buffer_pool));
   add("galera.gcache", ApplyBy::RestartMariaDb, exact_size(galera.gcache));
@@ -133,8 +136,12 @@ PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::s
     case ApplyBy::StoppedCluster:
       line.consequence = "refused unless stopped with `skep down`";
       break;
-    case ApplyBy::NewCluster:
-      line.consequence = "refused if there is data: different release series";
+    case ApplyBy::Upgrade:
+      restart("MariaDB");
+      line.consequence = "major upgrade, needs a backup; " + line.consequence;
+      break;
+    case ApplyBy::Downgrade:
+      line.consequence = "refused if there is data: MariaDB cannot be downgraded";
       break;
   }
   return line;
@@ -159,13 +166,20 @@ void add_setting_changes(const Config& applied, const Config& desired,
   const auto keep = std::ranges::find_if(lines, is_keep);
   const auto serving = split_fields(keep == lines.end() ? "" : keep->target);
 
-  Settings before = list_settings(applied);
-  Settings after = list_settings(desired);
+  const protocol::ServerSettings from = configured_settings(applied, "");
+  const protocol::ServerSettings to = configured_settings(desired, from.series);
+  Settings before = list_settings(applied, from);
+  Settings after = list_settings(desired, to);
   for (const auto& [key, setting] : before) after.try_emplace(key, Setting{setting.apply, {}});
-  const std::string old_series = mariadb_series(applied.galera.image);
-  const std::string new_series = mariadb_series(desired.galera.image);
-  if (!old_series.empty() && !new_series.empty() && old_series != new_series) {
-    after["galera.image"].apply = ApplyBy::NewCluster;
+  if (protocol::is_older_series(to.series, from.series))
+    after["galera.version"].apply = ApplyBy::Downgrade;
+  // The default image follows from the version.
+  if (from.series != to.series && desired.galera.image.empty()) after.erase("galera.image");
+  // Options are rolled out together, so one that needs a restart takes the others with it.
+  const bool online = !serving.empty() && !protocol::needs_restart(from, before_upgrade(from, to));
+  const ApplyBy options = online ? ApplyBy::Online : ApplyBy::RestartMariaDb;
+  for (auto& [key, setting] : after) {
+    if (key.starts_with("galera.settings.")) setting.apply = options;
   }
 
   std::vector<PlanLine> changes;
@@ -178,28 +192,11 @@ void add_setting_changes(const Config& applied, const Config& desired,
   if (applied.galera.settings != desired.galera.settings &&
       std::ranges::is_permutation(applied.galera.settings, desired.galera.settings)) {
     changes.push_back(with_consequence({PlanAction::ChangeSetting, "galera.settings", "reordered"},
-                                       ApplyBy::RestartMariaDb, serving));
-  }
-  for (const NodeConfig& node : applied.nodes) {
-    if (std::ranges::count(desired.nodes, node.name, &NodeConfig::name) > 0) continue;
-    changes.push_back({.action = PlanAction::RemoveSetting,
-                       .target = "nodes." + node.name.value,
-                       .detail = "no longer managed",
-                       .consequence = "its machine is left as it is"});
+                                       options, serving));
   }
   std::ranges::sort(changes, {}, &PlanLine::target);
   if (std::ranges::any_of(changes, &PlanLine::disruptive)) std::erase_if(lines, is_keep);
   lines.insert(lines.end(), changes.begin(), changes.end());
-}
-
-std::string mariadb_series(const std::string& image) {
-  constexpr std::string_view kDigits = "0123456789";
-  const std::size_t colon = image.find(':', image.rfind('/') + 1);
-  if (colon == std::string::npos) return "";
-  const std::string tag = image.substr(colon + 1);
-  const std::size_t dot = tag.find('.');
-  if (dot == 0 || dot == std::string::npos || tag.find_first_not_of(kDigits) != dot) return "";
-  return tag.substr(0, tag.find_first_not_of(kDigits, dot + 1));
 }
 
 }  // namespace skep::coordinator

@@ -18,7 +18,4 @@ namespace skep::coordinator {
 void add_setting_changes(const Config& applied, const Config& desired,
                          std::vector<PlanLine>& lines);
 
-/// Returns "10.11" for "r:5000/skep/mariadb:10.11-2", or "" if the tag names no release series.
-std::string mariadb_series(const std::string& image);
-
 }  // namespace skep::coordinator

@@ -4,17 +4,21 @@
 #include <cstddef>
 #include <utility>
 
+#include "coordinator/model/roster.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/gate_network.h"
 #include "coordinator/policy/gate_quorate.h"
 #include "coordinator/policy/gate_swarm.h"
+#include "coordinator/policy/mixed_series.h"
 #include "coordinator/policy/node_number.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_disk.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/server_roles.h"
+#include "coordinator/policy/server_settings.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -37,18 +41,19 @@ std::string private_address(const PolicyInput& input, std::size_t index) {
 std::vector<protocol::Peer> peers(const PolicyInput& input) {
   std::vector<protocol::Peer> all;
   const auto& nodes = input.config.nodes;
-  const std::size_t first = server_count(nodes.size());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const std::string address = private_address(input, i);
     // Skip machines that do not exist yet, so that they do not delay the others.
-    if (address.empty()) continue;
+    if (address.empty() || host_owner(input.state, nodes[i]) != nodes[i].name) continue;
+    const bool server = input.fleet.nodes[i].server;
     all.push_back({.node = nodes[i].name,
                    .private_address = address,
                    .overlay_address = overlay_address(input.config.overlay_subnet,
                                                       node_number(input.state, nodes[i].name, i)),
-                   .consul_server = i < first,
-                   .swarm_manager = i < first,
-                   .excluded = is_excluded(input.state, nodes[i].name)});
+                   .consul_server = server,
+                   .swarm_manager = server,
+                   .excluded = is_excluded(input.state, nodes[i].name),
+                   .arbitrator = nodes[i].role == NodeRole::Arbitrator});
   }
   return all;
 }
@@ -71,6 +76,12 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
   spec.engine.certificate = input.state.get(fact::kCertificate.of(node.name));
+  spec.galera.donors = preferred_donors(input, node.name);
+  if (auto server = input.state.find(fact::kNodeSettings.of(node.name))) {
+    server->image = image_name(input.state.get(fact::kRegistry), server->image);
+    std::ranges::replace(spec.engine.images, spec.galera.image, server->image);
+    protocol::set_server_settings(spec.galera, *server);
+  }
 }
 
 /// Returns the swarm's manager or worker join token, or an empty one if no manager has reported it.
@@ -133,9 +144,28 @@ void add_galera_spec(const PolicyInput& input, const NodeState& node, Stage unti
     galera.bootstrap_position = from;
     galera.fresh = !from;
   } else if (intent->state == IntentState::Done && !from) {
-    galera.fresh =
-        !is_member(state, node.name) && node.position_findings().data == DataState::Empty;
+    // Only during the first bring-up: rsync blocks the donor's writes for the whole copy.
+    galera.fresh = state.get(fact::kFormedEpoch) != galera.epoch && !is_member(state, node.name) &&
+                   node.position_findings().data == DataState::Empty;
   }
+}
+
+/// Adds what an operation currently asks of the node.
+void add_maintenance(const ClusterState& state, NodeSpec& spec) {
+  spec.task = state.find(fact::kTask.of(spec.node));
+  const Maintenance maintenance = state.get(fact::kMaintenance.of(spec.node));
+  const bool leaving = maintenance == Maintenance::Leaving;
+  // A new bootstrap may need this member.
+  if (!leaving && !is_gate_open(state, fact::kBootstrapGate)) return;
+  spec.galera.drained = maintenance == Maintenance::Drained;
+  if (maintenance != Maintenance::Stopped && !leaving) return;
+  spec.target_stage = Stage::Serving;
+  spec.galera.run = false;
+  spec.galera.stopped = true;
+  spec.wait_message = "an operation has stopped the member";
+  spec.wait_reason = Reason::NodeInMaintenance;
+  spec.down = leaving;
+  spec.leave = leaving;
 }
 
 }  // namespace
@@ -146,6 +176,7 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
   NodeSpec spec{.cluster = input.state.get(fact::kClusterId),
                 .cluster_name = config.cluster,
                 .peers = peers(input),
+                .removed_peers = input.state.get(fact::kRemovedPeers),
                 .private_subnet = environment.provider.private_subnet.empty()
                                       ? config.private_subnet
                                       : environment.provider.private_subnet,
@@ -156,9 +187,11 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
                 .galera = config.galera,
                 .report_drift = config.report_drift};
   spec.consul.image = image_name(registry, config.consul.image);
-  spec.consul.bootstrap_expect = static_cast<std::uint32_t>(server_count(config.nodes.size()));
+  spec.consul.bootstrap_expect = static_cast<std::uint32_t>(count_servers(input.fleet.nodes));
   spec.consul.gossip_key = environment.gossip_key;
-  spec.galera.image = image_name(registry, config.galera.image);
+  protocol::set_server_settings(
+      spec.galera, input.state.find(fact::kServerSettings).value_or(desired_settings(input)));
+  spec.galera.image = image_name(registry, spec.galera.image);
   spec.galera.cluster_name = galera_cluster_name(input);
   spec.galera.root_password = environment.root_password;
   spec.network.subnet = config.overlay_subnet;
@@ -182,6 +215,8 @@ namespace {
 
 StageLimit limit_by_gates(const PolicyInput& input, const NodeState& node) {
   if (Gate gate = gate_quorate(input); !gate.open) return {Stage::Prepared, std::move(gate)};
+  if (Gate gate = gate_promotion(input, node); !gate.open)
+    return {Stage::Prepared, std::move(gate)};
   if (Gate gate = gate_swarm(input, node); !gate.open) return {Stage::Quorate, std::move(gate)};
   if (Gate gate = gate_network(input, node); !gate.open) return {Stage::Swarmed, std::move(gate)};
   if (Gate gate = gate_join(input, node); !gate.open) return {Stage::Networked, std::move(gate)};
@@ -220,6 +255,7 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
       network != nullptr && network->state == IntentState::Open && network->node == node.name;
   add_galera_spec(input, node, limit.until, spec);
   spec.paused = is_paused(input.state, node.name);
+  add_maintenance(input.state, spec);
   if (is_fenced(input, node)) {
     spec.target_stage = Stage::Serving;
     spec.galera.run = false;

@@ -1,7 +1,6 @@
 #include "coordinator/policy/stop_order.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "common/time.h"
@@ -35,27 +34,23 @@ bool is_stop_stalled(const NodeState& node, Tick now) {
   return blocked || now - node.generation_sent_at > kMemberStopTimeout;
 }
 
-std::set<NodeId> unlisted_nodes(const PolicyInput& input) {
-  std::set<NodeId> all;
-  for (const auto& known : {input.state.facts.nodes_with(fact::kAgentKey),
-                            input.state.facts.nodes_with(fact::kNotAdopted)}) {
-    for (const NodeId& node : known) {
-      if (input.fleet.find(node) == nullptr) all.insert(node);
-    }
-  }
+std::vector<NodeId> unlisted_nodes(const PolicyInput& input) {
+  std::vector<NodeId> all = input.state.facts.nodes_with(fact::kNotAdopted);
+  std::erase_if(all, [&](const NodeId& node) { return input.fleet.find(node) != nullptr; });
   return all;
 }
 
 }  // namespace
 
 std::string unlisted_node_names(const PolicyInput& input) {
-  const std::set<NodeId> all = unlisted_nodes(input);
-  return join_names({all.begin(), all.end()});
+  return join_names(unlisted_nodes(input));
 }
 
 bool is_first_node_unlisted(const PolicyInput& input) {
   const ClusterState& state = input.state;
-  const std::uint32_t first = node_number(state, input.fleet.nodes.front().name, 0);
+  const auto data_node = std::ranges::find(input.fleet.nodes, false, &NodeState::arbitrator);
+  if (data_node == input.fleet.nodes.end()) return true;
+  const std::uint32_t first = node_number(state, data_node->name, 0);
   return std::ranges::any_of(unlisted_nodes(input), [&](const NodeId& node) {
     return node_number(state, node, first) < first;
   });
@@ -63,7 +58,7 @@ bool is_first_node_unlisted(const PolicyInput& input) {
 
 std::string describe_awaited_node(const PolicyInput& input, const NodeId& node) {
   if (const NodeState* found = input.fleet.find(node)) return describe_node(*found);
-  const bool hosts = input.config.provider == ProviderKind::Hosts;
+  const bool hosts = !input.config.capabilities.manages_machines;
   return node.value + " is no longer in " + input.config.path + ". Add it back and run `skep up`" +
          (hosts ? ". If its host is permanently lost, run `skep replace " + node.value +
                       "` before `skep up`"
@@ -84,10 +79,7 @@ bool is_unenrolled(const ClusterState& state, const NodeId& node) {
 }
 
 bool is_gone(const PolicyInput& input, const NodeId& node) {
-  const ClusterState& state = input.state;
-  // A node that `skep adopt` skipped has no key in the ledger, but may still be running.
-  return input.fleet.find(node) == nullptr && is_unenrolled(state, node) &&
-         !state.has(fact::kNotAdopted.of(node));
+  return input.fleet.find(node) == nullptr && !input.state.has(fact::kNotAdopted.of(node));
 }
 
 StopOrder stop_order(const PolicyInput& input, Tick started) {
@@ -111,7 +103,7 @@ StopOrder stop_order(const PolicyInput& input, Tick started) {
       continue;
     // A member whose stop has stalled is stopped by the teardown instead.
     if (is_stop_stalled(node, now)) continue;
-    // Stop joiners first. Without their donors they would form a cluster with no data.
+    // Stop joiners and arbitrators first. Left alone, they would form a cluster with no data.
     const bool has_data = holds_data(node, input.state.get(fact::kStateUuid));
     if (next == nullptr || !has_data) next = &node;
     if (!has_data) break;
@@ -119,7 +111,8 @@ StopOrder stop_order(const PolicyInput& input, Tick started) {
   if (next == nullptr) return {.step = StopStep::Teardown};
   return {.step = StopStep::StopMembers,
           .stopping = next,
-          .message = "waiting for MariaDB on " + next->name.value + " to stop",
+          .message = "waiting for " + std::string(next->arbitrator ? "garbd" : "MariaDB") + " on " +
+                     next->name.value + " to stop",
           .reason = Reason::AwaitingStopTurn};
 }
 

@@ -1,4 +1,4 @@
-// The order in which `skep down` stops members, and queries about nodes missing from skep.yaml.
+// The order in which `skep down` stops members, and queries about nodes outside the roster.
 
 #pragma once
 
@@ -31,8 +31,8 @@ StopOrder stop_order(const PolicyInput& input, Tick started);
 /// Returns whether the agent has confirmed, during this operation, that its services are removed.
 bool is_torn_down(const NodeState& node);
 
-/// Returns the nodes that belong to the cluster but are not in skep.yaml, separated by spaces. The
-/// cause may be a typo. They may be running, and the coordinator cannot see or stop them.
+/// Returns the nodes that `skep adopt` skipped and that are still not in skep.yaml, separated by
+/// spaces. They may be running, and the coordinator cannot see or stop them.
 std::string unlisted_node_names(const PolicyInput& input);
 
 /// Returns whether a node missing from skep.yaml precedes all listed nodes (see node_number.h).
@@ -49,8 +49,7 @@ Gate wait_for_node(const PolicyInput& input, Reason reason, const std::string& m
 /// Returns whether no agent key is recorded for the node, as is the case before it is installed.
 bool is_unenrolled(const ClusterState& state, const NodeId& node);
 
-/// Returns whether the node is not in skep.yaml and `skep replace` or `skep cancel` has removed its
-/// machine. Whatever it had started will never finish.
+/// Returns whether the node has been removed. Whatever it had started will never finish.
 bool is_gone(const PolicyInput& input, const NodeId& node);
 
 }  // namespace skep::coordinator

@@ -5,11 +5,14 @@
 #include "common/explanation.h"
 #include "coordinator/model/critical_path.h"
 #include "coordinator/model/report.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/model/serving.h"
+#include "coordinator/model/transfer.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/pending_changes.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/planned_maintenance.h"
 #include "coordinator/policy/positions.h"
 #include "coordinator/policy/spec_builder.h"
 #include "coordinator/policy/stop_order.h"
@@ -86,7 +89,7 @@ void set_activity(const PolicyInput& input, const NodeState& node, NodeView& vie
     return;
   }
   const std::string& uuid = input.state.get(fact::kStateUuid);
-  const bool watching = input.request.kind == RunKind::Watch;
+  const bool watching = input.request.maintains();
   const bool converging = watching || (input.request.brings_up() && !is_tearing_down(input));
   if (converging && node.sent) {
     const StageLimit limit = stage_limit(input, node);
@@ -130,6 +133,7 @@ void set_reconcilers(const PolicyInput& input, const NodeState& node, NodeView& 
 }
 
 PositionView position_view(const ClusterState& state, const NodeState& node) {
+  if (node.arbitrator) return {.source = PositionSource::Empty};
   if (node.health && node.health->galera.answered) {
     const protocol::GaleraSample& sample = node.health->galera;
     const bool online = node.phase == Phase::Online;
@@ -169,6 +173,7 @@ PositionView position_view(const ClusterState& state, const NodeState& node) {
 
 NodeView node_view(const PolicyInput& input, const NodeState& node) {
   NodeView view{.name = node.name,
+                .arbitrator = node.arbitrator,
                 .stage = displayed_stage(input, node),
                 .last_seen = last_seen(input, node),
                 .address = input.state.get(fact::kPrivateAddress.of(node.name)),
@@ -176,11 +181,20 @@ NodeView node_view(const PolicyInput& input, const NodeState& node) {
                 .position = position_view(input.state, node)};
   if (node.machine) {
     view.machine_kind = node.machine->kind;
+    if (node.machine_exists == true) view.machine_id = node.machine->id;
     if (view.address.empty()) view.address = node.machine->private_address;
   }
+  const NodeConfig& listed = *find_in_roster(input.config.nodes, node.name);
+  view.listing = listed.listing;
+  if (!listed.outdated_address.empty()) view.new_address = listed.address;
+  view.server = node.server;
+  const bool off = node.phase == Phase::Absent && !(node.machine && node.machine->may_run);
+  view.isolated = off || is_excluded(input.state, node.name);
   if (view.health && node.last_seen) view.health->age += input.now.tick - *node.last_seen;
   set_condition(input, node, view);
   if (view.condition == NodeCondition::Lost) view.stage = last_known_stage(input, node);
+  view.in_maintenance = planned_maintenance(input.state, node).has_value();
+  view.transfer = transfer_progress(input.fleet, node);
   set_activity(input, node, view);
   set_reconcilers(input, node, view);
   explain(input, node, view);
@@ -196,16 +210,19 @@ Stage displayed_stage(const PolicyInput& input, const NodeState& node) {
   if (node.teardown_generation != 0 && !running) return std::min(stage, Stage::Enrolled);
   if (stage < Stage::Networked) return stage;
   const std::string& uuid = input.state.get(fact::kStateUuid);
-  const std::string missing = describe_not_serving(node, membership(input.fleet, uuid), uuid);
+  const Membership members = membership(input.fleet, uuid);
+  const std::string missing = describe_not_serving(node, members, uuid);
   if (stage == Stage::Serving && missing.empty()) return Stage::Serving;
   if (node.phase == Phase::Lost) return stage;
-  return is_synced(node, uuid) ? Stage::Bootstrapped : Stage::Networked;
+  return is_synced(node, uuid) || is_arbitrating(node, members) ? Stage::Bootstrapped
+                                                                : Stage::Networked;
 }
 
 View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events,
                 const Now& started) {
   View view{.cluster = input.config.cluster,
-            .provider = to_string(input.config.provider),
+            .provider = input.config.provider,
+            .capabilities = input.config.capabilities,
             .at = input.now.utc,
             .target_stage = target_stage(input),
             .state_uuid = input.state.get(fact::kStateUuid),
@@ -235,6 +252,7 @@ View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events
     view.remaining = estimate_remaining(timelines, names,
                                         input.state.facts.all(fact::kStepDuration), view.elapsed);
   }
+  if (!view.state_uuid.empty()) view.server_settings = input.state.find(fact::kServerSettings);
   return view;
 }
 

@@ -10,6 +10,7 @@
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/permit.h"
+#include "coordinator/policy/planned_maintenance.h"
 #include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator {
@@ -26,6 +27,12 @@ std::string describe_age(Duration age) {
 
 bool is_booting(const NodeState& node) {
   return node.phase == Phase::Booting && node.machine && node.machine->running;
+}
+
+/// An arbitrator's agent cannot tell whether its vote is in use, so it always asks for a permit.
+bool needs_permit_to_stop(const PolicyInput& input, const NodeState& node) {
+  if (node.arbitrator) return node.health && node.health->galera.container_running;
+  return accepts_queries(node, input.state.get(fact::kStateUuid));
 }
 
 void append_lines(std::vector<std::string>& lines, const std::vector<std::string>& more) {
@@ -158,7 +165,9 @@ std::string describe_impact(const PolicyInput& input) {
   }
   if (serving.empty())
     return all_known ? "No member is serving." : "No reachable member is serving.";
-  if (serving.size() == input.fleet.nodes.size()) return "All members are serving.";
+  const auto arbitrators =
+      membership(input.fleet, input.state.get(fact::kStateUuid)).arbitrators_seen;
+  if (serving.size() + arbitrators == input.fleet.nodes.size()) return "All members are serving.";
   const std::string last = serving.back();
   serving.pop_back();
   const std::string subject =
@@ -181,7 +190,7 @@ std::vector<std::string> specific_fix(const PolicyInput& input, const NodeState&
   // node before, and if that would not stop a serving member.
   const bool docker_hung =
       node.phase == Phase::Online && node.health && !node.health->engine_responsive;
-  const bool serving = accepts_queries(node, input.state.get(fact::kStateUuid));
+  const bool serving = needs_permit_to_stop(input, node);
   if (docker_hung && !serving && is_member(input.state, node.name)) {
     fix.push_back("skep ssh " + name + " -- systemctl restart docker");
   }
@@ -212,13 +221,22 @@ std::vector<std::string> suggest_fix(const PolicyInput& input, const NodeState& 
   return fix;
 }
 
+/// The node's own state becomes evidence: it is expected, but shows how far the work has come.
+void explain_maintenance(const std::string& work, Why& why) {
+  std::vector<std::string>& evidence = why.explanation.evidence;
+  if (!why.summary.empty()) evidence.insert(evidence.begin(), why.summary);
+  why.reason = Reason::NodeInMaintenance;
+  why.summary = work;
+  why.explanation.cause = "This is planned work.";
+  why.explanation.fix = {"skep operation show  # follow its progress"};
+}
+
 }  // namespace
 
 void explain(const PolicyInput& input, const NodeState& node, NodeView& view) {
   const ReconcilerStatus* summarized = summarize(node, view, input.now.tick);
   Why& why = view.why;
-  const std::string& uuid = input.state.get(fact::kStateUuid);
-  if (accepts_queries(node, uuid) && !manual_stop_commands(node, input.now.tick).empty() &&
+  if (needs_permit_to_stop(input, node) && !manual_stop_commands(node, input.now.tick).empty() &&
       view.condition == NodeCondition::None) {
     summarized = permit_requester(node);
     why.reason = Reason::MemberBlocksDockerRestart;
@@ -228,6 +246,8 @@ void explain(const PolicyInput& input, const NodeState& node, NodeView& view) {
   why.explanation.cause = describe_cause(input, node, view);
   why.impact = describe_impact(input);
   if (why.reason != Reason::None) why.explanation.fix = suggest_fix(input, node, view);
+  const auto work = planned_maintenance(input.state, node);
+  if (work && view.condition != NodeCondition::Refused) explain_maintenance(*work, why);
 }
 
 void explain_verdict(NodeView& view) {

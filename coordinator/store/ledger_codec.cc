@@ -23,6 +23,15 @@ static void fields(Stored<QuorumRecoveryRequest> auto& m, auto&& f) {
   f("epoch", m.epoch);
   f("survivor", m.survivor);
 }
+static void fields(Stored<RosterEntry> auto& m, auto&& f) {
+  f("address", m.address);
+  f("private_address", m.private_address);
+  f("user", m.user);
+  f("port", m.port);
+  f("arbitrator", m.arbitrator);
+  f("key", m.key);
+  f("disk", m.disk);
+}
 static void fields(Stored<ProvisionIntent> auto& /*m*/, auto&& /*f*/) {}
 static void fields(Stored<InstallIntent> auto& /*m*/, auto&& /*f*/) {}
 static void fields(Stored<SwarmInitIntent> auto& m, auto&& f) {
@@ -45,9 +54,6 @@ static void fields(Stored<PermitIntent> auto& m, auto&& f) {
 }
 static void fields(Stored<DiskGrantIntent> auto& m, auto&& f) {
   f("disk", m.disk);
-}
-static void fields(Stored<ReplaceIntent> auto& m, auto&& f) {
-  f("machine_id", m.machine_id);
 }
 static void fields(Stored<PurchaseIntent> auto& m, auto&& f) {
   f("nonce", m.nonce);

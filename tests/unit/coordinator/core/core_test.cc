@@ -90,9 +90,9 @@ TEST_F(CoreTest, BringsThreeNodesFromNothingToServing) {
   EXPECT_GT(view.changes, 0U);
 }
 
-TEST_F(CoreTest, RefusesDownIfConfigOmitsAnEnrolledNode) {
+TEST_F(CoreTest, RefusesDownIfConfigOmitsANodeThatWasNotAdopted) {
   harness.up();
-  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"}}));
+  ASSERT_TRUE(harness.ledger().put({{fact::kNotAdopted.of(NodeId("sw9")), true}}));
   EXPECT_THAT(failure(harness.down()), HasSubstr("does not list sw9"));
   EXPECT_FALSE(harness.ledger().has(fact::kDown));
   EXPECT_TRUE(harness.agent(1).database.primary);
@@ -331,9 +331,13 @@ TEST_F(CoreTest, InterruptedPurgeIsNotResumedImplicitly) {
 }
 
 TEST_F(CoreTest, PermitOfRemovedNodeDoesNotBlockOthers) {
+  harness.cluster.reports_roles = true;
   harness.up();
   ASSERT_TRUE(harness.ledger().begin(
-      {.node = NodeId("sw9"), .params = PermitIntent{7, ReconcilerName("engine")}}));
+      {.node = node(3), .params = PermitIntent{7, ReconcilerName("engine")}}));
+  harness.power_off(3);
+  harness.config().nodes.pop_back();
+  ASSERT_EQ(failure(harness.run({.kind = RunKind::Up, .confirmed_removals = {node(3)}})), "");
   harness.agent(1).request_permit("engine");
   // The fake keeps asking even after it gets the permit.
   EXPECT_THAT(failure(harness.up()), HasSubstr("needs a permit"));
@@ -614,24 +618,19 @@ TEST_F(CoreTest, RetriesFailedAgentUpgrade) {
   EXPECT_EQ(harness.agent(2).version, "1");
 }
 
-TEST_F(CoreTest, RefusesRenamedHostButUpgradesEnrolledOne) {
-  Config config = three_nodes();
-  config.provider = ProviderKind::Hosts;
-  BringUp hosts(config);
-  // The host was enrolled as sw9, which skep.yaml no longer lists.
-  ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"},
-                                  {fact::kPrivateAddress.of(NodeId("sw9")), "10.77.0.12"}}));
-  const std::string refused = failure(hosts.up());
-  EXPECT_THAT(refused, HasSubstr("10.77.0.12 is already enrolled as sw9"));
-  EXPECT_THAT(refused, HasSubstr("`skep replace sw9` before deleting its entry"));
+TEST_F(CoreTest, RefusesToRenameAHost) {
+  Config& config = harness.config();
+  config.capabilities.manages_machines = false;
+  config.nodes[1].private_address = "10.77.0.12";
+  expect_serving(harness.up());
+  config.nodes[1].name = node(9);
+  EXPECT_THAT(failure(harness.run({.kind = RunKind::Up, .confirmed_removals = {node(2)}})),
+              HasSubstr("10.77.0.12 is already enrolled as sw2"));
+  harness.run({.kind = RunKind::Watch}, Duration(20'000));
+  EXPECT_EQ(harness.agent(1).spec()->peers.size(), 3U);
 
-  ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), kUnset}}));
-  expect_serving(hosts.up());
-  // The ledger has the host under both names.
-  ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"}}));
-  for (const int number : {1, 2, 3}) hosts.agent(number).version = "0";
-  expect_serving(hosts.up());
-  EXPECT_EQ(hosts.agent(2).version, "1");
+  config.nodes[1].name = node(2);
+  expect_serving(harness.up());
 }
 
 TEST_F(CoreTest, DetectsOutdatedLedgerDespitePendingUpgrade) {

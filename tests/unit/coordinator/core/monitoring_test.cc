@@ -28,9 +28,7 @@ std::string outage_message(const View& view) {
 
 class MonitoringTest : public testing::Test {
  protected:
-  View monitor(Duration time = kMinute) {
-    return harness.run({.kind = RunKind::Watch}, time);
-  }
+  View monitor(Duration time = kMinute) { return harness.run({.kind = RunKind::Watch}, time); }
 
   std::size_t intents(std::optional<IntentKind> kind = {}) {
     return harness.ledger().intents(kind).size();
@@ -173,7 +171,7 @@ TEST_F(MonitoringTest, WaitsForOperatorIfRecoveryIsManual) {
 
 TEST_F(MonitoringTest, ExplainsThatUnlistedNodeBlocksRecovery) {
   harness.up();
-  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"},
+  ASSERT_TRUE(harness.ledger().put({{fact::kNotAdopted.of(NodeId("sw9")), true},
                                     {fact::kPrivateAddress.of(NodeId("sw9")), "10.77.0.19"}}));
   EXPECT_EQ(outage_message(monitor(10 * kMinute)), "");
   harness.cluster.uuid = harness.agent(1).database.uuid;

@@ -10,6 +10,7 @@
 #include "coordinator/policy/plan_bootstrap.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/server_settings.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -167,20 +168,20 @@ TEST_F(RecoverTest, WipeClearsExclusions) {
 TEST_F(RecoverTest, UnlistedNodeBlocksBootstrapAfterOutageAndDown) {
   power_cycle_all();
   ASSERT_EQ(failure(harness.down()), "");
-  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw4")), "key"}}));
+  ASSERT_TRUE(harness.ledger().put({{fact::kNotAdopted.of(NodeId("sw4")), true}}));
   EXPECT_THAT(failure(harness.up()), HasSubstr("cannot bootstrap: sw4 may have the newest data"));
 }
 
 TEST_F(RecoverTest, UnlistedNodeDoesNotBlockBootstrapAfterCleanDown) {
   ASSERT_EQ(failure(harness.down()), "");
-  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw4")), "key"}}));
+  ASSERT_TRUE(harness.ledger().put({{fact::kNotAdopted.of(NodeId("sw4")), true}}));
   EXPECT_EQ(failure(harness.up()), "");
 }
 
 // With a misspelled name, the node that may have the newest rows would not be asked.
 TEST_F(RecoverTest, RefusesIfConfigMisspellsANode) {
   power_cycle_all({2});
-  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw22")), "key"}}));
+  ASSERT_TRUE(harness.ledger().put({{fact::kNotAdopted.of(NodeId("sw22")), true}}));
   expect_rejected(recover({node(1), node(3)}), "cannot recover: sw22 may be Primary");
 }
 
@@ -209,7 +210,7 @@ TEST_F(RecoverTest, ExcludingMajorityNeedsProviderConfirmation) {
 
 TEST_F(RecoverTest, AssumeOffSufficesForMajorityWithHostsProvider) {
   Config config = three_nodes();
-  config.provider = ProviderKind::Hosts;
+  config.capabilities.manages_machines = false;
   BringUp other(config);
   other.up();
   other.cluster.views_saved = false;
@@ -478,8 +479,7 @@ TEST_F(RecoverTest, ConvergesAfterCrashAtAnyWrite) {
     for (const int i : {1, 2, 3}) other.start(i);
     other.advance(Duration(20'000));
     other.crash_after_write(write);
-    EXPECT_EQ(failure(other.run({.kind = RunKind::Recover})), "")
-        << "crash at write " << write;
+    EXPECT_EQ(failure(other.run({.kind = RunKind::Recover})), "") << "crash at write " << write;
     for (const auto& [epoch, bootstraps] : other.cluster.bootstraps) {
       EXPECT_EQ(bootstraps, 1) << "epoch " << epoch << ", crash at write " << write;
     }
@@ -526,8 +526,7 @@ class RecoveryPlanTest : public testing::Test {
 
   /// Starts a recovery like `skep recover --missing`, and returns the facts that it writes.
   FactUpdates begin_without(std::vector<NodeId> missing) {
-    request = {
-        .kind = RunKind::Recover, .missing = missing, .assume_off = std::move(missing)};
+    request = {.kind = RunKind::Recover, .missing = missing, .assume_off = std::move(missing)};
     fleet.nodes[2].phase = Phase::Absent;
     for (NodeState& member : fleet.nodes) member.samples = 2;
     const auto started = begin_recovery(input());
@@ -638,7 +637,7 @@ TEST_F(RecoveryPlanTest, SuggestsMissingNodesIfConsulHasNoQuorum) {
 
 // sw4 was removed from skep.yaml but is still in the ledger.
 TEST_F(RecoveryPlanTest, OutageNamesUnlistedNode) {
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "key"}}});
+  state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw4")), true}}});
   EXPECT_FALSE(begin_recovery(input()));
   ASSERT_TRUE(check_outage(input()));
   EXPECT_THAT(check_outage(input())->message, HasSubstr("sw4 may have the newest data"));
@@ -664,9 +663,8 @@ TEST_F(RecoveryPlanTest, OpenRecoveryCountsFormerMembers) {
   for (const int i : {1, 2, 3}) state.apply(Put{{{fact::kMember.of(node(i)), 1U}}});
   (void)begin_without({node(3)});
   for (const std::size_t i : {1U, 2U}) fleet.nodes[i].phase = Phase::Lost;
-  request = {.kind = RunKind::Recover,
-             .missing = {node(2), node(3)},
-             .assume_off = {node(2), node(3)}};
+  request = {
+      .kind = RunKind::Recover, .missing = {node(2), node(3)}, .assume_off = {node(2), node(3)}};
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("2 of 3 members"));
 }
 
@@ -728,6 +726,7 @@ TEST_F(RecoveryPlanTest, RefusesToExcludeMachineInUnknownPowerState) {
 
 // sw2 and sw3 restarted without learning that sw1 had recovered without them.
 TEST_F(RecoveryPlanTest, ExcludedNodesInSeparatePrimaryHaveNotJoined) {
+  state.apply(set_cluster_settings(state, desired_settings(input())));
   report_positions(1);
   for (NodeState& member : fleet.nodes) make_primary(member);
   for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
@@ -769,7 +768,7 @@ TEST_F(RecoveryPlanTest, SuggestsExcludingCancelledGuest) {
   fleet.nodes[2].refused = Error{Code::Refused, "the guest was cancelled"};
   ASSERT_TRUE(check_outage(input()));
   EXPECT_THAT(check_outage(input())->message, HasSubstr("`skep recover --missing sw3`"));
-  config.provider = ProviderKind::Hosts;
+  config.capabilities.manages_machines = false;
   EXPECT_THAT(check_outage(input())->message, HasSubstr("--missing sw3 --assume-off sw3`"));
   // A refused node whose agent connected may be serving under another ledger.
   fleet.nodes[2].hello.emplace();
@@ -912,7 +911,7 @@ TEST_F(RecoveryPlanTest, RefusesFirstBootstrapIfFirstNodeIsUnlisted) {
                    {fact::kBootstrapGate, kUnset},
                    {fact::kNodeNumber.of(NodeId("sw1")), 1U},
                    {fact::kNodeNumber.of(NodeId("sw9")), 0U},
-                   {fact::kAgentKey.of(NodeId("sw9")), "k"}}});
+                   {fact::kNotAdopted.of(NodeId("sw9")), true}}});
   report_positions(1);
   for (NodeState& member : fleet.nodes) {
     member.health->galera = {};
@@ -1009,7 +1008,7 @@ TEST_F(RecoveryPlanTest, UnlistedNodeBlocksBootstrapDuringRecovery) {
   report_positions(2);
   for (NodeState& member : fleet.nodes) member.health->galera = {};
   ASSERT_TRUE(decide_bootstrap(input()).gate.open);
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "k"}}});
+  state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw4")), true}}});
   EXPECT_THAT(decide_bootstrap(input()).gate.message, HasSubstr("recover --missing sw4"));
 }
 

@@ -13,6 +13,7 @@
 #include "coordinator/health/trend.h"
 #include "coordinator/model/condition.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/model/transfer.h"
 #include "coordinator/policy/plan_recover.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -110,6 +111,52 @@ TEST_F(HealthMonitorTest, HealthyClusterHasNoConditions) {
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
   EXPECT_EQ(node_health(1).severity, Severity::Ok);
   EXPECT_EQ(node_health(1).age, Duration{0});
+}
+
+TEST_F(HealthMonitorTest, MaintenanceIsHealthyOnlyWhileItsOperationRuns) {
+  Operation operation{.id = 14, .steps = {{StepKind::Reboot, node(2)}}};
+  state.apply(Put{{{fact::kOperations, std::vector{operation}},
+                   {fact::kMaintenance.of(node(2)), Maintenance::Stopped}}});
+  request.kind = RunKind::Watch;
+  member(2) = {};
+  member(1).size = member(3).size = 2;
+  health(2).consul_role = protocol::ConsulRole::None;
+  advance(minutes(2));
+  EXPECT_EQ(node_health(2).reason, Reason::NodeInMaintenance);
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+
+  request.kind = RunKind::Observe;
+  evaluate();
+  EXPECT_EQ(cluster().reason, Reason::OperationSuspended);
+
+  operation.state = OperationState::Blocked;
+  operation.obstacle = Error{Code::TimedOut, "sw2 did not return"};
+  state.apply(Put{{{fact::kOperations, std::vector{operation}}}});
+  evaluate();
+  EXPECT_EQ(cluster().reason, Reason::OperationBlocked);
+  EXPECT_EQ(node_health(2).reason, Reason::MemberDown);
+}
+
+TEST_F(HealthMonitorTest, GrowingTransferIsProgressAndHasAnEstimate) {
+  member(2) = {.container_running = true, .transfer = {.in_progress = true}};
+  member(3).state = "Donor/Desynced";
+  member(3).transfer.payload = mib(600);
+  advance(minutes(1));
+  const NodeState& joiner = *fleet.find(node(2));
+  EXPECT_LT(joiner.last_progress, now.tick);
+  EXPECT_FALSE(transfer_progress(fleet, joiner)) << "this may be the handshake of an IST";
+  member(2).transfer = {.in_progress = true, .payload = kib(4), .rate = kib(2)};
+  report_all();
+  EXPECT_FALSE(transfer_progress(fleet, joiner).value().remaining) << "no data is flowing yet";
+
+  member(2).transfer = {
+      .in_progress = true, .bytes = mib(228), .payload = mib(100), .rate = mib(50)};
+  report_all();
+  EXPECT_EQ(joiner.last_progress, now.tick);
+  const TransferView transfer = transfer_progress(fleet, joiner).value();
+  EXPECT_EQ(transfer.donor, node(3));
+  EXPECT_EQ(transfer.total, mib(600));
+  EXPECT_EQ(transfer.remaining, seconds(10));
 }
 
 TEST_F(HealthMonitorTest, ReconnectedNodeIsNotHealthyBeforeFirstSample) {
@@ -496,7 +543,7 @@ TEST_F(HealthMonitorTest, UnlistedNodeMayBeTheLeader) {
   health(1).swarm_leader = false;
   advance(2 * kSwarmLeaderTimeout);
   EXPECT_THAT(cluster().message, HasSubstr("no leader"));
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "key"}}});
+  state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw4")), true}}});
   evaluate();
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
 }

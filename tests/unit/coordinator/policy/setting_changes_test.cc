@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "coordinator/cli/render/plan.h"
+#include "coordinator/policy/pending_changes.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -30,6 +31,16 @@ TEST_F(SettingChangesTest, ReportsNoChangesForTheSameConfig) {
   EXPECT_FALSE(plan_has_changes(view));
 }
 
+TEST_F(SettingChangesTest, ListsNodeChangesThatTheServiceDoesNotKnowOf) {
+  view.nodes = {{.name = node(1)}, {.name = NodeId("sw2-gen2")}, {.name = node(4)}};
+  view.plan = {{.action = PlanAction::Keep, .target = "sw1 sw2-gen2 sw4"}};
+  add_node_changes(desired, view);
+  std::string summary;
+  for (const PlanLine& line : view.plan)
+    summary += std::string(to_string(line.action)) + " " + line.target + "; ";
+  EXPECT_EQ(summary, "keep sw1 sw2-gen2; create sw3; prepare sw3; remove sw4; ");
+}
+
 TEST_F(SettingChangesTest, ListsEachKeyWithItsValuesAndConsequence) {
   applied.galera.settings = {"max_connections=500", "key_buffer_size=8M"};
   desired.galera.settings = {"max_connections=400"};
@@ -41,6 +52,13 @@ TEST_F(SettingChangesTest, ListsEachKeyWithItsValuesAndConsequence) {
       "~ galera.settings.max_connections   500 -> 400   rolling restart of MariaDB: sw1, sw3\n"
       "\n3 changes. Run `skep up` to apply them.\n");
   EXPECT_THAT(view.plan, testing::Each(testing::Field(&PlanLine::disruptive, true)));
+}
+
+TEST_F(SettingChangesTest, DynamicVariableIsAppliedOnlineBeforeAnUpgrade) {
+  desired.galera = {.series = "11.8", .settings = {"max_connections=400"}};
+  EXPECT_THAT(plan(), testing::ContainsRegex("400 +applied online"));
+  EXPECT_THAT(plan(), HasSubstr("10.11 -> 11.8"));
+  EXPECT_THAT(plan(), Not(HasSubstr("galera.image")));
 }
 
 TEST_F(SettingChangesTest, SentinelNeedsNoRestart) {
@@ -66,15 +84,10 @@ TEST_F(SettingChangesTest, ReorderedOptionsRestartMariaDb) {
 TEST_F(SettingChangesTest, WarnsOfChangesThatUpRefuses) {
   desired.galera.image = "skep/mariadb:10.11-2";
   EXPECT_THAT(plan(), Not(HasSubstr("refused")));
-  desired.galera.image = "skep/mariadb:11.8";
+  desired.galera.image = "skep/mariadb:10.6";
   EXPECT_THAT(plan(), HasSubstr("refused if there is data"));
   desired.consul.datacenter = "other";
   EXPECT_THAT(plan(), HasSubstr("refused unless stopped"));
-}
-
-TEST_F(SettingChangesTest, ListsRemovedNodes) {
-  desired.nodes.pop_back();
-  EXPECT_THAT(plan(), HasSubstr("- nodes.sw3"));
 }
 
 TEST_F(SettingChangesTest, HidesSecrets) {

@@ -11,6 +11,7 @@
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_bootstrap.h"
 #include "coordinator/policy/plan_disk.h"
+#include "coordinator/policy/server_settings.h"
 #include "coordinator/policy/why.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -23,6 +24,7 @@ class PolicyTest : public testing::Test {
     state.apply(Put{{{fact::kClusterId, ClusterId("00112233aabbccdd")},
                      {fact::kPrivateAddress.of(NodeId("sw1")), "10.77.0.11"},
                      {fact::kPrivateAddress.of(NodeId("sw2")), "10.77.0.12"}}});
+    state.apply(set_cluster_settings(state, desired_settings(input())));
   }
   PolicyInput input() const { return {config, request, state, fleet, {}}; }
   protocol::NodeSpec spec_for(const NodeState& target) const {
@@ -53,6 +55,17 @@ TEST_F(PolicyTest, ListsOnlyPeersThatHaveAnAddress) {
   EXPECT_EQ(spec.self().overlay_address, "10.78.0.11");
   EXPECT_EQ(spec.peers[1].overlay_address, "10.78.0.12");
   EXPECT_EQ(spec.target_stage, protocol::Stage::Prepared);
+}
+
+TEST_F(PolicyTest, AllowsRsyncOnlyUntilTheClusterHasFormed) {
+  state.apply(Put{{{fact::kEpoch, Epoch{1}}}});
+  state.apply(Begin{{.node = node(1), .params = BootstrapIntent{1}}});
+  state.apply(End{node(1), BootstrapIntent{1}, IntentState::Done});
+  NodeState& joiner = fleet.nodes[1];
+  joiner.reconcilers["position"].report.findings.position.data = protocol::DataState::Empty;
+  EXPECT_TRUE(spec_for(joiner).galera.fresh);
+  state.apply(Put{{{fact::kFormedEpoch, Epoch{1}}}});
+  EXPECT_FALSE(spec_for(joiner).galera.fresh);
 }
 
 TEST_F(PolicyTest, FailureBehindAClosedGateDoesNotMakeANodeStuck) {
@@ -121,7 +134,7 @@ TEST_F(PolicyTest, KeepsTheQuorateGateOpenIfOnlyTheSwarmIsGone) {
   EXPECT_TRUE(is_gate_open(state, fact::kQuorateGate));
 }
 
-// sw9 was removed with `skep replace` and deleted from skep.yaml while its intents were open.
+// sw9 is not in the roster, and is removed while its intents are open.
 TEST_F(PolicyTest, AnotherNodeTakesOverTheIntentsOfARemovedOne) {
   NodeState& other = fleet.nodes[1];
   other.phase = Phase::Online;
@@ -140,11 +153,11 @@ TEST_F(PolicyTest, AnotherNodeTakesOverTheIntentsOfARemovedOne) {
     return decision->event;
   };
 
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}}});
+  state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw9")), true}}});
   state.apply(Begin{{.node = node(9), .params = SwarmInitIntent{1}}});
   EXPECT_EQ(apply_next(), EventKind::EpochRaised);
   EXPECT_EQ(apply_next(), std::nullopt) << "sw9 may still return";
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
+  state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw9")), kUnset}}});
   EXPECT_EQ(apply_next(), EventKind::SwarmInitStarted);
   EXPECT_EQ(state.open(IntentKind::SwarmInit, node(9)), nullptr);
   EXPECT_TRUE(gate_swarm(input(), other).open);
@@ -189,7 +202,7 @@ TEST_F(PolicyTest, ReassignsNetworkCreationIfTheCreatorWasDemoted) {
 TEST_F(PolicyTest, GatesRefuseToWaitForAnUnlistedNode) {
   const std::string advice = "sw9 is no longer in skep.yaml. Add it back and run `skep up`";
   const NodeState& waiting = fleet.nodes[0];
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}}});
+  state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw9")), true}}});
   state.apply(Begin{{.node = node(9), .params = SwarmInitIntent{1}}});
   state.apply(Begin{{.node = node(9), .params = NetworkCreateIntent{1}}});
   state.apply(Put{{{fact::kEpoch, 1U}}});
@@ -201,23 +214,13 @@ TEST_F(PolicyTest, GatesRefuseToWaitForAnUnlistedNode) {
   EXPECT_TRUE(gate_swarm(input(), waiting).refused) << "the wait would never end";
   EXPECT_TRUE(gate_network(input(), waiting).refused);
   EXPECT_TRUE(gate_join(input(), waiting).refused);
-  config.provider = ProviderKind::Hosts;
+  config.capabilities.manages_machines = false;
   EXPECT_THAT(gate_swarm(input(), waiting).message, testing::HasSubstr("`skep replace sw9`"));
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
+  state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw9")), kUnset}}});
   EXPECT_FALSE(gate_swarm(input(), waiting).refused) << "another node takes over";
 }
 
 // The attempt on sw9 may have succeeded unobserved, although the other nodes are empty.
-TEST_F(PolicyTest, RefusesToBootstrapWhileTheLastBootstrapNodeIsUnlisted) {
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}, {fact::kEpoch, 2U}}});
-  state.apply(Begin{{.node = node(9), .params = BootstrapIntent{.epoch = 1}}});
-  state.apply(End{node(9), BootstrapIntent{.epoch = 1}, IntentState::Failed});
-  const std::string refusal = "cannot bootstrap: sw9 may have data from an earlier attempt";
-  EXPECT_THAT(decide_bootstrap(input()).gate.message, testing::StartsWith(refusal));
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
-  EXPECT_THAT(decide_bootstrap(input()).gate.message, testing::Not(testing::HasSubstr("sw9")));
-}
-
 TEST_F(PolicyTest, WhySuggestsRestartingHungDockerOnlyIfSafe) {
   const std::string restart = "skep ssh sw1 -- systemctl restart docker";
   NodeState& target = fleet.nodes[0];
@@ -675,6 +678,7 @@ TEST_F(PermitTest, IsNumberedAboveTheGeneration) {
   state.apply(Begin{{.node = node(1), .params = BootstrapIntent{.epoch = 1}}});
   state.apply(End{node(1), BootstrapIntent{.epoch = 1}, IntentState::Done});
   state.apply(Put{{{fact::kLastPermit, 3U}, {fact::kGeneration, 41U}}});
+  for (const NodeState& each : fleet.nodes) state.apply(Put{{{fact::kServer.of(each.name), true}}});
   request_permit(1);
 
   const auto decision = next_decision(input());

@@ -19,6 +19,13 @@ TEST(LedgerCodecTest, FactNamesAreUnique) {
 
 TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
   const QuorumRecoveryRequest request{3, kNode};
+  const protocol::ServerSettings server{"db", "11.8", 3306, Bytes{1}, Bytes{2}, {"a=b"}};
+  const std::string server_json = R"({"buffer_pool":1,"client_port":3306,"gcache":2,"image":"db",)"
+                                  R"("series":"11.8","settings":["a=b"]})";
+  const Operation operation{.id = 7,
+                            .params = ReplaceParams{{kNode}},
+                            .approved_orders = {{kNode, "digest"}},
+                            .steps = {{StepKind::Destroy, kNode}}};
   const std::vector<std::pair<FactUpdate, std::string>> cases{
       {{fact::kDownPurges, true}, "true"},
       {{fact::kNodeNumber.of(kNode), 0U}, "0"},
@@ -40,6 +47,23 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
       {{fact::kSwarmRecoveryResult,
         protocol::QuorumRecovery{3, protocol::QuorumRecoveryState::Forced}},
        R"({"number":3,"state":"forced"})"},
+      {{fact::kRemovedPeers, std::vector<protocol::Peer>{{kNode, "a", "b"}}},
+       R"([{"arbitrator":false,"consul_server":true,"excluded":false,"node":"sw1",)"
+       R"("overlay_address":"b","private_address":"a","swarm_manager":true}])"},
+      {{fact::kRosterEntry.of(kNode), RosterEntry{"a", "b", "root", 22, "k", "d", true}},
+       R"({"address":"a","arbitrator":true,"disk":"d","key":"k","port":22,)"
+       R"("private_address":"b","user":"root"})"},
+      {{fact::kOperations, std::vector{operation}},
+       R"([{"approved_orders":{"sw1":"digest"},"current":0,"failure":null,"id":7,"obstacle":null,)"
+       R"("params":{"replace":{"addresses":[],"lose_after":null,"nodes":["sw1"]}},)"
+       R"("request_token":"","started_at_ms":0,"state":"running","step_started_at_ms":0,)"
+       R"("steps":[{"duration_ms":0,"kind":"destroy_machine","node":"sw1","state":"pending"}],)"
+       R"("title":""}])"},
+      {{fact::kMaintenance.of(kNode), Maintenance::Drained}, R"("drained")"},
+      {{fact::kTask.of(kNode), protocol::TaskSpec{9, protocol::TaskKind::Reboot, server, server}},
+       R"({"id":9,"kind":"reboot","previous":)" + server_json + R"(,"server":)" + server_json +
+           "}"},
+      {{fact::kServerSettings, server}, server_json},
       {{fact::kLastStage.of(kNode), protocol::Stage::Serving}, R"("serving")"}};
   ASSERT_EQ(cases.size(), std::variant_size_v<FactValue>);
   for (const auto& [update, text] : cases) {
@@ -62,7 +86,7 @@ TEST(LedgerCodecTest, RejectsMalformedFacts) {
                                   {"node.excluded", "sw1", "{}"},
                                   {"node.excluded", "sw1", R"({"diverged_at":null,"extra":1})"},
                                   {"last_stopped_position", "", R"({"seqno":1,"uuid":"x"})"},
-                                  {"operation.request", "", "[]"}};
+                                  {"request.params", "", "[]"}};
   for (const FactRow& row : rows) {
     const auto decoded = decode_fact(row);
     ASSERT_FALSE(decoded) << row.name << " " << row.value;
@@ -81,7 +105,6 @@ TEST(LedgerCodecTest, RoundTripsEveryKindOfIntent) {
       {RecoveryIntent{4, {kNode}}, R"(recovery {"epoch":4,"excluded":["sw1"]})"},
       {PermitIntent{7, ReconcilerName("engine")}, R"(permit {"number":7,"reconciler":"engine"})"},
       {DiskGrantIntent{"SK-7"}, R"(disk_grant {"disk":"SK-7"})"},
-      {ReplaceIntent{"17"}, R"(replace {"machine_id":"17"})"},
       {PurchaseIntent{"ab"}, R"(purchase {"nonce":"ab"})"},
       {CancelIntent{17}, R"(cancel {"guest_id":17})"}};
   ASSERT_EQ(cases.size(), std::variant_size_v<IntentParams>);

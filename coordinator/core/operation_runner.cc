@@ -1,0 +1,239 @@
+#include "coordinator/core/operation_runner.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "coordinator/core/completion.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/operations/definitions.h"
+#include "coordinator/operations/targets.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// How long a new run waits for silent agents before operations treat them as offline.
+constexpr Duration kAgentConnectWindow{10'000};
+/// The most decisions about operations in one evaluation.
+constexpr int kMaxOperationDecisions = 32;
+
+/// Returns the unfinished or finished operation whose `field` equals `value`, or null.
+template <typename T>
+const Operation* find_operation(const ClusterState& state, T Operation::*field, const T& value) {
+  for (const auto key : {fact::kOperations, fact::kFinishedOperations}) {
+    for (const Operation& operation : state.get(key)) {
+      if (operation.*field == value) return &operation;
+    }
+  }
+  return nullptr;
+}
+
+/// Removals come first, so that no node is reconfigured only to be destroyed.
+Result<std::optional<OperationParams>> implied_operation(const PolicyInput& input) {
+  auto removal = operations::implied_removal(input);
+  auto settings = operations::implied_settings_change(input);
+  if (!settings) return settings;
+  return !removal || *removal ? removal : settings;
+}
+
+Error no_operation_error() {
+  return refusal(Reason::NoOperation, "no operation is in progress",
+                 {.fix = {"skep operation list"}});
+}
+
+OperationView to_view(const Operation& operation, Utc now) {
+  OperationView view{.id = operation.id,
+                     .kind = std::string(operation_kind(operation.params)),
+                     .title = operation.title,
+                     .state = operation.state,
+                     .started_at = operation.started_at,
+                     .steps = operation.steps,
+                     .obstacle = operation.obstacle,
+                     .failure = operation.failure,
+                     .params = operation.params,
+                     .suspended = !is_final(operation.state)};
+  const bool ended = is_final(operation.state);
+  view.duration = (ended ? operation.step_started_at : now) - operation.started_at;
+  if (!ended) {
+    view.steps[operation.current].state = StepState::Running;
+    view.steps[operation.current].duration = now - operation.step_started_at;
+  }
+  return view;
+}
+
+}  // namespace
+
+Result<void> OperationRunner::check_request() const {
+  if (run_.request().kind != RunKind::Up) return {};
+  if (auto roles = check_roles_unchanged(run_.config()); !roles) return roles;
+  auto implied = implied_operation(run_.policy_input());
+  if (!implied) return std::move(implied).error();
+  return {};
+}
+
+Result<void> OperationRunner::evaluate() {
+  if (!run_.may_write()) return {};
+  if (auto decision = operations::preempt(run_.policy_input())) record(std::move(*decision));
+  if (!run_.request().runs_operations()) return {};
+  if (!observed_) {
+    observed_ = is_fleet_observed(run_.policy_input()) ||
+                run_.now().tick - run_.started_at().tick >= kAgentConnectWindow;
+    if (!observed_) return {};
+    if (auto accepted = accept_request(); !accepted) return accepted;
+  }
+  if (run_.request().kind == RunKind::Up) {
+    if (auto continued = continue_up(); !continued) return continued;
+  }
+  advance();
+  return check_followed();
+}
+
+Result<void> OperationRunner::accept_request() {
+  const Request& request = run_.request();
+  if (request.kind != RunKind::Operate) return {};
+  if (request.abort_operation) return accept_abort();
+  // A service that restarts repeats its request, whose operation may have finished already.
+  const Operation* accepted =
+      find_operation(run_.state(), &Operation::request_token, request.token);
+  if (accepted != nullptr && !request.token.empty()) {
+    followed_ = accepted->id;
+    return {};
+  }
+  if (request.operation) return submit(*request.operation);
+  const Operation* current = current_operation(run_.state());
+  return current == nullptr ? no_operation_error() : submit(current->params);
+}
+
+Result<void> OperationRunner::accept_abort() {
+  const OperationId id = *run_.request().abort_operation;
+  const Operation* current = current_operation(run_.state());
+  const Operation* named = find_operation(run_.state(), &Operation::id, id);
+  if (named != nullptr && named->state == OperationState::Aborted) {
+    followed_ = id;
+    return {};
+  }
+  if (current == nullptr) return no_operation_error();
+  if (named != current) {
+    return refusal(Reason::OperationInProgress,
+                   fmt::format("cannot abort operation {}: the current operation is {} ({})", id,
+                               current->id, current->title),
+                   {.fix = {"skep operation list"}});
+  }
+  if (current->failure) return submit(current->params);
+  auto decision = operations::abort_current(run_.policy_input());
+  if (!decision) return std::move(decision).error();
+  followed_ = id;
+  record(std::move(*decision));
+  return {};
+}
+
+/// `skep up` finishes any unfinished operation, then runs those that skep.yaml implies.
+Result<void> OperationRunner::continue_up() {
+  if (const Operation* current = current_operation(run_.state())) {
+    if (current->id == followed_) return {};
+    // The obstacle may be a dead node that was deleted from skep.yaml. Removing it is a repair.
+    const auto removal = operations::implied_removal(run_.policy_input());
+    if (current->obstacle && removal && *removal && submit(**removal)) return {};
+    return submit(current->params);
+  }
+  // A lost machine that was deleted from skep.yaml would keep the cluster from starting.
+  auto implied = operations::require_running_cluster(run_.policy_input())
+                     ? implied_operation(run_.policy_input())
+                     : operations::implied_removal(run_.policy_input());
+  if (!implied) return std::move(implied).error();
+  return *implied ? submit(**implied) : Result<void>{};
+}
+
+Result<void> OperationRunner::submit(const OperationParams& params) {
+  auto decision = operations::submit(run_.policy_input(), params);
+  if (!decision) return std::move(decision).error();
+  const bool resumed = decision->event == EventKind::OperationResumed;
+  record(std::move(*decision));
+  followed_ =
+      resumed ? current_operation(run_.state())->id : run_.state().get(fact::kLastOperation);
+  return {};
+}
+
+void OperationRunner::advance() {
+  for (int i = 0; i < kMaxOperationDecisions; ++i) {
+    progress_ = {};
+    const Operation* current = current_operation(run_.state());
+    if (current == nullptr || (followed_ != 0 && current->id != followed_)) return;
+    progress_ = operations::advance(run_.policy_input(), run_.now().tick - step_began_);
+    if (!progress_.decision) return;
+    record(std::move(*progress_.decision));
+  }
+}
+
+Result<void> OperationRunner::check_followed() const {
+  const Operation* operation = find_operation(run_.state(), &Operation::id, followed_);
+  if (operation == nullptr) return {};
+  const std::string subject = fmt::format("operation {} ({})", operation->id, operation->title);
+  // While the cluster is down, `skep up` is working on the obstacle and has its own timeouts.
+  const bool starting_cluster =
+      run_.request().brings_up() && !operations::require_running_cluster(run_.policy_input());
+  if (operation->obstacle && !starting_cluster) {
+    Error error = *operation->obstacle;
+    error.message = subject + " is blocked: " + error.message;
+    error.explanation.fix.emplace_back("skep operation resume  # once that is fixed");
+    if (!operation->failure && operations::abort_current(run_.policy_input()))
+      error.explanation.fix.emplace_back("skep operation abort  # or stop the operation");
+    return error;
+  }
+  if (!is_final(operation->state) || !operation->failure || run_.request().abort_operation)
+    return {};
+  if (operation->state == OperationState::Aborted) {
+    if (!run_.request().operation) return {};
+    return refusal(Reason::OperationAborted, subject + " was aborted");
+  }
+  Error error = *operation->failure;
+  error.message = subject + " failed: " + error.message;
+  return error;
+}
+
+void OperationRunner::record(Decision decision) {
+  const EventKind event = decision.event;
+  if (event != EventKind::OperationBlocked && event != EventKind::OperationResumed)
+    step_began_ = run_.now().tick;
+  run_.save_and_update_roster(std::move(decision.entries));
+  run_.log_event(decision.node, "", event, decision.message);
+  run_.invalidate_health();
+}
+
+bool OperationRunner::is_busy() const {
+  const Operation* current = current_operation(run_.state());
+  if (run_.request().kind == RunKind::Operate)
+    return !observed_ || (current != nullptr && current->id == followed_);
+  if (run_.request().kind != RunKind::Up) return false;
+  if (current != nullptr) return true;
+  const auto implied = implied_operation(run_.policy_input());
+  return implied && *implied;
+}
+
+bool OperationRunner::may_publish() const {
+  if (is_discarding_cluster(run_.policy_input())) return false;
+  return observed_ || !run_.request().runs_operations() ||
+         run_.state().facts.nodes_with(fact::kMaintenance).empty();
+}
+
+void OperationRunner::describe(View& view) const {
+  for (const auto key : {fact::kFinishedOperations, fact::kOperations}) {
+    for (const Operation& operation : run_.state().get(key))
+      view.operations.push_back(to_view(operation, view.at));
+  }
+  if (current_operation(run_.state()) != nullptr) {
+    OperationView& current = view.operations.back();
+    current.activity = progress_.activity;
+    current.suspended = !run_.request().runs_operations();
+    if (!current.failure) {
+      const auto aborted = operations::abort_current(run_.policy_input());
+      if (!aborted) current.abort_refusal = aborted.error();
+    }
+  }
+  for (NodeView& node : view.nodes)
+    node.maintenance = run_.state().get(fact::kMaintenance.of(node.name));
+  view.followed_operation = followed_;
+}
+
+}  // namespace skep::coordinator

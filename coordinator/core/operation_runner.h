@@ -1,0 +1,51 @@
+// Connects the operation engine to a run: submits what the request asks for, keeps the current
+// operation moving, and reports its result.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "coordinator/core/run_state.h"
+#include "coordinator/model/view.h"
+#include "coordinator/operations/engine.h"
+
+namespace skep::coordinator {
+
+class OperationRunner {
+ public:
+  explicit OperationRunner(RunState& run) : run_(run), step_began_(run.started_at().tick) {}
+
+  /// Fails if `skep up` would need an operation that is not allowed or was not confirmed.
+  Result<void> check_request() const;
+  /// Records all decisions that are due. Fails if the request is refused, or if the operation that
+  /// it follows is blocked, has failed or was aborted.
+  Result<void> evaluate();
+  /// Returns whether the request still has an operation to start or to wait for.
+  bool is_busy() const;
+  /// Returns false while an unfinished operation has not been checked against fresh reports. Its
+  /// recorded instructions may be out of date, so they must not be sent yet.
+  bool may_publish() const;
+  /// Returns what the current step needs from the provider.
+  const std::optional<operations::MachineEffect>& effect() const { return progress_.effect; }
+  /// Adds the operations to `view`.
+  void describe(View& view) const;
+
+ private:
+  Result<void> accept_request();
+  Result<void> accept_abort();
+  Result<void> continue_up();
+  Result<void> submit(const OperationParams& params);
+  void advance();
+  Result<void> check_followed() const;
+  void record(Decision decision);
+
+  RunState& run_;
+  bool observed_ = false;     // Agents have had time to connect.
+  OperationId followed_ = 0;  // The operation whose result this run reports.
+  Tick step_began_;
+  operations::Progress progress_;
+};
+
+}  // namespace skep::coordinator

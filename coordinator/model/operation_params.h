@@ -1,0 +1,108 @@
+// The kinds of operation and their parameters.
+//
+// kName identifies the kind in the ledger and in JSON. The fields() tables define how parameters
+// are stored and sent (common/json_codec.h).
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "common/ids.h"
+#include "protocol/fields.h"
+
+namespace skep::coordinator {
+
+/// Restarts members one at a time.
+struct RestartParams {
+  static constexpr std::string_view kName = "restart";
+  std::vector<NodeId> nodes{};  // Empty for all nodes.
+  bool reboot = false;
+  bool update_packages = false;
+  bool operator==(const RestartParams&) const = default;
+};
+
+void fields(protocol::Is<RestartParams> auto& m, auto&& f) {
+  f("nodes", m.nodes);
+  f("reboot", m.reboot);
+  f("update_packages", m.update_packages);
+}
+
+/// Moves nodes to new machines, one at a time.
+struct ReplaceParams {
+  static constexpr std::string_view kName = "replace";
+  std::vector<NodeId> nodes{};  // The machines that the operator agreed to destroy.
+  /// For existing hosts: the new host of each node, as ADDRESS or SSH_ADDRESS=PRIVATE_ADDRESS.
+  std::vector<std::string> addresses{};
+  std::optional<std::int64_t> lose_after{};
+  bool operator==(const ReplaceParams&) const = default;
+};
+
+void fields(protocol::Is<ReplaceParams> auto& m, auto&& f) {
+  f("nodes", m.nodes);
+  f("addresses", m.addresses);
+  f("lose_after", m.lose_after);
+}
+
+/// Takes machines out of the cluster and destroys them.
+struct RemoveParams {
+  static constexpr std::string_view kName = "remove";
+  std::vector<NodeId> nodes{};
+  std::optional<std::int64_t> lose_after{};
+  bool whole_cluster = false;  // `nodes` are all the machines, and the data is given up.
+  bool operator==(const RemoveParams&) const = default;
+};
+
+void fields(protocol::Is<RemoveParams> auto& m, auto&& f) {
+  f("nodes", m.nodes);
+  f("whole_cluster", m.whole_cluster);
+  f("lose_after", m.lose_after);
+}
+
+/// Rolls out new MariaDB settings, or a new image of the same release series.
+struct ReconfigureParams {
+  static constexpr std::string_view kName = "reconfigure";
+  protocol::ServerSettings from{};
+  protocol::ServerSettings to{};
+  bool operator==(const ReconfigureParams&) const = default;
+};
+
+void fields(protocol::Is<ReconfigureParams> auto& m, auto&& f) {
+  f("from", m.from);
+  f("to", m.to);
+}
+
+/// Moves all members to a later release series of MariaDB.
+struct UpgradeParams {
+  static constexpr std::string_view kName = "upgrade";
+  protocol::ServerSettings from{};
+  protocol::ServerSettings to{};
+  bool operator==(const UpgradeParams&) const = default;
+};
+
+void fields(protocol::Is<UpgradeParams> auto& m, auto&& f) {
+  f("from", m.from);
+  f("to", m.to);
+}
+
+/// Allows a node to erase and use a disk.
+struct GiveDiskParams {
+  static constexpr std::string_view kName = "give_disk";
+  NodeId node{};
+  std::string disk{};  // Its serial number, or its bus path if it has none.
+  bool operator==(const GiveDiskParams&) const = default;
+};
+
+void fields(protocol::Is<GiveDiskParams> auto& m, auto&& f) {
+  f("node", m.node);
+  f("disk", m.disk);
+}
+
+using OperationParams = std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams,
+                                     UpgradeParams, GiveDiskParams>;
+
+}  // namespace skep::coordinator

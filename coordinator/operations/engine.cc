@@ -1,0 +1,284 @@
+#include "coordinator/operations/engine.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "coordinator/operations/definitions.h"
+#include "coordinator/operations/steps/support.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+/// How many finished operations the ledger keeps.
+constexpr std::size_t kMaxFinishedOperations = 20;
+/// A repair can itself need a repair: the replacement of a dead node may need a disk.
+constexpr std::size_t kMaxUnfinishedOperations = 4;
+/// Timeouts restart with each run. When monitoring takes over a blocked operation, a step that only
+/// waits has not yet shown that the obstacle is gone.
+constexpr Duration kObstacleRecheckTime{90'000};
+
+constexpr Outcome (*kStepFunctions[])(const StepInput&) = {
+#define STEP(kind, function, title, reversibility) function,
+#include "coordinator/model/steps.def"
+#undef STEP
+};
+
+/// Builds the decision for one change to an operation's record.
+class Transition {
+ public:
+  Transition(const PolicyInput& input, Operation operation)
+      : input_(input), operation_(std::move(operation)) {}
+
+  Decision start(bool supersedes_all) {
+    supersedes_all_ = supersedes_all;
+    return commit(EventKind::OperationStarted, {}, operation_.title);
+  }
+
+  Decision resume() {
+    clear_obstacle();
+    return commit(EventKind::OperationResumed, {}, operation_.title);
+  }
+
+  Decision block(Error error) {
+    operation_.state = OperationState::Blocked;
+    operation_.obstacle = std::move(error);
+    return commit(EventKind::OperationBlocked, step().node, operation_.obstacle->message);
+  }
+
+  Decision record(std::vector<Entry> entries) {
+    entries_ = std::move(entries);
+    step().state = StepState::Running;
+    clear_obstacle();
+    return commit(EventKind::StepProgressed, step().node, step_title(step().kind));
+  }
+
+  Decision complete_step(std::vector<Entry> entries) {
+    entries_ = std::move(entries);
+    const Step completed = step();
+    end_step(StepState::Done);
+    return commit(EventKind::StepCompleted, completed.node, step_title(completed.kind));
+  }
+
+  /// Goes back to the last Reserve step of `node`, or to the HandOver step that precedes it.
+  Decision release(const NodeId& node, const std::string& cause) {
+    for (std::size_t i = operation_.current; i-- > 0;) {
+      if (operation_.steps[i].kind != StepKind::Reserve || operation_.steps[i].node != node)
+        continue;
+      if (i > 0 && operation_.steps[i - 1].kind == StepKind::HandOver) --i;
+      for (Step& later : std::span(operation_.steps).subspan(i)) later = {later.kind, later.node};
+      operation_.current = i;
+      break;
+    }
+    end_maintenance(node);
+    clear_obstacle();
+    return commit(EventKind::NodeReleased, node, cause);
+  }
+
+  Result<Decision> start_unwinding(Error cause) {
+    auto steps = std::visit([&](const auto& params) { return unwind(input_, operation_, params); },
+                            operation_.params);
+    if (!steps) return std::move(steps).error();
+    const bool aborted = cause.reason == Reason::OperationAborted;
+    // An abort does not interrupt a step that the unwinding has to finish anyway.
+    if (!aborted || steps->empty() || steps->front() != step())
+      end_step(aborted ? StepState::Canceled : StepState::Failed);
+    operation_.steps.resize(operation_.current);
+    operation_.steps.insert(operation_.steps.end(), steps->begin(), steps->end());
+    operation_.failure = std::move(cause);
+    return commit(EventKind::OperationUnwinding, {}, operation_.failure->message);
+  }
+
+ private:
+  Step& step() { return operation_.steps[operation_.current]; }
+
+  void clear_obstacle() {
+    operation_.state = OperationState::Running;
+    operation_.obstacle.reset();
+  }
+
+  void end_step(StepState state) {
+    step().state = state;
+    step().duration = std::max(Duration{0}, input_.now.utc - operation_.step_started_at);
+    if (!step().node.empty()) facts_.unset(fact::kTask.of(step().node));
+    operation_.step_started_at = input_.now.utc;
+    ++operation_.current;
+    clear_obstacle();
+  }
+
+  void end_maintenance(const NodeId& node) {
+    facts_.unset(fact::kMaintenance.of(node));
+    facts_.unset(fact::kTask.of(node));
+  }
+
+  void finish() {
+    const std::optional<Error>& failure = operation_.failure;
+    operation_.state = !failure                                      ? OperationState::Succeeded
+                       : failure->reason == Reason::OperationAborted ? OperationState::Aborted
+                                                                     : OperationState::Failed;
+    for (const Step& each : operation_.steps) {
+      if (each.kind == StepKind::Reserve) end_maintenance(each.node);
+    }
+    std::vector<Operation> finished = input_.state.get(fact::kFinishedOperations);
+    if (finished.size() >= kMaxFinishedOperations) finished.erase(finished.begin());
+    finished.push_back(operation_);
+    facts_.set(fact::kFinishedOperations, std::move(finished));
+  }
+
+  /// Stores the operation, and finishes it if no step is left.
+  Decision commit(EventKind event, const NodeId& node, std::string_view message) {
+    Decision decision{.node = node,
+                      .event = event,
+                      .message = fmt::format("operation {}: {}", operation_.id, message)};
+    std::vector<Operation> unfinished = input_.state.get(fact::kOperations);
+    if (supersedes_all_) unfinished.clear();
+    auto slot = std::ranges::find(unfinished, operation_.id, &Operation::id);
+    if (slot != unfinished.end()) slot = unfinished.erase(slot);
+    if (operation_.current < operation_.steps.size()) {
+      unfinished.insert(slot, operation_);
+    } else {
+      finish();
+      decision = {.event = EventKind::OperationFinished,
+                  .message = fmt::format("operation {} {}: {}", operation_.id,
+                                         protocol::to_string(operation_.state), operation_.title)};
+    }
+    facts_.set(fact::kOperations, std::move(unfinished));
+    decision.entries = std::move(entries_);
+    decision.entries.emplace_back(Put{std::move(facts_)});
+    return decision;
+  }
+
+  const PolicyInput& input_;
+  Operation operation_;
+  std::vector<Entry> entries_;
+  FactUpdates facts_;
+  bool supersedes_all_ = false;
+};
+
+/// Turns a step's outcome into what the core has to do.
+struct OutcomeHandler {
+  const PolicyInput& input;
+  const Operation& operation;
+  const Step& step;
+
+  Transition transition() const { return {input, operation}; }
+
+  Progress operator()(Done done) const {
+    return {transition().complete_step(std::move(done.entries))};
+  }
+  Progress operator()(Record record) const {
+    return {transition().record(std::move(record.entries))};
+  }
+  Progress operator()(const Release& release) const {
+    return {transition().release(step.node, release.cause)};
+  }
+  Progress operator()(Wait wait) const {
+    if (operation.obstacle) return {transition().resume()};
+    return {.activity = std::move(wait.activity)};
+  }
+  Progress operator()(Perform perform) const {
+    // The ledger must show the step as started before its effect happens.
+    if (step.state == StepState::Pending) return {transition().record({})};
+    if (operation.obstacle) return {transition().resume()};
+    return {.effect = std::move(perform.effect), .activity = std::move(perform.activity)};
+  }
+  Progress operator()(Blocked blocked) const {
+    if (blocked.effect && step.state == StepState::Pending) return {transition().record({})};
+    if (!operation.obstacle || operation.obstacle->reason != blocked.error.reason)
+      return {transition().block(std::move(blocked.error))};
+    return {.effect = std::move(blocked.effect)};
+  }
+  Progress operator()(Failed failed) const {
+    if (!operation.failure) {
+      if (auto unwinding = transition().start_unwinding(failed.error)) return {*unwinding};
+    }
+    return (*this)(Blocked{std::move(failed.error)});
+  }
+};
+
+Error in_progress_error(const Operation& operation) {
+  return refusal(Reason::OperationInProgress,
+                 fmt::format("operation {} ({}) has not finished. Nothing was changed",
+                             operation.id, operation.title),
+                 {.fix = {"skep operation resume  # continue it and wait for the result",
+                          "skep operation abort  # or stop it"}});
+}
+
+}  // namespace
+
+Result<Decision> submit(const PolicyInput& input, const OperationParams& params) {
+  const Request& request = input.request;
+  const Operation* current = current_operation(input.state);
+  // Repeating the command of an operation that is being undone asks for a new operation.
+  if (current != nullptr && current->params == params && !(current->failure && request.operation)) {
+    Operation resumed = *current;
+    resumed.request_token = request.token;
+    for (const auto& [node, order] : request.approved_orders) resumed.approved_orders[node] = order;
+    Decision decision = Transition(input, std::move(resumed)).resume();
+    // Withdrawing a task that has failed makes its step issue a new one.
+    const NodeId& node = current->steps[current->current].node;
+    if (current->obstacle && !node.empty())
+      decision.entries.emplace_back(Put{{{fact::kTask.of(node), kUnset}}});
+    return decision;
+  }
+
+  auto planned = std::visit([&](const auto& typed) { return plan(input, typed); }, params);
+  if (!planned) return std::move(planned).error();
+  const bool may_nest =
+      planned->is_repair && input.state.get(fact::kOperations).size() < kMaxUnfinishedOperations;
+  if (current != nullptr && !may_nest && !planned->supersedes_all)
+    return in_progress_error(*current);
+
+  const OperationId id = input.state.get(fact::kLastOperation) + 1;
+  Decision decision = Transition(input, {.id = id,
+                                         .params = params,
+                                         .title = std::move(planned->title),
+                                         .request_token = request.token,
+                                         .approved_orders = request.approved_orders,
+                                         .steps = std::move(planned->steps),
+                                         .started_at = input.now.utc,
+                                         .step_started_at = input.now.utc})
+                          .start(planned->supersedes_all);
+  decision.entries.emplace_back(Put{{{fact::kLastOperation, id}}});
+  return decision;
+}
+
+Result<Decision> abort_current(const PolicyInput& input) {
+  return Transition(input, *current_operation(input.state))
+      .start_unwinding(refusal(Reason::OperationAborted, "aborted by the operator"));
+}
+
+std::optional<Decision> preempt(const PolicyInput& input) {
+  const bool running =
+      is_gate_open(input.state, fact::kBootstrapGate) && !input.state.has(fact::kDown);
+  for (const Operation& operation : input.state.get(fact::kOperations)) {
+    const NodeId& node = operation.steps[operation.current].node;
+    const Maintenance maintenance = input.state.get(fact::kMaintenance.of(node));
+    if (maintenance == Maintenance::None || maintenance > Maintenance::Stopped) continue;
+    if (!running)
+      return Transition(input, operation).release(node, "the cluster needs a new bootstrap");
+    if (&operation != current_operation(input.state))
+      return Transition(input, operation).release(node, "a repair takes precedence");
+  }
+  return std::nullopt;
+}
+
+Progress advance(const PolicyInput& input, Duration elapsed) {
+  const Operation& operation = *current_operation(input.state);
+  const Step& step = operation.steps[operation.current];
+  const StepInput step_input{input, operation, step.node, input.fleet.find(step.node), elapsed};
+  Outcome outcome = kStepFunctions[static_cast<std::size_t>(step.kind)](step_input);
+  // An obstacle ends the command, but `skep up` must first bring up the nodes that it can.
+  const auto* blocked = std::get_if<Blocked>(&outcome);
+  if (blocked != nullptr && input.request.brings_up() &&
+      check_other_nodes(step_input).coming_up != nullptr) {
+    return OutcomeHandler{input, operation, step}(Wait{blocked->error.message});
+  }
+  const bool rechecking =
+      operation.obstacle && input.request.kind == RunKind::Watch && elapsed < kObstacleRecheckTime;
+  if (rechecking && std::holds_alternative<Wait>(outcome)) return {};
+  return std::visit(OutcomeHandler{input, operation, step}, std::move(outcome));
+}
+
+}  // namespace skep::coordinator::operations

@@ -1,0 +1,128 @@
+// Removes machines: those whose nodes were deleted from skep.yaml, and those of `skep cancel`.
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "common/machine_name.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/operations/definitions.h"
+#include "coordinator/operations/retirement.h"
+#include "coordinator/operations/targets.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+bool is_removal_confirmed(const PolicyInput& input, const NodeId& machine) {
+  const auto removes_it = [&](const Operation& operation) {
+    const auto* params = std::get_if<RemoveParams>(&operation.params);
+    return params != nullptr && !operation.failure &&
+           std::ranges::count(params->nodes, machine) > 0;
+  };
+  return std::ranges::count(input.request.confirmed_removals, machine) > 0 ||
+         std::ranges::any_of(input.state.get(fact::kOperations), removes_it);
+}
+
+/// Under a new name, the agent would no longer manage the member that already runs on the host.
+Result<void> check_not_renamed(const PolicyInput& input, const NodeConfig& deleted) {
+  for (const NodeConfig& other : input.config.nodes) {
+    if (other.listing == Listing::Deleted || host_owner(input.state, other) != deleted.name)
+      continue;
+    const std::string name = configured_name(deleted.name).value;
+    return refusal(Reason::HostRenamed,
+                   other.private_address + " is already enrolled as " + name +
+                       ", and a host cannot be renamed",
+                   {.fix = {"Restore the name " + name + " in " + input.config.path + "."}});
+  }
+  return {};
+}
+
+/// Returns whether a stopped cluster would wait for the machine forever, and can do without it.
+bool must_go_before_start(const PolicyInput& input, const NodeState& node) {
+  const bool lost = is_unused_machine(input.state, node.name) || node.machine_exists == false ||
+                    stuck_error(node, input.now.tick);
+  return lost && !find_removal_risk(input, node, input.request.lose_after);
+}
+
+Result<Plan> plan_discard(const PolicyInput& input, const RemoveParams& params) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.machine_exists != true || std::ranges::count(params.nodes, node.name) > 0) continue;
+    return refusal(Reason::RemovalNotConfirmed,
+                   "destroying " + node.name.value + " was not confirmed. Nothing was changed");
+  }
+  Plan result{.title = "Destroy all machines", .supersedes_all = true};
+  for (const NodeId& name : params.nodes) append_steps(result.steps, name, {StepKind::Discard});
+  return result;
+}
+
+/// Unlike `skep up`, a command does not bring up other nodes first, so it is checked at once.
+Result<void> check_removable_now(const PolicyInput& input, const RemoveParams& params,
+                                 const std::vector<const NodeState*>& nodes) {
+  const NodeState* in_use = nullptr;
+  for (const NodeState* node : nodes) {
+    if (auto ok = require_retirable(input, *node, params.lose_after); !ok) return ok;
+    if (is_unused_machine(input.state, node->name) || !input.state.has(fact::kStateUuid)) continue;
+    if (is_active_member(input, *node) && !is_served_by_others(input, node->name)) {
+      return refusal(Reason::RemovalLosesData,
+                     node->name.value + " has the only copy of the data. Nothing was changed");
+    }
+    if (in_use != nullptr) {
+      return refusal(Reason::OneRemovalAtATime,
+                     "only one node can be removed at a time. Nothing was changed",
+                     {.fix = {"To remove several, delete them from " + input.config.path +
+                              " and run `skep up`."}});
+    }
+    in_use = node;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<Plan> plan(const PolicyInput& input, const RemoveParams& params) {
+  for (const NodeId& name : params.nodes) {
+    if (input.fleet.find(name) == nullptr) return unknown_node_error(name);
+  }
+  if (params.whole_cluster) return plan_discard(input, params);
+  const std::vector<const NodeState*> nodes = retirement_order(input, params.nodes);
+  Plan result{.title = "Remove " + join_names(params.nodes), .is_repair = is_repair(input, nodes)};
+  // The engine refuses this plan, and its message is more useful than any below.
+  if (current_operation(input.state) != nullptr && !result.is_repair) return result;
+  if (input.request.kind != RunKind::Up) {
+    if (auto ok = check_removable_now(input, params, nodes); !ok) return std::move(ok).error();
+  }
+  for (const NodeState* node : nodes) append_retirement(input, result.steps, node->name);
+  return result;
+}
+
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
+                     const RemoveParams& params) {
+  if (params.whole_cluster) {
+    if (!is_committed(operation.steps.front())) return Steps{};
+    return refusal(Reason::OperationIrreversible,
+                   "cannot abort: the cluster's machines are already being destroyed",
+                   {.fix = {"skep operation resume"}});
+  }
+  if (is_retirement_committed(input, operation)) return rest_of_retirement(operation);
+  return Steps{{StepKind::Reinstate, operation.steps[operation.current].node}};
+}
+
+Result<std::optional<OperationParams>> implied_removal(const PolicyInput& input) {
+  RemoveParams params{.lose_after = input.request.lose_after};
+  for (const NodeConfig& machine : input.config.nodes) {
+    if (machine.listing != Listing::Deleted) continue;
+    if (auto ok = check_not_renamed(input, machine); !ok) return std::move(ok).error();
+    if (!is_removal_confirmed(input, machine.name)) {
+      return refusal(Reason::RemovalNotConfirmed,
+                     configured_name(machine.name).value + " is no longer in " + input.config.path +
+                         ", and its removal was not confirmed. Nothing was changed",
+                     {.fix = {"Add the node back, or run `skep up` and confirm its removal."}});
+    }
+    if (require_running_cluster(input) ||
+        must_go_before_start(input, *input.fleet.find(machine.name))) {
+      params.nodes.push_back(machine.name);
+    }
+  }
+  return params.nodes.empty() ? std::nullopt : std::optional<OperationParams>(std::move(params));
+}
+
+}  // namespace skep::coordinator::operations

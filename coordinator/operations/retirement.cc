@@ -1,0 +1,220 @@
+#include "coordinator/operations/retirement.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "common/explanation.h"
+#include "common/machine_name.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/model/servers.h"
+#include "coordinator/model/serving.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/gate_bootstrap.h"
+#include "coordinator/policy/pause.h"
+#include "coordinator/policy/permit.h"
+#include "coordinator/policy/removal.h"
+#include "coordinator/policy/stop_order.h"
+#include "coordinator/policy/view_builder.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+/// Returns what `skep status` would show now, without the old samples of offline nodes.
+View observe_cluster(const PolicyInput& input) {
+  const Request observe{};
+  View view =
+      build_view({input.config, observe, input.state, input.fleet, input.now}, {}, input.now);
+  for (NodeView& node : view.nodes) {
+    const Phase phase = input.fleet.find(node.name)->phase;
+    if (phase != Phase::Online && phase != Phase::Refused) node.health.reset();
+  }
+  return view;
+}
+
+const NodeView& view_of(const View& view, const NodeState& node) {
+  return *std::ranges::find(view.nodes, node.name, &NodeView::name);
+}
+
+bool has_majority_without(const Fleet& fleet, const NodeState& node, protocol::RaftGroup group) {
+  const auto voters = std::ranges::count_if(fleet.nodes, [&](const NodeState& other) {
+    return &other != &node && other.phase == Phase::Online && other.health &&
+           is_voter(*other.health, group);
+  });
+  return 2 * static_cast<std::size_t>(voters) > count_servers(fleet.nodes);
+}
+
+/// Until a state UUID is pinned, only the bootstrap node can have data.
+std::optional<RemovalRefusal> check_new_cluster(const PolicyInput& input, const NodeState& node,
+                                                std::optional<Seqno> lose_after) {
+  const ClusterState& state = input.state;
+  const std::string& name = node.name.value;
+  const bool running = node.phase == Phase::Online && node.health && node.health->galera.answered;
+  if (running || (bootstrap_history(state).last_bootstrap_node == node.name && lose_after != 0)) {
+    return RemovalRefusal{
+        Reason::RemovalMayLoseData,
+        name + " may have bootstrapped the cluster, and would then have the only copy of its data",
+        {"skep up", "skep replace " + name + " --lose-after 0  # if it is permanently lost"}};
+  }
+  if (!node.server || !is_gate_open(state, fact::kQuorateGate) || state.has(fact::kDown))
+    return std::nullopt;
+  using enum protocol::RaftGroup;
+  if (has_majority_without(input.fleet, node, Consul) &&
+      (!state.has(fact::kSwarmId) || has_majority_without(input.fleet, node, Swarm))) {
+    return std::nullopt;
+  }
+  return RemovalRefusal{Reason::RemovalBreaksQuorum,
+                        "Consul or the swarm would have no quorum without " + name,
+                        {"skep up", "If it is permanently lost, run `skep down`, then retry."}};
+}
+
+/// With another account's credentials, Skep would forget a machine that is still being billed.
+std::optional<RemovalRefusal> check_known_to_provider(const NodeState& node) {
+  const bool missing = node.machine_exists == false || (node.machine && node.machine->missing);
+  if (node.phase != Phase::Online || !missing) return std::nullopt;
+  return RemovalRefusal{Reason::WrongAccount,
+                        node.name.value + " is running, but the provider has no such machine",
+                        {"Use the credentials of the account that ordered it."}};
+}
+
+/// Nothing stops the member on an existing host whose agent is unreachable.
+std::optional<RemovalRefusal> check_host_has_left(const View& view, const NodeView& host) {
+  if (view.capabilities.manages_machines || host.health) return std::nullopt;
+  const auto sees_every_node = [&](const NodeView& other) {
+    return is_in_primary(other) && other.health->galera.size >= view.nodes.size();
+  };
+  if (std::ranges::none_of(view.nodes, sees_every_node)) return std::nullopt;
+  return RemovalRefusal{Reason::NodeStillOnline,
+                        host.name.value + " is unreachable, but its member is still in the cluster",
+                        {"Shut the host down permanently, then retry."}};
+}
+
+bool destroys_machine(const Step& step) {
+  return step.kind == StepKind::Destroy || step.kind == StepKind::ReleaseHost;
+}
+
+}  // namespace
+
+bool is_active_member(const PolicyInput& input, const NodeState& node) {
+  const std::string& uuid = input.state.get(fact::kStateUuid);
+  return holds_data(node, uuid) || is_arbitrating(node, membership(input.fleet, uuid));
+}
+
+bool is_served_by_others(const PolicyInput& input, const NodeId& node) {
+  return std::ranges::any_of(input.fleet.nodes, [&](const NodeState& other) {
+    return other.name != node && accepts_queries(other, input.state.get(fact::kStateUuid));
+  });
+}
+
+bool is_unused_machine(const ClusterState& state, const NodeId& node) {
+  // After `skep adopt`, a machine in use has no key until its agent has been reinstalled.
+  return is_unenrolled(state, node) && !state.has(fact::kAdoptionPending) &&
+         !state.has(fact::kNotAdopted.of(node));
+}
+
+std::vector<const NodeState*> retirement_order(const PolicyInput& input,
+                                               const std::vector<NodeId>& names) {
+  std::vector<const NodeState*> nodes;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (std::ranges::count(names, node.name) > 0) nodes.push_back(&node);
+  }
+  std::ranges::stable_sort(nodes, {}, [&](const NodeState* node) {
+    return std::pair(node->phase == Phase::Online, is_active_member(input, *node));
+  });
+  return nodes;
+}
+
+bool is_repair(const PolicyInput& input, const std::vector<const NodeState*>& nodes) {
+  return std::ranges::none_of(nodes, [&](const NodeState* node) {
+    const NodeId successor = successor_name(node->name);
+    return is_active_member(input, *node) || is_retiring(input.state, node->name) ||
+           find_in_roster(input.config.nodes, node->name)->listing == Listing::Replacement ||
+           (input.fleet.find(successor) != nullptr && !is_retiring(input.state, successor));
+  });
+}
+
+std::optional<Seqno> accepted_loss(const Operation& operation) {
+  const auto* replace = std::get_if<ReplaceParams>(&operation.params);
+  return replace != nullptr ? replace->lose_after
+                            : std::get<RemoveParams>(operation.params).lose_after;
+}
+
+Result<void> require_retirable(const PolicyInput& input, const NodeState& node,
+                               std::optional<Seqno> lose_after) {
+  if (node.phase == Phase::Online && is_paused(input.state, node.name)) {
+    return refusal(Reason::NodePaused, node.name.value + " is paused. Nothing was changed",
+                   {.fix = {"skep resume " + node.name.value}});
+  }
+  auto refused = check_known_to_provider(node);
+  const bool needs_check = !refused && !is_unused_machine(input.state, node.name);
+  if (needs_check && !input.state.has(fact::kStateUuid)) {
+    refused = check_new_cluster(input, node, lose_after);
+  } else if (needs_check) {
+    const View view = observe_cluster(input);
+    refused = check_retirement(view, view_of(view, node), lose_after);
+  }
+  if (!refused) return {};
+  return refusal(refused->reason, refused->message + ". Nothing was changed",
+                 {.fix = refused->fix});
+}
+
+std::optional<Error> find_removal_risk(const PolicyInput& input, const NodeState& node,
+                                       std::optional<Seqno> lose_after) {
+  auto refused = check_known_to_provider(node);
+  const bool needs_check = !refused && !is_unused_machine(input.state, node.name);
+  if (needs_check && !input.state.has(fact::kStateUuid)) {
+    refused = check_new_cluster(input, node, lose_after);
+  } else if (needs_check) {
+    View view = observe_cluster(input);
+    // A member that has just lost power still looks healthy in its last sample.
+    for (NodeView& other : view.nodes) {
+      if (!is_known_serving(input, *input.fleet.find(other.name)))
+        other.stage = std::min(other.stage, protocol::Stage::Networked);
+    }
+    const NodeView& own = view_of(view, node);
+    const bool never_joined = input.state.has(fact::kNeverJoined.of(node.name));
+    refused = never_joined ? check_vote_removal(view, own)
+                           : check_removal(view, node.name, own.isolated, lose_after);
+    if (!refused) refused = check_host_has_left(view, own);
+  }
+  if (!refused) return std::nullopt;
+  return refusal(refused->reason, refused->message, {.fix = refused->fix});
+}
+
+std::optional<Error> find_destruction_risk(const PolicyInput& input, const NodeState& node,
+                                           const Operation& operation) {
+  const bool gone = node.destroyed || node.destruction.busy || !node.machine_exists.value_or(false);
+  if (gone && is_committed(operation.steps[operation.current])) return std::nullopt;
+  if (!is_active_member(input, node))
+    return find_removal_risk(input, node, accepted_loss(operation));
+  return refusal(Reason::NodeStillOnline, node.name.value + " has rejoined the cluster",
+                 {.fix = {"skep status"}});
+}
+
+void append_disposal(const PolicyInput& input, Steps& steps, const NodeId& node) {
+  const StepKind last =
+      input.config.capabilities.manages_machines ? StepKind::Destroy : StepKind::ReleaseHost;
+  append_steps(steps, node, {StepKind::VerifyRemoval, StepKind::Leave, last});
+}
+
+void append_retirement(const PolicyInput& input, Steps& steps, const NodeId& node) {
+  append_steps(steps, node,
+               {StepKind::HandOver, StepKind::Reserve, StepKind::Drain, StepKind::Stop});
+  append_disposal(input, steps, node);
+}
+
+bool is_retirement_committed(const PolicyInput& input, const Operation& operation) {
+  const Step& step = operation.steps[operation.current];
+  const NodeState* node = input.fleet.find(step.node);
+  if (node == nullptr) return false;
+  if (input.state.get(fact::kMaintenance.of(step.node)) == Maintenance::Leaving) return true;
+  return destroys_machine(step) && is_committed(step) &&
+         !find_destruction_risk(input, *node, operation);
+}
+
+Steps rest_of_retirement(const Operation& operation) {
+  const auto rest = std::span(operation.steps).subspan(operation.current);
+  return {rest.begin(), std::ranges::find_if(rest, destroys_machine) + 1};
+}
+
+}  // namespace skep::coordinator::operations

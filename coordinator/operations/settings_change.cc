@@ -1,0 +1,55 @@
+// Chooses the operation that makes MariaDB's image and settings match skep.yaml.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "coordinator/operations/definitions.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/server_settings.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+Result<void> check_series_change(const PolicyInput& input, const std::string& to) {
+  const std::string from = data_series(input);
+  if (protocol::is_older_series(to, from)) {
+    return refusal(
+        Reason::DowngradeRefused,
+        fmt::format("cannot downgrade MariaDB from {} to {}. Nothing was changed", from, to),
+        {.cause = "An older release series cannot safely read the data.",
+         .fix = {fmt::format(
+             "Set galera.version to \"{}\" again, or load a dump into a new cluster.", from)}});
+  }
+  const bool started =
+      std::ranges::any_of(input.state.get(fact::kOperations), [&](const auto& each) {
+        const auto* upgrade = std::get_if<UpgradeParams>(&each.params);
+        return upgrade != nullptr && upgrade->to.series == to;
+      });
+  if (to == from || started || input.request.backup_confirmed) return {};
+  return refusal(Reason::BackupNotConfirmed,
+                 fmt::format("upgrading MariaDB from {} to {} requires a backup", from, to),
+                 {.cause = "The upgrade cannot be undone, except by restoring that backup."});
+}
+
+}  // namespace
+
+Result<std::optional<OperationParams>> implied_settings_change(const PolicyInput& input) {
+  using Implied = std::optional<OperationParams>;
+  const std::string series = data_series(input);
+  const protocol::ServerSettings desired = desired_settings(input);
+  if (series.empty() || is_rolled_out(input, desired)) return Implied{};
+  if (auto allowed = check_series_change(input, desired.series); !allowed)
+    return std::move(allowed).error();
+  if (!require_running_cluster(input)) return Implied{};
+
+  const protocol::ServerSettings& current = input.state.get(fact::kServerSettings);
+  if (current.series == desired.series) return Implied{ReconfigureParams{current, desired}};
+  const protocol::ServerSettings prepared = before_upgrade(current, desired);
+  if (prepared != current && series == current.series)
+    return Implied{ReconfigureParams{current, prepared}};
+  return Implied{UpgradeParams{current, desired}};
+}
+
+}  // namespace skep::coordinator::operations

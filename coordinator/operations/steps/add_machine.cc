@@ -1,0 +1,91 @@
+// The steps that bring a new machine into the cluster. The usual gates and specs do the work, and
+// these steps follow it. A machine that does not come up blocks the operation, so that the operator
+// can choose between repairing it and aborting.
+
+#include <algorithm>
+
+#include "common/machine_name.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/model/serving.h"
+#include "coordinator/operations/roster_changes.h"
+#include "coordinator/operations/steps/support.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/gate_join.h"
+#include "coordinator/policy/permit.h"
+#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/spec_builder.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+std::optional<Error> find_arrival_obstacle(const StepInput& input, const NodeState& node) {
+  if (node.phase == Phase::Online) return find_stall(input, node);
+  if (auto stuck = stuck_error(node, input.now.tick))
+    return std::move(*stuck).within(node.name.value);
+  if (node.phase != Phase::Unknown || input.elapsed <= kStallTimeout) return std::nullopt;
+  return Error{Code::Unavailable, node.phase_message, Reason::AwaitingProvider};
+}
+
+/// Keeps the machine running and its agent installed, for as long as it makes progress.
+Outcome await_new_machine(const StepInput& input, std::string activity) {
+  const MachineEffect effect{MachineEffect::Kind::Provision, input.name};
+  if (auto running = require_running_cluster(input); !running) {
+    if (!input.request.brings_up() && open_recovery(input.state) == nullptr)
+      return Blocked{std::move(running).error()};
+    return Perform{effect, "waiting for the cluster to be bootstrapped"};
+  }
+  auto obstacle = find_arrival_obstacle(input, *input.node);
+  if (!obstacle) return Perform{effect, std::move(activity)};
+  if (find_in_roster(input.config.nodes, input.name)->listing == Listing::Replacement) {
+    obstacle->message += input.config.capabilities.billed
+                             ? ". The new machine is billed until an abort cancels it"
+                             : ". An abort removes the new machine and keeps the old one";
+  }
+  return Blocked{std::move(*obstacle), effect};
+}
+
+std::string describe_setup(const NodeState& node) {
+  if (node.calls.failures > 0) return node.calls.message;
+  if (node.calls.provisioning && node.machine) return node.machine->message;
+  return describe_node(node);
+}
+
+}  // namespace
+
+/// Adds the machine to the roster, and waits until its agent is online.
+Outcome provision_machine(const StepInput& input) {
+  if (input.node != nullptr) {
+    if (input.node->phase == Phase::Online) return Done{};
+    return await_new_machine(input, describe_setup(*input.node));
+  }
+  for (const NodeConfig& old : input.config.nodes) {
+    if (old.listing == Listing::Current && successor_name(old.name) == input.name)
+      return Record{add_successor(input, std::get<ReplaceParams>(input.operation.params), old)};
+  }
+  // The node was deleted from skep.yaml in the meantime.
+  return Failed{unknown_node_error(configured_name(input.name))};
+}
+
+/// Waits until the machine is attached to the overlay network.
+Outcome prepare_machine(const StepInput& input) {
+  if (input.node == nullptr) return Failed{unknown_node_error(input.name)};
+  if (verified_stage(*input.node, true) >= protocol::Stage::Networked) return Done{};
+  return await_new_machine(input, describe_setup(*input.node));
+}
+
+/// Waits until the new member has its data and is serving.
+Outcome join_cluster(const StepInput& input) {
+  if (input.node == nullptr) return Failed{unknown_node_error(input.name)};
+  const NodeState& node = *input.node;
+  if (is_member(input.state, input.name) && is_known_serving(input, node) &&
+      verified_stage(node, true) == protocol::Stage::Serving) {
+    return Done{};
+  }
+  const std::string& uuid = input.state.get(fact::kStateUuid);
+  const Gate gate = stage_limit(input, node).gate;
+  return await_new_machine(
+      input,
+      gate.open ? describe_not_serving(node, membership(input.fleet, uuid), uuid) : gate.message);
+}
+
+}  // namespace skep::coordinator::operations

@@ -1,0 +1,127 @@
+// The irreversible steps of taking a machine out of the cluster. Each repeats the safety check,
+// because a long time may have passed since the previous step.
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/model/servers.h"
+#include "coordinator/operations/retirement.h"
+#include "coordinator/operations/roster_changes.h"
+#include "coordinator/operations/steps/removal_support.h"
+#include "coordinator/operations/steps/support.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/stop_order.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+/// Leaving takes seconds. If a broken machine cannot do it, the others evict it once it is gone.
+constexpr Duration kLeaveStepTimeout{120'000};
+
+Entry mark_as_left(const NodeId& node) {
+  return Put{{{fact::kHasLeft.of(node), true},
+              {fact::kMember.of(node), kUnset},
+              {fact::kMemberBeforeRecovery.of(node), kUnset},
+              {fact::kJoinAllowed.of(node), kUnset}}};
+}
+
+Outcome begin_leaving(const StepInput& input, bool stopped) {
+  Outcome verified = verify_removal(input);
+  if (!std::holds_alternative<Done>(verified)) return verified;
+  Record record{{set_maintenance(input, Maintenance::Leaving)}};
+  // The check passes without a serving member only if the whole cluster has stopped cleanly.
+  if (stopped || !is_served_by_others(input, input.name))
+    record.entries.push_back(mark_as_left(input.name));
+  if (count_servers(input.fleet.nodes) > 1)
+    record.entries.emplace_back(Put{{{fact::kServer.of(input.name), kUnset}}});
+  return record;
+}
+
+/// Nothing but its own agent can stop what runs on an existing host.
+Outcome skip_teardown(const StepInput& input) {
+  if (input.config.capabilities.manages_machines || is_down_complete(input.state)) return Done{};
+  return Blocked{refusal(
+      Reason::NodeStillOnline, "cannot remove the cluster's services from " + input.name.value,
+      {.fix = {"skep why " + input.name.value, "Or shut the host down permanently."}})};
+}
+
+/// Records the machine's ID, and then has the provider destroy that machine.
+Outcome request_destruction(const StepInput& input, const NodeState& node) {
+  if (!node.machine_exists.has_value()) {
+    if (input.elapsed <= kFailureTimeout) return Wait{"waiting for the provider"};
+    return Blocked{{Code::Unavailable, "the provider does not answer", Reason::AwaitingProvider}};
+  }
+  const auto id = fact::kMachineToDestroy.of(input.name);
+  if (!is_committed(input.operation.steps[input.operation.current]))
+    return Record{{Put{{{id, *node.machine_exists ? node.machine->id : ""}}}}};
+
+  const MachineEffect effect{MachineEffect::Kind::Destroy, input.name, input.state.get(id)};
+  const CallState& calls = node.destruction;
+  const bool timed_out =
+      calls.failing_since && input.now.tick - *calls.failing_since > kEnrollTimeout;
+  if (!node.destruction_refused && !timed_out) return Perform{effect, calls.message};
+  Error error = node.destruction_refused.value_or(
+      Error{Code::Unavailable, calls.message, Reason::DestroyFailed});
+  const std::string billing = input.config.capabilities.billed ? ", which is still billed" : "";
+  return Blocked{std::move(error).within("cannot destroy " + input.name.value + billing), effect};
+}
+
+}  // namespace
+
+/// Has the agent leave the swarm and Consul and remove its services. A dead machine is skipped.
+Outcome leave_cluster(const StepInput& input) {
+  if (input.node == nullptr) return Done{};
+  const NodeState& node = *input.node;
+  const Maintenance maintenance = input.state.get(fact::kMaintenance.of(input.name));
+  const bool leaving = maintenance == Maintenance::Leaving;
+  const bool online = node.phase == Phase::Online;
+  if (leaving && !is_detached(input.state, input.name) && input.state.has(fact::kStateUuid)) {
+    // Until its agent has the order, a member that was not stopped can rejoin and accept writes.
+    if (!online || !is_served_by_others(input, input.name))
+      return Release{"the node may have newer data than the others"};
+    if (node.sent && node.sent->leave && node.acked_generation >= node.assign.generation)
+      return Record{{mark_as_left(input.name)}};
+  }
+  if (!online && (!leaving || node.phase == Phase::Absent || input.elapsed > kLeaveStepTimeout))
+    return Done{};
+  const bool sends_specs = input.request.brings_up() || require_running_cluster(input) ||
+                           open_recovery(input.state) != nullptr;
+  if (!sends_specs) return skip_teardown(input);
+  if (!leaving) return begin_leaving(input, maintenance == Maintenance::Stopped);
+  if (is_torn_down(node)) return Done{};
+  return input.elapsed <= kLeaveStepTimeout ? Wait{} : skip_teardown(input);
+}
+
+/// Destroys the machine, and then forgets it.
+Outcome destroy_machine(const StepInput& input) {
+  if (input.node == nullptr) return Done{};
+  const NodeState& node = *input.node;
+  if (node.destroyed) return Done{forget_machine(input, input.operation, node)};
+  auto risk = find_destruction_risk(input, node, input.operation);
+  if (!risk) return request_destruction(input, node);
+  if (is_active_member(input, node) && !is_detached(input.state, input.name))
+    return keep_rejoined_member(input);
+  return await_safe_removal(input, std::move(*risk));
+}
+
+/// For an existing host, the provider destroys nothing. The data stays on the host's disk.
+Outcome release_host(const StepInput& input) {
+  return destroy_machine(input);
+}
+
+/// Destroys one machine of a cluster that is given up. The last such step resets the ledger.
+Outcome discard_machine(const StepInput& input) {
+  if (input.node != nullptr && !input.node->destroyed) {
+    Outcome outcome = request_destruction(input, *input.node);
+    // The service must not try to recover what remains.
+    if (auto* record = std::get_if<Record>(&outcome))
+      record->entries.emplace_back(Put{{{fact::kDown, DownState::Done}}});
+    return outcome;
+  }
+  if (input.operation.current + 1 < input.operation.steps.size()) return Done{};
+  return Done{forget_cluster(input.state)};
+}
+
+}  // namespace skep::coordinator::operations

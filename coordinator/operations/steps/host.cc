@@ -1,0 +1,31 @@
+// The steps that concern a node's operating system and disks.
+
+#include "coordinator/operations/steps/support.h"
+#include "coordinator/policy/plan_disk.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+/// The agent allows 30 minutes for a package transaction.
+constexpr Duration kUpdateStepTimeout{2'400'000};
+
+}  // namespace
+
+Outcome update_packages(const StepInput& input) {
+  return run_task(input, {.kind = protocol::TaskKind::UpdatePackages}, kUpdateStepTimeout);
+}
+
+Outcome reboot_machine(const StepInput& input) {
+  Outcome outcome = run_task(input, {.kind = protocol::TaskKind::Reboot}, kEnrollTimeout);
+  // An operation that is unwinding only waits for a reboot that is already under way.
+  if (input.operation.failure && !std::holds_alternative<Wait>(outcome)) return Done{};
+  return outcome;
+}
+
+/// Records the approval. The agent claims the disk when it receives its next spec.
+Outcome grant_disk(const StepInput& input) {
+  const auto& params = std::get<GiveDiskParams>(input.operation.params);
+  return Done{disk_grant_entries(input.state, input.name, params.disk, input.now.utc)};
+}
+
+}  // namespace skep::coordinator::operations

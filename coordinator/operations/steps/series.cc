@@ -1,0 +1,63 @@
+// The steps that move one member to a later release series of MariaDB.
+
+#include "coordinator/operations/steps/support.h"
+#include "coordinator/policy/server_settings.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+constexpr Duration kPreflightStepTimeout{120'000};
+/// The agent allows six hours for mariadb-upgrade, which may have to rebuild tables.
+constexpr Duration kUpgradeTablesStepTimeout = std::chrono::hours(7);
+
+const protocol::ServerSettings& upgrade_target(const StepInput& input) {
+  return std::get<UpgradeParams>(input.operation.params).to;
+}
+
+bool is_any_node_upgraded(const StepInput& input) {
+  return data_series(input) == upgrade_target(input).series;
+}
+
+}  // namespace
+
+Outcome check_upgrade(const StepInput& input) {
+  if (auto waiting = await_serving(input)) return *std::move(waiting);
+  return run_task(input, {.kind = protocol::TaskKind::CheckUpgrade}, kPreflightStepTimeout);
+}
+
+/// Only a member that is up to date when it stops can be expected to rejoin by IST.
+Outcome await_synced(const StepInput& input) {
+  return await_serving(input).value_or(Done{});
+}
+
+/// Gives the member the new image if it has shut down cleanly. Otherwise the old server has to
+/// recover the data, and the stop is repeated.
+Outcome switch_series(const StepInput& input) {
+  if (input.node == nullptr) return Done{};
+  if (Outcome stop = stop_member(input); !std::holds_alternative<Done>(stop)) return stop;
+  if (input.node->arbitrator || input.node->galera_findings().clean_shutdown) {
+    return Done{{Put{{{fact::kNodeSettings.of(input.name), upgrade_target(input)}}},
+                 set_maintenance(input, Maintenance::Starting)}};
+  }
+  const std::string message = "MariaDB on " + input.name.value + " did not shut down cleanly";
+  if (is_any_node_upgraded(input)) return Release{message};
+  return Failed{{Code::Unavailable,
+                 message,
+                 Reason::UncleanShutdown,
+                 {.fix = {"skep logs " + input.name.value + " --container db", "skep up"}}}};
+}
+
+/// A member that lost its data may be back on the old series (policy/mixed_series.h).
+Outcome upgrade_tables(const StepInput& input) {
+  if (!is_any_node_upgraded(input)) {
+    return Failed{{Code::Unavailable,
+                   input.name.value + " has returned to the old release series",
+                   Reason::RolloutIncomplete,
+                   {.fix = {"skep up  # starts the upgrade again"}}}};
+  }
+  if (node_settings(input.state, input.name) != upgrade_target(input)) return Done{};
+  if (auto waiting = await_serving(input)) return *std::move(waiting);
+  return run_task(input, {.kind = protocol::TaskKind::UpgradeTables}, kUpgradeTablesStepTimeout);
+}
+
+}  // namespace skep::coordinator::operations

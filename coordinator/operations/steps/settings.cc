@@ -1,0 +1,158 @@
+// The steps that roll out MariaDB's settings and roll them back.
+
+#include "coordinator/model/report.h"
+#include "coordinator/model/serving.h"
+#include "coordinator/operations/steps/support.h"
+#include "coordinator/policy/permit.h"
+#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/spec_builder.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+/// The agent allows 30 minutes for pulling an image.
+constexpr Duration kValidateStepTimeout{2'100'000};
+constexpr Duration kApplyStepTimeout{120'000};
+/// How long a node may keep reporting a failure that the rejected settings caused.
+constexpr Duration kStaleFailureTimeout{30'000};
+
+struct Direction {
+  const protocol::ServerSettings& from;
+  const protocol::ServerSettings& to;
+};
+
+/// A rollback is a rollout in the other direction.
+Direction direction_of(const Operation& operation) {
+  if (const auto* upgrade = std::get_if<UpgradeParams>(&operation.params))
+    return {upgrade->from, upgrade->to};
+  const auto& params = std::get<ReconfigureParams>(operation.params);
+  return operation.failure ? Direction{params.to, params.from} : Direction{params.from, params.to};
+}
+
+/// Returns the entry that gives the node its next settings, or nullopt if it has them.
+std::optional<Entry> switch_settings(const StepInput& input) {
+  const protocol::ServerSettings& next = direction_of(input.operation).to;
+  if (node_settings(input.state, input.name) == next) return std::nullopt;
+  const auto key = fact::kNodeSettings.of(input.name);
+  return next == input.state.get(fact::kServerSettings) ? Put{{{key, kUnset}}} : Put{{{key, next}}};
+}
+
+/// Returns the report of a member that cannot start. A joiner also exits if it finds no cluster,
+/// which is not the fault of its settings.
+const protocol::Report* find_failed_start(const StepInput& input) {
+  const NodeState& node = *input.node;
+  const ReconcilerStatus* galera = node.reconciler(protocol::reconciler::kGalera);
+  if (galera == nullptr || !node.sent || !node.observed_for_current_spec(*galera)) return nullptr;
+  if (node.galera_findings().bootstrap_refused) return &galera->report;
+  const bool can_start =
+      node.sent->galera.bootstrap_node == node.name ||
+      membership(input.fleet, input.state.get(fact::kStateUuid)).highest_seqno >= 0;
+  return can_start ? crash_loop_report(node) : nullptr;
+}
+
+/// Gives validated settings to all members that cannot start with their present ones. Those have no
+/// service to lose, and two of them would wait for each other's turn forever.
+std::vector<Entry> switch_failing_members(const StepInput& input) {
+  const auto* params = std::get_if<ReconfigureParams>(&input.operation.params);
+  if (params == nullptr) return {};
+  std::vector<Entry> entries;
+  for (const NodeState& node : input.fleet.nodes) {
+    const bool down =
+        node.phase == Phase::Online && node.health && !node.health->galera.container_running;
+    if (down && (crash_loop_report(node) != nullptr || stuck_error(node, input.now.tick)))
+      entries.emplace_back(Put{{{fact::kNodeSettings.of(node.name), params->to}}});
+  }
+  return entries;
+}
+
+}  // namespace
+
+/// Lets nodes that are coming up finish. One that is online but failing does not hold up the
+/// rollout, because the new settings may be its repair.
+Outcome await_nodes(const StepInput& input) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_known_serving(input, node) || crash_loop_report(node) != nullptr) continue;
+    auto stall = find_stall(input, node);
+    if (!stall) return Wait{"waiting for " + node.name.value};
+    // No setting of MariaDB repairs a node that has no Docker.
+    if (node.phase != Phase::Online || !node.is_ready(protocol::reconciler::kEngine))
+      return Failed{std::move(*stall)};
+  }
+  return Done{};
+}
+
+Outcome validate_settings(const StepInput& input) {
+  protocol::ServerSettings server = direction_of(input.operation).to;
+  server.image = image_name(input.state.get(fact::kRegistry), server.image);
+  Outcome outcome =
+      run_task(input, {.kind = protocol::TaskKind::ValidateSettings, .server = std::move(server)},
+               kValidateStepTimeout);
+  const bool is_last =
+      input.operation.steps[input.operation.current + 1].kind != StepKind::ValidateSettings;
+  if (is_last && std::holds_alternative<Done>(outcome)) return Done{switch_failing_members(input)};
+  return outcome;
+}
+
+/// Changes the configuration file first, so that a restart cannot bring back the old values.
+Outcome apply_online(const StepInput& input) {
+  if (input.node == nullptr) return Done{};
+  if (auto entry = switch_settings(input)) return Record{{std::move(*entry)}};
+  if (input.node->arbitrator) return Done{};
+  if (auto waiting = await_serving(input)) return *std::move(waiting);
+  const auto [from, to] = direction_of(input.operation);
+  return run_task(input,
+                  {.kind = protocol::TaskKind::ApplySettings, .server = to, .previous = from},
+                  kApplyStepTimeout);
+}
+
+/// A member that is not running will read the restored values from its configuration file.
+Outcome restore_online(const StepInput& input) {
+  Outcome outcome = apply_online(input);
+  if (!std::holds_alternative<Failed>(outcome)) return outcome;
+  const NodeState& node = *input.node;
+  if (node.phase == Phase::Online && node.health && !node.health->galera.container_running)
+    return Done{};
+  return outcome;
+}
+
+/// Starts the stopped member with the new settings. Fails once it has exited twice.
+Outcome try_settings(const StepInput& input) {
+  if (input.node == nullptr) return Done{};
+  if (auto entry = switch_settings(input))
+    return Record{{std::move(*entry), set_maintenance(input, Maintenance::Starting)}};
+  const protocol::Report* failure = find_failed_start(input);
+  if (failure == nullptr) return start_member(input);
+  return Failed{{Code::Refused,
+                 input.name.value + " did not start with the new settings",
+                 Reason::SettingsRolledBack,
+                 {.cause = "Skep rolls back a change that a member cannot start with.",
+                  .evidence = {headline(*failure)},
+                  .fix = {"Correct or remove the change in skep.yaml, then run `skep up`."}}}};
+}
+
+/// Starts the member with its previous settings. If it fails with those too, the rollback ends
+/// anyway, so that the operator can try another change.
+Outcome restore_settings(const StepInput& input) {
+  if (input.node == nullptr) return Done{};
+  if (auto entry = switch_settings(input))
+    return Record{{std::move(*entry), set_maintenance(input, Maintenance::Starting)}};
+  Outcome outcome = start_member(input);
+  if (!std::holds_alternative<Failed>(outcome)) return outcome;
+  if (input.elapsed <= kStaleFailureTimeout) return Wait{};
+  return Done{{set_maintenance(input, Maintenance::None)}};
+}
+
+/// Makes the settings the cluster's own, which new nodes start with.
+Outcome commit_settings(const StepInput& input) {
+  const protocol::ServerSettings& settings = direction_of(input.operation).to;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node_settings(input.state, node.name) == settings) continue;
+    return Failed{{Code::Unavailable,
+                   node.name.value + " was added or replaced during the rollout and has missed it",
+                   Reason::RolloutIncomplete,
+                   {.fix = {"skep up"}}}};
+  }
+  return Done{{set_cluster_settings(input.state, settings)}};
+}
+
+}  // namespace skep::coordinator::operations

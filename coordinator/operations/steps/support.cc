@@ -1,0 +1,139 @@
+#include "coordinator/operations/steps/support.h"
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/report.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/mixed_series.h"
+#include "coordinator/policy/pause.h"
+#include "coordinator/policy/permit.h"
+#include "coordinator/policy/spec_builder.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+/// How long an agent may be disconnected before that holds up an operation.
+constexpr Duration kOfflineTolerance{60'000};
+
+Error about_node(const NodeId& node, Error error) {
+  error.message = node.value + ": " + error.message;
+  if (error.explanation.fix.empty()) error.explanation.fix = {"skep why " + node.value};
+  return error;
+}
+
+/// Returns the problem if the node has one that only the operator can resolve.
+std::optional<Error> find_refusal(const StepInput& input, const NodeState& node) {
+  if (auto stranded = check_donor_series(input, node)) return stranded;
+  if (node.phase != Phase::Online || !node.sent) return std::nullopt;
+  const ReconcilerStatus* blocking = blocking_reconciler(node);
+  if (blocking != nullptr && blocking->report.state == protocol::ReconcilerState::Refused) {
+    if (auto stuck = stuck_error(node, input.now.tick)) {
+      stuck->code = Code::Refused;
+      return about_node(node.name, std::move(*stuck));
+    }
+  }
+  if (auto commands = manual_stop_commands(node, input.now.tick); !commands.empty()) {
+    return about_node(
+        node.name, refusal(Reason::MemberBlocksDockerRestart,
+                           headline(permit_requester(node)->report), {.fix = std::move(commands)}));
+  }
+  // A refused bootstrap concerns the whole cluster, and ends the command by itself.
+  if (!require_running_cluster(input)) return std::nullopt;
+  const StageLimit limit = stage_limit(input, node);
+  if (!limit.gate.refused || verified_stage(node, true) < limit.until) return std::nullopt;
+  return about_node(node.name, limit.gate.error());
+}
+
+}  // namespace
+
+Entry set_maintenance(const StepInput& input, Maintenance maintenance) {
+  const auto key = fact::kMaintenance.of(input.name);
+  return maintenance == Maintenance::None ? Put{{{key, kUnset}}} : Put{{{key, maintenance}}};
+}
+
+std::optional<Error> find_stall(const StepInput& input, const NodeState& node) {
+  const std::string& name = node.name.value;
+  const Tick now = input.now.tick;
+  if (is_paused(input.state, node.name))
+    return refusal(Reason::NodePaused, name + " is paused", {.fix = {"skep resume " + name}});
+  if (auto refused = find_refusal(input, node)) return refused;
+  if (auto stuck = stuck_error(node, now)) return about_node(node.name, std::move(*stuck));
+  if (node.calls.busy || node.calls.provisioning || node.phase == Phase::Booting)
+    return std::nullopt;
+  if (node.phase != Phase::Online && now - node.phase_since > kOfflineTolerance) {
+    return Error{Code::Unavailable,
+                 name + " is unreachable",
+                 Reason::NodeUnreachable,
+                 {.fix = {"skep up  # starts the machine if it is off",
+                          "skep replace " + name + "  # if the machine is permanently lost"}}};
+  }
+  // Restarting in a loop looks like progress, so only a state transfer may take longer.
+  const bool transferring = node.health && node.health->galera.phase >= protocol::GaleraPhase::Sst;
+  if (!transferring && input.elapsed > kStallTimeout) {
+    // The node is probably waiting for one that needs the operator.
+    for (const NodeState& other : input.fleet.nodes) {
+      if (auto refused = find_refusal(input, other)) return refused;
+    }
+  }
+  const Tick progress = transferring ? node.last_progress : node.last_ready_at;
+  if (std::min(input.elapsed, now - progress) <= kStallTimeout) return std::nullopt;
+  const ReconcilerStatus* blocking = blocking_reconciler(node);
+  if (blocking != nullptr) return about_node(node.name, timeout_error(blocking->problem()));
+  if (now - node.last_progress <= kStallTimeout) return std::nullopt;
+  return about_node(node.name, {Code::TimedOut, "not making progress", Reason::NoProgress});
+}
+
+std::optional<Outcome> await_serving(const StepInput& input) {
+  if (input.node == nullptr || input.state.has(fact::kTask.of(input.name))) return std::nullopt;
+  if (is_known_serving(input, *input.node)) return std::nullopt;
+  if (auto stall = find_stall(input, *input.node)) return Failed{std::move(*stall)};
+  return Wait{"waiting for the member to serve"};
+}
+
+OtherNodes check_other_nodes(const StepInput& input) {
+  OtherNodes others;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (&node == input.node || is_detached(input.state, node.name) || is_known_serving(input, node))
+      continue;
+    if (auto stall = find_stall(input, node)) {
+      others.stall = std::move(stall);
+    } else {
+      others.coming_up = &node;
+    }
+  }
+  return others;
+}
+
+Outcome run_task(const StepInput& input, protocol::TaskSpec task, Duration timeout) {
+  if (input.node == nullptr) return Done{};
+  const auto key = fact::kTask.of(input.name);
+  if (!input.state.has(key)) {
+    // A restored ledger may not know the last ID. The generation is a safe lower bound, because it
+    // is raised above any that an agent has seen.
+    task.id = std::max(input.state.get(fact::kLastTask), input.state.get(fact::kGeneration)) + 1;
+    return Record{{Put{{{fact::kLastTask, task.id}, {key, task}}}}};
+  }
+  const auto& health = input.node->health;
+  const bool reported = health && health->task && health->task->id == input.state.get(key).id;
+  const protocol::TaskStatus status = reported ? *health->task : protocol::TaskStatus{};
+  if (status.state == protocol::TaskState::Succeeded) return Done{};
+  if (status.state == protocol::TaskState::Failed) {
+    return Failed{about_node(
+        input.name, {status.reason == Reason::SettingsRejected ? Code::Refused : Code::Unavailable,
+                     status.message, status.reason, status.explanation})};
+  }
+  const bool may_be_offline = task.kind == protocol::TaskKind::Reboot;
+  if (input.node->phase != Phase::Online && !may_be_offline) {
+    if (auto stall = find_stall(input, *input.node)) return Failed{std::move(*stall)};
+  }
+  if (input.elapsed <= timeout) return Wait{status.message};
+  return Failed{about_node(input.name, {Code::TimedOut,
+                                        "the " + std::string(protocol::to_string(task.kind)) +
+                                            " task did not finish in " + format_duration(timeout),
+                                        Reason::TaskTimedOut})};
+}
+
+}  // namespace skep::coordinator::operations

@@ -1,0 +1,34 @@
+// Building blocks for steps.
+
+#pragma once
+
+#include <optional>
+
+#include "coordinator/operations/step.h"
+#include "protocol/task.h"
+
+namespace skep::coordinator::operations {
+
+/// Returns the entry that changes the maintenance state of the step's node.
+Entry set_maintenance(const StepInput& input, Maintenance maintenance);
+
+/// Returns why waiting for `node` is pointless without the operator, or nullopt while it may still
+/// come up. A node that is booting or copying data gets as long as it keeps making progress.
+std::optional<Error> find_stall(const StepInput& input, const NodeState& node);
+
+/// Returns nullopt if the step's node is serving, has its task already, or has been removed.
+/// Otherwise returns Wait, or Failed once the node has stalled.
+std::optional<Outcome> await_serving(const StepInput& input);
+
+/// Describes the nodes, other than the step's own, that are not serving.
+struct OtherNodes {
+  const NodeState* coming_up = nullptr;  // One that is making progress.
+  std::optional<Error> stall{};          // Why one of them needs the operator.
+};
+OtherNodes check_other_nodes(const StepInput& input);
+
+/// Has the step's node run `task`, whose ID is assigned here. Returns Done once it has succeeded,
+/// and Failed if it fails or has no result after `timeout`.
+Outcome run_task(const StepInput& input, protocol::TaskSpec task, Duration timeout);
+
+}  // namespace skep::coordinator::operations

@@ -1,0 +1,54 @@
+#include "coordinator/operations/targets.h"
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "coordinator/policy/pause.h"
+#include "coordinator/policy/permit.h"
+
+namespace skep::coordinator::operations {
+
+Result<void> require_running_cluster(const PolicyInput& input) {
+  if (is_gate_open(input.state, fact::kBootstrapGate) && !input.state.has(fact::kDown)) return {};
+  return refusal(Reason::ClusterStopped, "the cluster is not running. Nothing was changed",
+                 {.fix = {"skep up"}});
+}
+
+Error unknown_node_error(const NodeId& node) {
+  return refusal(Reason::UnknownNode, node.value + " is not part of the cluster",
+                 {.fix = {"skep status"}});
+}
+
+Result<std::vector<NodeId>> rolling_order(const PolicyInput& input,
+                                          const std::vector<NodeId>& nodes) {
+  for (const NodeId& name : nodes) {
+    if (input.fleet.find(name) == nullptr) return unknown_node_error(name);
+  }
+  std::vector<NodeId> order;
+  std::vector<NodeId> serving;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (!nodes.empty() && std::ranges::count(nodes, node.name) == 0) continue;
+    if (is_paused(input.state, node.name)) {
+      return refusal(Reason::NodePaused, node.name.value + " is paused. Nothing was changed",
+                     {.fix = {"skep resume " + node.name.value}});
+    }
+    (is_known_serving(input, node) ? serving : order).push_back(node.name);
+  }
+  order.insert(order.end(), serving.begin(), serving.end());
+  return order;
+}
+
+Result<std::vector<NodeId>> rollout_order(const PolicyInput& input) {
+  if (auto running = require_running_cluster(input); !running) return std::move(running).error();
+  auto order = rolling_order(input, {});
+  if (!order) return order;
+  std::ranges::stable_partition(
+      *order, [&](const NodeId& name) { return !input.fleet.find(name)->arbitrator; });
+  return order;
+}
+
+void append_steps(Steps& steps, const NodeId& node, std::initializer_list<StepKind> kinds) {
+  for (const StepKind kind : kinds) steps.push_back({kind, node});
+}
+
+}  // namespace skep::coordinator::operations

@@ -1,0 +1,46 @@
+// Moves the members to a later release series of MariaDB, one at a time (galera.md 11).
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "coordinator/operations/definitions.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/server_settings.h"
+
+namespace skep::coordinator::operations {
+
+Result<Plan> plan(const PolicyInput& input, const UpgradeParams& params) {
+  using enum StepKind;
+  const auto nodes = rollout_order(input);
+  if (!nodes) return nodes.error();
+  const auto has_data = [&](const NodeId& name) { return !input.fleet.find(name)->arbitrator; };
+
+  Plan result{.title = "Upgrade MariaDB from " + params.from.series + " to " + params.to.series,
+              .steps = {{AwaitNodes}}};
+  for (const NodeId& name : *nodes) {
+    append_steps(result.steps, name, {ValidateSettings});
+    if (has_data(name)) append_steps(result.steps, name, {CheckUpgrade});
+  }
+  for (const NodeId& name : *nodes) {
+    if (node_settings(input.state, name) != params.to)
+      append_steps(result.steps, name, {Reserve, AwaitSynced, Drain, Stop, SwitchSeries, Start});
+    if (has_data(name)) append_steps(result.steps, name, {UpgradeTables});
+  }
+  result.steps.push_back({CommitSettings});
+  return result;
+}
+
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
+                     const UpgradeParams& params) {
+  // If a node has missed the upgrade, the operation must end so that another one can cover it.
+  const bool incomplete = operation.steps[operation.current].kind == StepKind::CommitSettings &&
+                          std::ranges::any_of(input.fleet.nodes, [&](const NodeState& node) {
+                            return node_settings(input.state, node.name) != params.to;
+                          });
+  if (incomplete || data_series(input) != params.to.series) return Steps{};
+  return refusal(Reason::OperationIrreversible,
+                 "the upgrade cannot be aborted: a member already has MariaDB " + params.to.series,
+                 {.cause = "MariaDB cannot be downgraded.", .fix = {"skep operation resume"}});
+}
+
+}  // namespace skep::coordinator::operations

@@ -1,0 +1,22 @@
+#include "coordinator/policy/planned_maintenance.h"
+
+#include <fmt/format.h>
+
+#include "coordinator/model/serving.h"
+
+namespace skep::coordinator {
+
+std::optional<std::string> planned_maintenance(const ClusterState& state, const NodeState& node) {
+  const Operation* operation = current_operation(state);
+  if (operation == nullptr || operation->state != OperationState::Running) return std::nullopt;
+  const Step& step = operation->steps[operation->current];
+  const bool taken_out = state.get(fact::kMaintenance.of(node.name)) >= Maintenance::Drained;
+  const std::string& uuid = state.get(fact::kStateUuid);
+  const bool being_set_up = step.node == node.name && step.kind != StepKind::Reserve &&
+                            !describe_not_serving(node, Membership{}, uuid).empty();
+  if (!taken_out && !being_set_up) return std::nullopt;
+  return fmt::format("operation {} ({}): {}", operation->id, operation->title,
+                     step_title(step.kind));
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,24 @@
+// Moves the server role (Consul voter and swarm manager) between nodes as the roster changes.
+//
+// One node changes at a time, and every promotion comes before any demotion, so the number of
+// voters never drops below what the cluster will have in the end. A new machine is promoted before
+// it starts Consul. A running member restarts Consul in its new role, under a permit.
+
+#pragma once
+
+#include <optional>
+
+#include "coordinator/policy/plan.h"
+
+namespace skep::coordinator {
+
+/// Records the initial servers once the cluster is bootstrapped, and later each change of role.
+std::optional<Decision> plan_server_roles(const PolicyInput& input);
+
+/// Holds a new machine at Stage::Prepared until its turn to be promoted has come.
+Gate gate_promotion(const PolicyInput& input, const NodeState& node);
+
+/// Returns the online node whose role is changing or is the next to change, or null.
+const NodeState* pending_role_change(const PolicyInput& input);
+
+}  // namespace skep::coordinator

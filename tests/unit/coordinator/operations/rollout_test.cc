@@ -1,0 +1,132 @@
+// Tests the reconfigure and upgrade operations through the core.
+
+#include <gmock/gmock.h>
+
+#include "tests/fakes/coordinator/bring_up.h"
+
+namespace skep::coordinator {
+namespace rollout_test {
+
+using namespace std::chrono_literals;
+using enum protocol::TaskKind;
+using protocol::GaleraSpec;
+using testing::Each;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+class RolloutTest : public testing::Test {
+ protected:
+  RolloutTest() {
+    harness.cluster.reports_roles = true;
+    galera.image.clear();
+    galera.series = "10.11";
+    harness.up();
+  }
+
+  Reason run(const Request& request) {
+    const View view = harness.run(request);
+    return view.error ? view.error->reason : Reason::None;
+  }
+  Reason up() { return run({.kind = RunKind::Up}); }
+  Reason upgrade() {
+    galera.series = "11.8";
+    return run({.kind = RunKind::Up, .backup_confirmed = true});
+  }
+  template <typename T>
+  std::vector<T> specs(T GaleraSpec::*field) {
+    std::vector<T> values;
+    for (const int number : {1, 2, 3})
+      values.push_back(harness.agent(number).spec()->galera.*field);
+    return values;
+  }
+
+  BringUp harness;
+  GaleraSpec& galera = harness.config().galera;
+};
+
+TEST_F(RolloutTest, AppliesADynamicVariableWithoutRestart) {
+  galera.settings = {"max_connections=400"};
+  EXPECT_EQ(up(), Reason::None);
+  EXPECT_THAT(harness.agent(1).tasks_run, ElementsAre(ValidateSettings, ApplySettings));
+  EXPECT_THAT(harness.agent(3).tasks_run, ElementsAre(ApplySettings));
+  EXPECT_THAT(specs(&GaleraSpec::settings), Each(galera.settings));
+}
+
+TEST_F(RolloutTest, RejectedSettingReachesNoMemberEvenThroughTheService) {
+  galera.settings = {"bad=1"};
+  harness.agent(1).failing_tasks = {ValidateSettings};
+  EXPECT_NE(up(), Reason::None);
+  const View view = harness.run({.kind = RunKind::Watch}, 1min);
+  EXPECT_THAT(specs(&GaleraSpec::settings), Each(IsEmpty()));
+  EXPECT_THAT(view.server_settings->settings, IsEmpty());
+}
+
+TEST_F(RolloutTest, RollsBackEveryMemberIfOneDoesNotStart) {
+  galera.settings = {"bad=1"};
+  harness.agent(2).fails_to_start = [](const GaleraSpec& spec) { return !spec.settings.empty(); };
+  EXPECT_EQ(up(), Reason::SettingsRolledBack);
+  EXPECT_THAT(specs(&GaleraSpec::settings), Each(IsEmpty()));
+  EXPECT_THAT(harness.agent(3).tasks_run, IsEmpty());
+  for (const int number : {1, 2, 3}) EXPECT_TRUE(harness.agent(number).database.primary);
+}
+
+TEST_F(RolloutTest, StoppedClusterTakesSettingsDirectlyButKeepsItsSeries) {
+  harness.down();
+  galera.series.clear();
+  galera.settings = {"performance_schema=ON"};
+  EXPECT_THAT(harness.up().operations, IsEmpty());
+  EXPECT_THAT(specs(&GaleraSpec::settings), Each(galera.settings));
+  EXPECT_THAT(specs(&GaleraSpec::series), Each("10.11"));
+  harness.run({.kind = RunKind::Down, .wipe_data = true});
+  harness.run({.kind = RunKind::Up}, 1min);
+  EXPECT_THAT(specs(&GaleraSpec::series), Each("11.8"));
+}
+
+TEST_F(RolloutTest, UpgradeNeedsABackupAndCannotBeReversed) {
+  galera.series = "11.8";
+  galera.settings = {"max_connections=400"};
+  EXPECT_EQ(up(), Reason::BackupNotConfirmed);
+  EXPECT_EQ(upgrade(), Reason::None);
+  EXPECT_THAT(harness.agent(3).tasks_run,
+              ElementsAre(ApplySettings, ValidateSettings, CheckUpgrade, Drain, UpgradeTables));
+  EXPECT_THAT(specs(&GaleraSpec::image), Each(testing::EndsWith("skep/mariadb:11.8")));
+  galera.series = "10.11";
+  EXPECT_EQ(up(), Reason::DowngradeRefused);
+  harness.down();
+  EXPECT_EQ(up(), Reason::DowngradeRefused);
+}
+
+TEST_F(RolloutTest, UncleanShutdownStopsTheUpgrade) {
+  harness.agent(1).stops_cleanly = false;
+  EXPECT_EQ(upgrade(), Reason::UncleanShutdown);
+  EXPECT_THAT(specs(&GaleraSpec::series), Each("10.11"));
+}
+
+TEST_F(RolloutTest, MixedClusterOnlyGoesForward) {
+  harness.agent(2).failing_tasks = {UpgradeTables};
+  EXPECT_NE(upgrade(), Reason::None);
+  EXPECT_THAT(specs(&GaleraSpec::series), ElementsAre("11.8", "11.8", "10.11"));
+  EXPECT_THAT(harness.agent(1).spec()->galera.donors, ElementsAre(node(2)));
+  EXPECT_EQ(run({.kind = RunKind::Operate, .abort_operation = 1}), Reason::OperationIrreversible);
+
+  harness.agent(3).fails_to_start = [](const GaleraSpec& spec) { return spec.series == "10.11"; };
+  harness.power_off(3);
+  harness.start(3);
+  harness.run({.kind = RunKind::Watch}, 3min);
+  EXPECT_TRUE(harness.agent(3).database.primary);
+  harness.agent(2).failing_tasks.clear();
+  EXPECT_EQ(up(), Reason::None);
+}
+
+TEST_F(RolloutTest, FirstMemberReturnsToTheOldSeriesOnlyWithoutItsData) {
+  harness.agent(1).fails_to_start = [](const GaleraSpec& spec) { return spec.series == "11.8"; };
+  EXPECT_EQ(upgrade(), Reason::NoDonorOfSeries);
+  EXPECT_THAT(specs(&GaleraSpec::series), ElementsAre("11.8", "10.11", "10.11"));
+  harness.agent(1).database = {};
+  const View view = harness.run({.kind = RunKind::Watch}, 3min);
+  EXPECT_EQ(view.operations.at(0).state, OperationState::Failed);
+  EXPECT_THAT(specs(&GaleraSpec::series), Each("10.11"));
+}
+
+}  // namespace rollout_test
+}  // namespace skep::coordinator
