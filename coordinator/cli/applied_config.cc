@@ -2,16 +2,18 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <filesystem>
+#include <optional>
 
 #include "common/files.h"
 #include "common/reason.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/cluster_state.h"
-#include "coordinator/policy/setting_changes.h"
+#include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {
 namespace {
@@ -20,6 +22,21 @@ namespace fs = std::filesystem;
 
 /// Readable by the group skep, whose members compare it with skep.yaml in `skep plan`.
 constexpr std::uint32_t kAppliedConfigMode = 0640;
+
+std::string machine_settings_path(const ClusterContext& context) {
+  return context.state_dir + "/machines.yaml";
+}
+
+/// Returns nullopt if the copy of skep.yaml at `path` is missing, unreadable or invalid.
+std::optional<Config> read_config_copy(const ClusterContext& context, const std::string& path) {
+  const auto text = read_file(path, Bytes{kMaxConfigSize.count + 1});
+  if (!text || !*text) return std::nullopt;
+  ParsedConfig parsed = parse_config(context.file, **text);
+  // Another version of Skep may have accepted keys that this one rejects.
+  if (!parsed.errors.empty()) return std::nullopt;
+  resolve_paths(parsed.config, fs::path(context.state_dir).parent_path());
+  return std::move(parsed.config);
+}
 
 }  // namespace
 
@@ -39,11 +56,16 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_applied_context(
   context->config = std::move(parsed.config);
   context->text = **text;
   resolve_paths(context->config, directory);
+  context->roster = read_roster(*context);
   return context;
 }
 
 Result<void> save_applied_config(const ClusterContext& context) {
-  return replace_file(applied_config_path(context), context.text, kAppliedConfigMode);
+  if (!is_applied(context)) {
+    auto saved = replace_file(applied_config_path(context), context.text, kAppliedConfigMode);
+    if (!saved) return saved;
+  }
+  return remove_file(machine_settings_path(context));
 }
 
 bool is_applied(const ClusterContext& context) {
@@ -56,13 +78,23 @@ bool can_read_applied_config(const ClusterContext& context) {
 }
 
 Config applied_config(const ClusterContext& context) {
-  const auto text = read_file(applied_config_path(context), Bytes{kMaxConfigSize.count + 1});
-  if (!text || !*text) return context.config;
-  ParsedConfig parsed = parse_config(context.file, **text);
-  // Another version of Skep may have accepted keys that this one rejects.
-  if (!parsed.errors.empty()) return context.config;
-  resolve_paths(parsed.config, fs::path(context.state_dir).parent_path());
-  return std::move(parsed.config);
+  return read_config_copy(context, applied_config_path(context)).value_or(context.config);
+}
+
+Result<void> save_machine_settings(const ClusterContext& context) {
+  return replace_file(machine_settings_path(context), context.text, kAppliedConfigMode);
+}
+
+Config operating_config(const ClusterContext& context) {
+  Config config = applied_config(context);
+  const auto machines = read_config_copy(context, machine_settings_path(context));
+  if (!machines || machines->provider != config.provider) return config;
+  config.provider_settings = machines->provider_settings;
+  for (NodeConfig& node : config.nodes) {
+    const auto found = std::ranges::find(machines->nodes, node.name, &NodeConfig::name);
+    if (found != machines->nodes.end()) node.provider_settings = found->provider_settings;
+  }
+  return config;
 }
 
 Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger) {
@@ -70,19 +102,6 @@ Result<void> check_config_change(const ClusterContext& context, const Ledger& le
   if (auto same = check_cluster_name(ledger, context.config.cluster); !same) return same;
   const Config before = applied_config(context);
   const Config& after = context.config;
-  // The state UUID survives `down`, and is cleared only when the data is deleted.
-  const bool has_data = ledger.has(fact::kStateUuid);
-  const std::string data_series = mariadb_series(before.galera.image);
-  const std::string image_series = mariadb_series(after.galera.image);
-  if (has_data && !data_series.empty() && !image_series.empty() && data_series != image_series) {
-    return Error{
-        Code::Refused,
-        context.file + ": cannot change galera.image from MariaDB " + data_series + " to " +
-            image_series,
-        Reason::UpgradeNotSupported,
-        {.cause = "Skep does not run mariadb-upgrade. Nothing was changed.",
-         .fix = {"Restore the old image, or dump the data and load it into a new cluster."}}};
-  }
   if (ledger.get(fact::kDown) == DownState::Done) return {};
   // A setting is fixed only once it is in use, so a subnet that Docker rejected can be corrected.
   struct FixedSetting {

@@ -30,12 +30,19 @@ bool can_read_applied_config(const ClusterContext& context);
 /// Returns the applied configuration, or the current one if it is missing, unreadable or invalid.
 Config applied_config(const ClusterContext& context);
 
+/// Saves the machine settings (size, operating system) of the current skep.yaml for new machines,
+/// without applying the rest of it. They are used until save_applied_config() supersedes them.
+Result<void> save_machine_settings(const ClusterContext& context);
+
+/// Returns the configuration for monitoring and for operations: the applied one, with any saved
+/// machine settings.
+Config operating_config(const ClusterContext& context);
+
 /// Checks that skep.yaml can be applied to the existing cluster.
 ///
 /// Fails with Reason::ImmutableSetting if it changes a value that all nodes must share, because the
-/// first node to apply it would drop out of the cluster. Fails with Reason::UpgradeNotSupported if
-/// it changes the MariaDB release series, and with Reason::ClusterMismatch if it renames the
-/// cluster.
+/// first node to apply it would drop out of the cluster. Fails with Reason::ClusterMismatch if it
+/// renames the cluster.
 Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger);
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// Cancels SoftLayer guests (virtual servers) for `cancel`, `orphans` and `replace`.
+// What the commands that cancel billed guests (virtual servers) share.
 //
 // A function that returns std::optional<int> returns nullopt on success. On failure it prints the
 // error and returns the exit status.
@@ -6,6 +6,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -14,39 +15,29 @@
 #include "coordinator/cli/invocation.h"
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/model/view.h"
-#include "coordinator/policy/removal.h"
-#include "coordinator/providers/softlayer/cancel.h"
-#include "coordinator/providers/softlayer/softlayer.h"
+#include "coordinator/providers/billing_account.h"
 
 namespace skep::coordinator {
 
-GuestRow to_guest_row(const softlayer::CancelTarget& target);
+GuestRow to_guest_row(const BilledGuest& target);
 
-/// Refuses with Reason::WrongAccount if SoftLayer does not know a guest whose node is still in the
+/// Refuses with Reason::WrongAccount if the account lacks the guest of a node that is still in the
 /// cluster. The guest then belongs to another account, which would keep paying for it.
-std::optional<RemovalRefusal> check_account(const View& view,
-                                            const std::vector<softlayer::CancelTarget>& targets);
+std::optional<int> refuse_if_wrong_account(const Invocation& invocation,
+                                           const ClusterContext& context, const View& view,
+                                           std::span<const NodeId> nodes);
 
 /// Requires a confirmation phrase that lists the IDs of `targets`.
 std::optional<int> confirm_cancellation(const Invocation& invocation,
                                         const Confirmation& confirmation,
                                         const std::string& cluster,
-                                        const std::vector<softlayer::CancelTarget>& targets);
+                                        const std::vector<BilledGuest>& targets);
 
 /// Cancels `targets` in order and stops at the first error. Earlier cancellations are final.
-Result<void> cancel_guests(SoftLayerProvider& provider,
-                           const std::vector<softlayer::CancelTarget>& targets);
-
-/// Removes machines that no longer exist from the ledger (the coordinator's database), but keeps
-/// the records of their orders. Idempotent.
-Result<void> forget_cancelled_machines(const ClusterContext& context, SoftLayerProvider& provider);
-
-/// Forgets the machines that an interrupted `cancel` destroyed. Call it before ordering new ones.
-std::optional<int> resume_cancellation(const Invocation& invocation, const ClusterContext& context);
+Result<void> cancel_guests(BillingAccount& account, const std::vector<BilledGuest>& targets);
 
 /// Prints `message`, or a JSON document that also lists the guests. Returns exit status 0.
 int print_guests_result(const Invocation& invocation, const std::string& cluster,
-                        const std::vector<softlayer::CancelTarget>& cancelled,
-                        const std::string& message);
+                        const std::vector<BilledGuest>& cancelled, const std::string& message);
 
 }  // namespace skep::coordinator

@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
+#include "common/explanation.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/progress.h"
@@ -18,10 +19,15 @@ namespace {
 
 /// Exits immediately, so that an abandoned command does not hold the lock when the operator
 /// retries. This is as safe as a crash: all progress is in the ledger.
-[[noreturn]] void exit_without_parent(const Invocation& invocation) {
+[[noreturn]] void exit_without_parent(const std::string& resume) {
   print_stderr("skep: stopping because the parent process exited (nohup prevents this). Run `" +
-               retry_command(invocation) + "` to resume.\n");
+               resume + "` to resume.\n");
   std::_Exit(static_cast<int>(Exit::Interrupted));
+}
+
+std::string resume_command(const Invocation& invocation, const Request& request) {
+  if (request.kind != RunKind::Operate) return retry_command(invocation);
+  return retry_command({.command = "operation resume", .config = invocation.config});
 }
 
 int report_locked(const Invocation& invocation, const std::string& cluster,
@@ -36,9 +42,40 @@ int report_locked(const Invocation& invocation, const std::string& cluster,
 
 }  // namespace
 
-Result<void> save_config_if_recovering(const ClusterContext& context, const View& view) {
-  // A refused recovery changes nothing, so edits to skep.yaml still wait for the next `up`.
-  return view.recovering && !is_applied(context) ? save_applied_config(context) : Result<void>{};
+bool replaces_machines(const Request& request) {
+  return request.operation && std::holds_alternative<ReplaceParams>(*request.operation);
+}
+
+bool applies_config(const Request& request, const View& view) {
+  return view.recovering || (request.kind == RunKind::Up && !view.error);
+}
+
+Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
+                             const Request& request, const RunHooks& hooks) {
+  Result<void> prepared;
+  if (request.brings_up()) prepared = check_config_change(context, ledger);
+  if (replaces_machines(request)) prepared = save_machine_settings(context);
+  if (!prepared) return std::move(prepared).error();
+  ClusterContext effective = context;
+  if (request.maintains()) effective.config = operating_config(context);
+
+  std::optional<Result<void>> saved;
+  const auto on_view = [&](const View& view) {
+    if (!saved && applies_config(request, view)) saved = save_applied_config(context);
+    lock.publish(view);
+    hooks.on_view(view);
+  };
+  const auto should_stop = [&] {
+    // A recovery is too urgent to stop for a failure to save. That is reported at the end.
+    const bool save_failed = saved && !*saved && request.kind == RunKind::Up;
+    return hooks.should_stop() || lock.hand_over_requested() || save_failed;
+  };
+  auto view =
+      run_coordinator(effective, ledger, request, {on_view, should_stop, lock.descriptor()});
+  if (saved && !*saved) return saved->error();
+  if (!view || !view->interrupted || !lock.hand_over_requested()) return view;
+  return refusal(Reason::OperationAborted, "`skep operation abort` has taken over operation " +
+                                               std::to_string(view->followed_operation));
 }
 
 std::string describe_last_stopped(const Ledger& ledger) {
@@ -66,7 +103,7 @@ std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation,
 }
 
 std::optional<int> discard_pending_request(const Invocation& invocation,
-                                             const ClusterContext& context) {
+                                           const ClusterContext& context) {
   if (!has_ledger(context)) return std::nullopt;
   auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
@@ -74,7 +111,7 @@ std::optional<int> discard_pending_request(const Invocation& invocation,
   if (!dropped) return fail(invocation, context.config.cluster, dropped.error());
   if (!dropped->empty()) {
     print_stderr("skep: the service was stopped during `" + *dropped +
-                 "`. It will not resume that operation after this `skep " + invocation.command +
+                 "`. It will not resume that request after this `skep " + invocation.command +
                  "`.\n");
   }
   return std::nullopt;
@@ -95,40 +132,20 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
                                            const Request& request) {
   auto ledger = open_ledger(context);
   if (!ledger) return std::move(ledger).error();
-  if (request.kind == RunKind::Up || request.kind == RunKind::Recover) {
-    if (auto allowed = check_config_change(context, **ledger); !allowed)
-      return std::move(allowed).error();
-  }
-  if (request.kind == RunKind::Up) {
-    if (auto saved = save_applied_config(context); !saved) return std::move(saved).error();
-  }
   lock.publish(**ledger);
   catch_interrupts();
   ProgressDisplay progress(invocation, request.kind);
   ParentMonitor parent;
-  const RunHooks hooks{.on_view =
-                           [&](const View& view) {
-                             // Save early, in case of a crash. A failure is retried and reported
-                             // below.
-                             [[maybe_unused]] const auto saved =
-                                 save_config_if_recovering(context, view);
-                             lock.publish(view);
-                             progress.show(sanitize_view(view));
-                           },
-                       .should_stop =
-                           [&] {
-                             const Tick now = SystemClock().now().tick;
-                             lock.pump(now);
-                             if (parent.has_exited(now)) exit_without_parent(invocation);
-                             return interrupted();
-                           },
-                       .wake_fd = lock.descriptor()};
-  auto view = run_coordinator(context, **ledger, request, hooks);
-  if (view) progress.show(sanitize_view(*view));
+  const auto on_view = [&](const View& view) { progress.show(sanitize_view(view)); };
+  const auto should_stop = [&] {
+    const Tick now = SystemClock().now().tick;
+    lock.pump(now);
+    if (parent.has_exited(now)) exit_without_parent(resume_command(invocation, request));
+    return interrupted();
+  };
+  auto view = execute_request(context, lock, **ledger, request, {on_view, should_stop});
   progress.clear();
   if (!view) return std::move(view).error();
-  if (auto saved = save_config_if_recovering(context, *view); !saved)
-    return std::move(saved).error();
   return ChangeResult{.view = sanitize_view(std::move(*view)),
                       .last_stopped = sanitize(describe_last_stopped(**ledger))};
 }
@@ -138,7 +155,8 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
 std::variant<ChangeResult, int> run_change(const Invocation& invocation,
                                            const ClusterContext& context, const Request& request) {
   const std::string& cluster = context.config.cluster;
-  const std::vector<std::string> fix{retry_command(invocation)};
+  const std::vector<std::string> fix{request.kind == RunKind::Operate ? "skep operation show"
+                                                                      : retry_command(invocation)};
   auto submission = submit_to_service(context, request);
   if (!submission && submission.error().code == Code::Refused)
     return fail(invocation, cluster, submission.error());

@@ -1,4 +1,4 @@
-// Runs an operation that changes the cluster. If the service (`skep serve`) is running, it does the
+// Runs a request that changes the cluster. If the service (`skep serve`) is running, it does the
 // work. Otherwise this process does, while holding the coordinator lock, a file lock that allows
 // only one coordinator for a state directory.
 //
@@ -23,18 +23,18 @@ namespace skep::coordinator {
 std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation,
                                                 const ClusterContext& context);
 
-/// Discards the operation that a stopped service left unfinished. Otherwise the service could
+/// Discards the request that a stopped service left unfinished. Otherwise the service could
 /// resume it days later and undo the changes made in the meantime.
 std::optional<int> discard_pending_request(const Invocation& invocation,
-                                             const ClusterContext& context);
+                                           const ClusterContext& context);
 
 /// Calls acquire_lock(), then discard_pending_request().
 std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& invocation,
                                                            const ClusterContext& context);
 
 struct ChangeResult {
-  View view;                 // The cluster's status when the operation ended.
-  bool via_service = false;  // Whether the service ran the operation.
+  View view;                 // The cluster's status when the request ended.
+  bool via_service = false;  // Whether the service ran the request.
   std::string last_stopped;  // The Galera member that stopped last, from describe_last_stopped().
 };
 
@@ -42,12 +42,23 @@ struct ChangeResult {
 std::variant<ChangeResult, int> run_change(const Invocation& invocation,
                                            const ClusterContext& context, const Request& request);
 
-/// Saves skep.yaml as the configuration that the service uses (applied_config.h) once a recovery
-/// has started. Call this with every status update of the operation.
+/// Runs `request` in this process, which must hold `lock`, and publishes its status there. Commands
+/// and the service both use this, so a request has the same effect in either.
+///
+/// Monitoring and operations use operating_config(), and other requests the current skep.yaml.
+/// Fails with Reason::OperationAborted if `skep operation abort` takes over.
+Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
+                             const Request& request, const RunHooks& hooks);
+
+/// Returns whether the request takes machine settings from the current skep.yaml.
+bool replaces_machines(const Request& request);
+
+/// Returns whether skep.yaml has to become the applied configuration (applied_config.h), given the
+/// latest status of a run. A request that is refused at its start applies nothing.
 ///
 /// Recovered members run with the current skep.yaml. If the service kept using the previous one, it
 /// would restart them all to revert their settings.
-Result<void> save_config_if_recovering(const ClusterContext& context, const View& view);
+bool applies_config(const Request& request, const View& view);
 
 /// Returns the member that stopped last and its final transaction ("sw3 at UUID:10482"), or "".
 std::string describe_last_stopped(const Ledger& ledger);

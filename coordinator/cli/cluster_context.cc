@@ -12,10 +12,13 @@
 #include "common/files.h"
 #include "common/reason.h"
 #include "common/strings.h"
+#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/config/spelling.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {
 namespace {
@@ -33,8 +36,7 @@ std::string resolve_path(const std::string& path, const fs::path& directory) {
 }  // namespace
 
 Result<NodeConfig> ClusterContext::node(const std::string& name) const {
-  const auto found = std::ranges::find(config.nodes, NodeId(name), &NodeConfig::name);
-  if (found != config.nodes.end()) return *found;
+  if (const NodeConfig* found = find_in_roster(roster, NodeId(name))) return *found;
   std::vector<std::string> names;
   for (const NodeConfig& entry : config.nodes) names.push_back(entry.name.value);
   const auto suggestion = config::closest_match(name, names);
@@ -43,30 +45,45 @@ Result<NodeConfig> ClusterContext::node(const std::string& name) const {
                                               : "; its nodes are " + join(names, ", "))};
 }
 
+Result<std::vector<NodeId>> ClusterContext::machines(const std::vector<std::string>& names) const {
+  std::vector<NodeId> found;
+  for (const std::string& name : names) {
+    const auto entry = node(name);
+    if (!entry) return entry.error();
+    if (std::ranges::count(found, entry->name) == 0) found.push_back(entry->name);
+  }
+  return found;
+}
+
+std::vector<NodeConfig> read_roster(const ClusterContext& context) {
+  if (check_state_access(context)) {
+    const auto ledger = open_ledger_or_empty(context);
+    return ledger ? resolve_roster(context.config, (*ledger)->facts()).nodes : context.config.nodes;
+  }
+  const auto view = request_view(context);
+  if (!view) return context.config.nodes;
+  std::vector<NodeConfig> roster;
+  for (const NodeView& node : view->nodes)
+    roster.push_back({.name = node.name, .listing = node.listing});
+  return roster;
+}
+
 Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
                                          const ClusterContext& context,
                                          const NodeSelection& selection) {
-  std::vector<NodeId> nodes;
   if (selection.all == !selection.names.empty()) {
     return Error{Code::Invalid,
                  "`skep " + invocation.command + "` requires either node names or --all"};
   }
-  for (const std::string& name : selection.names) {
-    const auto node = context.node(name);
-    if (!node) return node.error();
-    nodes.emplace_back(name);
-  }
-  if (selection.all) {
-    for (const NodeConfig& node : context.config.nodes) nodes.push_back(node.name);
-  }
+  if (!selection.all) return context.machines(selection.names);
+  std::vector<NodeId> nodes;
+  for (const NodeConfig& node : context.roster) nodes.push_back(node.name);
   return nodes;
 }
 
 void resolve_paths(Config& config, const fs::path& directory) {
   std::error_code ec;
-  SoftLayerConfig& softlayer = config.softlayer;
-  for (std::string* path :
-       {&softlayer.credentials.file, &softlayer.ssh_key, &softlayer.user_data, &softlayer.ca}) {
+  for (std::string* path : provider_type(config.provider).paths(config)) {
     *path = resolve_path(*path, directory);
   }
   for (NodeConfig& node : config.nodes) {
@@ -115,6 +132,7 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_context(const Invocation
   const fs::path directory = path.lexically_normal().parent_path();
   context->state_dir = (directory / ".skep").string();
   resolve_paths(context->config, directory);
+  context->roster = read_roster(*context);
   return context;
 }
 

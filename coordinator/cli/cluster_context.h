@@ -12,7 +12,6 @@
 #include "common/result.h"
 #include "coordinator/cli/invocation.h"
 #include "coordinator/config/config.h"
-#include "coordinator/providers/softlayer/approval.h"
 
 namespace skep::coordinator {
 
@@ -21,11 +20,13 @@ struct ClusterContext {
   std::string file;       // Path of skep.yaml, as shown in messages.
   std::string text;       // Contents of that file.
   std::string state_dir;  // Absolute path of the state directory, which may not exist yet.
-  /// The paid orders that the operator approved. No other is placed.
-  softlayer::OrderApproval approved_orders;
+  std::vector<NodeConfig> roster{};  // The result of read_roster() when the context was loaded.
 
-  /// Fails with Code::Invalid, suggesting a similar name, if skep.yaml has no such node.
+  /// Returns the roster's entry for a node name or a machine name. Fails with Code::Invalid,
+  /// suggesting a similar name, if there is none.
   Result<NodeConfig> node(const std::string& name) const;
+  /// Returns the machine names for `names`, without duplicates. Fails like node().
+  Result<std::vector<NodeId>> machines(const std::vector<std::string>& names) const;
 };
 
 enum class ConfigWarnings : std::uint8_t { Hide, Show };
@@ -34,8 +35,12 @@ enum class ConfigWarnings : std::uint8_t { Hide, Show };
 std::variant<std::unique_ptr<ClusterContext>, int> load_context(
     const Invocation& invocation, ConfigWarnings warnings = ConfigWarnings::Hide);
 
-/// Returns the selected nodes. Fails with Code::Invalid for an unknown name, and unless exactly one
-/// of a list of names and --all was given.
+/// Returns the cluster's machines (model/roster.h). A user who may not read the ledger gets only
+/// their names, from the service. If neither is available, returns the nodes of skep.yaml.
+std::vector<NodeConfig> read_roster(const ClusterContext& context);
+
+/// Returns the selected machines. Fails with Code::Invalid for an unknown name, and unless exactly
+/// one of a list of names and --all was given.
 Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
                                          const ClusterContext& context,
                                          const NodeSelection& selection);

@@ -61,14 +61,6 @@ Result<std::optional<View>> read_view_in_process(const ClusterContext& context,
   return std::optional(std::move(*view));
 }
 
-Result<View> request_view(const ClusterContext& context) {
-  auto response = call_coordinator(context.state_dir, ViewRequest{}, kControlTimeout);
-  if (!response) return std::move(response).error();
-  if (json_at(*response, "view").is_null())
-    return Error{Code::Invalid, json_string(*response, "error")};
-  return decode_view(json_at(*response, "view"));
-}
-
 /// Returns nullopt if the lock is passing to another process. The caller should retry.
 Result<std::optional<View>> try_read_view(const ClusterContext& context, const Request& request,
                                           const ViewCallback& on_view) {
@@ -98,9 +90,17 @@ Result<View> read_view_with_retries(const ClusterContext& context, const Request
 
 }  // namespace
 
+Result<View> request_view(const ClusterContext& context) {
+  auto response = call_coordinator(context.state_dir, ViewRequest{}, kControlTimeout);
+  if (!response) return std::move(response).error();
+  if (json_at(*response, "view").is_null())
+    return Error{Code::Invalid, json_string(*response, "error")};
+  return decode_view(json_at(*response, "view"));
+}
+
 Result<View> read_view(const ClusterContext& context) {
-  return read_view_with_retries(
-      context, Request{.kind = RunKind::Observe, .timeout = kObserveTimeout});
+  return read_view_with_retries(context,
+                                Request{.kind = RunKind::Observe, .timeout = kObserveTimeout});
 }
 
 Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_view) {

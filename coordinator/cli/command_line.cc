@@ -64,6 +64,9 @@ Result<void> finish_options(CommandOptions& options, std::vector<std::string> tr
   } else if (!trailing.empty()) {
     return Error{Code::Invalid, "Only `skep ssh` accepts arguments after --."};
   }
+  const auto* replace = std::get_if<ReplaceOptions>(&options);
+  if (replace != nullptr && replace->nodes.all != replace->nodes.names.empty())
+    return Error{Code::Invalid, "`skep replace` requires either node names or --all."};
   const auto* sql = std::get_if<SqlOptions>(&options);
   if (sql != nullptr && sql->statement && is_blank(*sql->statement)) {
     return Error{Code::Invalid,
@@ -96,7 +99,8 @@ struct RetryArguments {
     for (const std::string& node : options.assume_off) add({"--assume-off", node});
   }
   void operator()(const ReplaceOptions& options) {
-    add({options.node});
+    add_nodes(options.nodes);
+    for (const std::string& address : options.addresses) add({"--with", address});
     add_seqno(options.lose_after);
   }
   void operator()(const CancelOptions& options) {

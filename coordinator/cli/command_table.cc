@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/strings.h"
+#include "coordinator/providers/registry.h"
 #include "coordinator/version.h"
 
 namespace skep::coordinator {
@@ -65,7 +66,7 @@ CLI::Option* add_optional(CLI::App& app, const std::string& name, std::optional<
 }
 
 void add_node(CLI::App& app, std::string& node) {
-  app.add_option("NODE", node, "Node name from skep.yaml")->required();
+  app.add_option("NODE", node, "Node name from skep.yaml, or machine name")->required();
 }
 
 void add_selection(CLI::App& app, NodeSelection& nodes) {
@@ -74,7 +75,7 @@ void add_selection(CLI::App& app, NodeSelection& nodes) {
 }
 
 void add_order(CLI::App& app, bool& order) {
-  app.add_flag("--order", order, "Order SoftLayer servers at the current price without prompting");
+  app.add_flag("--order", order, "Order billed servers at the current price without prompting");
 }
 
 void add_confirm(CLI::App& app, Confirmation& confirm) {
@@ -107,12 +108,17 @@ void add_setup_commands(const Section& section) {
                                 .summary = "Create a commented skep.yaml",
                                 .details = "An existing file is never overwritten.",
                                 .examples = {"init", "init --provider hosts --cluster shop"}});
+  std::vector<std::string> providers;
+  std::vector<std::string> summaries;
+  for (const ProviderType* type : provider_types()) {
+    providers.push_back(type->name());
+    summaries.push_back(type->name() + " (" + type->summary() + ")");
+  }
   init.app
       .add_option("--provider", init.options.provider,
-                  "Where machines come from: local (created on this computer; the default), hosts "
-                  "(your existing servers) or softlayer")
+                  "Where machines come from: " + join(summaries, ", "))
       ->option_text("NAME")
-      ->check(CLI::IsMember({"local", "hosts", "softlayer"}));
+      ->check(CLI::IsMember(providers));
   init.app.add_option("--cluster", init.options.cluster, "Name of the cluster (default: vega)")
       ->option_text("NAME");
 
@@ -133,10 +139,12 @@ void add_lifecycle_commands(const Section& section) {
   auto up = section.add<UpOptions>(
       {.name = "up",
        .summary = "Create or update the cluster to match skep.yaml",
-       .details = "It is safe to run this command again: it resumes after an interruption, and "
-                  "changes nothing if the cluster is up to date. Requires --yes when there is no "
-                  "terminal.",
-       .examples = {"up", "up --yes --until prepared"}});
+       .details =
+           "It is safe to run this command again: it resumes after an interruption, and "
+           "changes nothing if the cluster is up to date. Requires --yes when there is no "
+           "terminal. Removing nodes and upgrading MariaDB need a confirmation of their own.",
+       .examples = {"up", "up --yes --until prepared",
+                    "up --yes --confirm \"remove sw4 sw5 from vega\""}});
   const auto set_until = [&until = up.options.until](const std::string& stage) {
     until = *protocol::parse_enum<protocol::Stage>(stage);
   };
@@ -149,6 +157,9 @@ void add_lifecycle_commands(const Section& section) {
       ->check(CLI::IsMember({"prepared", "quorate", "swarmed", "networked"}));
   add_order(up.app, up.options.order);
   add_lose_after(up.app, up.options.lose_after);
+  add_confirm(up.app, up.options.confirm);
+  up.app.add_flag("--have-backup", up.options.have_backup,
+                  "State that you have a backup, as a major upgrade of MariaDB requires");
 
   auto down = section.add<DownOptions>(
       {.name = "down",
@@ -168,7 +179,7 @@ void add_lifecycle_commands(const Section& section) {
       {.name = "serve",
        .summary = "Monitor and repair the cluster continuously",
        .details = "Runs the coordinator until it is stopped, with the alerts and metrics configured"
-                  " in skep.yaml. Meanwhile up, down, recover, pause and resume send their requests"
+                  " in skep.yaml. Meanwhile commands that change the cluster send their requests"
                   " to it. Edits to skep.yaml take effect with the next `skep up`.",
        .examples = {"serve", "serve --install"}});
   serve.app.add_flag("--install", serve.options.install,
@@ -181,10 +192,9 @@ void add_status_commands(const Section& section) {
                                   .summary = "Show the health of the cluster and its nodes",
                                   .examples = {"status --watch", "status -o json"}});
   status.app.add_flag("--watch", status.options.watch, "Keep updating until Ctrl-C");
-  status.app.add_flag(
-      "--exit-code", status.options.exit_code,
-      "Exit with 8 if there is a critical problem, or if a node is neither serving nor "
-      "paused");
+  status.app.add_flag("--exit-code", status.options.exit_code,
+                      "Exit with 8 if there is a critical problem, or if a node is not serving, "
+                      "paused or in planned maintenance");
 
   auto why = section.add<WhyOptions>({.name = "why",
                                       .summary = "Explain why a node is waiting or unhealthy",
@@ -259,6 +269,70 @@ void add_access_commands(const Section& section) {
   add_node(env.app, env.options.node);
 }
 
+void add_rolling_commands(const Section& section) {
+  auto restart = section.add<StartOperationOptions>(
+      {.name = "restart",
+       .summary = "Restart or reboot nodes, one at a time",
+       .details = "Drains each member, stops it cleanly, and waits until it is serving again. Stops"
+                  " at the first failure. Prompts only if the restart means downtime.",
+       .examples = {"restart", "restart sw2 --reboot --update-packages"}});
+  auto& params = restart.options.params.emplace<RestartParams>();
+  restart.app.add_option_function<std::vector<std::string>>(
+      "NODE",
+      [&params](const std::vector<std::string>& names) {
+        for (const std::string& name : names) params.nodes.emplace_back(name);
+      },
+      "Node names from skep.yaml (default: all)");
+  restart.app.add_flag("--reboot", params.reboot, "Also reboot each machine");
+  restart.app.add_flag("--update-packages", params.update_packages,
+                       "Update the operating system's packages while the member is stopped");
+
+  auto replace = section.add<ReplaceOptions>(
+      {.name = "replace",
+       .summary = "Move nodes to new machines, one at a time",
+       .details = "The new machine of a serving node joins before the old one leaves and is "
+                  "destroyed. It has the size and operating system that skep.yaml gives now, and a "
+                  "new address. Refuses if that could lose transactions or quorum.",
+       .examples = {"replace sw2", "replace sw2 --with 10.0.8.22",
+                    "replace --all --confirm \"replace all of vega\""}});
+  add_selection(replace.app, replace.options.nodes);
+  replace.app
+      .add_option("--with", replace.options.addresses,
+                  "For existing hosts: the new host, once for each node. Write SSH=PRIVATE if its "
+                  "SSH and private addresses differ")
+      ->option_text("ADDRESS")
+      ->allow_extra_args(false);
+  add_order(replace.app, replace.options.order);
+  add_lose_after(replace.app, replace.options.lose_after);
+  add_confirm(replace.app, replace.options.confirm);
+}
+
+void add_operation_commands(const Section& section) {
+  const Section operation =
+      section.add_parent("operation", "Inspect, resume or abort a restart, replacement or upgrade");
+  operation.add<OperationListOptions>(
+      {.name = "list", .summary = "List recent operations", .examples = {"operation list"}});
+
+  auto show =
+      operation.add<OperationShowOptions>({.name = "show",
+                                           .summary = "Show the steps of an operation",
+                                           .examples = {"operation show", "operation show 14"}});
+  show.app.add_option("ID", show.options.id, "The operation (default: the latest)");
+
+  operation.add<OperationResumeOptions>(
+      {.name = "resume",
+       .summary = "Continue the current operation and wait for its result",
+       .examples = {"operation resume"}});
+
+  auto abort = operation.add<OperationAbortOptions>(
+      {.name = "abort",
+       .summary = "Stop the current operation",
+       .details = "Undoes the unfinished work where possible, and otherwise completes the current "
+                  "node. Takes over from any command that is following the operation.",
+       .examples = {"operation abort", "operation abort 14"}});
+  abort.app.add_option("ID", abort.options.id, "Refuse unless this is the current operation");
+}
+
 void add_maintenance_commands(const Section& section) {
   auto pause = section.add<PauseOptions>(
       {.name = "pause",
@@ -275,26 +349,13 @@ void add_maintenance_commands(const Section& section) {
                                             .examples = {"resume sw2", "resume --all"}});
   add_selection(resume.app, resume.options.nodes);
 
-  auto replace = section.add<ReplaceOptions>(
-      {.name = "replace",
-       .summary = "Replace a node's machine with a new one",
-       .details = "Destroys the old machine and its data. The new machine copies the data from "
-                  "another node. Refuses if that could lose transactions or quorum. With the hosts "
-                  "provider, shut the old host down first, and afterwards put the new address in "
-                  "skep.yaml and run `skep up`. If `skep serve` is running, stop it first.",
-       .examples = {"replace sw2", "replace sw2 --confirm \"replace sw2 of vega\""}});
-  add_node(replace.app, replace.options.node);
-  add_order(replace.app, replace.options.order);
-  add_lose_after(replace.app, replace.options.lose_after);
-  add_confirm(replace.app, replace.options.confirm);
-
   const Section disk = section.add_parent("disk", "Manage data disks");
   auto give = disk.add<DiskGiveOptions>(
       {.name = "give",
        .summary = "Allow Skep to erase and use a disk",
        .details = "Skep needs this permission for a disk that is not empty or that replaces a "
-                  "failed one. The next `skep up` erases the disk. A disk without a serial number "
-                  "is used only if it is empty. If `skep serve` is running, stop it first.",
+                  "failed one. The node erases the disk at once. A disk without a serial number "
+                  "is used only if it is empty.",
        .examples = {"disk give sw3 /dev/vdb", "disk give sw3 /dev/vdb --serial SK-0007"}});
   add_node(give.app, give.options.node);
   give.app.add_option("DISK", give.options.disk, "Device path on the node")->required();
@@ -389,13 +450,13 @@ void add_local_commands(const Section& section) {
        .examples = {"local destroy"}});
 }
 
-void add_softlayer_commands(const Section& section) {
+void add_billing_commands(const Section& section) {
   auto cancel = section.add<CancelOptions>(
       {.name = "cancel",
-       .summary = "Cancel SoftLayer servers and delete their data",
-       .details = "Cancel either all servers or one at a time. Refuses to cancel one if the "
-                  "remaining nodes could lose transactions or quorum. If `skep serve` is running, "
-                  "stop it first.",
+       .summary = "Cancel billed servers and delete their data",
+       .details =
+           "A serving node is drained and leaves the cluster first. Refuses if the remaining "
+           "nodes could lose transactions or quorum, unless all servers are cancelled.",
        .examples = {"cancel sw3", "cancel sw3 --confirm \"cancel 100015 of vega\""}});
   cancel.app.add_option("NODE", cancel.options.nodes,
                         "Nodes whose servers to cancel (default: all)");
@@ -405,9 +466,9 @@ void add_softlayer_commands(const Section& section) {
 
   auto settle = section.add<SettleOptions>(
       {.name = "settle",
-       .summary = "Record the outcome of a server order that SoftLayer never answered",
+       .summary = "Record the outcome of a server order that was never answered",
        .details = "Skep never repeats an order whose outcome is unknown. Look the order up in your "
-                  "SoftLayer account, then tell Skep which server it created, if any.",
+                  "provider's portal, then tell Skep which server it created, if any.",
        .examples = {"settle sw2", "settle sw2 --confirm \"sw2 is guest 100015\"",
                     "settle sw2 --confirm \"sw2 was not bought\""}});
   add_node(settle.app, settle.options.node);
@@ -415,28 +476,13 @@ void add_softlayer_commands(const Section& section) {
 
   auto orphans = section.add<OrphansOptions>(
       {.name = "orphans",
-       .summary = "List SoftLayer servers that Skep no longer tracks",
+       .summary = "List billed servers that Skep no longer tracks",
        .details = "Finds servers that were ordered for this cluster but are missing from Skep's "
                   "state, and checks over SSH whether they are in use.",
        .examples = {"orphans", "orphans --cancel"}});
   orphans.app.add_flag("--cancel", orphans.options.cancel,
                        "Cancel those that have no agent, Skep disk or database");
   add_confirm(orphans.app, orphans.options.confirm);
-}
-
-void add_internal_commands(const Section& section) {
-  auto server = section.add<LocalPackageServerOptions>(
-      {.name = "local-package-server", .summary = "Serve packages to local machines (internal)"});
-  server.app.add_option("DIRECTORY", server.options.directory, "Package repository")->required();
-  server.app.add_option("ADDRESS", server.options.address, "Address to listen on")->required();
-  server.app.add_option("PORT", server.options.port, "Port to listen on")
-      ->required()
-      ->check(CLI::PositiveNumber);
-
-  auto machine = section.add<LocalMachineOptions>(
-      {.name = "local-machine", .summary = "Supervise a local machine (internal)"});
-  machine.app.add_option("DIRECTORY", machine.options.directory, "The machine's directory")
-      ->required();
 }
 
 }  // namespace
@@ -465,8 +511,8 @@ void define_commands(CLI::App& app, Invocation& invocation,
       ->option_text("FORMAT")
       ->check(CLI::IsMember({"table", "json"}));
   app.add_flag("--yes", invocation.yes,
-               "Do not ask for confirmation in the commands `up`, `down`, `recover` and "
-               "`local destroy`. Does not approve purchases or --wipe-data");
+               "Do not ask for confirmation in the commands `up`, `down`, `recover`, `restart` and "
+               "`local destroy`. Does not approve purchases, removals or --wipe-data");
   app.add_flag("-v,--verbose", invocation.verbose,
                "Show the detailed activity of each node in the progress output");
   app.add_flag("--no-color", invocation.no_color, "Disable colored output");
@@ -481,12 +527,13 @@ void define_commands(CLI::App& app, Invocation& invocation,
   add_log_commands(inspect);
   add_access_commands({app, "Connect", selected});
   const Section maintain{app, "Maintain and recover", selected};
+  add_rolling_commands(maintain);
+  add_operation_commands(maintain);
   add_maintenance_commands(maintain);
   add_recovery_commands(maintain);
   const Section providers{app, "Manage machines", selected};
   add_local_commands(providers);
-  add_softlayer_commands(providers);
-  add_internal_commands({app, "", selected});
+  add_billing_commands(providers);
 }
 
 }  // namespace skep::coordinator

@@ -30,16 +30,16 @@ std::string agent_version() {
 Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, const Request& request,
                              const RunHooks& hooks) {
   const auto provider = make_provider(context, ledger.get(fact::kClusterId));
+  if (!provider) return provider.error();
   SshInstaller installer(context.state_dir, bundle_path());
   // A read-only run installs nothing, so it accepts agents of any version.
-  return run(
-      context.config, request,
-      Dependencies{.provider = *provider,
-                   .installer = installer,
-                   .ledger = ledger,
-                   .directory = context.state_dir,
-                   .agent_version = request.kind == RunKind::Observe ? "" : agent_version()},
-      hooks);
+  return run(context.config, request,
+             Dependencies{.provider = **provider,
+                          .installer = installer,
+                          .ledger = ledger,
+                          .directory = context.state_dir,
+                          .agent_version = request.kind == RunKind::Observe ? "" : agent_version()},
+             hooks);
 }
 
 }  // namespace skep::coordinator

@@ -9,6 +9,7 @@
 
 #include "coordinator/cli/command_line.h"
 #include "coordinator/cli/render/errors.h"
+#include "coordinator/providers/registry.h"
 
 namespace {
 
@@ -25,6 +26,9 @@ void on_abort(int) {
 
 int main(int count, char** arguments) {
   std::signal(SIGABRT, on_abort);
-  return skep::coordinator::run_command_line(
-      skep::coordinator::parse_command_line({arguments + 1, arguments + count}));
+  const std::vector<std::string> words(arguments + 1, arguments + count);
+  for (const auto* provider : skep::coordinator::provider_types()) {
+    if (const auto status = provider->run_daemon(words)) return *status;
+  }
+  return skep::coordinator::run_command_line(skep::coordinator::parse_command_line(words));
 }

@@ -1,4 +1,4 @@
-// Shows the progress of an operation on stderr.
+// Shows the progress of a request on stderr.
 
 #pragma once
 

@@ -1,29 +1,34 @@
-// Shows the price of SoftLayer guests (virtual servers) and asks the operator to approve it.
+// Shows the price of new machines and asks the operator to approve it. If the provider's machines
+// cost nothing, these functions do nothing.
+//
+// Where a result can hold an int, that is the exit status after an error has been printed.
 
 #pragma once
 
 #include <optional>
-#include <string>
+#include <span>
 #include <variant>
 
 #include "coordinator/cli/cluster_context.h"
+#include "coordinator/model/operation.h"
 #include "coordinator/model/view.h"
-#include "coordinator/providers/softlayer/approval.h"
 
 namespace skep::coordinator {
 
-/// For SoftLayer, replaces the plan's Create lines with orders and their prices, and lists guests
-/// that are no longer in skep.yaml. On failure, prints the error and returns the exit status.
+/// Replaces the plan's Create lines with orders and their prices.
 std::optional<int> add_prices_to_plan(const Invocation& invocation, const ClusterContext& context,
                                       View& view);
 
-/// Shows the price of the missing guests and prompts for "ORDER", unless `preapproved`. `replaced`
-/// is a node that needs a new guest although it has one.
-///
-/// Returns the approved orders, which may be none. If the operator declines or SoftLayer fails,
-/// prints the error and returns the exit status.
-std::variant<softlayer::OrderApproval, int> approve_orders(
-    const Invocation& invocation, const ClusterContext& context, bool preapproved,
-    const std::optional<NodeId>& replaced = {});
+/// Shows the price of a new machine for each of `machines`, and prompts once for "ORDER" unless
+/// `preapproved`. Returns the value for Request::approved_orders.
+std::variant<OrderApproval, int> approve_orders(const Invocation& invocation,
+                                                const ClusterContext& context,
+                                                std::span<const NodeConfig> machines,
+                                                bool preapproved);
+
+/// Like approve_orders(), for the machines that `skep up` would have to buy.
+std::variant<OrderApproval, int> approve_missing_machines(const Invocation& invocation,
+                                                          const ClusterContext& context,
+                                                          bool preapproved);
 
 }  // namespace skep::coordinator

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/verify/probes.h"
 #include "coordinator/cli/provider_factory.h"
@@ -64,11 +65,15 @@ std::vector<std::string> with_container_check(const std::string& node, const std
   return all;
 }
 
+std::string member_container(const std::string& node) {
+  return "db-" + configured_name(NodeId(node)).value;
+}
+
 std::vector<std::string> sql_argv(const std::string& node, bool prompt) {
   std::vector<std::string> argv{"docker",
                                 "exec",
                                 prompt ? "-it" : "-i",
-                                "db-" + node,
+                                member_container(node),
                                 "mariadb",
                                 "--user=root",
                                 "--default-character-set=utf8mb4"};
@@ -78,25 +83,23 @@ std::vector<std::string> sql_argv(const std::string& node, bool prompt) {
 
 Result<std::vector<Machine>> find_machines(const ClusterContext& context) {
   if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
-  const auto provider = make_provider(context, ClusterId{});
-  auto machines = provider->describe();
-  if (!machines) return std::move(machines).error();
-  std::erase_if(*machines,
-                [&](const Machine& machine) { return !context.node(machine.node.value); });
-  return machines;
+  const auto provider = make_provider(context);
+  if (!provider) return provider.error();
+  return (*provider)->describe(context.roster);
 }
 
 Result<Machine> find_machine(const ClusterContext& context, const std::string& node) {
-  if (auto known = context.node(node); !known) return std::move(known).error();
+  const auto known = context.node(node);
+  if (!known) return known.error();
   auto machines = find_machines(context);
   if (!machines) return std::move(machines).error();
-  const auto found = std::ranges::find(*machines, NodeId(node), &Machine::node);
+  const auto found = std::ranges::find(*machines, known->name, &Machine::node);
   if (found == machines->end()) {
     return Error{Code::Unavailable, node + " has no machine yet; run `skep up` to create it"};
   }
   if (!found->running) {
     return Error{Code::Unavailable, node + " is powered off" +
-                                        (context.config.provider == ProviderKind::Local
+                                        (context.config.capabilities.on_this_computer
                                              ? "; run `skep local start " + node + "`"
                                              : "")};
   }

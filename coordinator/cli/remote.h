@@ -31,11 +31,14 @@ std::vector<std::string> with_container_check(const std::string& node, const std
                                               ContainerCheck check,
                                               const std::vector<std::string>& argv);
 
+/// Returns the name of the MariaDB container for a node name or a machine name.
+std::string member_container(const std::string& node);
+
 /// Returns the command that runs the MariaDB client in the container of `node`. It forces UTF-8,
 /// because with the client's default of latin1 the input would be encoded twice.
 std::vector<std::string> sql_argv(const std::string& node, bool prompt);
 
-/// Asks the provider for the machines of the nodes in skep.yaml. Needs no lock.
+/// Asks the provider for the machines in the roster. Needs no lock.
 Result<std::vector<Machine>> find_machines(const ClusterContext& context);
 
 /// Returns the machine of `node`.

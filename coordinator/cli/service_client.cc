@@ -24,7 +24,7 @@ Tick tick() {
 }
 
 Result<RequestProgress> request_progress(const ClusterContext& context,
-                                           std::uint64_t request_number) {
+                                         std::uint64_t request_number) {
   auto response =
       call_coordinator(context.state_dir, ProgressRequest{request_number}, kControlTimeout);
   if (!response) return std::move(response).error();
@@ -39,14 +39,15 @@ bool is_transient(const Error& error) {
 }  // namespace
 
 Result<Submission> submit_to_service(const ClusterContext& context, const Request& request) {
-  ChangeRequest change{.request = request, .approved_orders = context.approved_orders};
-  if (request.kind == RunKind::Up && request.resume.empty())
+  ChangeRequest change{.request = request};
+  if ((request.kind == RunKind::Up && request.resume.empty()) || replaces_machines(request))
     change.config_sha256 = sha256(context.text);
   auto response = call_coordinator(context.state_dir, change, kControlTimeout);
   // No service is listening. The caller finds out from the lock whether another command is running.
   if (!response && response.error().code == Code::Unavailable) return Submission{};
   if (!response) return std::move(response).error();
-  Submission submission{.request_number = static_cast<std::uint64_t>(json_int(*response, "number"))};
+  Submission submission{.request_number =
+                            static_cast<std::uint64_t>(json_int(*response, "number"))};
   if (!json_at(*response, "held").is_null())
     submission.holder = decode_holder(json_at(*response, "held"));
   if (!json_at(*response, "failed").is_null())
@@ -57,7 +58,7 @@ Result<Submission> submit_to_service(const ClusterContext& context, const Reques
 }
 
 Result<ChangeResult> follow_request(const Invocation& invocation, const ClusterContext& context,
-                                      std::uint64_t request_number, RunKind kind) {
+                                    std::uint64_t request_number, RunKind kind) {
   catch_interrupts();
   ProgressDisplay display(invocation, kind);
   bool interrupt_sent = false;
@@ -65,14 +66,17 @@ Result<ChangeResult> follow_request(const Invocation& invocation, const ClusterC
   for (;;) {
     if (interrupted() && !interrupt_sent) {
       display.clear();
-      print_stderr("skep: cancelling `skep " + invocation.command +
-                   "`. Each node finishes its current step, and the service keeps monitoring.\n");
+      if (kind != RunKind::Operate) {
+        print_stderr("skep: cancelling `skep " + invocation.command +
+                     "`. Each node finishes its current step, and the service keeps monitoring.\n");
+      }
       interrupt_sent =
           call_coordinator(context.state_dir, InterruptRequest{request_number}, kControlTimeout)
               .has_value();
     }
     auto progress = request_progress(context, request_number);
-    if (!progress && !is_transient(progress.error())) return std::move(progress).error();
+    if (!progress && !is_transient(progress.error()))
+      return std::move(progress).error().within("cannot follow the progress, which is saved");
     if (!progress && tick() - last_response > kServiceTimeout) {
       return Error{Code::Unavailable, "the service stopped responding; it will resume `skep " +
                                           invocation.command + "` when it is restarted"};
@@ -91,6 +95,19 @@ Result<ChangeResult> follow_request(const Invocation& invocation, const ClusterC
     }
     std::this_thread::sleep_for(kLoopInterval);
   }
+}
+
+Result<void> take_over_operation(const ClusterContext& context, OperationId operation) {
+  for (const Tick deadline = tick() + kServiceTimeout; tick() < deadline;) {
+    const auto response =
+        call_coordinator(context.state_dir, HandOverRequest{operation}, kControlTimeout);
+    if (!response && !is_transient(response.error())) return response.error();
+    const bool ended =
+        response ? !json_bool(*response, "following") : response.error().code == Code::Unavailable;
+    if (ended) return {};
+    std::this_thread::sleep_for(kLoopInterval);
+  }
+  return coordinator_timeout_error();
 }
 
 }  // namespace skep::coordinator

@@ -8,7 +8,6 @@
 #include "common/files.h"
 #include "common/reason.h"
 #include "coordinator/model/cluster_state.h"
-#include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {
 namespace {
@@ -108,16 +107,6 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
 Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& context) {
   if (has_ledger(context) || has_lost_ledger(context)) return open_ledger(context);
   return make_memory_ledger();
-}
-
-Result<FactUpdates> forget_machines(const ClusterContext& context, const Ledger& ledger,
-                                    std::span<const NodeId> nodes) {
-  // A new machine will have a different host key.
-  for (const NodeId& node : nodes) {
-    auto removed = remove_file(install::known_hosts_path(context.state_dir, node));
-    if (!removed) return std::move(removed).error();
-  }
-  return machine_removal_updates(ledger, nodes);
 }
 
 }  // namespace skep::coordinator

@@ -3,9 +3,7 @@
 
 #pragma once
 
-#include <map>
 #include <memory>
-#include <span>
 #include <string>
 
 #include "common/result.h"
@@ -45,10 +43,5 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context);
 
 /// Like open_ledger(), but returns an empty in-memory ledger instead of creating a file.
 Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& context);
-
-/// Deletes the pinned host keys of `nodes`, whose machines are gone. Returns the ledger changes
-/// that forget those machines, for the caller to commit in one transaction. Idempotent.
-Result<FactUpdates> forget_machines(const ClusterContext& context, const Ledger& ledger,
-                                    std::span<const NodeId> nodes);
 
 }  // namespace skep::coordinator

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -33,6 +34,32 @@ CertificateSigned sign_certificate(CertificateAuthority* ca, const SignCertifica
   const Utc expires_at = certificate ? certificate_expiry(*certificate) : Utc{};
   return {effect.node, effect.request, std::move(certificate), expires_at};
 }
+
+/// Performs the effects that block, and therefore run on a worker thread.
+struct BlockingCall {
+  Provider& provider;
+  Installer& installer;
+
+  Event operator()(const PrepareEnvironment&) const {
+    return EnvironmentPrepared{provider.prepare()};
+  }
+  Event operator()(const DescribeMachines& effect) const {
+    return MachinesDescribed{provider.describe(effect.nodes)};
+  }
+  Event operator()(const OrderMachine& effect) const {
+    return MachineOrdered{effect.node.name, provider.order(effect.node, effect.approval)};
+  }
+  Event operator()(const DestroyMachine& effect) const {
+    return MachineDestroyed{effect.node, provider.destroy(effect.node, effect.machine_id)};
+  }
+  Event operator()(const CheckSsh& effect) const {
+    return SshChecked{effect.machine.node, installer.check_reachable(effect.machine)};
+  }
+  Event operator()(const InstallAgent& effect) const {
+    return AgentInstalled{effect.machine.node,
+                          installer.install(effect.machine, effect.enrollment)};
+  }
+};
 
 }  // namespace
 
@@ -84,44 +111,16 @@ Result<void> EventLoop::dispatch(std::span<const Event> events) {
 Result<void> EventLoop::execute(const Action& action) {
   struct Executor {
     EventLoop& loop;
-    Result<void> operator()(const PrepareEnvironment&) const {
-      Provider& provider = loop.dependencies_.provider;
-      loop.workers_.submit(
-          [&provider]() -> Event { return EnvironmentPrepared{provider.prepare()}; });
-      return {};
-    }
     Result<void> operator()(const Listen& effect) const {
       loop.pending_listen_ = effect;
       loop.listen_requested_at_ = loop.clock_.now().tick;
       loop.listen();
       return {};
     }
-    Result<void> operator()(const DescribeMachines&) const {
-      Provider& provider = loop.dependencies_.provider;
-      loop.workers_.submit(
-          [&provider]() -> Event { return MachinesDescribed{provider.describe()}; });
-      return {};
-    }
-    Result<void> operator()(const OrderMachine& effect) const {
-      Provider& provider = loop.dependencies_.provider;
-      loop.workers_.submit([&provider, node = effect.node]() -> Event {
-        return MachineOrdered{node, provider.order(node)};
-      });
-      return {};
-    }
-    Result<void> operator()(const CheckSsh& effect) const {
-      Installer& installer = loop.dependencies_.installer;
-      loop.workers_.submit([&installer, machine = effect.machine]() -> Event {
-        return SshChecked{machine.node, installer.check_reachable(machine)};
-      });
-      return {};
-    }
-    Result<void> operator()(const InstallAgent& effect) const {
-      Installer& installer = loop.dependencies_.installer;
-      loop.workers_.submit([&installer, install = effect]() -> Event {
-        return AgentInstalled{install.machine.node,
-                              installer.install(install.machine, install.enrollment)};
-      });
+    Result<void> operator()(const ForgetMachine& effect) const {
+      loop.agent_keys_.erase(effect.node);
+      loop.relays_.erase(effect.node);
+      if (loop.router_) loop.router_->revoke(effect.node);
       return {};
     }
     Result<void> operator()(const AuthorizeAgent& effect) const {
@@ -149,7 +148,17 @@ Result<void> EventLoop::execute(const Action& action) {
     }
     Result<void> operator()(const Finish&) const { return {}; }
   };
-  return std::visit(Executor{*this}, action);
+  return std::visit(
+      [this]<typename Effect>(const Effect& effect) -> Result<void> {
+        if constexpr (std::is_invocable_v<BlockingCall, Effect>) {
+          const BlockingCall call{dependencies_.provider, dependencies_.installer};
+          workers_.submit([call, effect] { return call(effect); });
+          return {};
+        } else {
+          return Executor{*this}(effect);
+        }
+      },
+      action);
 }
 
 void EventLoop::listen() {

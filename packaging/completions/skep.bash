@@ -17,8 +17,10 @@ _skep() {
       --) return ;;
       -c|-o) i=$((i + 1)) ;;
       -*) ;;
-      local) command=local; [ $((i + 1)) -lt "$COMP_CWORD" ] && command="local ${COMP_WORDS[i + 1]}"; break ;;
-      disk) command=disk; [ $((i + 1)) -lt "$COMP_CWORD" ] && command="disk ${COMP_WORDS[i + 1]}"; break ;;
+      local|disk|operation)
+        command=$word
+        [ $((i + 1)) -lt "$COMP_CWORD" ] && command+=" ${COMP_WORDS[i + 1]}"
+        break ;;
       *) command=$word; break ;;
     esac
   done
@@ -33,7 +35,7 @@ _skep() {
   esac
   local choices
   case $command in
-    '') choices="init check plan up status why verify events logs diagnose env recover replace pause resume down cancel settle orphans serve state adopt ssh sql disk local --version $global" ;;
+    '') choices="init check plan up status why verify events logs diagnose env recover restart replace operation pause resume down cancel settle orphans serve state adopt ssh sql disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
     plan) choices="--exit-code $global" ;;
     status) choices="--watch --exit-code $global" ;;
@@ -42,14 +44,16 @@ _skep() {
     logs) choices="$(_skep_nodes) --container -n -f $global" ;;
     ssh) choices="$(_skep_nodes) -- $global" ;;
     sql) choices="$(_skep_nodes) -e $global" ;;
-    up) choices="--until --order --lose-after $global" ;;
+    up) choices="--until --order --lose-after --confirm --have-backup $global" ;;
     recover) choices="--missing --assume-off --lose-after --dry-run $global" ;;
     pause|resume) choices="$(_skep_nodes) --all $global" ;;
     serve) choices="--install $global" ;;
     state) choices='export import' ;;
     adopt) choices="--confirm $global" ;;
     cancel) choices="$(_skep_nodes) --surplus --confirm $global" ;;
-    replace) choices="$(_skep_nodes) --order --lose-after --confirm $global" ;;
+    restart) choices="$(_skep_nodes) --reboot --update-packages $global" ;;
+    operation) choices='list show resume abort' ;;
+    replace) choices="$(_skep_nodes) --all --with --order --lose-after --confirm $global" ;;
     settle) choices="$(_skep_nodes) --confirm $global" ;;
     orphans) choices="--cancel --confirm $global" ;;
     down) choices="--purge --wipe-data $global" ;;

@@ -8,7 +8,7 @@ tests:
         values: '1x4 0x20'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '0x24'
-      - series: 'skep_operation_in_progress{cluster="vega"}'
+      - series: 'skep_request_in_progress{cluster="vega"}'
         values: '0x24'
     alert_rule_test:
       - {eval_time: 1m, alertname: SkepClusterNotServing, exp_alerts: []}
@@ -25,7 +25,7 @@ tests:
         values: '0x24'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '1x24'
-      - series: 'skep_operation_in_progress{cluster="vega"}'
+      - series: 'skep_request_in_progress{cluster="vega"}'
         values: '0x24'
     alert_rule_test:
       - {eval_time: 5m, alertname: SkepClusterNotServing, exp_alerts: []}
@@ -35,7 +35,7 @@ tests:
         values: '0x60'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '0x60'
-      - series: 'skep_operation_in_progress{cluster="vega"}'
+      - series: 'skep_request_in_progress{cluster="vega"}'
         values: '1x60'
     alert_rule_test:
       - {eval_time: 9m, alertname: SkepClusterProlongedOutage, exp_alerts: []}
@@ -66,7 +66,7 @@ tests:
         values: '0x24'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '0x24'
-      - series: 'skep_operation_in_progress{cluster="vega"}'
+      - series: 'skep_request_in_progress{cluster="vega"}'
         values: '0x24'
       - series: 'skep_node_state{cluster="vega",node="sw1",state="paused"}'
         values: '1x24'

@@ -27,14 +27,15 @@ groups:
       - alert: SkepClusterNotServing
         expr: >-
           skep_cluster_serving == 0 and on (cluster) skep_cluster_down == 0
-          and on (cluster) skep_operation_in_progress == 0
+          and on (cluster) skep_request_in_progress == 0
           unless on (cluster) min by (cluster) (skep_node_state{state="paused"}) == 1
+          unless on (cluster) min by (cluster) (skep_node_maintenance) == 1
         for: 15s
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.cluster }} is not serving"
           fix: "skep status; skep recover --dry-run"
-      # Also fires during an operation, which may be unattended. Only `down` should take this long.
+      # Also fires during a request, which may be unattended. Only `down` should take this long.
       - alert: SkepClusterProlongedOutage
         expr: >-
           skep_cluster_serving == 0 and on (cluster) skep_cluster_down == 0
@@ -48,7 +49,7 @@ groups:
         expr: >-
           skep_condition{severity="critical"} == 1
           and on (cluster) skep_cluster_converged == 1
-          and on (cluster) skep_operation_in_progress == 0
+          and on (cluster) skep_request_in_progress == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -56,7 +57,9 @@ groups:
             {{ $labels.cluster }} is serving but has a critical condition: {{ $labels.reason }}
           fix: "skep status"
       - alert: SkepNodeLost
-        expr: skep_node_state{state="lost"} == 1 and on (cluster) skep_cluster_down == 0
+        expr: >-
+          skep_node_state{state="lost"} == 1 and on (cluster) skep_cluster_down == 0
+          unless on (cluster, node) skep_node_maintenance == 1
         for: 30s
         labels: {severity: warning}
         annotations:
@@ -74,12 +77,20 @@ groups:
           skep_node_serving == 0
           and on (cluster, node) skep_node_state{state="paused"} == 0
           and on (cluster) skep_cluster_down == 0
-          and on (cluster) skep_operation_in_progress == 0
+          and on (cluster) skep_request_in_progress == 0
+          unless on (cluster, node) skep_node_maintenance == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} has not been serving for 5 minutes"
           fix: "skep why {{ $labels.node }}"
+      - alert: SkepOperationBlocked
+        expr: skep_operation_blocked == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "An operation on {{ $labels.cluster }} is blocked"
+          fix: "skep operation show"
       - alert: SkepVolumeAlmostFull
         expr: skep_node_disk_used_percent > 85
         for: 10m

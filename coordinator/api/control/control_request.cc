@@ -24,6 +24,12 @@ void fields(M& m, F&& f) {
   f("confirmed_off", m.assume_off);
   f("pause", m.pause);
   f("resume", m.resume);
+  f("operation", m.operation);
+  f("abort_operation", m.abort_operation);
+  f("token", m.token);
+  f("approved_orders", m.approved_orders);
+  f("confirmed_removals", m.confirmed_removals);
+  f("backup_confirmed", m.backup_confirmed);
 }
 
 namespace {
@@ -32,40 +38,36 @@ struct RunKindName {
   RunKind kind;
   std::string_view name;
 };
-/// The operations that a client may request.
+/// The kinds of run that a client may request.
 constexpr std::array kRunKindNames{
     RunKindName{RunKind::Up, "up"}, RunKindName{RunKind::Down, "down"},
-    RunKindName{RunKind::Recover, "recover"}, RunKindName{RunKind::Pause, "pause"}};
+    RunKindName{RunKind::Recover, "recover"}, RunKindName{RunKind::Pause, "pause"},
+    RunKindName{RunKind::Operate, "operate"}};
 
-Json operation_to_json(const ChangeRequest& operation) {
-  const auto* entry =
-      std::ranges::find(kRunKindNames, operation.request.kind, &RunKindName::kind);
-  Json document = encode_json(operation.request);
-  document["operation"] = entry == kRunKindNames.end() ? std::string_view{} : entry->name;
-  document["approved_orders"] = encode_json(operation.approved_orders);
-  document["config_sha256"] = operation.config_sha256;
+Json change_to_json(const ChangeRequest& change) {
+  const auto* entry = std::ranges::find(kRunKindNames, change.request.kind, &RunKindName::kind);
+  Json document = encode_json(change.request);
+  document["kind"] = entry == kRunKindNames.end() ? std::string_view{} : entry->name;
+  document["config_sha256"] = change.config_sha256;
   return document;
 }
 
-Result<ChangeRequest> operation_from_json(const Json& document) {
+Result<ChangeRequest> change_from_json(const Json& document) {
   const auto* entry =
-      std::ranges::find(kRunKindNames, json_string(document, "operation"), &RunKindName::name);
+      std::ranges::find(kRunKindNames, json_string(document, "kind"), &RunKindName::name);
   if (entry == kRunKindNames.end() || !document.contains("until")) {
-    return Error{Code::Invalid, "the request must name a known operation and a target stage"};
+    return Error{Code::Invalid, "the request must name a known kind and a target stage"};
   }
   auto request = decode_json<Request>(document);
   if (!request) return std::move(request).error();
   request->kind = entry->kind;
-  // Anything other than a map from node names to order digests approves no order.
-  const auto approved = decode_json<softlayer::OrderApproval>(json_at(document, "approved_orders"));
   return ChangeRequest{.request = std::move(*request),
-                          .approved_orders = approved.value_or(softlayer::OrderApproval{}),
-                          .config_sha256 = json_string(document, "config_sha256")};
+                       .config_sha256 = json_string(document, "config_sha256")};
 }
 
-Result<std::uint64_t> operation_number(const Json& document) {
+Result<std::uint64_t> parse_request_number(const Json& document) {
   const std::int64_t number = json_int(document, "number");
-  if (number < 1) return Error{Code::Invalid, "the operation number must be positive"};
+  if (number < 1) return Error{Code::Invalid, "the request number must be positive"};
   return static_cast<std::uint64_t>(number);
 }
 
@@ -79,13 +81,16 @@ std::string encode(const ControlRequest& control_request) {
       return {{"method", "events"}, {"node", request.node.value}, {"last", request.last}};
     }
     Json operator()(const ChangeRequest& request) const {
-      return {{"method", "change"}, {"request", operation_to_json(request)}};
+      return {{"method", "change"}, {"request", change_to_json(request)}};
     }
     Json operator()(const ProgressRequest& request) const {
       return {{"method", "progress"}, {"number", request.number}};
     }
     Json operator()(const InterruptRequest& request) const {
       return {{"method", "interrupt"}, {"number", request.number}};
+    }
+    Json operator()(const HandOverRequest& request) const {
+      return {{"method", "hand_over"}, {"operation", request.operation}};
     }
   };
   return dump_json(std::visit(Encode{}, control_request));
@@ -99,18 +104,23 @@ Result<ControlRequest> decode_control_request(std::string_view line) {
   const std::string method = json_string(*document, "method");
   if (method == "view") return ViewRequest{};
   if (method == "yield") return YieldRequest{};
+  if (method == "hand_over") {
+    const std::int64_t id = json_int(*document, "operation");
+    if (id < 1) return Error{Code::Invalid, "the operation ID must be positive"};
+    return HandOverRequest{static_cast<OperationId>(id)};
+  }
   if (method == "events") {
     const auto last = std::clamp<std::int64_t>(json_int(*document, "last"), 1,
                                                static_cast<std::int64_t>(kMaxEventsPerResponse));
     return EventsRequest{NodeId(json_string(*document, "node")), static_cast<std::size_t>(last)};
   }
   if (method == "change") {
-    auto operation = operation_from_json(json_at(*document, "request"));
-    if (!operation) return std::move(operation).error();
-    return std::move(*operation);
+    auto change = change_from_json(json_at(*document, "request"));
+    if (!change) return std::move(change).error();
+    return std::move(*change);
   }
   if (method == "progress" || method == "interrupt") {
-    auto number = operation_number(*document);
+    auto number = parse_request_number(*document);
     if (!number) return std::move(number).error();
     if (method == "progress") return ProgressRequest{*number};
     return InterruptRequest{*number};
@@ -118,14 +128,14 @@ Result<ControlRequest> decode_control_request(std::string_view line) {
   return Error{Code::NotFound, "unknown method: " + method};
 }
 
-std::string encode_change_request(const ChangeRequest& operation) {
-  return dump_json(operation_to_json(operation));
+std::string encode_change_request(const ChangeRequest& change) {
+  return dump_json(change_to_json(change));
 }
 
 Result<ChangeRequest> decode_change_request(std::string_view text) {
   auto document = parse_json(text);
   if (!document) return std::move(document).error();
-  return operation_from_json(*document);
+  return change_from_json(*document);
 }
 
 }  // namespace skep::coordinator

@@ -12,7 +12,6 @@
 #include "common/ids.h"
 #include "common/result.h"
 #include "coordinator/model/request.h"
-#include "coordinator/providers/softlayer/approval.h"
 
 namespace skep::coordinator {
 
@@ -32,26 +31,29 @@ struct EventsRequest {
 };
 /// Asks the service (`skep serve`) to execute a command on the client's behalf.
 struct ChangeRequest {
-  Request request;  // The kind must be Up, Down, Recover or Pause.
-  /// For Up: the billable SoftLayer machines that the operator agreed to. No others are ordered.
-  softlayer::OrderApproval approved_orders;
-  /// For Up: the SHA-256 of skep.yaml as the client read it, or empty to skip the comparison.
+  Request request;  // The kind must be Up, Down, Recover, Pause or Operate.
+  /// The SHA-256 of skep.yaml as the client read it, or empty to skip the comparison.
   std::string config_sha256;
   bool operator==(const ChangeRequest&) const = default;
 };
-/// Asks the service for the status or the outcome of operation `number`.
+/// Asks the service for the status or the outcome of request `number`.
 struct ProgressRequest {
   std::uint64_t number = 0;
   bool operator==(const ProgressRequest&) const = default;
 };
-/// Asks the service to stop operation `number`.
+/// Asks the service to stop request `number`.
 struct InterruptRequest {
   std::uint64_t number = 0;
   bool operator==(const InterruptRequest&) const = default;
 };
+/// Asks the run that is following an operation to end, so that the sender can abort the operation.
+struct HandOverRequest {
+  OperationId operation = 0;
+  bool operator==(const HandOverRequest&) const = default;
+};
 
 using ControlRequest = std::variant<ViewRequest, YieldRequest, EventsRequest, ChangeRequest,
-                                    ProgressRequest, InterruptRequest>;
+                                    ProgressRequest, InterruptRequest, HandOverRequest>;
 
 /// Returns one line of JSON, without a newline.
 std::string encode(const ControlRequest& control_request);
@@ -60,9 +62,9 @@ std::string encode(const ControlRequest& control_request);
 /// method is unknown. The error message is meant for the client.
 Result<ControlRequest> decode_control_request(std::string_view line);
 
-/// Convert an operation to and from the JSON that the ledger stores. Decoding fails with
+/// Convert a request to and from the JSON that the ledger stores. Decoding fails with
 /// Code::Invalid if `text` is malformed.
-std::string encode_change_request(const ChangeRequest& operation);
+std::string encode_change_request(const ChangeRequest& change);
 Result<ChangeRequest> decode_change_request(std::string_view text);
 
 }  // namespace skep::coordinator

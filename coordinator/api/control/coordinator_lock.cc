@@ -11,6 +11,7 @@
 #include "coordinator/api/control/view_codec.h"
 #include "coordinator/model/event_json.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
@@ -32,6 +33,11 @@ bool is_view_settled(const View& view) {
 }
 
 std::string describe_activity(const View& view) {
+  if (const OperationView* operation = current_operation(view);
+      operation && !operation->suspended) {
+    return "operation " + std::to_string(operation->id) + " (" + operation->title +
+           "); see `skep operation show`";
+  }
   const NodeView* slowest = nullptr;
   for (const NodeView& node : view.nodes) {
     if (node.activity.empty() || node.gate) continue;
@@ -112,6 +118,11 @@ Result<CoordinatorLock> CoordinatorLock::acquire_for_reading(const std::string& 
   return CoordinatorLock(std::nullopt, std::move(*hosting), std::move(*server));
 }
 
+void CoordinatorLock::publish(const View& view) {
+  view_ = view;
+  if (view.followed_operation != hand_over_) hand_over_ = 0;
+}
+
 void CoordinatorLock::pump(Tick now) {
   if (change_lock_ && view_ && !request_handler_)
     change_lock_->set_activity(describe_activity(*view_), now);
@@ -124,6 +135,11 @@ std::optional<Json> CoordinatorLock::handle(const ControlRequest& request, const
   if (std::holds_alternative<YieldRequest>(request)) {
     yield_requested_ = !change_lock_;
     return Json{{"yielding", yield_requested_}};
+  }
+  if (const auto* hand_over = std::get_if<HandOverRequest>(&request)) {
+    const bool following = view_ && view_->followed_operation == hand_over->operation;
+    if (following) hand_over_ = hand_over->operation;
+    return Json{{"following", following}};
   }
   if (std::holds_alternative<ViewRequest>(request)) {
     if (!view_ || !is_view_settled(*view_)) return std::nullopt;

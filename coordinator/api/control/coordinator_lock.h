@@ -37,7 +37,7 @@ class CoordinatorLock {
 
   /// Set the status snapshot and the database from which clients' requests for the status and the
   /// event log are answered. `ledger` must outlive this object.
-  void publish(const View& view) { view_ = view; }
+  void publish(const View& view);
   void publish(const Ledger& ledger) { ledger_ = &ledger; }
 
   /// Handles the requests that only a service accepts. Its captures must stay valid while it is
@@ -51,6 +51,8 @@ class CoordinatorLock {
   int descriptor() const { return server_->descriptor(); }
   /// Returns true if the lock was acquired for reading and another command now needs it.
   bool yield_requested() const { return yield_requested_; }
+  /// Returns true if another command wants to abort the operation that the current run follows.
+  bool hand_over_requested() const { return hand_over_ != 0; }
 
  private:
   CoordinatorLock(std::optional<ChangeLock> change, FileLock hosting,
@@ -69,13 +71,15 @@ class CoordinatorLock {
   const Ledger* ledger_ = nullptr;
   RequestHandler request_handler_;
   bool yield_requested_ = false;
+  OperationId hand_over_ = 0;
 };
 
 /// Returns true if the status in `view` was taken after agents had time to connect. An earlier
 /// status would show healthy nodes as lost.
 bool is_view_settled(const View& view);
 
-/// Describes what the least advanced working node is doing ("sw3, packages"), or returns "".
+/// Describes the current operation, or else what the least advanced working node is doing
+/// ("sw3, packages"). Returns "" if there is neither.
 std::string describe_activity(const View& view);
 
 }  // namespace skep::coordinator

@@ -63,7 +63,7 @@ void add_cluster_gauges(GaugeWriter& gauges, const View& view, Utc now) {
   gauges.declare("skep_cluster_down",
                  "1 if the cluster was stopped with `skep down` or never bootstrapped.");
   gauges.flag(view.down || view.state_uuid.empty());
-  gauges.declare("skep_cluster_nodes", "Number of nodes in skep.yaml.");
+  gauges.declare("skep_cluster_nodes", "Number of machines in the cluster.");
   gauges.value(static_cast<double>(view.nodes.size()));
   gauges.declare("skep_view_age_seconds", "Age of the status that these metrics are based on.");
   gauges.value(as_seconds(std::max(now - view.at, Duration{0})));
@@ -157,6 +157,33 @@ void add_node_gauges(GaugeWriter& gauges, const View& view) {
   }
 }
 
+void add_operation_gauges(GaugeWriter& gauges, const View& view) {
+  const OperationView* operation = current_operation(view);
+  gauges.declare("skep_operation_in_progress", "1 while an operation is unfinished.");
+  gauges.flag(operation != nullptr);
+  gauges.declare("skep_operation_blocked", "1 if the current operation cannot continue.");
+  gauges.flag(operation != nullptr && operation->state == OperationState::Blocked);
+  gauges.per_node(view, "skep_node_maintenance", "1 while an operation works on the node.",
+                  [](const NodeView& node) { return as_gauge(node.in_maintenance); });
+  if (operation == nullptr) return;
+  gauges.declare("skep_operation_duration_seconds", "Time since the current operation started.");
+  gauges.value(as_seconds(operation->duration), {{"kind", operation->kind}});
+}
+
+void add_transfer_gauges(GaugeWriter& gauges, const View& view) {
+  using Number = std::optional<double>;
+  gauges.per_node(view, "skep_transfer_copied_bytes", "Data received in the current SST.",
+                  [](const NodeView& node) -> Number {
+                    if (!node.transfer) return std::nullopt;
+                    return static_cast<double>(node.transfer->copied.count);
+                  });
+  gauges.per_node(view, "skep_transfer_size_bytes", "Estimated size of the current SST.",
+                  [](const NodeView& node) -> Number {
+                    if (!node.transfer || !node.transfer->total) return std::nullopt;
+                    return static_cast<double>(node.transfer->total->count);
+                  });
+}
+
 }  // namespace
 
 std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service,
@@ -167,12 +194,14 @@ std::string render_metrics(const std::optional<View>& view, const ServiceMetrics
   if (!view) return gauges.serialize();
   gauges.declare("skep_alerts_firing", "Number of alerts that have fired and are not resolved.");
   gauges.value(static_cast<double>(service.firing_alerts));
-  gauges.declare("skep_operation_in_progress",
-                 "1 while the service runs an operation such as `skep up`.");
-  gauges.flag(service.operation_in_progress);
+  gauges.declare("skep_request_in_progress",
+                 "1 while the service runs `skep up`, `down`, `recover` or `pause`.");
+  gauges.flag(service.request_in_progress);
   add_cluster_gauges(gauges, *view, now);
   add_node_gauges(gauges, *view);
   add_galera_gauges(gauges, *view);
+  add_operation_gauges(gauges, *view);
+  add_transfer_gauges(gauges, *view);
   add_condition_gauges(gauges, *view);
   return gauges.serialize();
 }

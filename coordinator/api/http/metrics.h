@@ -13,8 +13,8 @@ namespace skep::coordinator {
 /// The state of the `skep serve` process itself.
 struct ServiceMetrics {
   std::size_t firing_alerts = 0;
-  bool operation_in_progress = false;
-  bool monitoring_failed = false;  // If true, the cluster's status dates from before the failure.
+  bool request_in_progress = false;  // A request that may disrupt any node, such as `skep up`.
+  bool monitoring_failed = false;    // If true, the cluster's status dates from before the failure.
 };
 
 /// Returns all metrics for the status snapshot `view`, or only skep_monitoring_active without one.

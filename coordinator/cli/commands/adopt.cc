@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "common/machine_name.h"
 #include "common/random.h"
 #include "common/reason.h"
 #include "coordinator/cli/change.h"
@@ -21,8 +22,6 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/pki/secrets.h"
-#include "coordinator/providers/softlayer/order.h"
-#include "coordinator/runtime/state/adopt_guests.h"
 #include "coordinator/runtime/state/rebuild.h"
 #include "coordinator/runtime/state/transfer.h"
 
@@ -40,44 +39,11 @@ Result<NodeSnapshot> fetch_snapshot(const ClusterContext& context, const Machine
   return parse_node_snapshot(machine.node, result->out);
 }
 
-/// The machines to adopt. `guests` and `key_fingerprint` are set only for SoftLayer.
-struct Inventory {
-  std::vector<Machine> machines;
-  std::vector<softlayer::CancelTarget> guests;
-  std::string key_fingerprint;  // Identifies the SSH key that Skep generated for the guests.
-};
-
-/// Finds the guests by the cluster's marker, because their IDs were lost with the ledger.
-Result<Inventory> find_guests(const ClusterContext& context) {
-  auto provider = make_softlayer(context);
-  if (!provider) return std::move(provider).error();
-  auto guests = (*provider)->canceller().find_orphans();
-  if (!guests) return std::move(guests).error();
-  Inventory inventory{
-      .machines = {}, .guests = {}, .key_fingerprint = (*provider)->generated_key_fingerprint()};
-  for (softlayer::CancelTarget& target : *guests) {
-    if (!context.node(target.node.value)) continue;
-    const auto other =
-        std::ranges::find(inventory.guests, target.node, &softlayer::CancelTarget::node);
-    if (other != inventory.guests.end()) {
-      return Error{Code::Refused,
-                   "two guests were ordered for " + target.node.value + ": " +
-                       describe(other->guest) + " and " + describe(target.guest),
-                   Reason::DuplicateMachine,
-                   {.fix = {"skep orphans  # find the unused one, then cancel it"}}};
-    }
-    inventory.machines.push_back((*provider)->to_machine(target.node, target.guest));
-    inventory.machines.back().running = target.guest.running;
-    inventory.guests.push_back(std::move(target));
-  }
-  return inventory;
-}
-
 Result<Inventory> find_inventory(const ClusterContext& context) {
-  if (context.config.provider == ProviderKind::SoftLayer) return find_guests(context);
-  auto machines = find_machines(context);
-  if (!machines) return std::move(machines).error();
-  return Inventory{.machines = std::move(*machines), .guests = {}, .key_fingerprint = ""};
+  if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
+  const auto provider = make_provider(context);
+  if (!provider) return provider.error();
+  return (*provider)->discover();
 }
 
 /// Reads all nodes in parallel. Each must respond, because any of them may have the highest term.
@@ -85,8 +51,10 @@ Result<std::vector<NodeSnapshot>> fetch_snapshots(const ClusterContext& context,
                                                   const std::vector<Machine>& machines) {
   std::string off;
   for (const NodeConfig& node : context.config.nodes) {
-    const auto found = std::ranges::find(machines, node.name, &Machine::node);
-    if (found == machines.end() || !found->running) {
+    const auto runs_node = [&](const Machine& machine) {
+      return machine.running && configured_name(machine.node) == node.name;
+    };
+    if (std::ranges::none_of(machines, runs_node)) {
       off += (off.empty() ? "" : ", ") + node.name.value;
     }
   }
@@ -146,10 +114,8 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
   }
   auto state = rebuild_state(context.config, *snapshots, SystemClock().now().utc);
   if (!state) return fail(invocation, cluster, state.error());
-  if (const auto written = adopt_guests(*state, inventory->guests, inventory->key_fingerprint);
-      !written) {
-    return fail(invocation, cluster, written.error());
-  }
+  state->facts.apply(inventory->facts);
+  state->intents.insert(state->intents.end(), inventory->intents.begin(), inventory->intents.end());
   print_stderr(adopt_text(cluster, *snapshots, unlisted_peers(context.config, *snapshots),
                           progress_style(invocation)));
   const std::string phrase = "adopt " + cluster;
@@ -167,7 +133,7 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
 /// Returns a shell script that sets the root password through stdin, to keep it out of `ps`.
 std::string password_script(const std::string& node, const std::string& password) {
   // The root accounts differ between images.
-  return "docker exec -i db-" + node +
+  return "docker exec -i " + member_container(node) +
          " mariadb --user=root --batch <<'SQL'\n"
          "ALTER USER IF EXISTS root@localhost IDENTIFIED VIA unix_socket OR mysql_native_password "
          "USING PASSWORD('" +
@@ -184,7 +150,9 @@ Result<void> set_password(const ClusterContext& context, const View& view) {
   if (!secrets) return secrets.error();
   if (!*secrets)
     return Error{Code::Corrupt, "the new root password is missing from " + context.state_dir};
-  const auto member = std::ranges::find(view.nodes, protocol::Stage::Serving, &NodeView::stage);
+  const auto member = std::ranges::find_if(view.nodes, [](const NodeView& node) {
+    return node.stage == protocol::Stage::Serving && !node.arbitrator;
+  });
   if (member == view.nodes.end())
     return Error{Code::Unavailable, "cannot change the root password: no member is serving"};
   const auto machine = find_machine(context, member->name.value);

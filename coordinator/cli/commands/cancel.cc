@@ -1,4 +1,4 @@
-// skep cancel: cancels SoftLayer virtual servers.
+// skep cancel: takes billed virtual servers out of the cluster and cancels them.
 
 #include <algorithm>
 
@@ -7,9 +7,8 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/purchase.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/policy/removal.h"
@@ -17,71 +16,94 @@
 namespace skep::coordinator {
 namespace {
 
-using softlayer::CancelTarget;
-
-/// Returns the named nodes, or all that have a guest. They need not be in skep.yaml any more.
+/// Returns the machines of the named nodes, or all that have a guest.
 Result<std::vector<NodeId>> nodes_to_cancel(const CancelOptions& options,
                                             const ClusterContext& context,
-                                            SoftLayerProvider& provider) {
-  const std::vector<NodeId> purchased = provider.purchased_nodes();
-  if (options.nodes.empty()) return purchased;
+                                            const BillingAccount& account) {
+  if (options.nodes.empty()) return account.purchased_nodes();
   std::vector<NodeId> nodes;
   for (const std::string& name : options.nodes) {
-    const NodeId node(name);
-    const bool known = std::ranges::find(purchased, node) != purchased.end();
-    if (auto named = context.node(name); !named && !known) return std::move(named).error();
-    nodes.push_back(node);
+    const auto node = context.node(name);
+    if (!node) return node.error();
+    if (std::ranges::count(nodes, node->name) == 0) nodes.push_back(node->name);
   }
   return nodes;
 }
 
-/// With the wrong credentials, Skep would forget a running guest and then order a duplicate.
-std::optional<int> refuse_if_wrong_account(const Invocation& invocation,
-                                           const ClusterContext& context,
-                                           const std::vector<CancelTarget>& targets) {
-  if (std::ranges::none_of(targets, &CancelTarget::gone)) return std::nullopt;
-  const auto view = read_view(context);
-  if (!view) return fail(invocation, context.config.cluster, view.error());
-  const auto blocker = check_account(*view, targets);
-  if (!blocker) return std::nullopt;
-  return refuse(invocation, context.config.cluster, blocker->reason,
-                blocker->message + "; nothing was cancelled", blocker->fix);
+/// Finds obstacles before the prompt. The operation checks again before it destroys anything.
+std::optional<RemovalRefusal> check_cancellation(const View& view, const RemoveParams& removal) {
+  if (removal.whole_cluster || view.state_uuid.empty()) return std::nullopt;
+  for (const NodeView& node : view.nodes) {
+    // A node that has not reported may never have been used, which the view does not show.
+    if (!node.health || std::ranges::count(removal.nodes, node.name) == 0) continue;
+    const bool enrolled = node.health || node.condition == NodeCondition::Lost;
+    if (!enrolled || view.state_uuid.empty()) continue;  // It has no data.
+    if (auto refusal = check_retirement(view, node)) return refusal;
+  }
+  return std::nullopt;
 }
 
-/// Refuses if the remaining nodes could lose transactions or quorum, and returns the exit status.
-std::optional<int> refuse_if_unsafe(const Invocation& invocation, const ClusterContext& context,
-                                    const std::vector<CancelTarget>& targets) {
+/// Returns the removal that an interrupted command left unfinished, if it covers `wanted`. It may
+/// name more nodes, whose guests it has already cancelled.
+const RemoveParams* unfinished_removal(const View& view, const RemoveParams& wanted) {
+  if (view.operations.empty() || is_final(view.operations.back().state)) return nullptr;
+  const auto* removal = std::get_if<RemoveParams>(&view.operations.back().params);
+  if (removal == nullptr || removal->whole_cluster != wanted.whole_cluster) return nullptr;
+  const auto covered = [&](const NodeId& node) {
+    return std::ranges::count(removal->nodes, node) > 0;
+  };
+  return std::ranges::all_of(wanted.nodes, covered) ? removal : nullptr;
+}
+
+int cancel_members(const Invocation& invocation, const CancelOptions& options,
+                   const ClusterContext& context, const BillingAccount& account,
+                   const std::vector<BilledGuest>& guests) {
   const std::string& cluster = context.config.cluster;
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return fail(invocation, cluster, ledger.error());
-  if (!(*ledger)->has(fact::kStateUuid)) return std::nullopt;  // There is no data yet.
-  // During adoption, a node in use has no agent key in the ledger until its agent is reinstalled.
-  const bool adopting = (*ledger)->has(fact::kAdoptionPending);
-  std::vector<CancelTarget> in_use = targets;
-  std::erase_if(in_use, [&](const CancelTarget& target) {
-    return target.gone || (!adopting && !(*ledger)->has(fact::kAgentKey.of(target.node)));
-  });
-  if (in_use.empty()) return std::nullopt;
-  const CancelTarget& first = in_use.front();
-  if (const std::string& name = first.node.value; !context.node(name)) {
-    return refuse(invocation, cluster, Reason::UnknownNode,
-                  name + " is not in " + context.file +
-                      ", so Skep cannot check that the other nodes have all of its data; nothing "
-                      "was cancelled",
-                  {"Add " + name + " to the file again.", retry_command(invocation)});
-  }
+  RemoveParams removal{.whole_cluster = guests.size() == account.purchased_nodes().size()};
+  for (const BilledGuest& guest : guests) removal.nodes.push_back(guest.machine.node);
   const auto view = read_view(context);
   if (!view) return fail(invocation, cluster, view.error());
-  const bool excluded = (*ledger)->has(fact::kExcluded.of(first.node));
-  auto blocker = check_removal(*view, first.node, first.guest.halted || excluded);
-  if (!blocker && in_use.size() > 1) {
-    blocker = RemovalRefusal{Reason::OneRemovalAtATime,
-                             "only one node can be removed at a time",
-                             {"skep cancel " + first.node.value}};
+  if (const auto status = refuse_if_wrong_account(invocation, context, *view, removal.nodes)) {
+    return *status;
   }
-  if (!blocker) return std::nullopt;
-  return refuse(invocation, cluster, blocker->reason, blocker->message + "; nothing was cancelled",
-                blocker->fix);
+  if (const RemoveParams* unfinished = unfinished_removal(*view, removal)) {
+    return run_operation(invocation, context, {.operation = *unfinished});
+  }
+  if (const auto blocker = check_cancellation(*view, removal)) {
+    return refuse(invocation, cluster, blocker->reason,
+                  blocker->message + "; nothing was cancelled", blocker->fix);
+  }
+  if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, guests)) {
+    return *status;
+  }
+  return run_operation(invocation, context, {.operation = std::move(removal)});
+}
+
+/// Duplicates were never part of the cluster, so they need no operation.
+int cancel_duplicates(const Invocation& invocation, const CancelOptions& options,
+                      const ClusterContext& context, BillingAccount& account,
+                      const std::vector<BilledGuest>& guests) {
+  const std::string& cluster = context.config.cluster;
+  const auto acquired = acquire_lock(invocation, context);
+  if (const int* status = std::get_if<int>(&acquired)) return *status;
+  if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, guests)) {
+    return *status;
+  }
+  if (auto result = cancel_guests(account, guests); !result) {
+    return fail(invocation, cluster, result.error(), {retry_command(invocation)});
+  }
+  return print_guests_result(invocation, cluster, guests, describe_cancelled(guests.size()));
+}
+
+/// Orders that all failed can still leave something in the account, such as an SSH key.
+Result<void> clean_up_empty_account(const ClusterContext& context, Provider& provider) {
+  // A running coordinator may be about to order.
+  const auto lock = CoordinatorLock::acquire_for_reading(context.state_dir);
+  if (!lock || !provider.billing_account()->purchased_nodes().empty()) return {};
+  for (const NodeConfig& node : context.roster) {
+    if (auto destroyed = provider.destroy(node.name, ""); !destroyed) return destroyed;
+  }
+  return {};
 }
 
 }  // namespace
@@ -91,52 +113,25 @@ int run_command(const Invocation& invocation, const CancelOptions& options) {
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
-  {
-    // Report a locked cluster before prompting.
-    const auto acquired = acquire_lock(invocation, context);
-    if (const int* status = std::get_if<int>(&acquired)) return *status;
-  }
-  auto provider = make_softlayer(context);
+  const auto provider = make_billed_provider(context);
   if (!provider) return fail(invocation, cluster, provider.error());
-  const auto nodes = nodes_to_cancel(options, context, **provider);
+  BillingAccount& account = *(*provider)->billing_account();
+  const auto nodes = nodes_to_cancel(options, context, account);
   if (!nodes) return fail(invocation, cluster, nodes.error());
-  softlayer::Canceller& cancel = (*provider)->canceller();
-  const auto targets =
-      options.surplus ? cancel.find_duplicates(*nodes) : cancel.find_guests(*nodes);
-  if (!targets) return fail(invocation, cluster, targets.error());
-  if (!targets->empty()) {
-    if (const auto status = refuse_if_wrong_account(invocation, context, *targets)) return *status;
-    // Cancelling every guest leaves no cluster to protect.
-    const bool partial =
-        !options.surplus && targets->size() < (*provider)->purchased_nodes().size();
-    const auto check_safety = [&] {
-      return partial ? refuse_if_unsafe(invocation, context, *targets) : std::nullopt;
-    };
-    if (const auto status = check_safety()) return *status;
-    if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, *targets))
-      return *status;
-    // The cluster may have changed during the prompt.
-    if (const auto status = check_safety()) return *status;
+  const auto guests =
+      options.surplus ? account.find_duplicates(*nodes) : account.find_guests(*nodes);
+  if (!guests) return fail(invocation, cluster, guests.error());
+  if (!guests->empty()) {
+    return options.surplus ? cancel_duplicates(invocation, options, context, account, *guests)
+                           : cancel_members(invocation, options, context, account, *guests);
   }
-  const auto acquired = acquire_lock_for_change(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
-  if (targets->empty()) {
-    if (auto done = forget_cancelled_machines(context, **provider); !done)
-      return fail(invocation, cluster, done.error());
-    const std::string subject = options.nodes.empty() ? cluster : join_names(*nodes);
-    return print_guests_result(invocation, cluster, {},
-                               options.surplus
-                                   ? "Nothing to cancel: no duplicate guests for " + subject + "."
-                                   : "Nothing to cancel: no guests for " + subject + ".");
+  if (auto cleaned = clean_up_empty_account(context, **provider); !cleaned) {
+    return fail(invocation, cluster, cleaned.error());
   }
-  if (auto result = cancel_guests(**provider, *targets); !result) {
-    // The retry command must keep the node names, or it would cancel every guest.
-    return fail(invocation, cluster, result.error(), {retry_command(invocation)});
-  }
-  if (auto done = forget_cancelled_machines(context, **provider); !done) {
-    return fail(invocation, cluster, done.error(), {retry_command(invocation)});
-  }
-  return print_guests_result(invocation, cluster, *targets, describe_cancelled(targets->size()));
+  const std::string kind = options.surplus ? "duplicate guests" : "guests";
+  const std::string subject = options.nodes.empty() ? cluster : join_names(*nodes);
+  return print_guests_result(invocation, cluster, {},
+                             "Nothing to cancel: no " + kind + " for " + subject + ".");
 }
 
 }  // namespace skep::coordinator

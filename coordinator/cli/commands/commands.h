@@ -15,6 +15,7 @@
 
 #include "coordinator/cli/commands/limits.h"
 #include "coordinator/cli/invocation.h"
+#include "coordinator/model/operation_params.h"
 #include "protocol/stage.h"
 
 namespace skep::coordinator {
@@ -62,7 +63,7 @@ struct EventsOptions {
 int run_command(const Invocation& invocation, const EventsOptions& options);
 
 struct InitOptions {
-  std::string provider = "local";
+  std::string provider;  // Empty for the default.
   std::string cluster = "vega";
 };
 int run_command(const Invocation& invocation, const InitOptions& options);
@@ -77,23 +78,11 @@ struct LocalCutOptions {
 };
 int run_command(const Invocation& invocation, const LocalCutOptions& options);
 
-struct LocalPackageServerOptions {
-  std::string directory;
-  std::string address;
-  std::uint16_t port = 0;
-};
-int run_command(const Invocation& invocation, const LocalPackageServerOptions& options);
-
 struct LocalDestroyOptions {};
 int run_command(const Invocation& invocation, const LocalDestroyOptions& options);
 
 struct LocalListOptions {};
 int run_command(const Invocation& invocation, const LocalListOptions& options);
-
-struct LocalMachineOptions {
-  std::string directory;
-};
-int run_command(const Invocation& invocation, const LocalMachineOptions& options);
 
 struct LocalStartOptions {
   std::string node;
@@ -107,6 +96,22 @@ struct LogsOptions {
   bool follow = false;
 };
 int run_command(const Invocation& invocation, const LogsOptions& options);
+
+struct OperationAbortOptions {
+  std::optional<std::uint64_t> id;  // If set, it must be the ID of the current operation.
+};
+int run_command(const Invocation& invocation, const OperationAbortOptions& options);
+
+struct OperationListOptions {};
+int run_command(const Invocation& invocation, const OperationListOptions& options);
+
+struct OperationResumeOptions {};
+int run_command(const Invocation& invocation, const OperationResumeOptions& options);
+
+struct OperationShowOptions {
+  std::optional<std::uint64_t> id;  // The default is the current or else the last operation.
+};
+int run_command(const Invocation& invocation, const OperationShowOptions& options);
 
 struct OrphansOptions {
   bool cancel = false;
@@ -133,7 +138,8 @@ struct RecoverOptions {
 int run_command(const Invocation& invocation, const RecoverOptions& options);
 
 struct ReplaceOptions {
-  std::string node;
+  NodeSelection nodes;
+  std::vector<std::string> addresses;      // --with: the new host of each node.
   std::optional<std::int64_t> lose_after;  // Transactions after this seqno may be discarded.
   bool order = false;                      // Approves the price of new machines without a prompt.
   Confirmation confirm;
@@ -168,6 +174,12 @@ struct SshOptions {
 };
 int run_command(const Invocation& invocation, const SshOptions& options);
 
+/// For every command whose options are simply the parameters of an operation, such as `restart`.
+struct StartOperationOptions {
+  OperationParams params;
+};
+int run_command(const Invocation& invocation, const StartOperationOptions& options);
+
 struct StateExportOptions {
   std::string file;
 };
@@ -188,6 +200,8 @@ struct UpOptions {
   protocol::Stage until = protocol::Stage::Serving;
   std::optional<std::int64_t> lose_after;  // Transactions after this seqno may be discarded.
   bool order = false;                      // Approves the price of new machines without a prompt.
+  Confirmation confirm;                    // Confirms the removal of nodes.
+  bool have_backup = false;
 };
 int run_command(const Invocation& invocation, const UpOptions& options);
 
@@ -203,10 +217,11 @@ int run_command(const Invocation& invocation, const WhyOptions& options);
 using CommandOptions =
     std::variant<AdoptOptions, CancelOptions, CheckOptions, DiagnoseOptions, DiskGiveOptions,
                  DownOptions, EnvOptions, EventsOptions, InitOptions, LocalConsoleOptions,
-                 LocalCutOptions, LocalPackageServerOptions, LocalDestroyOptions, LocalListOptions,
-                 LocalMachineOptions, LocalStartOptions, LogsOptions, OrphansOptions, PauseOptions,
-                 PlanOptions, RecoverOptions, ReplaceOptions, ResumeOptions, ServeOptions,
-                 SettleOptions, SqlOptions, SshOptions, StateExportOptions, StateImportOptions,
-                 StatusOptions, UpOptions, VerifyOptions, WhyOptions>;
+                 LocalCutOptions, LocalDestroyOptions, LocalListOptions, LocalStartOptions,
+                 LogsOptions, OperationAbortOptions, OperationListOptions, OperationResumeOptions,
+                 OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions, RecoverOptions,
+                 ReplaceOptions, ResumeOptions, ServeOptions, SettleOptions, SqlOptions, SshOptions,
+                 StartOperationOptions, StateExportOptions, StateImportOptions, StatusOptions,
+                 UpOptions, VerifyOptions, WhyOptions>;
 
 }  // namespace skep::coordinator

@@ -1,17 +1,12 @@
-// skep disk give: records permission for the next `up` to erase and use a disk.
+// skep disk give: allows a node to erase and use a disk.
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "common/reason.h"
-#include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/remote.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
-#include "coordinator/policy/plan_disk.h"
 #include "coordinator/ssh/host_output.h"
 
 namespace skep::coordinator {
@@ -68,22 +63,9 @@ bool confirm_disk_grant(const DiskGiveOptions& options, const HostDisk& disk,
   if (!options.serial.empty()) return options.serial == disk_identifier(disk);
   const char* warning =
       disk.serial.empty()
-          ? "\nThis disk has no serial number, so `skep up` will use it only if it is empty."
-          : "\n`skep up` will permanently erase this disk.";
+          ? "\nThis disk has no serial number, so Skep will use it only if it is empty."
+          : "\nSkep will permanently erase this disk.";
   return prompt_for_phrase(options.node + ": " + sanitize(disk.description) + warning, phrase);
-}
-
-Result<void> record_disk_grant(const DiskGiveOptions& options, const ClusterContext& context,
-                               const HostDisk& disk) {
-  auto ledger = open_ledger(context);
-  if (!ledger) return std::move(ledger).error();
-  const NodeId node(options.node);
-  const Utc now = SystemClock().now().utc;
-  if (auto given = grant_disk(**ledger, node, disk_identifier(disk), now); !given) return given;
-  return (*ledger)->record({.at = now,
-                            .node = node,
-                            .kind = EventKind::DiskGranted,
-                            .message = "the operator approved " + disk.description});
 }
 
 }  // namespace
@@ -106,26 +88,7 @@ int run_command(const Invocation& invocation, const DiskGiveOptions& options) {
   if (!confirm_disk_grant(options, *disk, phrase)) {
     return refuse_unconfirmed(invocation, cluster, "--serial " + identifier);
   }
-  auto acquired = acquire_lock(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
-  if (auto written = record_disk_grant(options, context, *disk); !written) {
-    return fail(invocation, cluster, written.error());
-  }
-  if (invocation.json) {
-    Json document = json_envelope(invocation.command, cluster, SystemClock().now().utc);
-    document["node"] = options.node;
-    document["disk"] = disk->device;
-    document["serial"] = identifier;
-    document["size_bytes"] = disk->size.count;
-    print_json(document);
-  } else {
-    const std::string name =
-        disk->device + " (" + identifier + ", " + format_bytes(disk->size) + ") on " + options.node;
-    print("The disk is unchanged so far. The next `skep up` will " +
-          sanitize(disk->serial.empty() ? "use " + name + " if it is empty" : "erase " + name) +
-          ".\n");
-  }
-  return 0;
+  return run_operation(invocation, context, {.operation = GiveDiskParams{node->name, identifier}});
 }
 
 }  // namespace skep::coordinator

@@ -1,7 +1,9 @@
 // skep events: lists recent events from the ledger.
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/machine_name.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/render/lists.h"
@@ -9,18 +11,36 @@
 #include "coordinator/model/ledger.h"
 
 namespace skep::coordinator {
+namespace {
+
+/// A node's name selects the events of all machines that the node has had.
+Result<std::vector<LedgerEvent>> read_node_events(const ClusterContext& context, const NodeId& name,
+                                                  std::size_t last) {
+  const auto current = context.node(configured_name(name).value);
+  if (!current) return current.error();
+  if (name != configured_name(name)) return read_events(context, name, last);
+  const std::uint32_t next_generation = machine_generation(current->name) + 1;
+  std::vector<LedgerEvent> all;
+  for (NodeId machine = name; machine_generation(machine) <= next_generation;
+       machine = successor_name(machine)) {
+    const auto events = read_events(context, machine, last);
+    if (!events) return events.error();
+    all.insert(all.end(), events->begin(), events->end());
+  }
+  std::ranges::sort(all, {}, &LedgerEvent::number);
+  all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(std::min(last, all.size())));
+  return all;
+}
+
+}  // namespace
 
 int run_command(const Invocation& invocation, const EventsOptions& options) {
   auto loaded = load_context(invocation);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  if (!options.node.empty()) {
-    if (const auto known = context.node(options.node); !known) {
-      return fail(invocation, context.config.cluster, known.error());
-    }
-  }
   const std::size_t last = std::min(options.lines, kMaxEventsPerResponse);
-  const auto events = read_events(context, NodeId(options.node), last);
+  const auto events = options.node.empty() ? read_events(context, {}, last)
+                                           : read_node_events(context, NodeId(options.node), last);
   if (!events) return fail(invocation, context.config.cluster, events.error());
   if (invocation.json) {
     print_json(events_json(context.config.cluster, SystemClock().now().utc, *events));

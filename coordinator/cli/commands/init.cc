@@ -11,17 +11,15 @@
 #include "common/spawn.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/config/config.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {
 
 int run_command(const Invocation& invocation, const InitOptions& options) {
   const std::string path = invocation.config.empty() ? "skep.yaml" : invocation.config;
-  ProviderKind provider = ProviderKind::Local;
-  for (const ProviderKind kind : {ProviderKind::Hosts, ProviderKind::SoftLayer}) {
-    if (options.provider == to_string(kind)) provider = kind;
-  }
+  const ProviderType& provider =
+      options.provider.empty() ? *provider_types().front() : provider_type(options.provider);
   const std::string text = starter_config(provider, options.cluster);
   if (const ParsedConfig parsed = parse_config(path, text); !parsed.errors.empty()) {
     return fail(invocation, options.cluster, Exit::Usage, parsed.errors.front().message);
@@ -46,9 +44,7 @@ int run_command(const Invocation& invocation, const InitOptions& options) {
     print_json(json_envelope("init", options.cluster, SystemClock().now().utc, {{"file", path}}));
   } else {
     print("Created " + path + ".\n");
-    if (provider == ProviderKind::Hosts) print("Edit it to add the addresses of your hosts.\n");
-    if (provider == ProviderKind::SoftLayer)
-      print("Edit it to add your credentials, domain and datacenter.\n");
+    if (const std::string hint = provider.starter().edit_hint; !hint.empty()) print(hint + "\n");
     print(next_steps({"skep check", "skep plan", "skep up"}));
   }
   return 0;

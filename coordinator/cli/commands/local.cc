@@ -15,30 +15,35 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
-#include "coordinator/providers/local/driver.h"
-#include "coordinator/providers/local/record.h"
+#include "coordinator/providers/machine_control.h"
 #include "coordinator/store/identity.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// Checks that the provider is local and that `node`, unless empty, exists. Then calls `action`.
-int with_local_context(const Invocation& invocation, const std::string& node,
-                       const std::function<int(const ClusterContext&)>& action) {
+struct LocalTarget {
+  const ClusterContext& context;
+  MachineControl& control;
+  NodeConfig machine;  // The current machine of the node that the command names, if any.
+};
+
+/// Checks that the machines are on this computer, resolves `node` unless it is empty, and calls
+/// `action`.
+int with_local_target(const Invocation& invocation, const std::string& node,
+                      const std::function<int(const LocalTarget&)>& action) {
   auto loaded = load_context(invocation);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  if (context.config.provider != ProviderKind::Local) {
+  if (!context.config.capabilities.on_this_computer) {
     return fail(invocation, context.config.cluster, Exit::Usage,
                 "`skep local` requires the local provider, but " + context.file + " uses " +
-                    to_string(context.config.provider));
+                    context.config.provider);
   }
-  if (!node.empty()) {
-    if (const auto known = context.node(node); !known) {
-      return fail(invocation, context.config.cluster, known.error());
-    }
-  }
-  return action(context);
+  const auto machine = node.empty() ? Result<NodeConfig>(NodeConfig{}) : context.node(node);
+  if (!machine) return fail(invocation, context.config.cluster, machine.error());
+  const auto provider = make_provider(context);
+  if (!provider) return fail(invocation, context.config.cluster, provider.error());
+  return action({context, *(*provider)->machine_control(), *machine});
 }
 
 int print_local_result(const Invocation& invocation, const ClusterContext& context,
@@ -65,25 +70,16 @@ Result<ClusterId> ensure_cluster_id(const ClusterContext& context) {
   return known->cluster;
 }
 
-/// Returns the saved subnet and registry, or empty values if there are none yet.
-ProviderEnvironment read_local_environment(const ClusterContext& context) {
-  const auto known = local::load_environment(local::StatePaths{context.state_dir});
-  if (!known || !*known) return {};
-  const local::EnvironmentRecord& environment = **known;
-  return {.private_subnet = environment.subnet,
-          .registry = local::host_address_for_machines(environment) + ":" +
-                      std::to_string(environment.registry_port)};
-}
-
 }  // namespace
 
 int run_command(const Invocation& invocation, const LocalListOptions& /*options*/) {
-  return with_local_context(invocation, "", [&](const ClusterContext& context) {
-    const auto machines = make_local(context, ClusterId{})->describe();
+  return with_local_target(invocation, "", [&](const LocalTarget& target) {
+    const ClusterContext& context = target.context;
+    const auto machines = target.control.list();
     if (!machines) return fail(invocation, context.config.cluster, machines.error());
     if (invocation.json) {
       print_json(machines_json(context.config.cluster, SystemClock().now().utc,
-                               read_local_environment(context), *machines));
+                               target.control.saved_environment(), *machines));
     } else {
       print(machines_text(*machines));
     }
@@ -92,15 +88,17 @@ int run_command(const Invocation& invocation, const LocalListOptions& /*options*
 }
 
 int run_command(const Invocation& invocation, const LocalConsoleOptions& options) {
-  return with_local_context(invocation, options.node, [&](const ClusterContext& context) {
-    const auto attached = make_local(context, ClusterId{})->console(NodeId(options.node));
+  return with_local_target(invocation, options.node, [&](const LocalTarget& target) {
+    const ClusterContext& context = target.context;
+    const auto attached = target.control.console(target.machine.name);
     return attached ? 0 : fail(invocation, context.config.cluster, attached.error());
   });
 }
 
 int run_command(const Invocation& invocation, const LocalCutOptions& options) {
-  return with_local_context(invocation, options.node, [&](const ClusterContext& context) {
-    const auto cut = make_local(context, ClusterId{})->power_off(NodeId(options.node));
+  return with_local_target(invocation, options.node, [&](const LocalTarget& target) {
+    const ClusterContext& context = target.context;
+    const auto cut = target.control.power_off(target.machine.name);
     if (!cut) return fail(invocation, context.config.cluster, cut.error());
     return print_local_result(invocation, context, options.node,
                               "Cut the power to " + options.node + ". Run `skep local start " +
@@ -109,14 +107,16 @@ int run_command(const Invocation& invocation, const LocalCutOptions& options) {
 }
 
 int run_command(const Invocation& invocation, const LocalStartOptions& options) {
-  return with_local_context(invocation, options.node, [&](const ClusterContext& context) {
+  return with_local_target(invocation, options.node, [&](const LocalTarget& target) {
+    const ClusterContext& context = target.context;
     const auto cluster = ensure_cluster_id(context);
     if (!cluster) return fail(invocation, context.config.cluster, cluster.error());
-    const auto provider = make_local(context, *cluster);
-    if (auto environment = provider->prepare(); !environment) {
+    const auto provider = make_provider(context, *cluster);
+    if (!provider) return fail(invocation, context.config.cluster, provider.error());
+    if (auto environment = (*provider)->prepare(); !environment) {
       return fail(invocation, context.config.cluster, environment.error());
     }
-    const auto machine = provider->order(NodeId(options.node));
+    const auto machine = (*provider)->order(target.machine, "");
     if (!machine) return fail(invocation, context.config.cluster, machine.error());
     return print_local_result(invocation, context, options.node,
                               "Powered on " + options.node + ".");
@@ -124,7 +124,8 @@ int run_command(const Invocation& invocation, const LocalStartOptions& options) 
 }
 
 int run_command(const Invocation& invocation, const LocalDestroyOptions& /*options*/) {
-  return with_local_context(invocation, "", [&](const ClusterContext& context) {
+  return with_local_target(invocation, "", [&](const LocalTarget& target) {
+    const ClusterContext& context = target.context;
     const std::string& cluster = context.config.cluster;
     std::error_code ec;
     if (!std::filesystem::exists(context.state_dir, ec))
@@ -136,7 +137,7 @@ int run_command(const Invocation& invocation, const LocalDestroyOptions& /*optio
     }
     auto acquired = acquire_lock(invocation, context);
     if (const int* status = std::get_if<int>(&acquired)) return *status;
-    if (const auto destroyed = make_local(context, ClusterId{})->destroy_all(); !destroyed) {
+    if (const auto destroyed = target.control.destroy_all(); !destroyed) {
       return fail(invocation, cluster, destroyed.error(), {"skep local destroy"});
     }
     // A ledger that remembered the deleted data would refuse to bootstrap a new cluster.

@@ -20,7 +20,8 @@ int run_command(const Invocation& invocation, const LogsOptions& options) {
   } else {
     argv = {"docker", "logs", "--timestamps", "--tail=" + lines};
     if (options.follow) argv.emplace_back("--follow");
-    const std::string container = options.container == "db" ? "db-" + options.node : "consul";
+    const std::string container =
+        options.container == "db" ? member_container(options.node) : "consul";
     argv.push_back(container);
     argv = with_container_check(options.node, container, ContainerCheck::Exists, argv);
   }

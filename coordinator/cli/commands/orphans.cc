@@ -15,34 +15,29 @@
 #include "coordinator/cli/remote.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/providers/softlayer/usage.h"
+#include "coordinator/providers/usage.h"
 #include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {
 namespace {
 
-using softlayer::CancelTarget;
-
 /// Checks over SSH whether a guest is in use. If the check fails, the guest is not an orphan.
-GuestRow inspect_guest(const ClusterContext& context, const SoftLayerProvider& provider,
-                       const CancelTarget& target) {
+GuestRow inspect_guest(const ClusterContext& context, const BilledGuest& target) {
   GuestRow row = to_guest_row(target);
-  Machine machine = provider.to_machine(target.node, target.guest);
+  Machine machine = target.machine;
   if (machine.ssh_address.empty()) {
     row.inspection_error = "it has no address yet";
     return row;
   }
   // Use a separate known_hosts file, because another machine may have this node's name now.
   machine.node = NodeId("orphan-" + std::to_string(target.id));
-  const auto result =
-      run_script(context, machine, softlayer::usage_script(context.config.disk.mysql_path));
+  const auto result = run_script(context, machine, usage_script(context.config.disk.mysql_path));
   if (auto removed = remove_file(install::known_hosts_path(context.state_dir, machine.node));
       !removed) {
     row.inspection_error = removed.error().message;
     return row;
   }
-  const auto usage =
-      result ? softlayer::parse_usage(result->out) : std::optional<std::vector<std::string>>{};
+  const auto usage = result ? parse_usage(result->out) : std::optional<std::vector<std::string>>{};
   if (usage) row.usage = *usage;
   if (!usage) row.inspection_error = result ? "the output was truncated" : one_line(result.error());
   return row;
@@ -50,13 +45,12 @@ GuestRow inspect_guest(const ClusterContext& context, const SoftLayerProvider& p
 
 /// Runs in parallel, because each unreachable guest takes the full timeout.
 std::vector<GuestRow> inspect_guests(const ClusterContext& context,
-                                     const SoftLayerProvider& provider,
-                                     const std::vector<CancelTarget>& guests) {
+                                     const std::vector<BilledGuest>& guests) {
   std::vector<GuestRow> rows(guests.size());
   {
     std::vector<std::jthread> threads;
     for (std::size_t i = 0; i < guests.size(); ++i) {
-      threads.emplace_back([&, i] { rows[i] = inspect_guest(context, provider, guests[i]); });
+      threads.emplace_back([&, i] { rows[i] = inspect_guest(context, guests[i]); });
     }
   }
   return rows;
@@ -77,18 +71,18 @@ int print_orphans(const Invocation& invocation, const ClusterContext& context,
 
 /// Inspects `orphans` again before cancelling, because they may have changed during the prompt.
 int cancel_orphans(const Invocation& invocation, const OrphansOptions& options,
-                   const ClusterContext& context, SoftLayerProvider& provider,
-                   const std::vector<CancelTarget>& orphans) {
+                   const ClusterContext& context, BillingAccount& account,
+                   const std::vector<BilledGuest>& orphans) {
   const std::string& cluster = context.config.cluster;
   if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, orphans))
     return *status;
-  const std::vector<GuestRow> rechecked = inspect_guests(context, provider, orphans);
+  const std::vector<GuestRow> rechecked = inspect_guests(context, orphans);
   if (!std::ranges::all_of(rechecked, &GuestRow::is_orphan)) {
     return refuse(invocation, cluster, Reason::MachineInUse,
                   "a guest is now in use or cannot be inspected; nothing was cancelled",
                   {"skep orphans"});
   }
-  if (auto result = cancel_guests(provider, orphans); !result) {
+  if (auto result = cancel_guests(account, orphans); !result) {
     return fail(invocation, cluster, result.error(), {"skep orphans"});
   }
   return print_guests_result(invocation, cluster, orphans, describe_cancelled(orphans.size()));
@@ -103,17 +97,18 @@ int run_command(const Invocation& invocation, const OrphansOptions& options) {
   const std::string& cluster = context.config.cluster;
   auto acquired = acquire_lock(invocation, context);
   if (const int* status = std::get_if<int>(&acquired)) return *status;
-  auto provider = make_softlayer(context);
+  auto provider = make_billed_provider(context);
   if (!provider) return fail(invocation, cluster, provider.error());
-  const auto guests = (*provider)->canceller().find_orphans();
+  BillingAccount& account = *(*provider)->billing_account();
+  const auto guests = account.find_untracked();
   if (!guests) return fail(invocation, cluster, guests.error());
-  const std::vector<GuestRow> rows = inspect_guests(context, **provider, *guests);
-  std::vector<CancelTarget> orphans;
+  const std::vector<GuestRow> rows = inspect_guests(context, *guests);
+  std::vector<BilledGuest> orphans;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (rows[i].is_orphan()) orphans.push_back((*guests)[i]);
   }
   if (!options.cancel || orphans.empty()) return print_orphans(invocation, context, rows);
-  return cancel_orphans(invocation, options, context, **provider, orphans);
+  return cancel_orphans(invocation, options, context, account, orphans);
 }
 
 }  // namespace skep::coordinator

@@ -9,7 +9,10 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/policy/pending_changes.h"
 #include "coordinator/policy/setting_changes.h"
+#include "protocol/server_settings.h"
 
 namespace skep::coordinator {
 
@@ -17,6 +20,10 @@ int run_command(const Invocation& invocation, const PlanOptions& options) {
   auto loaded = load_context(invocation, ConfigWarnings::Show);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  Config roster = context.config;
+  roster.nodes = context.roster;
+  if (auto roles = check_roles_unchanged(roster); !roles)
+    return fail(invocation, context.config.cluster, roles.error());
   const auto observed = read_view(context);
   if (!observed) return fail(invocation, context.config.cluster, observed.error());
   const bool settings_compared = can_read_applied_config(context);
@@ -26,7 +33,12 @@ int run_command(const Invocation& invocation, const PlanOptions& options) {
         "Run `sudo skep plan`.\n");
   }
   View priced = *observed;
-  add_setting_changes(applied_config(context), context.config, priced.plan);
+  Config applied = applied_config(context);
+  // The last `up` may have rejected or rolled back MariaDB's settings.
+  if (priced.server_settings)
+    protocol::set_server_settings(applied.galera, *priced.server_settings);
+  add_node_changes(context.config, priced);
+  add_setting_changes(applied, context.config, priced.plan);
   if (const auto status = add_prices_to_plan(invocation, context, priced)) return *status;
   const View view = sanitize_view(priced);
   if (invocation.json) {

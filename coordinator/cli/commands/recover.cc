@@ -16,13 +16,10 @@
 namespace skep::coordinator {
 namespace {
 
-std::vector<NodeId> to_node_ids(const std::vector<std::string>& names) {
-  return {names.begin(), names.end()};
-}
-
 bool are_remaining_nodes_serving(const View& view, const std::vector<NodeId>& missing) {
   return std::ranges::all_of(view.nodes, [&](const NodeView& node) {
     return std::ranges::find(missing, node.name) != missing.end() ||
+           node.listing == Listing::Replacement || node.maintenance == Maintenance::Leaving ||
            (node.condition == NodeCondition::None && node.stage == protocol::Stage::Serving);
   });
 }
@@ -45,16 +42,14 @@ int run_command(const Invocation& invocation, const RecoverOptions& options) {
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
-  for (const auto* names : {&options.missing, &options.assume_off}) {
-    for (const std::string& name : *names) {
-      if (const auto known = context.node(name); !known)
-        return fail(invocation, cluster, known.error());
-    }
-  }
+  const auto excluded = context.machines(options.missing);
+  if (!excluded) return fail(invocation, cluster, excluded.error());
+  const auto assume_off = context.machines(options.assume_off);
+  if (!assume_off) return fail(invocation, cluster, assume_off.error());
   const auto observed = read_view(context);
   if (!observed) return fail(invocation, cluster, observed.error());
   const View before = sanitize_view(*observed);
-  const std::vector<NodeId> missing = to_node_ids(options.missing);
+  const std::vector<NodeId>& missing = *excluded;
   if (options.dry_run) {
     if (invocation.json) {
       print_json(recover_json(before, missing, false, 0));
@@ -71,7 +66,7 @@ int run_command(const Invocation& invocation, const RecoverOptions& options) {
   const Request request{.kind = RunKind::Recover,
                         .lose_after = options.lose_after,
                         .missing = missing,
-                        .assume_off = to_node_ids(options.assume_off)};
+                        .assume_off = *assume_off};
   const auto result = run_change(invocation, context, request);
   if (const int* status = std::get_if<int>(&result)) return *status;
   const ChangeResult& changed = std::get<ChangeResult>(result);

@@ -180,7 +180,7 @@ Result<void> install_files(const ClusterContext& context, const fs::path& file) 
   auto program = install_program();
   if (!program) return std::move(program).error();
   ServiceLayout layout{.cluster = cluster, .program = *program};
-  layout.local = context.config.provider == ProviderKind::Local;
+  layout.local = context.config.capabilities.on_this_computer;
   layout.directory = file.parent_path().string();
   layout.config_file = file.filename().string();
   for (const ServiceFile& unit_file : service_files(layout)) {
@@ -229,9 +229,10 @@ int install_service(const Invocation& invocation, const ClusterContext& context)
     return refuse(invocation, cluster, Reason::RootRequired, "installing the service requires root",
                   {"sudo skep serve --install"});
   }
-  if (context.config.provider == ProviderKind::SoftLayer) {
+  if (context.config.capabilities.billed) {
     return refuse(invocation, cluster, Reason::ServiceNotSupported,
-                  "cannot install the service for SoftLayer: its user would need your credentials",
+                  "cannot install the service for the " + context.config.provider +
+                      " provider: its user would need your credentials",
                   {"skep serve  # run it as your own user"});
   }
   if (auto undone = undo_interrupted_move(context); !undone)

@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 
@@ -33,13 +34,20 @@ int run_command(const Invocation& invocation, const SqlOptions& options) {
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const auto machine = find_machine(context, options.node);
   if (!machine) return fail(invocation, context.config.cluster, machine.error());
+  const auto& nodes = context.config.nodes;
+  const auto node = std::ranges::find(nodes, machine->node, &NodeConfig::name);
+  if (node != nodes.end() && node->role == NodeRole::Arbitrator) {
+    return fail(invocation, context.config.cluster, Exit::Failed,
+                options.node + " is an arbitrator and runs no MariaDB. Use a data node",
+                {"skep status"});
+  }
   const bool prompt = !options.statement && stdin_is_terminal() && stdout_is_terminal();
   if (options.statement) {
     if (auto written = put_on_stdin(*options.statement + "\n"); !written) {
       return fail(invocation, context.config.cluster, written.error());
     }
   }
-  const auto argv = with_container_check(options.node, "db-" + options.node,
+  const auto argv = with_container_check(options.node, member_container(options.node),
                                          ContainerCheck::Running, sql_argv(options.node, prompt));
   return exec_ssh(invocation, context, *machine, prompt, root_command(*machine, argv));
 }

@@ -1,44 +1,99 @@
 // skep up: creates or updates the cluster to match skep.yaml.
 
-#include "coordinator/cli/commands/up.h"
+#include <utility>
 
-#include "common/reason.h"
+#include "common/machine_name.h"
+#include "common/strings.h"
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/change.h"
+#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/replace.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {
+namespace {
+
+/// Sets Request::confirmed_removals, or returns the exit status. --yes is not enough, because this
+/// destroys data.
+std::optional<int> confirm_removals(const Invocation& invocation, const UpOptions& options,
+                                    const View& view, Request& request) {
+  std::vector<std::string> names;
+  for (const NodeView& node : view.nodes) {
+    if (node.listing != Listing::Deleted) continue;
+    request.confirmed_removals.push_back(node.name);
+    const std::string name = configured_name(node.name).value;
+    if (!contains(names, name)) names.push_back(name);
+  }
+  print_stderr("skep.yaml no longer lists " + join(names, ", ") + ".\n");
+  const std::string question =
+      view.capabilities.manages_machines
+          ? "Removing a node destroys its machine and its copy of the data."
+          : "Removing a node takes its host out of the cluster permanently.";
+  const std::string phrase = "remove " + join(names, " ") + " from " + view.cluster;
+  if (confirm_phrase(options.confirm, question, phrase)) return std::nullopt;
+  return refuse_unconfirmed(invocation, view.cluster, "--confirm \"" + phrase + "\"");
+}
+
+/// With another account's credentials, Skep would forget machines that are still being billed.
+std::optional<int> check_billing_account(const Invocation& invocation,
+                                         const ClusterContext& context,
+                                         const std::vector<NodeId>& machines) {
+  if (!context.config.capabilities.billed) return std::nullopt;
+  const auto view = read_view(context);
+  if (!view) return fail(invocation, context.config.cluster, view.error());
+  return refuse_if_wrong_account(invocation, context, *view, machines);
+}
+
+/// Sets Request::backup_confirmed, or returns the exit status.
+std::optional<int> confirm_backup(const Invocation& invocation, const View& view,
+                                  Request& request) {
+  Error error = *view.error;
+  error.explanation.fix.clear();
+  request.backup_confirmed =
+      prompt_for_phrase(error_text(error, progress_style(invocation)), "I have a backup");
+  if (request.backup_confirmed) return std::nullopt;
+  return fail(invocation, view.cluster, error,
+              {"Take a backup. Then confirm at the prompt, or pass --have-backup"});
+}
+
+}  // namespace
 
 int run_command(const Invocation& invocation, const UpOptions& options) {
   auto loaded = load_context(invocation, ConfigWarnings::Show);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
-  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (!invocation.yes && !stdin_is_terminal()) {
     return refuse(invocation, context.config.cluster, Reason::ConfirmationRequired,
                   "`skep up` requires --yes when there is no terminal; nothing was changed",
                   {"skep plan", retry_command(invocation) + " --yes"});
   }
-  return bring_up(invocation, options, context);
-}
+  auto approved = approve_missing_machines(invocation, context, options.order);
+  if (const int* status = std::get_if<int>(&approved)) return *status;
+  Request request{.kind = RunKind::Up,
+                  .until = options.until,
+                  .lose_after = options.lose_after,
+                  .approved_orders = std::move(std::get<OrderApproval>(approved)),
+                  .backup_confirmed = options.have_backup};
 
-int bring_up(const Invocation& invocation, const UpOptions& options, ClusterContext& context) {
-  if (const auto status = resume_replacements(invocation, options, context)) return *status;
-  if (const auto status = resume_cancellation(invocation, context)) return *status;
-  if (context.approved_orders.empty()) {
-    auto approved = approve_orders(invocation, context, options.order);
-    if (const int* status = std::get_if<int>(&approved)) return *status;
-    context.approved_orders = std::move(std::get<softlayer::OrderApproval>(approved));
+  // The coordinator knows which confirmations it needs, and asks before it changes anything.
+  for (bool removals_confirmed = false;;) {
+    const auto result = run_change(invocation, context, request);
+    if (const int* status = std::get_if<int>(&result)) return *status;
+    const View& view = std::get<ChangeResult>(result).view;
+    const Reason reason = view.error ? view.error->reason : Reason::None;
+    if (reason == Reason::RemovalNotConfirmed && !removals_confirmed) {
+      if (const auto status = confirm_removals(invocation, options, view, request)) return *status;
+      if (const auto status =
+              check_billing_account(invocation, context, request.confirmed_removals))
+        return *status;
+      removals_confirmed = true;
+    } else if (reason == Reason::BackupNotConfirmed && !request.backup_confirmed) {
+      if (const auto status = confirm_backup(invocation, view, request)) return *status;
+    } else {
+      return print_up_result(invocation, std::get<ChangeResult>(result));
+    }
   }
-  const auto result = run_change(
-      invocation, context,
-      Request{.kind = RunKind::Up, .until = options.until, .lose_after = options.lose_after});
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  const ChangeResult& changed = std::get<ChangeResult>(result);
-  finish_replacements(context, changed.view);
-  return print_up_result(invocation, changed);
 }
 
 }  // namespace skep::coordinator

@@ -40,9 +40,10 @@ void for_each_reachable(VerifyTargets& targets, const std::function<void(VerifyT
 
 VerifyTargets make_verify_targets(const ClusterContext& context, std::vector<Machine> machines) {
   VerifyTargets targets;
-  for (const NodeConfig& node : context.config.nodes) {
+  for (const NodeConfig& node : context.roster) {
     VerifyTarget target;
     target.observation.node = node.name;
+    target.observation.arbitrator = node.role == NodeRole::Arbitrator;
     const auto found = std::ranges::find(machines, node.name, &Machine::node);
     if (found == machines.end() || !found->running) {
       target.observation.error =
@@ -93,6 +94,7 @@ void test_replication(const ClusterContext& context, VerifyTargets& targets,
   if (first == targets.end()) return;
   script_output(context, *first, verify::create_script(first->observation.node, run_id));
   for_each_reachable(targets, [&](VerifyTarget& target) {
+    if (target.observation.arbitrator) return;
     script_output(context, target, verify::insert_script(target.observation.node, run_id));
   });
   for_each_reachable(targets, [&](VerifyTarget& target) {
@@ -121,7 +123,7 @@ Result<std::string> describe_unverifiable(const ClusterContext& context) {
   const ClusterState state = read_cluster_state(**ledger);
   const std::string& cluster = context.config.cluster;
   if (is_down_complete(state)) return "cluster " + cluster + " was stopped with `skep down`";
-  const bool enrolled = std::ranges::any_of(context.config.nodes, [&](const NodeConfig& node) {
+  const bool enrolled = std::ranges::any_of(context.roster, [&](const NodeConfig& node) {
     return state.has(fact::kAgentKey.of(node.name));
   });
   return enrolled ? "" : "cluster " + cluster + " has not been created yet";

@@ -17,13 +17,12 @@ int run_command(const Invocation& invocation, const WhyOptions& options) {
   auto loaded = load_context(invocation);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  if (const auto known = context.node(options.node); !known) {
-    return fail(invocation, context.config.cluster, known.error());
-  }
+  const auto known = context.node(options.node);
+  if (!known) return fail(invocation, context.config.cluster, known.error());
   const auto observed = read_view(context);
   if (!observed) return fail(invocation, context.config.cluster, observed.error());
   View view = sanitize_view(*observed);
-  const auto node = std::ranges::find(view.nodes, NodeId(options.node), &NodeView::name);
+  const auto node = std::ranges::find(view.nodes, known->name, &NodeView::name);
   if (node == view.nodes.end()) {
     return fail(invocation, view.cluster, Exit::Failed,
                 options.node + " is in " + context.file + ", but has not been added to the cluster",
@@ -36,7 +35,7 @@ int run_command(const Invocation& invocation, const WhyOptions& options) {
     const std::string refusal = events ? describe_last_ssh_error(*events) : "";
     if (!refusal.empty()) node->why.explanation.evidence.push_back(sanitize(refusal));
   }
-  if (node->condition == NodeCondition::Lost) {
+  if (node->condition == NodeCondition::Lost && !node->in_maintenance) {
     // Suggest this last: a machine that is only powered off comes back with its data.
     const auto blocker = check_removal(view, node->name, false);
     if (!blocker) node->why.explanation.fix.push_back(replace_suggestion(node->name));

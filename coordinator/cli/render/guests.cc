@@ -58,7 +58,7 @@ std::string describe_cancelled(std::size_t guests) {
 
 std::string settle_question(const std::string& node) {
   return "The outcome of the order for " + node +
-         " is unknown. Look it up in your SoftLayer account, then type\n  " + node +
+         " is unknown. Look it up in your provider's portal, then type\n  " + node +
          " was not bought\nor\n  " + node + " is guest ID\n> ";
 }
 

@@ -1,4 +1,4 @@
-// Prompts and results for ordering and cancelling SoftLayer guests (virtual servers). Pure.
+// Prompts and results for ordering and cancelling billed guests (virtual servers). Pure.
 
 #pragma once
 
@@ -17,7 +17,7 @@ struct GuestRow {
   NodeId node;
   std::int64_t id = 0;
   std::string description;         // "guest 123456 (sw1.example.com in tor01, 10.0.0.5)"
-  bool gone = false;               // SoftLayer no longer has it.
+  bool gone = false;               // The provider no longer has it.
   std::vector<std::string> usage;  // The signs of use that `orphans` found on it.
   std::string inspection_error;    // Set if `orphans` could not inspect it.
 

@@ -31,6 +31,8 @@ bool is_starting_member(const NodeView& node) {
 }  // namespace
 
 std::string node_status_text(const View& view, const NodeView& node, const Style& style) {
+  if (node.why.reason == Reason::NodeInMaintenance)
+    return paint(style, Color::Warning, "in maintenance");
   switch (node.condition) {
     case NodeCondition::Lost:
       return paint(style, Color::Bad, "lost");
@@ -65,6 +67,7 @@ std::string cluster_status_text(const View& view, const Style& style) {
   if (!view.serving) {
     return paint(style, Color::Bad, view.state_uuid.empty() ? "NOT STARTED" : "DOWN") + counts;
   }
+  if (is_healthy_in_maintenance(view)) return paint(style, Color::Warning, "MAINTENANCE") + counts;
   if (view.verdict.severity < Severity::Warning) {
     if (paused == view.nodes.size()) return paint(style, Color::Warning, "PAUSED") + counts;
     if (is_fully_serving(view)) return paint(style, Color::Good, "HEALTHY") + counts;
@@ -90,7 +93,8 @@ std::string conditions_text(const View& view, const Style& style) {
   for (const NodeView& node : view.nodes) {
     for (const ActiveCondition& condition : node.verdict.conditions)
       add(node.name.value, condition);
-    const bool expected = serves_clients(node) || node.condition == NodeCondition::Stopped;
+    const bool expected =
+        serves_clients(node) || node.in_maintenance || node.condition == NodeCondition::Stopped;
     if (!expected || node.verdict.severity >= Severity::Warning) {
       commands.push_back("`skep why " + node.name.value + "`");
     }

@@ -12,7 +12,7 @@
 
 namespace skep::coordinator {
 
-/// Returns the node's status as one colored word. skep(1) lists them under `status`.
+/// Returns the node's status as a short colored label. skep(1) lists them under `status`.
 std::string node_status_text(const View& view, const NodeView& node, const Style& style);
 
 /// Returns a colored summary such as "DEGRADED, 2 of 3 members serving".

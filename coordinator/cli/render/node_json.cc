@@ -3,7 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/machine_name.h"
 #include "coordinator/cli/render/health.h"
+#include "coordinator/cli/render/transfer.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
@@ -26,7 +28,7 @@ std::string_view stage_name(const NodeView& node) {
   return "";
 }
 
-Json transfer_json(const protocol::GaleraTransfer& transfer) {
+Json transfer_sample_json(const protocol::GaleraTransfer& transfer) {
   return {{"in_progress", transfer.in_progress},
           {"bytes", transfer.bytes.count},
           {"stalled_s", to_seconds(transfer.stalled)}};
@@ -55,7 +57,7 @@ Json health_json(const protocol::Health& health) {
                  {"view", std::to_string(sample.view)},
                  {"fault", sample.fault},
                  {"receive_queue", sample.load.receive_queue},
-                 {"transfer", transfer_json(sample.transfer)},
+                 {"transfer", transfer_sample_json(sample.transfer)},
                  {"sentinel", sample.sentinel ? sentinel_json(*sample.sentinel) : Json()}};
   Json disks = Json::object();
   for (const auto& [disk, percent] : health.disk_percent) disks[disk] = percent;
@@ -98,7 +100,9 @@ Json reconcilers_json(const std::vector<ReconcilerView>& reconcilers) {
 }  // namespace
 
 Json node_json(const NodeView& node) {
-  return {{"name", node.name.value},
+  return {{"name", configured_name(node.name).value},
+          {"machine", node.name.value},
+          {"role", node.arbitrator ? "arbitrator" : "data"},
           {"stage", stage_name(node)},
           {"reached_stage", protocol::to_string(node.stage)},
           {"message", node.condition_message},
@@ -108,7 +112,9 @@ Json node_json(const NodeView& node) {
           {"state_duration_s", to_seconds(node.since)},
           {"last_seen_s", node.last_seen ? Json(to_seconds(*node.last_seen)) : Json()},
           {"address", node.address},
-          {"machine", node.machine_kind},
+          {"machine_kind", node.machine_kind},
+          {"maintenance", node.in_maintenance},
+          {"transfer", node.transfer ? transfer_json(*node.transfer) : Json()},
           {"health", node.health ? health_json(*node.health) : Json()},
           {"verdict", verdict_json(node.verdict)},
           {"reconcilers", reconcilers_json(node.reconcilers)}};

@@ -10,7 +10,7 @@ namespace skep::coordinator {
 Json node_json(const NodeView& node);
 Json nodes_json(const View& view);
 
-/// Returns the "error" object for an operation that ended with exit status `code`.
+/// Returns the "error" object for a run that ended with exit status `code`.
 Json failure_json(const View& view, int code);
 
 }  // namespace skep::coordinator

@@ -5,7 +5,9 @@
 
 #include "common/json.h"
 #include "common/strings.h"
+#include "coordinator/cli/render/operation.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
@@ -27,6 +29,7 @@ char plan_symbol(const PlanLine& line) {
     case PlanAction::ChangeSetting:
     case PlanAction::Restart:
       return '~';
+    case PlanAction::Remove:
     case PlanAction::RemoveSetting:
       return '-';
     case PlanAction::Keep:
@@ -82,6 +85,8 @@ std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& sty
 std::string plan_text(const View& view, const Style& style) {
   std::string text = plan_lines_text(view.plan, style);
   if (!text.empty()) text += "\n";
+  if (const OperationView* operation = current_operation(view))
+    text += operation_headline(*operation, style) + "It has to end before any other change.\n\n";
   const auto changes = std::ranges::count_if(
       view.plan, [](const PlanLine& line) { return plan_symbol(line) != ' '; });
   if (changes == 0) return text + "No changes.\n";

@@ -4,15 +4,19 @@
 #include <array>
 
 #include "common/time.h"
-#include "common/units.h"
+#include "coordinator/cli/render/operation.h"
+#include "coordinator/cli/render/transfer.h"
+#include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
 
-constexpr Duration kProgressLogInterval{60'000};
 /// A shorter step usually only confirms that there is nothing to do.
 constexpr Duration kMinLoggedStep{1'000};
-constexpr std::size_t kStepStatusWidth = 9;
+/// The agents of running machines reconnect within this time at the start of every command.
+constexpr Duration kQuietReconnectTime{5'000};
+/// How many steps of an operation are drawn before and after the current one, to fit 24 rows.
+constexpr std::size_t kVisibleStepDistance = 8;
 
 /// Indexed by the stage that a node has reached: each step leads to the next stage.
 constexpr auto kUpSteps = std::to_array<std::string_view>({
@@ -33,9 +37,7 @@ constexpr auto kDownSteps =
 /// Returns what holds the node up, or the progress of its state transfer. Omits routine work.
 std::string step_detail(const NodeView& node) {
   if (node.condition != NodeCondition::None) return node.condition_message;
-  if (node.health && node.health->galera.phase == protocol::GaleraPhase::Sst) {
-    return "copying data (SST), " + format_bytes(node.health->galera.transfer.bytes) + " so far";
-  }
+  if (node.transfer) return transfer_text(*node.transfer);
   const auto current = std::ranges::find(node.reconcilers, node.reconciler, &ReconcilerView::name);
   const bool working =
       current != node.reconcilers.end() && current->state == protocol::ReconcilerState::Working;
@@ -49,8 +51,16 @@ bool is_member_running(const NodeView& node) {
 
 }  // namespace
 
+const OperationView* ProgressTracker::shown_operation(const View& view) const {
+  const OperationView* operation = find_operation(view, view.followed_operation);
+  if (operation == nullptr || kind_ == RunKind::Operate) return operation;
+  // An operation waits while `skep up` starts a stopped cluster.
+  const bool active = view.serving || std::ranges::any_of(view.nodes, &NodeView::in_maintenance);
+  return active && !is_final(operation->state) ? operation : nullptr;
+}
+
 std::span<const std::string_view> ProgressTracker::steps(const View& view) const {
-  if (kind_ == RunKind::Pause) return {};
+  if (kind_ == RunKind::Pause || kind_ == RunKind::Operate) return {};
   if (kind_ == RunKind::Down) return kDownSteps;
   return std::span(kUpSteps).first(static_cast<std::size_t>(view.target_stage));
 }
@@ -72,7 +82,11 @@ std::size_t ProgressTracker::current_step(const View& view, const NodeView& node
 }
 
 std::vector<std::string> ProgressTracker::update(const View& view) {
-  std::vector<std::string> lines;
+  std::vector<std::string> lines = operation_log_.update(view);
+  if (shown_operation(view) != nullptr) {
+    nodes_.clear();
+    return lines;
+  }
   for (const NodeView& node : view.nodes) update_node(view, node, lines);
   return lines;
 }
@@ -82,8 +96,7 @@ void ProgressTracker::update_node(const View& view, const NodeView& node,
   NodeProgress& progress = nodes_[node.name];
   const auto names = steps(view);
   const auto add_line = [&](const std::string& status, const std::string& text) {
-    lines.push_back("[" + format_duration(view.elapsed) + "] " + node.name.value + "  " +
-                    pad(status, kStepStatusWidth) + text);
+    lines.push_back(progress_log_line(view, node.name, status, text));
     progress.last_logged = view.elapsed;
   };
   const auto name_with_time = [&] {
@@ -101,7 +114,8 @@ void ProgressTracker::update_node(const View& view, const NodeView& node,
   }
   if (step == names.size()) return;
   if (!progress.announced) {
-    if (!verbose_ && view.elapsed - progress.started < kMinLoggedStep) return;
+    const Duration quiet = step == 0 && node.last_seen ? kQuietReconnectTime : kMinLoggedStep;
+    if (!verbose_ && view.elapsed - progress.started < quiet) return;
     progress.announced = true;
     add_line("started", std::string(names[step]));
   }
@@ -137,11 +151,13 @@ std::string ProgressTracker::step_status(const View& view, std::size_t step,
 }
 
 std::vector<std::string> ProgressTracker::screen(const View& view, const Style& style) const {
+  if (const OperationView* operation = shown_operation(view))
+    return operation_lines(view, *operation, kVisibleStepDistance, style);
   const auto names = steps(view);
   if (names.empty()) return {};
   const std::string action = kind_ == RunKind::Down      ? "Stopping"
                              : kind_ == RunKind::Recover ? "Recovering"
-                                                               : "Bringing up";
+                                                         : "Bringing up";
   std::string time = format_duration(view.elapsed);
   if (view.remaining) time += ", about " + format_duration(*view.remaining) + " left";
   std::vector<std::string> lines{

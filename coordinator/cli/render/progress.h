@@ -1,4 +1,5 @@
-// Presents a running operation as a short list of steps that each node goes through. Pure.
+// Presents a running command as a short list of steps: those of its operation, or else those that
+// each node goes through. Pure.
 
 #pragma once
 
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "coordinator/cli/render/operation_log.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/request.h"
 #include "coordinator/model/view.h"
@@ -20,7 +22,8 @@ namespace skep::coordinator {
 class ProgressTracker {
  public:
   /// With `verbose`, the log also shows what each reconciler is doing.
-  ProgressTracker(RunKind kind, bool verbose) : kind_(kind), verbose_(verbose) {}
+  ProgressTracker(RunKind kind, bool verbose)
+      : kind_(kind), verbose_(verbose), operation_log_(verbose) {}
 
   /// Takes the latest status snapshot and returns the new log lines. A node gets a line when it
   /// starts or ends a step or meets a new problem, and once a minute in between. Very short steps
@@ -31,7 +34,7 @@ class ProgressTracker {
   std::vector<std::string> screen(const View& view, const Style& style) const;
 
  private:
-  /// A node's current step and what was logged about it. Times count from the operation's start.
+  /// A node's current step and what was logged about it. Times count from the run's start.
   struct NodeProgress {
     std::size_t step = 0;  // An index into steps(), or its size when the node has finished.
     Duration started{0};
@@ -41,6 +44,8 @@ class ProgressTracker {
     std::string logged_activity;
   };
 
+  /// Returns the operation to show instead of the steps of each node, or null.
+  const OperationView* shown_operation(const View& view) const;
   std::span<const std::string_view> steps(const View& view) const;
   std::size_t current_step(const View& view, const NodeView& node) const;
   void update_node(const View& view, const NodeView& node, std::vector<std::string>& lines);
@@ -48,6 +53,7 @@ class ProgressTracker {
 
   RunKind kind_;
   bool verbose_;
+  OperationLog operation_log_;
   std::map<NodeId, NodeProgress> nodes_;
 };
 

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/node_json.h"
 #include "coordinator/config/config.h"
@@ -80,7 +81,7 @@ std::string describe_recovery_action(const View& view, const std::vector<NodeId>
   }
   if (node.condition == NodeCondition::Lost) {
     // The hosts provider cannot confirm that a machine is off.
-    const bool needs_assume_off = view.provider == to_string(ProviderKind::Hosts);
+    const bool needs_assume_off = !view.capabilities.manages_machines;
     return "unreachable: bring it back, or pass --missing " + node.name.value +
            (needs_assume_off ? " --assume-off " + node.name.value : "");
   }
@@ -140,7 +141,8 @@ std::string recover_table(const View& view, const std::vector<NodeId>& missing,
 Json recover_json(const View& view, const std::vector<NodeId>& missing, bool done, int exit_code) {
   Json nodes = Json::array();
   for (const NodeView& node : view.nodes) {
-    nodes.push_back({{"name", node.name.value},
+    nodes.push_back({{"name", configured_name(node.name).value},
+                     {"machine", node.name.value},
                      {"source", to_string(node.position.source)},
                      {"uuid", node.position.uuid},
                      {"seqno", node.position.seqno},

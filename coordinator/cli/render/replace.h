@@ -9,10 +9,8 @@
 
 namespace skep::coordinator {
 
-/// Returns the explanation shown before the operator confirms. `machine` describes the old machine.
-/// `excluded` is true if an earlier `skep recover` restarted the cluster without this node.
-std::string replace_text(const View& view, const NodeView& node, const std::string& machine,
-                         bool excluded, const Style& style);
+/// Returns the explanation shown before the operator confirms. `view` must have all of the nodes.
+std::string replace_text(const View& view, const ReplaceParams& params, const Style& style);
 
 /// Returns the fix that `skep why` suggests for a lost node.
 std::string replace_suggestion(const NodeId& node);

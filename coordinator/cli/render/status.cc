@@ -6,13 +6,17 @@
 #include "common/json.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_json.h"
+#include "coordinator/cli/render/operation.h"
+#include "coordinator/cli/render/transfer.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
 
-std::string galera_cell(const protocol::GaleraSample& sample) {
+std::string galera_cell(const NodeView& node) {
+  const protocol::GaleraSample& sample = node.health->galera;
   if (!sample.container_running) return "stopped";
+  if (node.arbitrator) return "arbitrator";
   if (sample.answered)
     return sample.cluster_status == "Primary" ? sample.state : sample.cluster_status;
   const bool silent = sample.phase == protocol::GaleraPhase::None ||
@@ -42,7 +46,7 @@ TableRow status_row(const View& view, const NodeView& node, const Style& style) 
   const std::int64_t seqno =
       health.galera.last_committed >= 0 ? health.galera.last_committed : node.position.seqno;
   for (const std::string& cell :
-       {node.health ? galera_cell(health.galera) : "", seqno < 0 ? "" : std::to_string(seqno),
+       {node.health ? galera_cell(node) : "", seqno < 0 ? "" : std::to_string(seqno),
         consul_cell(health), swarm_cell(health), disk_cell(health, "mysql"),
         disk_cell(health, "docker")}) {
     const char* prefix = node.condition == NodeCondition::Lost ? "was " : "";
@@ -61,17 +65,27 @@ Duration data_age(const View& view) {
   return oldest;
 }
 
+std::string transfers_text(const View& view) {
+  std::vector<TableRow> rows;
+  for (const NodeView& node : view.nodes) {
+    if (node.transfer) rows.push_back({node.name.value, transfer_text(*node.transfer)});
+  }
+  return rows.empty() ? "" : "\n" + table_text(rows);
+}
+
 }  // namespace
 
 std::string status_text(const View& view, const Style& style) {
   std::vector<TableRow> rows{
       {"NODE", "STATUS", "GALERA", "SEQNO", "CONSUL", "SWARM", "DATA DISK", "DOCKER DISK"}};
   for (const NodeView& node : view.nodes) rows.push_back(status_row(view, node, style));
+  const OperationView* operation = current_operation(view);
   return append_right_aligned(
              "Cluster " + view.cluster + ": " + cluster_status_text(view, style),
              "updated " + short_age(data_age(view)) + " ago (" + clock_time(view.at) + " UTC)",
              right_edge(style)) +
-         "\n\n" + table_text(rows) + conditions_text(view, style);
+         "\n" + (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
+         table_text(rows) + transfers_text(view) + conditions_text(view, style);
 }
 
 Json status_json(const View& view) {
@@ -83,6 +97,8 @@ Json status_json(const View& view) {
   document["verdict"] = verdict_json(view.verdict);
   document["provider"] = view.provider;
   document["nodes"] = nodes_json(view);
+  const OperationView* operation = current_operation(view);
+  document["operation"] = operation == nullptr ? Json() : operation_json(*operation);
   return document;
 }
 

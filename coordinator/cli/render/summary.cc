@@ -6,6 +6,7 @@
 #include "common/json.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/node_json.h"
+#include "coordinator/cli/render/operation.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/timeline.h"
 #include "coordinator/cli/render/why.h"
@@ -29,13 +30,18 @@ std::string summary_section(const std::vector<std::string>& lines) {
 
 /// Local machines and their state belong to root, so commands for them need sudo.
 std::string suggest_commands(const View& view, std::vector<std::string> commands) {
-  if (view.provider == to_string(ProviderKind::Local)) {
+  if (view.capabilities.on_this_computer) {
     for (std::string& command : commands) command.insert(0, "sudo ");
   }
   return next_steps(commands);
 }
 
 std::string serving_summary(const View& view, bool via_service, const Style& style) {
+  std::string operations;
+  for (const OperationView& operation : operations_ended_in_run(view))
+    operations += operation_headline(operation, style);
+  if (!operations.empty())
+    return operations + summary_headline(describe_cluster(view), view, style);
   if (view.changes == 0)
     return summary_headline(describe_cluster(view) + "; nothing to change", view, style);
   std::string text =
@@ -49,14 +55,14 @@ std::string serving_summary(const View& view, bool via_service, const Style& sty
     text +=
         "\nEach node repairs itself, but alerts and recovery from a full outage need the "
         "service:\n  ";
-    text += view.provider == to_string(ProviderKind::SoftLayer) ? "skep serve\n"
-                                                                : "sudo skep serve --install\n";
+    text += view.capabilities.billed ? "skep serve\n" : "sudo skep serve --install\n";
   }
-  const std::string first = view.nodes.empty() ? "NODE" : view.nodes.front().name.value;
+  const auto member = std::ranges::find(view.nodes, false, &NodeView::arbitrator);
+  const std::string first = member == view.nodes.end() ? "NODE" : member->name.value;
   return text + suggest_commands(view, {"skep verify", "skep sql " + first, "skep status --watch"});
 }
 
-/// A successful operation clears latched conditions such as lost rows, so show them one last time.
+/// A successful command clears latched conditions such as lost rows, so show them one last time.
 std::string latched_conditions_text(const View& view, const Style& style) {
   std::string text;
   for (const ActiveCondition& condition : view.verdict.conditions) {
@@ -81,8 +87,13 @@ std::string stage_summary(const View& view, const Style& style) {
 std::string failure_summary(const std::string& retry, const View& view, const Style& style,
                             bool stopping = false) {
   if (view.interrupted) return "Interrupted. Progress is saved: run `" + retry + "` to resume.\n";
-  std::string text =
-      summary_headline(stopping ? "has not fully stopped" : describe_cluster(view), view, style);
+  // A request can be refused before any node has reported whether it is serving.
+  const bool unobserved =
+      view.error && view.error->code == Code::Refused && view.failed_node.empty() &&
+      std::ranges::none_of(view.nodes,
+                           [](const NodeView& node) { return node.health.has_value(); });
+  const std::string state = stopping ? "has not fully stopped" : describe_cluster(view);
+  std::string text = unobserved ? "" : summary_headline(state, view, style);
   if (view.error) {
     const std::string node = view.failed_node.empty() ? "" : view.failed_node + ": ";
     text +=
@@ -94,6 +105,9 @@ std::string failure_summary(const std::string& retry, const View& view, const St
     if (node.name.value == view.failed_node || has_problem(node))
       text += "\n" + why_text(view, node, style);
   }
+  // An operation's error says how to continue, and one that has failed cannot be resumed.
+  const OperationView* operation = find_operation(view, view.followed_operation);
+  if (operation != nullptr && (operation->failure || operation->obstacle)) return text;
   return text + "\nFix the problem, then run `" + retry + "` to resume.\n";
 }
 
@@ -126,8 +140,9 @@ Json timeline_json(const View& view) {
 
 std::string up_summary_text(const View& view, const Style& style, const std::string& retry,
                             bool via_service) {
-  if (view.error || view.interrupted || !has_reached_target(view))
-    return failure_summary(retry, view, style);
+  if (view.interrupted)
+    return failure_summary(retry, view, style) + interrupted_operation_text(view, via_service);
+  if (view.error || !has_reached_target(view)) return failure_summary(retry, view, style);
   if (paused_count(view) == view.nodes.size()) {
     return summary_headline("was not changed: every node is paused", view, style) +
            suggest_commands(view, {"skep resume --all"});
@@ -157,6 +172,7 @@ Json up_json(const View& view, int exit_code) {
   document["state_uuid"] = view.state_uuid;
   document["interrupted"] = view.interrupted;
   document["nodes"] = nodes_json(view);
+  document["operations"] = operations_json(operations_ended_in_run(view));
   document["timeline"] = timeline_json(view);
   document["critical_path"] = critical_path_json(view);
   if (exit_code != 0) document["error"] = failure_json(view, exit_code);
@@ -182,7 +198,7 @@ std::string down_summary_text(const View& view, const DownSummary& summary, cons
         {"the packages that Skep installed, except storage tools and shared dependencies"}, style);
   }
   std::vector<std::string> commands{"skep up  # start it again"};
-  if (view.provider == to_string(ProviderKind::Local))
+  if (view.capabilities.on_this_computer)
     commands.emplace_back("skep local destroy  # or delete the machines and their data");
   return text + suggest_commands(view, commands) + latched_conditions_text(view, style);
 }

@@ -206,9 +206,17 @@ View sanitize_view(View view) {
     std::ranges::for_each(explanation.evidence, scrub);
     std::ranges::for_each(explanation.fix, scrub);
   };
-  if (view.error) {
-    scrub(view.error->message);
-    scrub_explanation(view.error->explanation);
+  const auto scrub_error = [&](std::optional<Error>& error) {
+    if (!error) return;
+    scrub(error->message);
+    scrub_explanation(error->explanation);
+  };
+  scrub_error(view.error);
+  for (OperationView& operation : view.operations) {
+    scrub(operation.title);
+    scrub(operation.activity);
+    scrub_error(operation.obstacle);
+    scrub_error(operation.failure);
   }
   for (NodeView& node : view.nodes) {
     for (std::string* text :

@@ -5,6 +5,7 @@
 #include "common/json.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_json.h"
+#include "coordinator/cli/render/transfer.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
@@ -36,6 +37,7 @@ std::string describe_last_ssh_error(const std::vector<LedgerEvent>& events) {
 
 std::string why_text(const View& view, const NodeView& node, const Style& style) {
   Explanation explanation = node.why.explanation;
+  if (node.transfer) explanation.evidence.push_back(transfer_text(*node.transfer));
   for (const ActiveCondition& condition : node.verdict.conditions) {
     if (condition.message == node.why.summary) continue;
     explanation.evidence.push_back(describe_condition(condition));

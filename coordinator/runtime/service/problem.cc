@@ -20,6 +20,7 @@ bool is_raft_condition(Reason reason) {
 bool is_redundant(const ActiveCondition& condition, const View& view,
                   const std::set<NodeId>& nodes) {
   if (!condition.node.empty()) return nodes.contains(condition.node);
+  if (condition.reason == Reason::OperationBlocked) return false;
   const bool about_raft = is_raft_condition(condition.reason);
   return condition.severity == Severity::Critical ? about_raft && !view.serving : !nodes.empty();
 }
@@ -32,8 +33,9 @@ void add_health_problems(const View& view, std::vector<Problem>& problems) {
   }
   for (const ActiveCondition& condition : view.verdict.conditions) {
     if (condition.reason == Reason::MembersMissing) continue;
-    const std::string fix =
-        condition.node.empty() ? "skep status" : "skep why " + condition.node.value;
+    const std::string fix = condition.reason == Reason::OperationBlocked ? "skep operation show"
+                            : condition.node.empty()                     ? "skep status"
+                                                     : "skep why " + condition.node.value;
     problems.push_back({.node = condition.node,
                         .reason = condition.reason,
                         .subject = condition.subject,
@@ -51,7 +53,7 @@ bool is_health_condition(const Problem& problem) {
   const Reason reason = problem.reason;
   return reason != Reason::NotMonitored && reason != Reason::ClusterNotServing &&
          reason != Reason::NodeLost && reason != Reason::NodeRefused &&
-         reason != Reason::NodeNotServing;
+         reason != Reason::NodeNotServing && reason != Reason::OperationBlocked;
 }
 
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix) {
@@ -85,6 +87,7 @@ std::vector<Problem> find_problems(const View& view) {
     problems.push_back({.reason = Reason::ClusterNotServing,
                         .critical = true,
                         .message = view.cluster + " " + describe_cluster(view),
+                        .suppressed = std::ranges::all_of(view.nodes, &NodeView::in_maintenance),
                         .explanation = {.fix = {"skep status", "skep recover --dry-run"}}});
   }
   for (const NodeView& node : view.nodes) {
@@ -96,6 +99,7 @@ std::vector<Problem> find_problems(const View& view) {
                         .reason = reason,
                         .node_reason = node.why.reason,
                         .message = node.why.summary,
+                        .suppressed = node.in_maintenance,
                         .explanation = node.why.explanation,
                         .impact = node.why.impact});
   }

@@ -38,7 +38,8 @@ Problem not_monitored_problem(const std::string& cause, std::vector<std::string>
 View unmonitored_view(View last, const std::string& cause, Utc now);
 
 /// Returns the availability problems and health conditions in `view`. Paused nodes raise no alerts,
-/// and neither does a cluster that was taken down or never bootstrapped.
+/// and neither does a cluster that was taken down or never bootstrapped. Planned maintenance
+/// raises no new alert.
 std::vector<Problem> find_problems(const View& view);
 
 }  // namespace skep::coordinator

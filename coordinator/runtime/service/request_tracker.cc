@@ -14,6 +14,13 @@ namespace skep::coordinator {
 namespace {
 
 std::string command_name(const Request& request) {
+  if (request.abort_operation) return "skep operation abort";
+  if (request.operation) {
+    if (std::holds_alternative<RemoveParams>(*request.operation)) return "skep cancel";
+    if (std::holds_alternative<GiveDiskParams>(*request.operation)) return "skep disk give";
+    return "skep " + std::string(operation_kind(*request.operation));
+  }
+  if (request.kind == RunKind::Operate) return "skep operation resume";
   if (request.kind == RunKind::Recover) return "skep recover";
   if (request.kind == RunKind::Pause) return "skep pause";
   if (!request.resume.empty()) return "skep resume";
@@ -28,13 +35,12 @@ RequestTracker::RequestTracker(const Facts& facts) {
   if (!params || last_number_ == 0) return;
   const auto holder = parse_json(facts.get(fact::kRequestHolder).text);
   current_ = SubmittedRequest{.number = last_number_,
-                       .params = std::move(*params),
-                       .holder = holder ? decode_holder(*holder) : LockHolder{}};
+                              .params = std::move(*params),
+                              .holder = holder ? decode_holder(*holder) : LockHolder{}};
 }
 
-Result<FactUpdates> RequestTracker::prepare(const ChangeRequest& params,
-                                              const LockHolder& holder) {
-  if (current_) return Error{Code::Unavailable, "another operation is in progress"};
+Result<FactUpdates> RequestTracker::prepare(const ChangeRequest& params, const LockHolder& holder) {
+  if (current_) return Error{Code::Unavailable, "another request is in progress"};
   prepared_ = SubmittedRequest{.number = last_number_ + 1, .params = params, .holder = holder};
   prepared_->holder.command = command_name(params.request);
   return FactUpdates{
@@ -49,7 +55,7 @@ void RequestTracker::commit(bool persisted) {
     current_ = std::move(prepared_);
     interrupted_ = false;
     view_.reset();
-    outcome_.reset();
+    outcomes_.erase(outcomes_.begin(), outcomes_.lower_bound(last_number_ - 1));
   }
   prepared_.reset();
 }
@@ -62,30 +68,33 @@ FactUpdates RequestTracker::finish(RequestOutcome outcome) {
   current_.reset();
   interrupted_ = false;
   view_.reset();
-  outcome_ = std::move(outcome);
+  outcomes_[last_number_] = std::move(outcome);
   return {{fact::kSubmittedRequest, kUnset}, {fact::kRequestHolder, kUnset}};
 }
 
 Json RequestTracker::progress(std::uint64_t number) const {
   Json document = Json::object();
   const bool running = current_ && current_->number == number;
-  const bool finished = outcome_ && number == last_number_ && !running;
+  const bool finished = outcomes_.contains(number);
   if (!running && !finished) {
-    return {{"error", "the service has no result for operation " + std::to_string(number)}};
+    return {{"error", "the service has no result for request " + std::to_string(number)}};
   }
   document["finished"] = finished;
-  const std::optional<View>& view = finished ? outcome_->view : view_;
+  const std::optional<View>& view = finished ? outcomes_.at(number).view : view_;
   if (view) document["view"] = encode_view(*view);
   if (!finished) return document;
-  if (outcome_->error) document["failed"] = encode_json(*outcome_->error);
-  document["last_stopped"] = outcome_->last_stopped;
+  const RequestOutcome& outcome = outcomes_.at(number);
+  if (outcome.error) document["failed"] = encode_json(*outcome.error);
+  document["last_stopped"] = outcome.last_stopped;
   return document;
 }
 
 Result<std::string> abandon_request(Ledger& ledger) {
   RequestTracker tracker(ledger.facts());
   if (tracker.current() == nullptr) return std::string{};
-  std::string command = tracker.current()->holder.command;
+  // Dropping the request does not end an operation, so there is nothing to report for one.
+  const bool operates = tracker.current()->params.request.kind == RunKind::Operate;
+  std::string command = operates ? "" : tracker.current()->holder.command;
   if (auto dropped = ledger.put(tracker.finish({})); !dropped) return std::move(dropped).error();
   return command;
 }

@@ -1,6 +1,7 @@
 #include "coordinator/runtime/state/node_snapshot.h"
 
 #include "common/base64.h"
+#include "common/machine_name.h"
 #include "common/strings.h"
 #include "protocol/codec.h"
 #include "protocol/state_file.h"
@@ -35,9 +36,10 @@ Result<NodeSnapshot> parse_node_snapshot(const NodeId& node, std::string_view ou
   if (!bytes || bytes->empty()) return snapshot;
   auto spec = protocol::decode_node_spec(*bytes);
   if (!spec) return std::move(spec).error().within(node.value + ": cannot read the stored spec");
-  // A node is trusted only about itself.
-  if (spec->node != node)
+  // A node is trusted only about itself. An existing host is asked under its name in skep.yaml.
+  if (spec->node != node && configured_name(spec->node) != node)
     return Error{Code::Corrupt, node.value + ": the stored spec belongs to another node"};
+  snapshot.node = spec->node;
   snapshot.spec = std::move(*spec);
   return snapshot;
 }

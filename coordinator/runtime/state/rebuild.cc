@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include "common/machine_name.h"
 #include "common/reason.h"
 #include "common/strings.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/cluster_state.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/node_number.h"
 #include "coordinator/policy/positions.h"
+#include "protocol/server_settings.h"
 
 namespace skep::coordinator {
 namespace {
@@ -49,7 +52,8 @@ std::optional<std::string> common_value(const std::vector<std::string>& values) 
 const NodeSpec* newest_spec(const std::vector<NodeSnapshot>& snapshots) {
   const NodeSnapshot* newest = nullptr;
   for (const NodeSnapshot& snapshot : snapshots) {
-    if (!snapshot.spec) continue;
+    // The teardown in the spec of a machine that has left does not apply to the cluster.
+    if (!snapshot.spec || snapshot.spec->leave) continue;
     const bool newer =
         newest == nullptr || std::pair(snapshot.state.term, snapshot.state.generation) >
                                  std::pair(newest->state.term, newest->state.generation);
@@ -108,6 +112,40 @@ Result<void> check_same_cluster(const Config& config, const std::vector<NodeSnap
   return {};
 }
 
+bool has_peer(const NodeSpec& spec, const NodeId& machine) {
+  return std::ranges::count(spec.peers, machine, &protocol::Peer::node) > 0;
+}
+
+/// After `skep replace --with`, skep.yaml may still lead to a node's previous host.
+Result<void> check_newest_machines(const Config& config, const std::vector<NodeSnapshot>& snapshots,
+                                   const NodeSpec& newest) {
+  for (const protocol::Peer& peer : newest.peers) {
+    const NodeId name = configured_name(peer.node);
+    if (name == peer.node || find_in_roster(config.nodes, name) == nullptr ||
+        has_peer(newest, successor_name(peer.node)) ||
+        std::ranges::count(snapshots, peer.node, &NodeSnapshot::node) > 0) {
+      continue;
+    }
+    return Error{Code::Refused,
+                 name.value + " has moved to the machine " + peer.node.value + " at " +
+                     peer.private_address + ", which was not found. Correct the node's entry in " +
+                     config.path,
+                 Reason::MachineNotFound};
+  }
+  return {};
+}
+
+/// The new ledger takes each node's role from skep.yaml, which must therefore be right.
+Result<void> check_roles(Config config, const NodeSpec& newest) {
+  for (NodeConfig& node : config.nodes) {
+    node.role_edited = std::ranges::any_of(newest.peers, [&](const protocol::Peer& peer) {
+      return configured_name(peer.node) == configured_name(node.name) &&
+             peer.arbitrator != (node.role == NodeRole::Arbitrator);
+    });
+  }
+  return check_roles_unchanged(config);
+}
+
 class StateBuilder {
  public:
   StateBuilder(const Config& config, const std::vector<NodeSnapshot>& snapshots, Utc now)
@@ -119,6 +157,8 @@ class StateBuilder {
   StateFile build() {
     add_identity();
     add_nodes();
+    add_roster();
+    add_server_settings();
     add_infrastructure();
     add_quorum_recovery();
     if (newest_.down) add_teardown();
@@ -152,10 +192,10 @@ class StateBuilder {
     }
     // A recovery that excludes a node appends its epoch to the Galera cluster name: "vega.4".
     const std::string& galera_name = newest_.galera.cluster_name;
-    const std::string& configured_name =
+    const std::string& base_name =
         config_.galera.cluster_name.empty() ? config_.cluster : config_.galera.cluster_name;
     const auto dot = galera_name.rfind('.');
-    if (galera_name != configured_name && dot != std::string::npos) {
+    if (galera_name != base_name && dot != std::string::npos) {
       set(fact::kGroupEpoch, parse_integer<Epoch>(galera_name.substr(dot + 1)));
     }
     if (!state_.facts.has(fact::kStateUuid)) return;
@@ -175,6 +215,7 @@ class StateBuilder {
   void add_nodes() {
     for (const protocol::Peer& peer : newest_.peers) {
       set(fact::kPrivateAddress.of(peer.node), peer.private_address);
+      if (state_.facts.has(fact::kStateUuid)) set(fact::kServer.of(peer.node), peer.consul_server);
       set(fact::kNodeNumber.of(peer.node), node_number(peer.overlay_address));
       // The divergence point was lost with the ledger, so assume that any of its rows may be
       // unique.
@@ -190,6 +231,24 @@ class StateBuilder {
     }
   }
 
+  /// If a replacement was under way, the new machine becomes the node's own, and `skep up` asks to
+  /// remove the old one.
+  void add_roster() {
+    set(fact::kRemovedPeers, newest_.removed_peers);
+    for (const protocol::Peer& peer : newest_.peers) {
+      const NodeId name = configured_name(peer.node);
+      const NodeConfig* listed = find_in_roster(config_.nodes, name);
+      if (!has_peer(newest_, successor_name(peer.node))) {
+        if (name != peer.node) set(fact::kCurrentMachine.of(name.value), peer.node);
+      } else if (listed != nullptr) {
+        NodeConfig old = *listed;
+        old.name = peer.node;
+        if (!old.address.empty()) old.address = old.private_address = peer.private_address;
+        state_.facts.apply({roster_update(old)});
+      }
+    }
+  }
+
   void add_member(const NodeId& node, const NodeSpec& spec) {
     const bool excluded = state_.facts.has(fact::kExcluded.of(node));
     const bool knows_exclusion = std::ranges::any_of(
@@ -200,6 +259,32 @@ class StateBuilder {
     if (spec.galera.run)
       set((must_join ? fact::kJoinAllowed : fact::kMember).of(node), kAdoptedIncarnation);
     if (spec.galera.force_sst) set(fact::kForceSstEpoch.of(node), spec.galera.epoch);
+  }
+
+  /// The ledger names images without the provider's registry, which is the last one in a spec.
+  protocol::ServerSettings settings_in(const NodeSpec& spec) const {
+    protocol::ServerSettings server = protocol::server_settings(spec.galera);
+    const std::vector<std::string>& registries = spec.engine.insecure_registries;
+    const bool prefixed = !registries.empty() && server.image != config_.galera.image &&
+                          !contains(config_.engine.insecure_registries, registries.back()) &&
+                          server.image.starts_with(registries.back() + "/");
+    if (prefixed) server.image.erase(0, registries.back().size() + 1);
+    return server;
+  }
+
+  /// Each node keeps its own settings. If they differ, the next `skep up` finishes the rollout.
+  void add_server_settings() {
+    const NodeSpec* base = &newest_;
+    for (const NodeSnapshot& snapshot : snapshots_) {
+      if (snapshot.spec &&
+          protocol::is_older_series(snapshot.spec->galera.series, base->galera.series))
+        base = &*snapshot.spec;
+    }
+    set(fact::kServerSettings, settings_in(*base));
+    for (const NodeSnapshot& snapshot : snapshots_) {
+      if (snapshot.spec && settings_in(*snapshot.spec) != settings_in(*base))
+        set(fact::kNodeSettings.of(snapshot.node), settings_in(*snapshot.spec));
+    }
   }
 
   void add_infrastructure() {
@@ -274,6 +359,9 @@ Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnap
                  "cluster cannot be rebuilt",
                  Reason::NoStoredSpec};
   }
+  if (auto checked = check_newest_machines(config, snapshots, *newest); !checked)
+    return std::move(checked).error();
+  if (auto checked = check_roles(config, *newest); !checked) return std::move(checked).error();
   return StateBuilder(config, snapshots, now).build();
 }
 
@@ -283,9 +371,8 @@ std::vector<NodeId> unlisted_peers(const Config& config,
   const NodeSpec* newest = newest_spec(snapshots);
   if (newest == nullptr) return unlisted;
   for (const protocol::Peer& peer : newest->peers) {
-    const bool named =
-        std::ranges::find(config.nodes, peer.node, &NodeConfig::name) != config.nodes.end();
-    if (!named) unlisted.push_back(peer.node);
+    if (find_in_roster(config.nodes, configured_name(peer.node)) == nullptr)
+      unlisted.push_back(peer.node);
   }
   return unlisted;
 }

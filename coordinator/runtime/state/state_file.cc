@@ -17,8 +17,8 @@ namespace {
 
 constexpr std::string_view kExportHeader = "skep state ";
 constexpr std::string_view kChecksumPrefix = "sha256 ";
-constexpr std::array<std::string_view, 6> kExportedDirectories{
-    "secrets/", "ca/", "operator/", "keys/", "node-keys/", "softlayer/"};
+constexpr std::array<std::string_view, 5> kExportedDirectories{"secrets/", "ca/", "operator/",
+                                                               "keys/", "node-keys/"};
 
 Json to_document(const std::map<std::string, std::string>& texts) {
   Json document = Json::object();

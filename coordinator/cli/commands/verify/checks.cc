@@ -36,7 +36,9 @@ std::string describe_unexpected(const Observation& node, const std::string& sect
   return node.node.value + ": " + (lines.empty() ? "no output" : lines.back());
 }
 
-VerifyCheck check_members(const Observations& observations) {
+/// `observations` are those of the data members. Their view must also include the arbitrator.
+VerifyCheck check_members(const Observations& observations, std::size_t node_count) {
+  const std::string view_size = std::to_string(node_count);
   const std::string total = std::to_string(observations.size());
   std::size_t synced = 0;
   std::string first_failure;
@@ -44,7 +46,7 @@ VerifyCheck check_members(const Observations& observations) {
     const std::string state = node.status("wsrep_local_state_comment");
     const std::string status = node.status("wsrep_cluster_status");
     const std::string size = node.status("wsrep_cluster_size");
-    if (state == "Synced" && status == "Primary" && size == total &&
+    if (state == "Synced" && status == "Primary" && size == view_size &&
         node.status("wsrep_ready") == "ON") {
       ++synced;
     } else if (first_failure.empty()) {
@@ -54,9 +56,9 @@ VerifyCheck check_members(const Observations& observations) {
     }
   }
   if (synced == observations.size())
-    return pass("Galera", total + " of " + total + " Synced, Primary, size " + total);
+    return pass("Galera", total + " of " + total + " Synced, Primary, size " + view_size);
   return failure("Galera", std::to_string(synced) + " of " + total + " Synced, Primary, size " +
-                               total + "; " + first_failure);
+                               view_size + "; " + first_failure);
 }
 
 VerifyCheck check_state_uuid(const Observations& observations) {
@@ -116,6 +118,7 @@ VerifyCheck check_consul(const Observations& observations) {
   std::set<std::string> addresses;
   std::vector<std::string> names;
   for (const Observation& node : observations) {
+    if (node.arbitrator) continue;
     addresses.insert(node.address);
     names.push_back(node.node.value);
   }
@@ -302,11 +305,17 @@ VerifyCheck check_bootstrap(const Observations& observations) {
 
 std::vector<VerifyCheck> run_checks(const Config& config,
                                     const std::vector<Observation>& observations) {
-  return {check_members(observations),         check_state_uuid(observations),
-          check_seqnos(observations),          check_replication(observations),
-          check_consul(observations),          check_swarm(observations),
-          check_overlay(config, observations), check_hosts(config, observations),
-          check_bootstrap(observations)};
+  Observations members = observations;
+  std::erase_if(members, [](const Observation& node) { return node.arbitrator; });
+  return {check_members(members, observations.size()),
+          check_state_uuid(members),
+          check_seqnos(members),
+          check_replication(members),
+          check_consul(observations),
+          check_swarm(observations),
+          check_overlay(config, observations),
+          check_hosts(config, observations),
+          check_bootstrap(members)};
 }
 
 }  // namespace skep::coordinator::verify

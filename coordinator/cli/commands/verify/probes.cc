@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/ssh/argv.h"
 
@@ -15,7 +16,7 @@ constexpr std::string_view kSectionSuffix = "--";
 
 /// Passes the statements in a here-document, to keep them out of the process list.
 std::string sql_command(const NodeId& node, const std::string& statements) {
-  return "docker exec -i " + shell_quote("db-" + node.value) +
+  return "docker exec -i " + shell_quote("db-" + configured_name(node).value) +
          " mariadb --user=root --batch --skip-column-names <<'SKEP_SQL'\n" + statements +
          "\nSKEP_SQL\n";
 }
@@ -37,7 +38,7 @@ std::string table_name(const std::string& run_id) {
 }  // namespace
 
 std::string observe_script(const Config& config, const NodeId& node) {
-  const std::string member = shell_quote("db-" + node.value);
+  const std::string member = shell_quote("db-" + configured_name(node).value);
   const std::string control = shell_quote(config.disk.mysql_path + "/control");
   const std::string network = protocol::NetworkSpec{}.name;
   std::string script = "exec 2>&1\n";

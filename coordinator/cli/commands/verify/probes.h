@@ -25,6 +25,8 @@ struct Observation {
   /// The round trip to each peer in milliseconds, by address. nullopt means unreachable.
   std::map<std::string, std::optional<double>> peer_latencies;
 
+  bool arbitrator = false;  // The node runs no MariaDB.
+
   /// Returns the text of a section, or "".
   std::string section(const std::string& name) const;
   /// Returns a status variable such as "wsrep_cluster_size", or "".

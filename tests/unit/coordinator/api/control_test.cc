@@ -259,7 +259,7 @@ TEST_F(ControlTest, DropsOversizedRequest) {
   EXPECT_EQ(send_raw(*lock, std::string(2 * kMaxControlRequestSize.count, 'x')), "");
 }
 
-TEST_F(ControlTest, OnlyServiceAcceptsOperations) {
+TEST_F(ControlTest, OnlyServiceAcceptsChanges) {
   auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(lock);
   const auto refused = call(*lock, ChangeRequest{{.kind = RunKind::Up}});
@@ -280,7 +280,7 @@ TEST_F(ControlTest, OnlyServiceAcceptsOperations) {
   EXPECT_EQ(caller.uid, ::getuid());
 }
 
-TEST_F(ControlTest, IgnoresOperationWhoseClientTimedOut) {
+TEST_F(ControlTest, IgnoresChangeWhoseClientTimedOut) {
   auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(lock);
   int handled = 0;
@@ -301,31 +301,58 @@ TEST_F(ControlTest, IgnoresOperationWhoseClientTimedOut) {
 }
 
 TEST_F(ControlTest, ApprovedOrdersRoundTrip) {
-  const ControlRequest up = ChangeRequest{{.kind = RunKind::Up},
-                                             {{NodeId("sw1"), "5f1d"}, {NodeId("sw2"), "a0"}},
-                                             std::string(64, 'a')};
+  const ControlRequest up = ChangeRequest{
+      {.kind = RunKind::Up, .approved_orders = {{NodeId("sw1"), "5f1d"}, {NodeId("sw2"), "a0"}}},
+      std::string(64, 'a')};
   const auto received = decode_control_request(encode(up));
   ASSERT_TRUE(received);
   EXPECT_EQ(*received, up);
   // Approvals for 50 nodes with the longest names fit in one request.
   ChangeRequest many{{.kind = RunKind::Up}, {}};
   for (int i = 0; i < 50; ++i) {
-    many.approved_orders[NodeId(std::string(61, 'n') + std::to_string(10 + i))] =
+    many.request.approved_orders[NodeId(std::string(61, 'n') + std::to_string(10 + i))] =
         std::string(32, 'f');
   }
   EXPECT_LT(encode(many).size(), kMaxControlRequestSize.count / 2);
   EXPECT_TRUE(decode_control_request(encode(many)));
 }
 
-TEST_F(ControlTest, MalformedApprovalApprovesNothing) {
+TEST_F(ControlTest, RejectsMalformedApproval) {
   for (const char* value : {"true", "1", "\"all\"", "[\"sw1\"]", "null"}) {
     const auto received = decode_control_request(
         std::string(
-            R"({"method": "change", "request": {"operation": "up", "until": "serving", "approved_orders": )") +
+            R"({"method": "change", "request": {"kind": "up", "until": "serving", "approved_orders": )") +
         value + R"(, "may_order": true}})");
-    ASSERT_TRUE(received) << value;
-    EXPECT_TRUE(std::get<ChangeRequest>(*received).approved_orders.empty()) << value;
+    EXPECT_FALSE(received) << value;
   }
+}
+
+TEST_F(ControlTest, OperationRequestsRoundTrip) {
+  const NodeId node("sw2");
+  for (const Request& request : std::vector<Request>{
+           {.kind = RunKind::Operate, .operation = RestartParams{{node}, true}, .token = "7"},
+           {.kind = RunKind::Operate, .abort_operation = 14},
+           {.kind = RunKind::Up, .confirmed_removals = {node}, .backup_confirmed = true}}) {
+    const ControlRequest sent = ChangeRequest{request};
+    const auto received = decode_control_request(encode(sent));
+    ASSERT_TRUE(received);
+    EXPECT_EQ(*received, sent);
+  }
+}
+
+TEST_F(ControlTest, HandsOverOnlyTheFollowedOperation) {
+  auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
+  ASSERT_TRUE(lock);
+  View following;
+  following.followed_operation = 14;
+  lock->publish(following);
+  EXPECT_FALSE(json_bool(*call(*lock, HandOverRequest{13}), "following"));
+  EXPECT_FALSE(lock->hand_over_requested());
+  EXPECT_TRUE(json_bool(*call(*lock, HandOverRequest{14}), "following"));
+  EXPECT_TRUE(lock->hand_over_requested());
+  lock->publish(View{});
+  lock->publish(following);
+  EXPECT_FALSE(lock->hand_over_requested()) << "the run that aborts must not be ended too";
 }
 
 TEST_F(ControlTest, GroupCanUseSocketButNotListDirectory) {

@@ -96,12 +96,26 @@ TEST(CommandLineTest, LoseAfterRequiresANumber) {
 
 TEST(CommandLineTest, ParsesReplace) {
   const CommandLine line =
-      parse_command_line({"replace", "sw2", "--order", "--confirm", "cancel 100015 of vega"});
+      parse_command_line({"replace", "sw2", "--order", "--confirm", "replace sw2 of vega"});
   const auto& options = std::get<ReplaceOptions>(line.options.value());
-  EXPECT_EQ(options.node, "sw2");
+  EXPECT_THAT(options.nodes.names, ElementsAre("sw2"));
   EXPECT_TRUE(options.order);
-  EXPECT_EQ(options.confirm, "cancel 100015 of vega");
+  EXPECT_EQ(options.confirm, "replace sw2 of vega");
   EXPECT_NE(parse_command_line({"replace"}).error, "");
+  EXPECT_NE(parse_command_line({"replace", "sw2", "--all"}).error, "");
+  const auto hosts =
+      options_of<ReplaceOptions>({"replace", "--with", "a", "sw1", "--with", "b", "sw2"});
+  EXPECT_THAT(hosts.addresses, ElementsAre("a", "b"));
+  EXPECT_THAT(hosts.nodes.names, ElementsAre("sw1", "sw2"));
+}
+
+TEST(CommandLineTest, ParsesOperationCommands) {
+  EXPECT_EQ(
+      options_of<StartOperationOptions>({"restart", "sw2", "sw3", "--reboot"}).params,
+      OperationParams(RestartParams{.nodes = {NodeId("sw2"), NodeId("sw3")}, .reboot = true}));
+  EXPECT_EQ(options_of<OperationAbortOptions>({"operation", "abort", "14"}).id, 14U);
+  EXPECT_FALSE(options_of<OperationShowOptions>({"operation", "show"}).id);
+  EXPECT_EQ(invocation_of({"operation", "resume"}).command, "operation resume");
 }
 
 TEST(CommandLineTest, DoesNotSplitAnSqlStatement) {
@@ -165,15 +179,6 @@ TEST(CommandLineTest, AnEmptyConfirmationDoesNotFallBackToThePrompt) {
   EXPECT_FALSE(options_of<CancelOptions>({"cancel", "--yes"}).confirm);
 }
 
-TEST(CommandLineTest, ParsesInternalCommands) {
-  EXPECT_EQ(options_of<LocalMachineOptions>({"local-machine", "/a b/sw1"}).directory, "/a b/sw1");
-  EXPECT_EQ(
-      options_of<LocalPackageServerOptions>({"local-package-server", "/a", "10.0.0.1", "8080"})
-          .port,
-      8080);
-  EXPECT_FALSE(parse_command_line({"local-package-server", "/a", "10.0.0.1", "0"}).options);
-}
-
 /// Parses a shell command line that starts with "skep", up to any comment or redirection.
 CommandLine parse_example(const std::string& example) {
   std::istringstream stream(example.substr(0, example.find_first_of("#<>")));
@@ -198,8 +203,7 @@ TEST(CommandLineTest, EveryCommandHasHelpWithValidExamples) {
       }
     }
   }
-  constexpr std::size_t kInternalCommands = 2;
-  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> - kInternalCommands);
+  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions>);
 }
 
 }  // namespace command_line_test

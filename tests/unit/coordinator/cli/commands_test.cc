@@ -51,7 +51,7 @@ TEST(ReplaceCommandTest, ForgetsAnExistingHostAndItsKey) {
                            "nodes:\n"
                            "  - {name: sw1, address: 10.0.8.11, private_address: 10.0.8.11}\n"));
   Invocation invocation{.command = "replace", .config = directory / "skep.yaml"};
-  ReplaceOptions options{.node = "sw1"};
+  ReplaceOptions options{.nodes = {.names = {"sw1"}}};
   auto loaded = load_context(invocation);
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const NodeId node("sw1");
@@ -208,22 +208,14 @@ TEST(ClusterContextTest, LoadsTheAppliedConfigIfTheCurrentOneIsInvalid) {
 
 // Otherwise the service would revert each recovered member to the previous settings.
 TEST(ClusterContextTest, SavesTheConfigOnlyOnceRecoveryHasStarted) {
-  const test::TempDirectory directory;
-  ClusterContext context;
-  context.state_dir = directory / ".skep";
-  ASSERT_TRUE(create_state_directory(context));
-  context.text = "original";
-  ASSERT_TRUE(save_applied_config(context));
-  context.text = "edited";
-  const auto applied = [&] { return read_file(context.state_dir + "/applied.yaml")->value_or(""); };
+  const Request request{.kind = RunKind::Recover};
   View view;
+  EXPECT_FALSE(applies_config(request, view));
   view.error = Error{Code::Refused, "sw1 is Primary"};
-  ASSERT_TRUE(save_config_if_recovering(context, view));
-  EXPECT_EQ(applied(), "original");
+  EXPECT_FALSE(applies_config(request, view));
   view.error = Error{Code::TimedOut, "sw2 did not start"};
   view.recovering = true;
-  ASSERT_TRUE(save_config_if_recovering(context, view));
-  EXPECT_EQ(applied(), "edited");
+  EXPECT_TRUE(applies_config(request, view));
 }
 
 TEST(ClusterContextTest, RefusesToChangeASharedSettingThatIsInUse) {
@@ -258,27 +250,6 @@ TEST(ClusterContextTest, RefusesToRenameAStoppedCluster) {
   const auto refused = check_config_change(context, *ledger);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("belongs to cluster vega, not nova"));
-}
-
-TEST(ClusterContextTest, RefusesAnotherMariaDbSeriesWhileDataExists) {
-  const test::TempDirectory directory;
-  const auto context_with = [&](const std::string& image) {
-    EXPECT_TRUE(replace_file(directory / "skep.yaml",
-                             "cluster: vega\nnodes: [sw1]\ngalera: {image: \"" + image + "\"}\n"));
-    auto loaded = load_context(Invocation{.command = "up", .config = directory / "skep.yaml"});
-    return std::move(std::get<std::unique_ptr<ClusterContext>>(loaded));
-  };
-  ASSERT_TRUE(save_applied_config(*context_with("r:5000/skep/mariadb:10.11")));
-  const auto ledger = make_memory_ledger();
-  EXPECT_TRUE(check_config_change(*context_with("mariadb:11.4"), *ledger));
-  ASSERT_TRUE(ledger->put({{fact::kStateUuid, "u"}, {fact::kDown, DownState::Done}}));
-  const auto refused = check_config_change(*context_with("mariadb:11.4-2"), *ledger);
-  ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("from MariaDB 10.11 to 11.4"));
-  EXPECT_TRUE(check_config_change(*context_with("r:5000/skep/mariadb:10.11-2"), *ledger));
-  EXPECT_TRUE(check_config_change(*context_with("r:5000/mariadb"), *ledger));
-  ASSERT_TRUE(ledger->put({{fact::kStateUuid, kUnset}}));
-  EXPECT_TRUE(check_config_change(*context_with("mariadb:11.4"), *ledger));
 }
 
 TEST(ServeCommandTest, RefusesAHomeRelativeKeyPathUnderSudo) {
@@ -567,10 +538,10 @@ TEST(ClusterContextTest, AppliedConfigIsReadableByTheGroup) {
 // `cancel` used to suggest `skep local destroy` for the hosts provider too.
 TEST(ClusterContextTest, CancelSuggestsTheRightCommandForOtherProviders) {
   ClusterContext context;
-  context.config.provider = ProviderKind::Hosts;
-  EXPECT_THAT(make_softlayer(context).error().message, HasSubstr("`skep replace NODE`"));
-  context.config.provider = ProviderKind::Local;
-  EXPECT_THAT(make_softlayer(context).error().message, HasSubstr("`skep local destroy`"));
+  context.config.capabilities = {.manages_machines = false};
+  EXPECT_THAT(make_billed_provider(context).error().message, HasSubstr("`skep up`"));
+  context.config.capabilities = {.on_this_computer = true};
+  EXPECT_THAT(make_billed_provider(context).error().message, HasSubstr("`skep local destroy`"));
 }
 
 TEST(VerifyCommandTest, AsksAGroupMemberToUseSudo) {

@@ -141,7 +141,7 @@ TEST(RenderTest, NamesTheLockHolder) {
                            .is_service = true};
   golden::expect("locked_service.txt", locked_text("vega", service, kPlain));
   // The service may run in a terminal instead of under systemd.
-  const Json document = locked_json("disk give", "vega", service.since, service);
+  const Json document = locked_json("adopt", "vega", service.since, service);
   EXPECT_EQ(json_strings(document, "error.fix").at(0),
             "systemctl stop skep-coordinator@vega  # or press Ctrl-C in its terminal");
 }
@@ -187,10 +187,13 @@ TEST(RenderTest, ListsGuestsBeforeCancelling) {
 }
 
 TEST(RenderTest, DescribesTheMachineBeforeReplacingIt) {
-  const View view = sample::degraded();
+  View view = sample::degraded();
+  view.nodes[1].position.source = PositionSource::Excluded;
+  view.nodes[1].address = "10.77.0.12";
+  view.nodes[2].address = "10.77.0.13";
   golden::expect("replace.txt",
-                 replace_text(view, view.nodes[1], "container machine 10.77.0.12", true, kPlain) +
-                     "\nThis cannot be undone.\nType \"" + replace_phrase("vega", "sw2") +
+                 replace_text(view, {.nodes = {NodeId("sw2"), NodeId("sw3")}}, kPlain) +
+                     "\nThis cannot be undone.\nType \"" + replace_phrase("vega", "sw2 sw3") +
                      "\" to continue: \n");
 }
 

@@ -16,12 +16,15 @@
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/render/node_json.h"
+#include "coordinator/cli/render/operation.h"
+#include "coordinator/cli/render/operation_result.h"
 #include "coordinator/cli/render/plan.h"
 #include "coordinator/cli/render/recover.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/render/verify.h"
 #include "coordinator/cli/render/why.h"
+#include "coordinator/model/json_output.h"
 #include "coordinator/runtime/service/alerts.h"
 #include "source_root.h"
 #include "tests/support/golden.h"
@@ -96,6 +99,22 @@ TEST(Schemas, AcceptTheOutputOfSoftLayerCommands) {
   expect("cancel", guests_json("cancel", "vega", kAt, guests, describe_cancelled(guests.size())));
   expect("settle", guests_json("settle", "vega", kAt, {}, "Settled the order for sw2."));
   expect("orphans", orphans_json("vega", kAt, guests, "Nothing was changed."));
+}
+
+TEST(Schemas, AcceptOperations) {
+  View view = sample::restarting();
+  view.error = view.operations[0].obstacle =
+      Error{Code::Refused, "sw1 is paused", Reason::NodePaused};
+  EXPECT_EQ(violations("status", status_json(view)), "");
+  EXPECT_EQ(violations("operation", operation_result_json("restart", {}, view, 3)), "");
+  EXPECT_EQ(violations("operation-list",
+                       json_envelope("operation list", "vega", kAt,
+                                     {{"operations", operations_json(view.operations)}})),
+            "");
+  EXPECT_EQ(violations("operation-show",
+                       json_envelope("operation show", "vega", kAt,
+                                     {{"operation", operation_json(view.operations[0])}})),
+            "");
 }
 
 TEST(Schemas, AcceptErrors) {

@@ -222,6 +222,17 @@ TEST(ProblemTest, LostNodeCarriesItsExplanation) {
   EXPECT_EQ(problems[0].explanation, view.nodes[1].why.explanation);
 }
 
+TEST(ProblemTest, MaintenanceDoesNotAlertButOtherFailuresDuringItDo) {
+  View view = sample::restarting();
+  EXPECT_THAT(alerting_problems(view), IsEmpty());
+  view.nodes[2].condition = NodeCondition::Lost;
+  view.verdict.conditions = {{.severity = Severity::Warning, .reason = Reason::OperationBlocked}};
+  const auto problems = alerting_problems(view);
+  ASSERT_THAT(problems, SizeIs(2));
+  EXPECT_EQ(problems[0].node, NodeId("sw3"));
+  EXPECT_EQ(problems[1].reason, Reason::OperationBlocked);
+}
+
 TEST(ProblemTest, PausedNodeAndStoppedClusterDoNotAlert) {
   View view = sample::degraded();
   view.nodes[1].condition = NodeCondition::Paused;

@@ -66,6 +66,21 @@ class RebuildTest : public testing::Test {
   std::vector<NodeSnapshot> nodes{member(1), member(2), member(3, 19)};
 };
 
+TEST_F(RebuildTest, RestoresReplacedMachinesAndServerRoles) {
+  const NodeId machine("sw2-gen3");
+  for (NodeSnapshot& snapshot : nodes) {
+    snapshot.spec->peers[0].consul_server = false;
+    snapshot.spec->peers[1].node = machine;
+  }
+  EXPECT_EQ(rebuild().error().reason, Reason::MachineNotFound) << "the old host answered";
+  nodes[1].node = nodes[1].spec->node = machine;
+  const auto state = rebuild();
+  ASSERT_TRUE(state);
+  EXPECT_EQ(state->facts.get(fact::kCurrentMachine.of("sw2")), machine);
+  EXPECT_EQ(join_names(state->facts.nodes_with(fact::kServer)), "sw2-gen3 sw3");
+  EXPECT_TRUE(unlisted_peers(config, nodes).empty());
+}
+
 // Only the lost ledger knew the real divergence point.
 TEST_F(RebuildTest, RestoresExclusionAtSeqnoZero) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec->peers[2].excluded = true;

@@ -10,8 +10,9 @@
 namespace skep::coordinator {
 namespace request_tracker_test {
 
-const ChangeRequest kUp{{.kind = RunKind::Up, .until = protocol::Stage::Prepared},
-                           {{NodeId("sw1"), "5f1d2c3a"}}};
+const ChangeRequest kUp{{.kind = RunKind::Up,
+                         .until = protocol::Stage::Prepared,
+                         .approved_orders = {{NodeId("sw1"), "5f1d2c3a"}}}};
 const ChangeRequest kDown{{.kind = RunKind::Down, .wipe_data = true}, {}};
 
 LockHolder anna() {
@@ -24,7 +25,7 @@ LockHolder anna() {
 
 class RequestTrackerTest : public testing::Test {
  protected:
-  /// Prepares, persists and commits an operation, as the service does.
+  /// Prepares, persists and commits a request, as the service does.
   void start(RequestTracker& tracker, const ChangeRequest& request) {
     auto facts = tracker.prepare(request, anna());
     ASSERT_TRUE(facts);
@@ -36,13 +37,13 @@ class RequestTrackerTest : public testing::Test {
   Facts ledger;
 };
 
-TEST_F(RequestTrackerTest, StartsWithoutOperation) {
+TEST_F(RequestTrackerTest, StartsWithoutRequest) {
   RequestTracker tracker(ledger);
   EXPECT_EQ(tracker.current(), nullptr);
   EXPECT_FALSE(decode_progress(tracker.progress(1)));
 }
 
-TEST_F(RequestTrackerTest, RunsOneOperationAtATime) {
+TEST_F(RequestTrackerTest, RunsOneRequestAtATime) {
   RequestTracker tracker(ledger);
   start(tracker, kUp);
   ASSERT_NE(tracker.current(), nullptr);
@@ -53,7 +54,7 @@ TEST_F(RequestTrackerTest, RunsOneOperationAtATime) {
   EXPECT_EQ(second.error().code, Code::Unavailable);
 }
 
-TEST_F(RequestTrackerTest, DiscardsOperationThatWasNotPersisted) {
+TEST_F(RequestTrackerTest, DiscardsRequestThatWasNotPersisted) {
   RequestTracker tracker(ledger);
   ASSERT_TRUE(tracker.prepare(kUp, anna()));
   tracker.commit(false);
@@ -62,7 +63,7 @@ TEST_F(RequestTrackerTest, DiscardsOperationThatWasNotPersisted) {
   EXPECT_EQ(tracker.current()->number, 1U);
 }
 
-TEST_F(RequestTrackerTest, ResumesOperationAfterRestart) {
+TEST_F(RequestTrackerTest, ResumesRequestAfterRestart) {
   {
     RequestTracker tracker(ledger);
     start(tracker, kDown);
@@ -76,7 +77,7 @@ TEST_F(RequestTrackerTest, ResumesOperationAfterRestart) {
   EXPECT_TRUE(decode_progress(tracker.progress(1)));
 }
 
-TEST_F(RequestTrackerTest, AbandonsOperationOfStoppedService) {
+TEST_F(RequestTrackerTest, AbandonsRequestOfStoppedService) {
   const auto stored = make_memory_ledger();
   EXPECT_EQ(*abandon_request(*stored), "");
   RequestTracker tracker(stored->facts());
@@ -86,21 +87,21 @@ TEST_F(RequestTrackerTest, AbandonsOperationOfStoppedService) {
   EXPECT_EQ(*abandon_request(*stored), "");
 }
 
-TEST_F(RequestTrackerTest, OrderApprovalExpiresWithItsOperation) {
+TEST_F(RequestTrackerTest, OrderApprovalExpiresWithItsRequest) {
   {
     RequestTracker tracker(ledger);
     start(tracker, kUp);
   }
   RequestTracker again(ledger);
   ASSERT_NE(again.current(), nullptr);
-  EXPECT_EQ(again.current()->params.approved_orders, kUp.approved_orders);
+  EXPECT_EQ(again.current()->params.request.approved_orders, kUp.request.approved_orders);
   put(again.finish({}));
   EXPECT_EQ(RequestTracker(ledger).current(), nullptr);
   start(again, {{.kind = RunKind::Up}, {}});
-  EXPECT_TRUE(again.current()->params.approved_orders.empty());
+  EXPECT_TRUE(again.current()->params.request.approved_orders.empty());
 }
 
-TEST_F(RequestTrackerTest, KeepsOutcomeUntilNextOperation) {
+TEST_F(RequestTrackerTest, KeepsOutcomeDuringTheNextRequest) {
   RequestTracker tracker(ledger);
   start(tracker, kDown);
   tracker.set_view(sample::starting());
@@ -119,6 +120,9 @@ TEST_F(RequestTrackerTest, KeepsOutcomeUntilNextOperation) {
 
   start(tracker, kUp);
   EXPECT_EQ(tracker.current()->number, 2U);
+  EXPECT_TRUE(decode_progress(tracker.progress(1)));
+  tracker.finish({});
+  start(tracker, kUp);
   EXPECT_FALSE(decode_progress(tracker.progress(1)));
 }
 
@@ -133,7 +137,7 @@ TEST_F(RequestTrackerTest, ProgressCarriesError) {
   EXPECT_EQ(progress->outcome.error->message, "the ledger is an old copy");
 }
 
-TEST_F(RequestTrackerTest, InterruptsOnlyMatchingOperation) {
+TEST_F(RequestTrackerTest, InterruptsOnlyMatchingRequest) {
   RequestTracker tracker(ledger);
   tracker.interrupt(1);
   start(tracker, kUp);
@@ -145,14 +149,14 @@ TEST_F(RequestTrackerTest, InterruptsOnlyMatchingOperation) {
   EXPECT_FALSE(tracker.interrupted());
 }
 
-TEST_F(RequestTrackerTest, IgnoresMalformedStoredOperation) {
-  for (const char* bad : {"", "{", "[]", "{\"operation\":\"observe\",\"until\":\"serving\"}",
-                          "{\"operation\":\"up\",\"until\":\"x\"}"}) {
+TEST_F(RequestTrackerTest, IgnoresMalformedStoredRequest) {
+  for (const char* bad : {"", "{", "[]", "{\"kind\":\"observe\",\"until\":\"serving\"}",
+                          "{\"kind\":\"up\",\"until\":\"x\"}"}) {
     const Facts facts({{fact::kRequestNumber, 3U}, {fact::kSubmittedRequest, JsonObject{bad}}});
     EXPECT_EQ(RequestTracker(facts).current(), nullptr) << bad;
   }
   put({{fact::kSubmittedRequest, JsonObject{encode_change_request(kUp)}}});
-  EXPECT_EQ(RequestTracker(ledger).current(), nullptr) << "the operation has no number";
+  EXPECT_EQ(RequestTracker(ledger).current(), nullptr) << "the request has no number";
 }
 
 }  // namespace request_tracker_test

@@ -88,8 +88,8 @@ TEST(StateFileTest, RefusesAMalformedValueDespiteAValidChecksum) {
 }
 
 TEST(StateFileTest, RejectsForbiddenPaths) {
-  for (const char* good : {"secrets/curve", "ca/cert.pem", "known_hosts.sw1", "node-keys/sw-1",
-                           "softlayer/ssh_key.pub"}) {
+  for (const char* good :
+       {"secrets/curve", "ca/cert.pem", "known_hosts.sw1", "node-keys/sw-1", "keys/ssh_key.pub"}) {
     EXPECT_TRUE(is_exportable_path(good)) << good;
   }
   for (const char* bad : {"", "ledger.db", "../skep.yaml", "secrets/../../x", "secrets/", "/etc/x",
