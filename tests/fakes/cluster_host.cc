@@ -1,5 +1,7 @@
 #include "tests/fakes/cluster_host.h"
 
+#include "agent/effects/results.h"
+
 namespace skep::support {
 namespace {
 
@@ -35,7 +37,11 @@ fakes::FakeVolume ClusterHost::volume() {
                 return found == files.end() ? std::nullopt : std::optional(found->second);
               },
           .put = [this](const std::string& path, const std::string& text) { files[path] = text; },
-          .remove = [this](const std::string& path) { files.erase(path); }};
+          .remove = [this](const std::string& path) { files.erase(path); },
+          .list =
+              [this](const std::string& path) {
+                return as<DirectoryListing>(list(path))->names.value_or(std::vector<std::string>{});
+              }};
 }
 
 EffectResult ClusterHost::execute(const Effect& effect) {

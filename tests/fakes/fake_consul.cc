@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/strings.h"
+
 namespace skep::fakes {
 namespace {
 
@@ -13,6 +15,32 @@ constexpr int kFailed = 4;
 
 agent::HttpResult ok(const Json& json) {
   return {.status = 200, .body = json.dump()};
+}
+
+/// Handles the requests that concern gossip membership. Returns nullopt for any other.
+std::optional<agent::HttpResult> handle_gossip(FakeQuorum& quorum, const std::string& self,
+                                               const std::string& path) {
+  if (path == "/v1/agent/leave") {
+    quorum.up.erase(self);
+    quorum.left.insert(self);
+    return ok(Json::object());
+  }
+  if (path.starts_with("/v1/agent/force-leave/")) {
+    quorum.failed_clients.erase(std::string(text_between(path, "force-leave/", "?prune")));
+    return ok(Json::object());
+  }
+  if (path != "/v1/agent/members") return std::nullopt;
+  Json list = Json::array();
+  for (const auto& address : quorum.up) {
+    list.push_back({{"Addr", address}, {"Status", kAlive}, {"Tags", {{"role", "consul"}}}});
+  }
+  for (const auto& address : quorum.voters) {
+    if (quorum.up.contains(address)) continue;
+    list.push_back({{"Addr", address}, {"Status", kFailed}, {"Tags", {{"role", "consul"}}}});
+  }
+  for (const auto& name : quorum.failed_clients)
+    list.push_back({{"Name", name}, {"Status", kFailed}});
+  return ok(list);
 }
 
 }  // namespace
@@ -47,17 +75,12 @@ agent::EffectResult FakeConsul::handle(const agent::CallConsul& call) {
     if (!quorum_.voters.empty() && quorum_.polls_until_leader > 0) --quorum_.polls_until_leader;
     return ok(quorum_.leader());
   }
-  if (call.path == "/v1/agent/members") {
+  if (call.path == "/v1/status/peers") {
     Json list = Json::array();
-    for (const auto& address : quorum_.up) {
-      list.push_back({{"Addr", address}, {"Status", kAlive}, {"Tags", {{"role", "consul"}}}});
-    }
-    for (const auto& address : quorum_.voters) {
-      if (quorum_.up.contains(address)) continue;
-      list.push_back({{"Addr", address}, {"Status", kFailed}, {"Tags", {{"role", "consul"}}}});
-    }
+    for (const auto& voter : quorum_.voters) list.push_back(voter + ":8300");
     return ok(list);
   }
+  if (auto result = handle_gossip(quorum_, address_, call.path)) return *result;
   if (call.path.starts_with("/v1/agent/service/register")) {
     services[Json::parse(call.body).at("ID")] = call.body;
     quorum_.serving.insert(address_);

@@ -26,6 +26,8 @@ struct FakeQuorum {
   int polls_until_leader = 2;
   std::map<std::string, std::string> kv;  // Values by request path, "/v1/kv/...".
   std::set<std::string> serving;          // The addresses of nodes with a registered service.
+  std::set<std::string> left;             // The addresses of nodes that left gracefully.
+  std::set<std::string> failed_clients;   // Node names, until they are pruned.
 
   /// Returns "address:8300", or an empty string if there is no leader.
   std::string leader() const;

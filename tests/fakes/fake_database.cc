@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <sstream>
 
 #include "agent/effects/results.h"
+#include "common/strings.h"
 
 namespace skep::fakes {
+
+namespace datadir = agent::datadir;
+
 namespace {
 
 const std::string kZeroUuid = "00000000-0000-0000-0000-000000000000";
@@ -18,10 +21,6 @@ std::string cluster_uuid(int number) {
   char uuid[40];
   std::snprintf(uuid, sizeof uuid, "%08x-7b1e-11f0-9d55-0242ac110002", 0x6f1d2c00 + number);
   return uuid;
-}
-
-FakeProgram::RunResult refuse(int code, const std::string& message) {
-  return {.exit_code = code, .log = {"skep-db-start: refused: " + message}};
 }
 
 }  // namespace
@@ -104,23 +103,13 @@ FakeDatabase::FakeDatabase(FakeGalera& galera, std::string node, FakeVolume volu
     : galera_(galera),
       node_(std::move(node)),
       volume_(std::move(volume)),
-      data_(path + "/data/"),
-      control_(path + "/control/") {
+      path_(std::move(path)),
+      data_(path_ + "/data/") {
   galera_.members[node_];
 }
 
 std::string FakeDatabase::text(const std::string& name) const {
   return volume_.text(name).value_or("");
-}
-
-bool FakeDatabase::has_state() const {
-  const std::string saved = text(data_ + "grastate.dat");
-  return !saved.empty() && saved.find(kZeroUuid) == std::string::npos &&
-         !has(data_ + "sst_in_progress");
-}
-
-std::string FakeDatabase::true_position() const {
-  return text(data_ + "ibdata1");
 }
 
 void FakeDatabase::write_state(bool running) {
@@ -134,51 +123,33 @@ void FakeDatabase::write_state(bool running) {
 
 FakeProgram::RunResult FakeDatabase::start(const std::string& name,
                                            const std::vector<std::string>& command) {
-  if (name == "skep-recover" || (!command.empty() && command[0] == "recover")) return recover();
-  volume_.remove(std::string(agent::database::kServerStatePath));
-  volume_.remove(std::string(agent::database::kStatusFilePath));
-  galera_.members.at(node_).inconsistent = false;
-  verify_ahead();
-  const std::string token = text(control_ + "token");
-  if (token.empty()) return join("mariabackup");
-
-  std::istringstream fields(token);
-  std::string verb;
-  std::uint64_t epoch = 0;
-  std::string position;
-  fields >> verb >> epoch >> position;
-  const std::string last_epoch_text = text(control_ + "epoch");
-  const std::uint64_t last_epoch = last_epoch_text.empty() ? 0 : std::stoull(last_epoch_text);
-  volume_.remove(control_ + "token");
-  if (epoch < last_epoch || (epoch == last_epoch && verb != "join-rsync")) {
-    volume_.put(control_ + "token.refused", token);
-    return refuse(64, "epoch " + std::to_string(epoch) + " is not above " + last_epoch_text);
+  const bool recovers = name == "skep-recover" || (!command.empty() && command[0] == "recover");
+  if (!recovers) galera_.members.at(node_).inconsistent = false;
+  FakeStart program(volume_, path_,
+                    recovers ? datadir::StartMode::Recover : datadir::StartMode::Server);
+  program.amend_facts = [this](datadir::StartFacts& facts) { facts.space = space; };
+  for (;;) {
+    if (auto result = perform(program, program.step())) return *std::move(result);
   }
-  volume_.put(control_ + "epoch", std::to_string(epoch) + "\n");
-  tokens.push_back(token.substr(0, token.find('\n')));
-  if (verb == "seed-empty") return bootstrap_empty(epoch);
-  if (verb == "seed-from") return bootstrap_from(epoch, position);
-  return join("rsync");
 }
 
-/// Mirrors packaging/database/start, with the position serving as the fingerprint of the data.
-void FakeDatabase::cancel_sst_request() {
-  if (!has(data_ + "sst_in_progress") || !has(data_ + "skep-whole")) return;
-  if (text(data_ + "skep-whole") == true_position()) {
-    volume_.put(data_ + "grastate.dat",
-                "uuid:    " + true_position().substr(0, 36) + "\nseqno:   -1\n");
-    volume_.remove(data_ + "sst_in_progress");
+std::optional<FakeProgram::RunResult> FakeDatabase::perform(FakeStart& program,
+                                                            const datadir::StartAction& action) {
+  if (const auto* write = std::get_if<datadir::Write>(&action)) {
+    if (write->name == "token.accepted") tokens.push_back(trim(write->text));
+  } else if (const auto* refuse = std::get_if<datadir::Refuse>(&action)) {
+    return RunResult{.exit_code = exit_code(refuse->exit), .log = {refuse->message}};
+  } else if (const auto* report = std::get_if<datadir::ReportPosition>(&action)) {
+    RunResult result{.exit_code = 0, .log = {"InnoDB: Starting crash recovery"}};
+    if (!loses_result) result.log.push_back("recovered " + to_string(report->position));
+    return result;
+  } else if (const auto* launch = std::get_if<datadir::Launch>(&action)) {
+    return launch->new_cluster ? bootstrap(program.token()->epoch, *launch) : join(*launch);
+  } else if (std::holds_alternative<datadir::InstallDatabase>(action) && interrupt_next_bootstrap) {
+    interrupt_next_bootstrap = false;
+    return RunResult{.exit_code = 137, .log = {"Installing MariaDB/MySQL system tables"}};
   }
-  volume_.remove(data_ + "skep-whole");
-}
-
-void FakeDatabase::verify_ahead() {
-  if (!has(data_ + "skep-ahead") || !has(data_ + "ibtmp1")) return;
-  const std::string ahead = text(data_ + "skep-ahead");
-  if (std::stoll(true_position().substr(37)) <= std::stoll(ahead.substr(ahead.find(' ')))) {
-    volume_.remove(data_ + "skep-ahead");
-  }
-  volume_.remove(data_ + "ibtmp1");
+  return std::nullopt;
 }
 
 void FakeDatabase::notify(agent::database::ServerState state) {
@@ -194,39 +165,13 @@ void FakeDatabase::vote_out(bool marks) {
   if (marks) volume_.put(data_ + "skep-inconsistent", "");
 }
 
-FakeProgram::RunResult FakeDatabase::recover() {
-  cancel_sst_request();
-  const bool unclean = has(data_ + "ibtmp1") && !has(data_ + "sst_in_progress");
-  const std::string position = has_state() || unclean ? true_position() : kZeroUuid + ":-1";
-  return {.exit_code = 0, .log = {"InnoDB: recovers", "recovered " + position}};
-}
-
-FakeProgram::RunResult FakeDatabase::bootstrap_empty(std::uint64_t epoch) {
-  const bool has_data = has(data_ + "ibdata1");
-  if (has_data && !has(control_ + "seeding"))
-    return refuse(65, data_ + " already holds a database");
-  volume_.put(control_ + "seeding", "epoch " + std::to_string(epoch) + "\n");
-  for (const char* name : {"grastate.dat", "gvwstate.dat", "ibdata1", "ibtmp1"}) {
-    volume_.remove(data_ + name);
+FakeProgram::RunResult FakeDatabase::bootstrap(std::uint64_t epoch, const datadir::Launch& launch) {
+  if (launch.position) {
+    form_primary(epoch, launch.position->uuid, launch.position->seqno);
+  } else {
+    form_primary(epoch, cluster_uuid(++galera_.bootstraps), 1);
   }
-  if (interrupt_next_bootstrap) {
-    interrupt_next_bootstrap = false;
-    volume_.put(data_ + "ibtmp1", "half");
-    return {.exit_code = 137, .log = {"skep-db-start: begins: seed-empty"}};
-  }
-  ++galera_.bootstraps;
-  form_primary(epoch, cluster_uuid(galera_.bootstraps), 1);
-  return run_server({"skep-db-start: begins: seed-empty " + std::to_string(epoch)});
-}
-
-FakeProgram::RunResult FakeDatabase::bootstrap_from(std::uint64_t epoch,
-                                                    const std::string& position) {
-  if (!has_state()) return refuse(66, data_ + " has no Galera state to bootstrap from");
-  const std::string recovered = true_position();
-  if (recovered != position)
-    return refuse(66, "recovered " + recovered + ", but was asked to bootstrap from " + position);
-  form_primary(epoch, recovered.substr(0, 36), std::stoll(recovered.substr(37)));
-  return run_server({"skep-db-start: begins: seed-from " + std::to_string(epoch)});
+  return run_server({"skep-db-start: starting mariadbd --wsrep-new-cluster"});
 }
 
 void FakeDatabase::form_primary(std::uint64_t epoch, const std::string& uuid, std::int64_t seqno) {
@@ -240,22 +185,20 @@ void FakeDatabase::form_primary(std::uint64_t epoch, const std::string& uuid, st
   member.view = {node_};
 }
 
-FakeProgram::RunResult FakeDatabase::join(const std::string& method) {
-  if (has(data_ + "skep-ahead")) return refuse(66, data_ + " is ahead of the cluster");
-  if (has(data_ + "skep-inconsistent") && !has_state()) return refuse(66, "inconsistent data");
-  notify(agent::database::ServerState::Connecting);
+FakeProgram::RunResult FakeDatabase::join(const datadir::Launch& launch) {
+  const std::string method = launch.rsync ? "rsync" : "mariabackup";
   auto& member = galera_.members.at(node_);
   member.running = true;
   member.primary = false;
   member.transfer_method = method;
-  member.uuid = has_state() ? true_position().substr(0, 36) : kZeroUuid;
-  member.seqno = has_state() ? std::stoll(true_position().substr(37)) : -1;
+  member.uuid = launch.position ? launch.position->uuid : kZeroUuid;
+  member.seqno = launch.position ? launch.position->seqno : -1;
   if (!has(data_ + "gvwstate.dat")) member.view.clear();
-  const std::string transfer_line = has_state()
+  const std::string transfer_line = launch.position
                                         ? "Receiving IST: 3 writesets"
                                         : "Running: 'wsrep_sst_" + method + " --role 'joiner'";
   return run_server(
-      {"skep-db-start: starts mariadbd", "gcomm: connecting to group", transfer_line});
+      {"skep-db-start: starting mariadbd", "gcomm: connecting to group", transfer_line});
 }
 
 FakeProgram::RunResult FakeDatabase::run_server(const std::vector<std::string>& log) {

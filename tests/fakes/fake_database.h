@@ -1,10 +1,9 @@
 // A fake MariaDB member and its start program, for the `db-<node>` and `skep-recover` containers of
 // a FakeDocker.
 //
-// Members that share a FakeGalera form one cluster. The start program follows
-// packaging/database/README.md: it consumes a token before acting, rejects old epochs, and uses the
-// same exit codes. The state is kept in the host's files: grastate.dat, gvwstate.dat after an
-// unclean stop, and ibdata1, which holds the position that recovery finds.
+// Members that share a FakeGalera form one cluster. The real StartPlanner decides how they start.
+// The state is kept in the host's files: grastate.dat, gvwstate.dat after an unclean stop, and
+// ibdata1, which holds the position that recovery finds.
 //
 // Faults: an unclean stop leaves seqno -1 in grastate.dat. A member without a majority reports
 // non-Primary, and one that finds no peer exits with status 1.
@@ -22,6 +21,7 @@
 #include "agent/clients/server_state.h"
 #include "agent/effects/effect.h"
 #include "tests/fakes/fake_docker.h"
+#include "tests/fakes/fake_start.h"
 #include "tests/fakes/fake_volume.h"
 
 namespace skep::fakes {
@@ -83,18 +83,16 @@ class FakeDatabase : public FakeProgram {
   bool interrupt_next_bootstrap = false;
   bool socket_closed = false;       // The server is running but has not opened its socket yet.
   std::vector<std::string> tokens;  // The tokens consumed, in order.
+  bool loses_result = false;        // Docker fails to log the result of position recovery.
+  agent::datadir::Space space;      // As the start program measures it. The default is enough.
 
  private:
-  void cancel_sst_request();
-  void verify_ahead();
-  RunResult recover();
-  RunResult bootstrap_empty(std::uint64_t epoch);
-  RunResult bootstrap_from(std::uint64_t epoch, const std::string& position);
-  RunResult join(const std::string& method);
+  /// Returns the result of the start if `action` ends the start program.
+  std::optional<RunResult> perform(FakeStart& program, const agent::datadir::StartAction& action);
+  RunResult bootstrap(std::uint64_t epoch, const agent::datadir::Launch& launch);
+  RunResult join(const agent::datadir::Launch& launch);
   RunResult run_server(const std::vector<std::string>& log);
   void form_primary(std::uint64_t epoch, const std::string& uuid, std::int64_t seqno);
-  bool has_state() const;
-  std::string true_position() const;
   void write_state(bool running);
   std::string text(const std::string& name) const;
   bool has(const std::string& name) const { return volume_.text(name).has_value(); }
@@ -102,8 +100,8 @@ class FakeDatabase : public FakeProgram {
   FakeGalera& galera_;
   std::string node_;
   FakeVolume volume_;
+  std::string path_;
   std::string data_;
-  std::string control_;
 };
 
 }  // namespace skep::fakes

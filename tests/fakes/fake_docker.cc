@@ -9,6 +9,7 @@
 
 #include "agent/clients/docker.h"
 #include "common/strings.h"
+#include "tests/fakes/fake_server_tools.h"
 #include "tests/fakes/json_text.h"
 
 namespace skep::fakes {
@@ -407,7 +408,13 @@ HttpResult FakeDocker::handle_swarm(const Call& call) {
       remove_foreign_swarm();
       return {.status = 200, .body = ""};
     }
-    swarm_->members.erase(node_id);
+    // A worker stays in the node list until a manager removes it.
+    const auto self = swarm_->members.find(node_id);
+    if (self != swarm_->members.end() && !self->second.manager) {
+      self->second.up = false;
+    } else {
+      swarm_->members.erase(node_id);
+    }
     if (swarm_->is_abandoned())
       *swarm_ =
           FakeSwarm{.times_created = swarm_->times_created, .partitioned = swarm_->partitioned};
@@ -495,6 +502,7 @@ HttpResult FakeDocker::handle_network(const Call& call) {
 }
 
 std::optional<agent::EffectResult> FakeDocker::handle(const agent::RunTool& tool) {
+  if (auto result = run_server_tool(*this, volume_, tool)) return *result;
   if (tool.argv.size() < 3 || tool.argv[0] != "docker" || tool.argv[1] != "exec") {
     return std::nullopt;
   }

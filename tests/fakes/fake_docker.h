@@ -134,6 +134,7 @@ class FakeDocker {
   void flush() { unflushed_.clear(); }
   /// Swaps in a new machine of the same name. The swarm keeps the old entry and its addresses.
   void replace_machine();
+  void set_address(const std::string& address) { address_ = address; }
   /// The part of replace_machine() to call before a power cut, which would release the addresses.
   void leave_addresses_held();
   /// Simulates a power cut during a start. The daemon's next run keeps the container's ports bound.

@@ -100,6 +100,7 @@ ToolResult FakePackages::apt_get(const RunTool& tool, bool interrupted) {
   }
   if (has_argument(argv, "--fix-broken")) {
     if (!interrupted) (void)configure();
+    if (!interrupted && has_argument(argv, "upgrade")) ++upgrades;
     return {};
   }
   const auto names = names_after(argv, "install");
@@ -171,6 +172,7 @@ std::optional<ToolResult> FakePackages::run(const RunTool& tool, bool interrupte
   if (rpm && (argv[0] == "dnf" || argv[0] == "yum")) {
     if (argv[1] == "list") return ToolResult{.status = docker_available ? 0 : 1};
     if (!interrupted) {
+      if (argv[1] == "upgrade" || argv[1] == "update") ++upgrades;
       for (const auto& name : names_after(argv, "install")) install(name);
     }
     return ToolResult{};

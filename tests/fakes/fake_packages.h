@@ -38,6 +38,7 @@ class FakePackages {
   bool unreadable = false;        // rpm cannot open its database.
   bool docker_available = false;  // An existing repository offers Docker.
   int initramfs_updates = 0;
+  int upgrades = 0;                                   // Completed upgrades of all packages.
   std::function<void(const std::string&)> installed;  // Called for each installed package.
   std::function<void(const std::string&)> removed;
 

@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace skep::fakes {
 
@@ -13,6 +14,8 @@ struct FakeVolume {
   std::function<std::optional<std::string>(const std::string& path)> text;
   std::function<void(const std::string& path, const std::string& text)> put;
   std::function<void(const std::string& path)> remove;
+  /// Returns the names of the entries, or none if `path` is not a directory.
+  std::function<std::vector<std::string>(const std::string& path)> list;
 };
 
 }  // namespace skep::fakes

@@ -13,6 +13,10 @@ inline std::string wsrep_status_file(const std::string& message) {
          message + "\"\n\t\t}\n\t],\n\t\"warnings\": [\n\t]\n}\n";
 }
 
+constexpr const char* kLostVoteMessage =
+    "WSREP: Inconsistency detected: Inconsistent by consensus on "
+    "1422ae60-052f-11f2-8a80-6640e2072aa7:9";
+
 /// Returns Galera's error for a member at seqno `own` that meets a group at seqno `group`.
 inline std::string reversal_message(std::int64_t own, std::int64_t group) {
   return R"(WSREP: .\/gcs\/src\/gcs_group.cpp:group_post_state_exchange():453: )"

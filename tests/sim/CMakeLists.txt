@@ -7,7 +7,7 @@ skep_library(skep_sim_models models/*.cc)
 target_link_libraries(skep_sim_models PUBLIC skep_host_fakes)
 
 # The cluster simulator: the product's agent and coordinator cores in a simulated environment.
-skep_library(skep_sim *.cc invariants/*.cc ../../coordinator/providers/hosts/*.cc EXCLUDE main.cc)
+skep_library(skep_sim *.cc invariants/*.cc EXCLUDE main.cc)
 target_link_libraries(skep_sim PUBLIC skep_sim_models skep_sim_storage)
 add_executable(sim main.cc)
 target_link_libraries(sim PRIVATE skep_sim)

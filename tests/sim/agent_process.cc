@@ -21,6 +21,9 @@ constexpr const char* kSpecFile = "/var/lib/skep/spec";
 using namespace std::chrono_literals;
 using namespace agent;
 
+/// The operator kills a tool that hangs for this long, if its own timeout is even longer.
+constexpr Duration kMaxToolHang = 15min;
+
 /// Docker and systemd finish a request even if the agent dies. Child processes die with it.
 bool outlives_the_agent(const Effect& effect) {
   return std::holds_alternative<CallDocker>(effect) || std::holds_alternative<ChangeUnit>(effect);
@@ -32,6 +35,7 @@ bool is_read_only(const RunTool& tool) {
       "findmnt",  "getent",  "lsblk",     "lvs",         "mountpoint", "pidof",      "pvs",
       "readlink", "ss",      "systemctl", "timedatectl", "uname",      "vgs"};
   const std::string& first = tool.argv.size() > 1 ? tool.argv[1] : tool.argv[0];
+  if (first == "reboot") return false;
   static constexpr std::string_view kReadOnlyArguments[]{"--dump", "--query", "--simulate",
                                                          "--test", "list"};
   return std::ranges::count(kReadOnlyTools, tool.argv[0]) +
@@ -391,7 +395,7 @@ void AgentProcess::execute(ExecuteEffects request) {
     const auto* tool = std::get_if<RunTool>(&effect);
     if (tool != nullptr && !is_read_only(*tool) && env_.inject(Fault::ToolHangs)) {
       if (env_.rng.percent(50)) (void)machine_.execute(effect);
-      return hang(request, std::min(tool->idle_timeout, tool->timeout), run_id);
+      return hang(request, std::min({tool->idle_timeout, tool->timeout, kMaxToolHang}), run_id);
     }
     const auto* call = std::get_if<CallDocker>(&effect);
     const bool prints = tool != nullptr || (call != nullptr && call->idle_timeout > 0s);

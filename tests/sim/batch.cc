@@ -37,7 +37,7 @@ BatchResult run_shard(const Batch& batch, std::size_t shard) {
   for (std::size_t i = shard; i < batch.runs.size(); i += batch.jobs) {
     const std::string arguments = to_arguments(batch.runs[i]);
     current_run = arguments.c_str();
-    const RunResult run = World(batch.runs[i]).run();
+    const RunResult run = simulate(batch.runs[i]);
     current_run = "";
     result.stats.add(run.stats);
     if (run.violation) result.failures.push_back({i, *run.violation});

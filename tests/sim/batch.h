@@ -6,8 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/sim/statistics.h"
-#include "tests/sim/world.h"
+#include "tests/sim/simulation.h"
 
 namespace skep::sim {
 

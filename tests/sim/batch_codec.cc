@@ -16,6 +16,8 @@ constexpr Part kParts[] = {{"faults", &Statistics::faults},
                            {"quirks", &Statistics::quirks},
                            {"ledger_events", &Statistics::ledger_events},
                            {"closed_gates", &Statistics::closed_gates},
+                           {"operations", &Statistics::operations},
+                           {"outages", &Statistics::outages},
                            {"outcomes", &Statistics::outcomes},
                            {"checks", &Statistics::checks}};
 

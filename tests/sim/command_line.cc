@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "common/strings.h"
+#include "tests/sim/changes.h"
 
 namespace skep::sim {
 namespace {
@@ -14,6 +15,12 @@ const std::map<std::string, InjectedBug> kInjectableBugs{
     {"disk-looks-empty", InjectedBug::DiskLooksEmpty},
     {"data-looks-empty", InjectedBug::DataLooksEmpty},
     {"position-is-stale", InjectedBug::PositionIsStale},
+};
+
+const std::map<std::string, Interruption> kInterruptions{
+    {"--crash-before", Interruption::CrashBefore},
+    {"--crash-after", Interruption::CrashAfter},
+    {"--abort-after", Interruption::AbortAfter},
 };
 
 bool parse_fault_list(const std::string& value, std::vector<std::string>& faults) {
@@ -65,6 +72,14 @@ bool apply_option(const std::string& name, const std::string& value, CommandLine
     for (const std::string& fault : profile.boosted) std::erase(profile.disabled, fault);
     return true;
   }
+  if (name == "--operation") {
+    command.options.operation = value;
+    return value == kAllChanges || find_change(value) != nullptr;
+  }
+  if (kInterruptions.contains(name)) {
+    command.options.interruption = kInterruptions.at(name);
+    return parse_integer_into(value, command.options.interrupted_write);
+  }
   if (name == "--inject-bug" && kInjectableBugs.contains(value)) {
     command.options.injected_bug = kInjectableBugs.at(value);
     command.expect_failure = true;
@@ -92,6 +107,13 @@ Fault profile:
   --fault-minutes N    Inject faults for N simulated minutes
   --bring-up           Simulate one bring-up and no other command
 
+Testing operations without random faults:
+  --operation NAME     Run one of the changes in tests/sim/changes.cc. With --runs, repeat it with
+                       every interruption below at every write. NAME can then be "all"
+  --crash-before N     Kill the coordinator just before its Nth ledger write
+  --crash-after N      Kill it just after that write
+  --abort-after N      Kill it just after that write, and abort the operation
+
 Testing the simulator:
   --expect-failure     Stop at the first failing run, and exit with 0 only if there is one
   --no-checks          Check neither the invariants nor convergence
@@ -110,7 +132,8 @@ std::optional<CommandLine> parse_command_line(const std::vector<std::string>& ar
     ++i;
     if (i == arguments.size() || !apply_option(name, arguments[i], command)) return std::nullopt;
   }
-  if (command.runs == 0 && !command.has_seed) return std::nullopt;
+  if (command.runs == 0 && (!command.has_seed || command.options.operation == kAllChanges))
+    return std::nullopt;
   return command;
 }
 
@@ -124,6 +147,12 @@ std::string to_arguments(const Options& options) {
     text += " --fault-minutes " + std::to_string(profile.fault_minutes);
   if (profile.bring_up) text += " --bring-up";
   if (options.no_checks) text += " --no-checks";
+  if (!options.operation.empty()) text += " --operation " + options.operation;
+  if (options.interruption == Interruption::Each) text += " --runs 1";
+  for (const auto& [name, interruption] : kInterruptions) {
+    if (interruption == options.interruption)
+      text += " " + name + " " + std::to_string(options.interrupted_write);
+  }
   for (const auto& [name, bug] : kInjectableBugs) {
     if (bug == options.injected_bug) text += " --inject-bug " + name;
   }

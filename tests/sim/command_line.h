@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/result.h"
-#include "tests/sim/world.h"
+#include "tests/sim/simulation.h"
 
 namespace skep::sim {
 

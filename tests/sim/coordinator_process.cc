@@ -6,10 +6,9 @@
 #include <variant>
 #include <vector>
 
-#include "agent/reconcilers/shared/disk_claim.h"
 #include "common/check.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/policy/plan_disk.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/policy/setting_changes.h"
 #include "coordinator/store/ledger_codec.h"
 
@@ -20,16 +19,16 @@ using namespace std::chrono_literals;
 using namespace coordinator;
 
 constexpr const char* kTraceSource = "skep";
-constexpr const char* kMisspelledName = "sw99";
+constexpr const char* kSimulatedCluster = "00000000000c1a57";
 // Allows for a spec, a provider call, and a few ledger writes for each of nine nodes.
 constexpr std::size_t kMaxActionsPerStep = 256;
 
-std::string_view command_name(RunKind operation) {
-  if (operation == RunKind::Observe) return "status";
-  if (operation == RunKind::Watch) return "serve";
-  if (operation == RunKind::Pause) return "pause";
-  if (operation == RunKind::Recover) return "recover";
-  return operation == RunKind::Up ? "up" : "down";
+std::string_view command_name(const Request& request) {
+  if (request.operation) return operation_kind(*request.operation);
+  if (request.abort_operation) return "operation abort";
+  constexpr std::array kNames{"status",          "up", "down", "recover", "pause", "serve",
+                              "operation resume"};
+  return kNames[static_cast<std::size_t>(request.kind)];
 }
 
 void initialize_ledger(LedgerStorage& storage, const std::string& cluster,
@@ -82,30 +81,29 @@ bool suggests_wrong_ledger(const View& view) {
 
 }  // namespace
 
-CoordinatorProcess::CoordinatorProcess(Environment& env, Network& network, ProviderApi& provider,
-                                       Config config)
+CoordinatorProcess::CoordinatorProcess(Environment& env, Network& network, SimProvider& provider,
+                                       const ConfigFile& config)
     : env_(env),
       network_(network),
       provider_(provider),
-      config_(std::move(config)),
-      loaded_config_(config_),
-      applied_config_(config_),
+      config_(config),
+      loaded_config_(config.read()),
+      applied_config_(loaded_config_),
       storage_(env.rng.percent(10) ? make_sqlite_storage(env.rng) : make_memory_storage(env.rng)) {
-  initialize_ledger(*storage_, "00000000000c1a57", "0000000000000001");
+  initialize_ledger(*storage_, kSimulatedCluster, "0000000000000001");
 }
 
-void CoordinatorProcess::run(const Request& request) {
+void CoordinatorProcess::run(Request request) {
   if (is_running()) return;
-  const RunKind operation = request.kind;
   ++run_id_;
   inbox_.clear();
   final_view_.reset();
-  operation_ = operation;
+  run_kind_ = request.kind;
   wipes_data_ = request.wipe_data;
   lose_after_ = request.lose_after;
   started_at_ = env_.queue.now();
   if (env_.trace.enabled()) {
-    env_.trace.log(kTraceSource, std::string(command_name(operation)) + " starts, run " +
+    env_.trace.log(kTraceSource, std::string(command_name(request)) + " starts, run " +
                                      std::to_string(++command_count_));
   }
   auto opened = storage_->open();
@@ -114,8 +112,9 @@ void CoordinatorProcess::run(const Request& request) {
     return;
   }
   ledger_ = std::move(*opened);
-  loaded_config_ = operation == RunKind::Watch ? applied_config_ : config_;
-  if (operation == RunKind::Up) applied_config_ = config_;
+  loaded_config_ = run_kind_ == RunKind::Watch ? applied_config_ : config_.read();
+  provider_.offers_new_machines = ledger_->get(fact::kClusterId).value == kSimulatedCluster;
+  if (request.brings_up()) answer_prompts(request);
   build_ = env_.version;
   core_ = std::make_unique<coordinator::Core>(
       loaded_config_, request, read_cluster_state(*ledger_),
@@ -125,116 +124,42 @@ void CoordinatorProcess::run(const Request& request) {
                   .coordinator_key = "coordinator"},
       build_, now());
   dispatch(coordinator::Started{});
-  if (is_running()) schedule_tick();
+  if (!is_running()) return;
+  if (run_kind_ == RunKind::Up) applied_config_ = loaded_config_;
+  schedule_tick();
 }
 
-void CoordinatorProcess::change_settings() {
-  const std::uint64_t other = 1 + env_.rng.below(3);
-  const std::string image = "skep/mariadb:10.11." + std::to_string(other);
-  switch (env_.rng.below(5)) {
-    case 0:
-      config_.galera.buffer_pool = mib(128 * other);
-      break;
-    case 1:
-      config_.engine.log_max_size = std::to_string(10 * other) + "m";
-      break;
-    case 2:
-      config_.galera.image = image;
-      break;
-    case 3:
-      config_.engine.insecure_registries = {"10.77.0.1:" + std::to_string(5000 + other)};
-      break;
-    default:
-      // A typo, which the operator corrects later.
-      config_.galera.image = kMissingImage;
-      env_.queue.after(env_.rng.between(5s, 120s), [this, image] {
-        if (config_.galera.image == kMissingImage) config_.galera.image = image;
-      });
+void CoordinatorProcess::answer_prompts(Request& request) const {
+  request.backup_confirmed = true;
+  for (const NodeId& machine : roster()) {
+    request.approved_orders[machine] = kApprovedPrice;
+    if (!config_.intends(machine)) request.confirmed_removals.push_back(machine);
   }
 }
 
-void CoordinatorProcess::misspell_node(const NodeId& node) {
-  const auto named = [this](const NodeId& name) {
-    return std::ranges::find(config_.nodes, name, &NodeConfig::name) != config_.nodes.end();
-  };
-  if (is_running() || named(NodeId(kMisspelledName)) || !named(node)) return;
-  for (NodeConfig& item : config_.nodes) {
-    if (item.name == node) item.name = NodeId(kMisspelledName);
-  }
-  // The operator notices the typo, aborts the command and corrects the name.
-  env_.queue.after(env_.rng.between(5s, 60s), [this, node] {
-    kill();
-    for (NodeConfig& item : config_.nodes) {
-      if (item.name.value == kMisspelledName) item.name = node;
-    }
-  });
+const Operation* CoordinatorProcess::current_operation() const {
+  const std::vector<Operation>& unfinished = ledger().facts().get(fact::kOperations);
+  return unfinished.empty() ? nullptr : &unfinished.back();
 }
 
-void CoordinatorProcess::remove_from_config(const NodeId& node) {
-  // A misspelled node would miss its correction while removed, and stay misspelled forever.
-  if (node.value == kMisspelledName) return;
-  const auto found = std::ranges::find(config_.nodes, node, &NodeConfig::name);
-  if (removed_node_ || config_.nodes.size() < 3 || found == config_.nodes.end()) return;
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, node.value + " removed from skep.yaml");
-  removed_node_ = *found;
-  config_.nodes.erase(found);
-  env_.queue.after(env_.rng.between(20s, 150s), [this] {
-    if (env_.trace.enabled())
-      env_.trace.log(kTraceSource, removed_node_->name.value + " added back to skep.yaml");
-    config_.nodes.push_back(*std::exchange(removed_node_, std::nullopt));
-  });
+std::vector<NodeId> CoordinatorProcess::roster(const Config& config) const {
+  const Config resolved = resolve_roster(config, ledger().facts());
+  std::vector<NodeId> names;
+  for (const NodeConfig& machine : resolved.nodes) names.push_back(machine.name);
+  return names;
 }
 
 void CoordinatorProcess::run_opposite_command() {
   interrupt();
-  run({.kind = operation_ == RunKind::Up ? RunKind::Down : RunKind::Up});
+  run({.kind = run_kind_ == RunKind::Up ? RunKind::Down : RunKind::Up});
 }
 
 void CoordinatorProcess::restore_backup() {
   if (is_running() || other_storage_ != nullptr) return;
   auto old = std::exchange(backup_, copy_ledger(storage_->acknowledged(), env_.rng));
-  if (old != nullptr) switch_ledger(std::move(old));
-}
-
-bool CoordinatorProcess::forget_machine(const NodeId& node) {
-  const auto ledger = storage_->open();
-  if (!ledger) return false;
-  auto gone = coordinator::machine_removal_updates(**ledger, std::array{node});
-  // The replacement has the same address. Keeping it avoids updating the other nodes twice.
-  if (!uses_hosts_provider()) gone.keep(fact::kPrivateAddress.of(node));
-  return (*ledger)->put(gone).has_value();
-}
-
-bool CoordinatorProcess::give_disk(const NodeId& node, const agent::Disk& disk) {
-  if (is_running()) return false;
-  auto opened = storage_->open();
-  if (!opened) return false;
-  ledger_ = std::move(*opened);
-  const std::string& known = agent::disk_identifier(disk);
-  const Utc at = now().utc;
-  const bool written =
-      write_ledger([&] { return coordinator::grant_disk(*ledger_, node, known, at); }) &&
-      write_ledger([&] {
-        return ledger_->record({.at = at,
-                                .node = node,
-                                .kind = EventKind::DiskGranted,
-                                .message = agent::describe(disk)});
-      });
-  ledger_.reset();
-  return written;
-}
-
-void CoordinatorProcess::configure_disk(const NodeId& node, const std::string& device) {
-  // The node's entry may currently be removed or misspelled.
-  if (removed_node_ && removed_node_->name == node) {
-    removed_node_->disk = device;
-    return;
-  }
-  auto& nodes = config_.nodes;
-  auto own = std::ranges::find(nodes, node, &NodeConfig::name);
-  if (own == nodes.end())
-    own = std::ranges::find(nodes, NodeId(kMisspelledName), &NodeConfig::name);
-  if (own != nodes.end()) own->disk = device;
+  if (old == nullptr || old->acknowledged().has(fact::kOperations)) return;
+  if (old->acknowledged().get(fact::kLastOperation) == ledger().get(fact::kLastOperation))
+    switch_ledger(std::move(old));
 }
 
 void CoordinatorProcess::lose_ledger() {
@@ -263,10 +188,10 @@ void CoordinatorProcess::choose_ledger() {
     return;
   }
   // A successful `down` proves nothing, because it removes only what its ledger knows.
-  if (operation_ == RunKind::Up) swaps_ = 0;
-  const bool covers_all_nodes =
-      !removed_node_ && loaded_config_.nodes.size() == config_.nodes.size();
-  if (operation_ == RunKind::Up && covers_all_nodes &&
+  if (run_kind_ == RunKind::Up) swaps_ = 0;
+  const bool covers_all_nodes = std::ranges::is_permutation(
+      loaded_config_.nodes, config_.intended.nodes, {}, &NodeConfig::name, &NodeConfig::name);
+  if (run_kind_ == RunKind::Up && covers_all_nodes &&
       final_view_->target_stage == protocol::Stage::Serving &&
       std::ranges::find(final_view_->nodes, NodeCondition::Paused, &NodeView::condition) ==
           final_view_->nodes.end()) {
@@ -329,6 +254,91 @@ void CoordinatorProcess::enqueue(coordinator::MessageReceived&& received) {
   });
 }
 
+/// Carries out one action of the core. The process may exit as a result.
+struct CoordinatorProcess::Executor {
+  CoordinatorProcess& process;
+  SimProvider* provider = &process.provider_;
+  Environment& env = process.env_;
+
+  void operator()(const PrepareEnvironment&) const {
+    process.run_async(20ms, 2s, [api = provider] { return EnvironmentPrepared{api->prepare()}; });
+  }
+  void operator()(const Listen&) const {
+    const auto receive = [&self = process, run_id = process.run_id_](
+                             const NodeId& from, std::uint64_t, protocol::Message&& message) {
+      if (run_id == self.run_id_) self.enqueue({from, std::move(message)});
+    };
+    process.network_.listen({.build = process.build_, .on_message = receive});
+    process.run_async(0ms, 0ms, [] { return Listening{"tcp://10.77.0.1:7411"}; });
+  }
+  void operator()(const DescribeMachines& item) const {
+    process.run_async(5ms, 300ms, [api = provider, item] {
+      return MachinesDescribed{api->describe(item.nodes)};
+    });
+  }
+  void operator()(const OrderMachine& item) const {
+    process.run_async(500ms, 4s, [api = provider, item] {
+      return MachineOrdered{item.node.name, api->order(item.node, item.approval)};
+    });
+  }
+  void operator()(const DestroyMachine& item) const {
+    process.run_async(500ms, 4s, [api = provider, item] {
+      return MachineDestroyed{item.node, api->destroy(item.node, item.machine_id)};
+    });
+  }
+  void operator()(const CheckSsh& item) const {
+    process.run_async(50ms, 1s, [api = provider, item] {
+      return SshChecked{item.machine.node, api->reachable(item.machine)};
+    });
+  }
+  void operator()(const InstallAgent& item) const {
+    process.run_async(1s, 5s, [api = provider, item] {
+      return AgentInstalled{item.machine.node, api->install(item.machine)};
+    });
+  }
+  void operator()(const AuthorizeAgent& item) const { process.network_.admit(item.node, item.key); }
+  void operator()(const ForgetMachine& item) const { process.network_.revoke(item.node); }
+  // Simulated agents never need an SSH tunnel.
+  void operator()(const OpenRelay&) const {}
+  void operator()(const SignCertificate& item) const {
+    process.run_async(0ms, 5ms, [item] {
+      return CertificateSigned{item.node, item.request, "certificate of " + item.request, Utc{}};
+    });
+  }
+  void operator()(const coordinator::Send& item) const {
+    process.record(item.message);
+    process.network_.to_agent(item.node, item.message);
+  }
+  void operator()(const Save& item) const {
+    if (process.crashes_at_write && process.crashes_at_write(false)) return process.kill();
+    process.write_ledger([&] { return process.save(item.entries); });
+    if (process.crashes_at_write && process.crashes_at_write(true)) process.kill();
+  }
+  void operator()(const LogEvent& item) const {
+    const LedgerEvent& event = item.event;
+    const std::string kind(protocol::to_string(event.kind));
+    ++env.stats.ledger_events[kind];
+    if (event.kind == EventKind::RecoveryStarted) process.applied_config_ = process.loaded_config_;
+    env.recorder.scan_for_secrets({}, "an event", event.message);
+    if (env.trace.enabled())
+      env.trace.log(kTraceSource,
+                    kind + " " + event.node.value + " " + event.reconciler + " " + event.message);
+    process.write_ledger([&] { return process.ledger_->record(event); });
+  }
+  void operator()(const Finish&) const {
+    View& view = process.final_view_.emplace(process.view());
+    // Like `skep plan`, include the changes to skep.yaml.
+    if (process.run_kind_ == RunKind::Observe)
+      add_setting_changes(process.applied_config_, process.loaded_config_, view.plan);
+    env.trace.log(kTraceSource, view.error
+                                    ? "failed (" + std::string(to_string(view.error->reason)) +
+                                          "): " + view.error->message
+                                    : "succeeded");
+    process.terminate();
+    process.choose_ledger();
+  }
+};
+
 void CoordinatorProcess::dispatch(std::span<const coordinator::Event> events) {
   const auto run_id = run_id_;
   const auto actions = core_->handle(events, now());
@@ -337,7 +347,7 @@ void CoordinatorProcess::dispatch(std::span<const coordinator::Event> events) {
     const bool dies = env_.inject(Fault::CoordinatorDiesAtAction);
     const bool after = dies && env_.rng.percent(50);
     if (dies && !after) return kill();
-    if (!perform(action)) return;
+    std::visit(Executor{*this}, action);
     if (after) return kill();
     if (run_id != run_id_) return;
   }
@@ -358,105 +368,6 @@ void CoordinatorProcess::run_async(Duration min, Duration max,
   });
 }
 
-bool CoordinatorProcess::perform(const coordinator::Action& action) {
-  struct Visitor {
-    CoordinatorProcess& process;
-    bool operator()(const PrepareEnvironment&) const {
-      process.run_async(20ms, 2s, [&s = process.provider_]() -> coordinator::Event {
-        return EnvironmentPrepared{s.prepare()};
-      });
-      return true;
-    }
-    bool operator()(const Listen&) const {
-      const auto number = process.run_id_;
-      process.network_.listen(
-          {.build = process.build_,
-           .on_message = [&item = process, number](const NodeId& from, std::uint64_t,
-                                                   protocol::Message&& message) {
-             if (number == item.run_id_) item.enqueue({from, std::move(message)});
-           }});
-      process.run_async(0ms, 0ms,
-                        []() -> coordinator::Event { return Listening{"tcp://10.77.0.1:7411"}; });
-      return true;
-    }
-    bool operator()(const DescribeMachines&) const {
-      process.run_async(5ms, 300ms, [&s = process.provider_]() -> coordinator::Event {
-        return MachinesDescribed{s.describe()};
-      });
-      return true;
-    }
-    bool operator()(const OrderMachine& item) const {
-      process.run_async(500ms, 4s,
-                        [&s = process.provider_, node = item.node]() -> coordinator::Event {
-                          return MachineOrdered{node, s.order(node)};
-                        });
-      return true;
-    }
-    bool operator()(const CheckSsh& item) const {
-      process.run_async(50ms, 1s,
-                        [&s = process.provider_, node = item.machine.node]() -> coordinator::Event {
-                          return SshChecked{node, s.reachable(node)};
-                        });
-      return true;
-    }
-    bool operator()(const InstallAgent& item) const {
-      process.run_async(1s, 5s,
-                        [&s = process.provider_, node = item.machine.node,
-                         storage = item.enrollment]() -> coordinator::Event {
-                          return AgentInstalled{node, s.install(node, storage)};
-                        });
-      return true;
-    }
-    bool operator()(const AuthorizeAgent& item) const {
-      process.network_.admit(item.node, item.key);
-      return true;
-    }
-    // Simulated agents never need an SSH tunnel.
-    bool operator()(const OpenRelay&) const { return true; }
-    bool operator()(const SignCertificate& item) const {
-      process.run_async(0ms, 5ms, [item]() -> coordinator::Event {
-        return CertificateSigned{item.node, item.request, "certificate of " + item.request, Utc{}};
-      });
-      return true;
-    }
-    bool operator()(const coordinator::Send& item) const {
-      process.record(item.message);
-      process.network_.to_agent(item.node, item.message);
-      return true;
-    }
-    bool operator()(const Save& item) const {
-      return process.write_ledger([&] { return process.save(item.entries); });
-    }
-    bool operator()(const LogEvent& item) const {
-      const std::string kind(protocol::to_string(item.event.kind));
-      ++process.env_.stats.ledger_events[kind];
-      if (item.event.kind == EventKind::RecoveryStarted)
-        process.applied_config_ = process.loaded_config_;
-      process.env_.recorder.scan_for_secrets({}, "an event", item.event.message);
-      if (process.env_.trace.enabled()) {
-        process.env_.trace.log(kTraceSource, kind + " " + item.event.node.value + " " +
-                                                 item.event.reconciler + " " + item.event.message);
-      }
-      return process.write_ledger([&] { return process.ledger_->record(item.event); });
-    }
-    bool operator()(const Finish&) const {
-      process.final_view_ = process.view();
-      // Like `skep plan`, include the changes to skep.yaml.
-      if (process.operation_ == RunKind::Observe)
-        add_setting_changes(process.applied_config_, process.loaded_config_,
-                            process.final_view_->plan);
-      if (process.env_.trace.enabled()) {
-        const auto& failed = process.final_view_->error;
-        process.env_.trace.log(kTraceSource, failed ? "failed: " + failed->message : "succeeded");
-      }
-      process.terminate();
-      process.choose_ledger();
-      return false;
-    }
-  };
-  return std::visit(Visitor{*this}, action);
-}
-
 /// Records wipe requests, and the gates that hold nodes back.
 void CoordinatorProcess::record(const protocol::Message& message) {
   const auto* assign = std::get_if<protocol::Assign>(&message);
@@ -474,23 +385,18 @@ void CoordinatorProcess::record(const protocol::Message& message) {
   ++env_.recorder.changes;
 }
 
-/// Returns false if the write or the power failed. The command has then exited, because no action
-/// may follow a failed write.
-bool CoordinatorProcess::write_ledger(const std::function<Result<void>()>& write) {
+/// The command exits if the write or the power fails, because no action may follow a failed write.
+void CoordinatorProcess::write_ledger(const std::function<Result<void>()>& write) {
   if (env_.inject(Fault::LedgerWriteFault)) {
     using Strike = LedgerStorage::Fault;
     storage_->arm(
         std::array{Strike::PowerLoss, Strike::IoError, Strike::DiskFull}[env_.rng.below(3)]);
   }
   const auto done = write();
-  if (!storage_->has_power()) {
-    cut_power();
-    return false;
-  }
-  if (done) return true;
+  if (!storage_->has_power()) return cut_power();
+  if (done) return;
   if (env_.trace.enabled()) env_.trace.log(kTraceSource, "failed: " + done.error().message);
   terminate();
-  return false;
 }
 
 Result<void> CoordinatorProcess::save(std::vector<Entry> entries) {
@@ -510,6 +416,11 @@ void CoordinatorProcess::record(const Entry& entry) {
                         put->facts.find(fact::kHighestSeqno) != nullptr;
     if (lose_after_ && lowers) on_loss_accepted(*lose_after_);
     for (const FactUpdate& update : put->facts) {
+      const NodeId node(update.subject);
+      if (update == FactUpdate(fact::kMaintenance.of(node), Maintenance::Stopped)) {
+        env_.recorder.planned_stops.push_back(node);
+        ++env_.recorder.changes;
+      }
       const FactRow row = encode_fact(update);
       env_.recorder.scan_for_secrets({}, "the ledger's " + row.name, row.value);
     }

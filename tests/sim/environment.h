@@ -18,6 +18,9 @@ namespace skep::sim {
 
 /// An image that no registry has.
 inline constexpr const char* kMissingImage = "skep/mariadb:absent";
+/// The release series of MariaDB before and after an upgrade.
+inline constexpr const char* kOldSeries = "10.11";
+inline constexpr const char* kNewSeries = "11.8";
 
 /// Deliberate bugs in the models, which show that the invariant checkers can fail.
 enum class InjectedBug { None, IntentIsDropped, DiskLooksEmpty, DataLooksEmpty, PositionIsStale };

@@ -3,30 +3,16 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <memory>
 #include <set>
 
-#include "tests/sim/agent_process.h"
-#include "tests/sim/coordinator_process.h"
-#include "tests/sim/sim_machine.h"
+#include "tests/sim/world.h"
 
 namespace skep::sim {
 
 class FaultInjector {
  public:
-  /// All targets must outlive the injector.
-  struct Targets {
-    Network& network;
-    Cluster& cluster;
-    std::map<NodeId, std::unique_ptr<SimMachine>>& machines;
-    std::map<NodeId, std::unique_ptr<AgentProcess>>& agents;
-    CoordinatorProcess& coordinator;
-    std::function<void(const NodeId&)> cut_power;
-    std::function<void(const NodeId&)> switch_on;
-  };
-
-  FaultInjector(Environment& env, Targets targets) : env_(env), targets_(std::move(targets)) {}
+  explicit FaultInjector(World& world)
+      : world_(world), env_(world.env), datacenter_(world.datacenter) {}
 
   /// Schedules every enabled fault. Each repeats until the profile's faults end.
   void start();
@@ -36,7 +22,7 @@ class FaultInjector {
  private:
   void schedule(Fault fault, std::function<void()> callback);
   NodeId random_node();
-  SimMachine& random_machine() { return *targets_.machines.at(random_node()); }
+  SimMachine& random_machine() { return datacenter_.machine(random_node()); }
   void partition_members();
   void leave_behind();
   void lose_machines();
@@ -46,8 +32,9 @@ class FaultInjector {
   void slow_disk(SimMachine& machine);
   void send_foreign_spec(const NodeId& node);
 
+  World& world_;
   Environment& env_;
-  Targets targets_;
+  Datacenter& datacenter_;
   std::set<NodeId> cut_off_;
 };
 

@@ -10,6 +10,7 @@
 #include "common/random.h"
 #include "tests/sim/batch.h"
 #include "tests/sim/command_line.h"
+#include "tests/sim/operation_test.h"
 #include "tests/sim/shrink.h"
 #include "tests/sim/summary.h"
 
@@ -27,7 +28,7 @@ void print_violation(const Options& options, const Violation& violation) {
 int replay(const CommandLine& command) {
   Options options = command.options;
   if (command.trace) options.tracing = Tracing::Print;
-  const RunResult result = World(options).run();
+  const RunResult result = simulate(options);
   print(result.stats);
   if (result.violation) {
     print_violation(options, *result.violation);
@@ -39,12 +40,13 @@ int replay(const CommandLine& command) {
 
 void print_failure(const Options& options, const Violation& violation, bool may_shrink) {
   // Shrinking repeats the run dozens of times, which is too slow with --fault-minutes.
-  Options shown =
-      may_shrink && options.faults.fault_minutes == 0 ? shrink(options, violation) : options;
+  const bool shrinks = may_shrink && options.faults.fault_minutes == 0 && options.operation.empty();
+  Options shown = shrinks ? shrink(options, violation) : options;
   shown.tracing = Tracing::Tail;
-  const RunResult result = World(shown).run();
+  const RunResult result = simulate(shown);
   for (const std::string& line : result.trace_tail) std::puts(line.c_str());
   print_violation(options, violation);
+  if (!options.operation.empty()) return;  // The message has the command.
   std::printf("  replay: sim %s --trace\n", to_arguments(options).c_str());
   if (shown.faults.disabled != options.faults.disabled) {
     std::printf("  simplified, as shown above: sim %s --trace\n", to_arguments(shown).c_str());
@@ -53,6 +55,10 @@ void print_failure(const Options& options, const Violation& violation, bool may_
 
 Result<Batch> make_batch(const CommandLine& command) {
   Batch batch{.jobs = command.jobs, .stop_at_first_failure = command.expect_failure};
+  if (!command.options.operation.empty()) {
+    batch.runs = list_operation_tests(command.options, command.runs);
+    return batch;
+  }
   if (!command.regressions_file.empty() && !command.expect_failure) {
     auto regressions = read_regressions(command.regressions_file, command.options);
     if (!regressions) return std::move(regressions).error();
@@ -64,7 +70,7 @@ Result<Batch> make_batch(const CommandLine& command) {
   return batch;
 }
 
-int simulate(CommandLine command) {
+int simulate_batch(CommandLine command) {
   if (!command.has_seed) command.options.seed = SystemRandom().next() >> 16U;
   const auto batch = make_batch(command);
   if (!batch) {
@@ -111,5 +117,5 @@ int main(int argc, char** argv) {
     std::fputs(kUsage, stderr);
     return kUsageError;
   }
-  return command->runs > 0 ? simulate(*command) : replay(*command);
+  return command->runs > 0 ? simulate_batch(*command) : replay(*command);
 }

@@ -53,6 +53,11 @@ void Network::admit(const NodeId& node, const std::string& key) {
   try_to_connect(node);
 }
 
+void Network::revoke(const NodeId& node) {
+  admitted_.erase(node);
+  cut(node);
+}
+
 void Network::stop_listening() {
   listening_ = false;
   admitted_.clear();

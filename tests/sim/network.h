@@ -37,6 +37,7 @@ class Network {
   /// Accepts connections from admitted agents, including those admitted earlier.
   void listen(Peer peer);
   void admit(const NodeId& node, const std::string& key);
+  void revoke(const NodeId& node);
   /// Drops all connections and admitted keys.
   void stop_listening();
 

@@ -1,90 +1,116 @@
 #include "tests/sim/provider.h"
 
-#include <algorithm>
-
-#include "coordinator/providers/hosts/hosts.h"
 #include "protocol/state_file.h"
 #include "tests/sim/random_config.h"
 
 namespace skep::sim {
+namespace {
 
+using coordinator::NodeConfig;
 using MachineDescription = coordinator::Machine;
 
-bool SimProvider::uses_hosts_provider() const {
-  return hooks_.config().provider == coordinator::ProviderKind::Hosts;
+Error no_answer() {
+  return {Code::Unavailable, "the provider does not answer"};
 }
 
-SimMachine* SimProvider::find_machine(const NodeId& node) const {
-  if (const auto found = machines_.find(node); found != machines_.end()) return found->second.get();
-  const auto& nodes = hooks_.config().nodes;
-  const auto named = std::ranges::find(nodes, node, &coordinator::NodeConfig::name);
-  const auto match = std::ranges::find_if(machines_, [&](const auto& entry) {
-    return named != nodes.end() && entry.second->address() == named->address;
-  });
-  return match == machines_.end() ? nullptr : match->second.get();
+}  // namespace
+
+Result<coordinator::ProviderEnvironment> SimProvider::prepare() const {
+  coordinator::ProviderEnvironment environment{.private_subnet = "10.77.0.0/24"};
+  if (config_.uses_hosts_provider()) return environment;
+  environment.listen = environment.dial = "10.77.0.1";
+  if (has_registry_) environment.registry = kRegistry;
+  return environment;
 }
 
-Result<coordinator::ProviderEnvironment> SimProvider::prepare() {
-  if (uses_hosts_provider()) return coordinator::HostsProvider(hooks_.config()).prepare();
-  return coordinator::ProviderEnvironment{.private_subnet = "10.77.0.0/24",
-                                          .listen = "10.77.0.1",
-                                          .dial = "10.77.0.1",
-                                          .registry = has_registry_ ? kRegistry : ""};
-}
-
-MachineDescription SimProvider::describe(const SimMachine& machine) const {
-  return {.node = machine.node(),
+MachineDescription SimProvider::description_of(const NodeConfig& node) {
+  if (config_.uses_hosts_provider()) {
+    return {.node = node.name,
+            .kind = coordinator::kHostKind,
+            .running = true,
+            .ssh_address = node.address,
+            .private_address = node.private_address,
+            .id = node.address};
+  }
+  const SimMachine& machine = datacenter_.machine(node.name);
+  return {.node = node.name,
           .kind = "container",
           .running = machine.is_on(),
           .ssh_address = machine.address(),
           .ssh_key = "key",
           .host_key = machine.host_key(),
-          .private_address = machine.address()};
+          .private_address = machine.address(),
+          .id = machine.id()};
 }
 
-Result<std::vector<MachineDescription>> SimProvider::describe() {
-  if (uses_hosts_provider()) return coordinator::HostsProvider(hooks_.config()).describe();
-  if (!last_.empty() && env_.inject(Fault::ProviderIsStale)) return last_;
-  std::vector<MachineDescription> machines;
-  for (const auto& [node, machine] : machines_) machines.push_back(describe(*machine));
-  last_ = machines;
-  return machines;
-}
-
-Result<MachineDescription> SimProvider::order(const NodeId& node) {
-  if (fails()) return Error{Code::Unavailable, "the provider does not answer"};
-  // The set of machines is fixed, so an order for a misspelled name fails.
-  if (!machines_.contains(node)) return Error{Code::Unavailable, "no quota for " + node.value};
-  if (env_.unavailable.contains(node))
-    return Error{Code::Unavailable, "the machine failed to start"};
-  hooks_.switch_on(node);
-  return describe(*machines_.at(node));
-}
-
-Result<void> SimProvider::reachable(const NodeId& node) {
-  const SimMachine* machine = find_machine(node);
-  if (machine == nullptr || !machine->is_on() || fails()) {
-    return Error{Code::Unavailable, "connection timed out"};
+Result<std::vector<MachineDescription>> SimProvider::describe(std::span<const NodeConfig> nodes) {
+  const bool hosts = config_.uses_hosts_provider();
+  if (!hosts && !last_.empty() && env_.inject(Fault::ProviderIsStale)) return last_;
+  last_.clear();
+  for (const NodeConfig& node : nodes) {
+    if (hosts || exists(node.name)) last_.push_back(description_of(node));
   }
+  return last_;
+}
+
+Result<MachineDescription> SimProvider::order(const NodeConfig& node, const std::string& approval) {
+  if (config_.uses_hosts_provider()) return description_of(node);
+  const bool failed = fails();
+  // Half of the failures only lose the reply.
+  if (failed && env_.rng.percent(50)) return no_answer();
+  if (env_.unavailable.contains(node.name))
+    return Error{Code::Unavailable, "the machine failed to start"};
+  if (!exists(node.name)) {
+    if (!can_create(node.name)) return Error{Code::Unavailable, "no quota for " + node.name.value};
+    if (config_.intended.capabilities.billed && approval.empty())
+      return Error{Code::Refused, "the price was not approved", Reason::OrderNotApproved};
+    env_.recorder.created_machines.push_back(node.name);
+    ++env_.recorder.changes;
+  }
+  datacenter_.create(node.name);
+  if (failed) return no_answer();
+  return description_of(node);
+}
+
+Result<void> SimProvider::destroy(const NodeId& node, const std::string& machine_id) {
+  const bool hosts = config_.uses_hosts_provider();
+  const bool failed = !hosts && fails();
+  if (failed && env_.rng.percent(50)) return no_answer();
+  if (exists(node) && (hosts || machine_id.empty() || machine_id == datacenter_.machine(node).id()))
+    datacenter_.destroy(node);
+  // A provider does not list a machine again once it has confirmed its destruction.
+  std::erase_if(last_, [&](const MachineDescription& listed) { return listed.node == node; });
+  if (failed) return no_answer();
   return {};
 }
 
-Result<coordinator::EnrollmentResult> SimProvider::install(const NodeId& node,
-                                                           const coordinator::AgentEnrollment&) {
-  // Installing a host under a different name is not simulated.
-  if (!machines_.contains(node)) return Error{Code::Unavailable, "connection refused"};
-  SimMachine& machine = *machines_.at(node);
-  if (!machine.is_on() || fails()) {
-    return Error{Code::Unavailable, "connection reset"};
+Result<void> SimProvider::reachable(const MachineDescription& target) {
+  if (config_.uses_hosts_provider() && !exists(target.node) && can_create(target.node) &&
+      target.host_key.empty()) {
+    datacenter_.machine(target.node).set_address(target.ssh_address);
+    datacenter_.create(target.node);
   }
+  for (const auto& [node, machine] : datacenter_.machines()) {
+    if (machine->address() == target.ssh_address && machine->is_on() && !fails()) return {};
+  }
+  return Error{Code::Unavailable, "connection timed out"};
+}
+
+Result<coordinator::EnrollmentResult> SimProvider::install(const MachineDescription& target) {
+  // Installing a host under a different name is not simulated.
+  if (!exists(target.node)) return Error{Code::Unavailable, "connection refused"};
+  SimMachine& machine = datacenter_.machine(target.node);
+  if (!machine.is_on() || fails()) return Error{Code::Unavailable, "connection reset"};
   machine.install(env_.version);
-  hooks_.on_installed(node);
+  datacenter_.agents().at(target.node)->on_installed();
   protocol::PersistentState state;
   if (const auto text = machine.file("/var/lib/skep/state.json")) {
     auto read = protocol::decode_state(*text);
     if (!read) return std::move(read).error();
     state = *std::move(read);
   }
+  if (state.cluster.empty() && !offers_new_machines)
+    return Error{Code::Unavailable, "connection reset"};
   return coordinator::EnrollmentResult{
       .agent_key = machine.agent_key(), .state = std::move(state), .host_key = machine.host_key()};
 }

@@ -1,51 +1,50 @@
-// The provider and installer for simulated machines. Acts as the playground or the hosts provider,
-// depending on skep.yaml.
+// The provider and installer for simulated machines. Its methods follow coordinator::Provider, but
+// return at once: CoordinatorProcess adds the delay.
+//
+// With existing hosts, it also does the operator's share of the work. It sets up a host when Skep
+// first tries to reach it, and erases a host that Skep has released.
 
 #pragma once
 
-#include <functional>
-#include <map>
-#include <memory>
+#include <span>
+#include <string>
+#include <vector>
 
-#include "tests/sim/coordinator_process.h"
-#include "tests/sim/sim_machine.h"
+#include "coordinator/model/enrollment.h"
+#include "coordinator/model/machine.h"
+#include "tests/sim/config_file.h"
+#include "tests/sim/datacenter.h"
 
 namespace skep::sim {
 
-class SimProvider : public ProviderApi {
+class SimProvider {
  public:
-  /// Callbacks into the World, which boots machines and starts agents.
-  struct Hooks {
-    std::function<void(const NodeId&)> switch_on;
-    std::function<void(const NodeId&)> on_installed;
-    /// Returns skep.yaml as the running command read it.
-    std::function<const coordinator::Config&()> config;
-  };
+  SimProvider(Environment& env, Datacenter& datacenter, const ConfigFile& config)
+      : env_(env), datacenter_(datacenter), config_(config), has_registry_(env.rng.percent(25)) {}
 
-  SimProvider(Environment& env, std::map<NodeId, std::unique_ptr<SimMachine>>& machines,
-              Hooks hooks)
-      : env_(env),
-        machines_(machines),
-        hooks_(std::move(hooks)),
-        has_registry_(env.rng.percent(25)) {}
+  Result<coordinator::ProviderEnvironment> prepare() const;
+  Result<std::vector<coordinator::Machine>> describe(
+      std::span<const coordinator::NodeConfig> nodes);
+  Result<coordinator::Machine> order(const coordinator::NodeConfig& node,
+                                     const std::string& approval);
+  Result<void> destroy(const NodeId& node, const std::string& machine_id);
+  Result<void> reachable(const coordinator::Machine& target);
+  Result<coordinator::EnrollmentResult> install(const coordinator::Machine& target);
 
-  Result<coordinator::ProviderEnvironment> prepare() override;
-  Result<std::vector<coordinator::Machine>> describe() override;
-  Result<coordinator::Machine> order(const NodeId& node) override;
-  Result<void> reachable(const NodeId& node) override;
-  Result<coordinator::EnrollmentResult> install(const NodeId& node,
-                                                const coordinator::AgentEnrollment& home) override;
+  /// False while the operator uses an empty ledger by mistake, and would start a second cluster.
+  bool offers_new_machines = true;
 
  private:
-  coordinator::Machine describe(const SimMachine& machine) const;
-  bool uses_hosts_provider() const;
-  /// Looks up by name, then by configured address. Returns null if neither matches.
-  SimMachine* find_machine(const NodeId& node) const;
+  coordinator::Machine description_of(const coordinator::NodeConfig& node);
+  bool exists(const NodeId& node) const { return datacenter_.existing().contains(node); }
+  bool can_create(const NodeId& node) const {
+    return offers_new_machines && node.value != kMisspelledName;
+  }
   bool fails() { return env_.inject(Fault::ProviderFails); }
 
   Environment& env_;
-  std::map<NodeId, std::unique_ptr<SimMachine>>& machines_;
-  Hooks hooks_;
+  Datacenter& datacenter_;
+  const ConfigFile& config_;
   bool has_registry_;
   std::vector<coordinator::Machine> last_;  ///< Repeated by Fault::ProviderIsStale.
 };

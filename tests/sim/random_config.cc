@@ -1,5 +1,7 @@
 #include "tests/sim/random_config.h"
 
+#include "tests/sim/environment.h"
+
 namespace skep::sim {
 
 using namespace coordinator;
@@ -7,6 +9,8 @@ using namespace coordinator;
 namespace {
 
 constexpr std::uint64_t kHostsProviderPercent = 25;
+constexpr std::uint64_t kBilledPercent = 30;
+constexpr std::uint64_t kArbitratorPercent = 10;
 constexpr std::uint64_t kNarrowOverlayPercent = 10;
 constexpr std::uint64_t kManualRecoveryPercent = 15;
 constexpr std::uint64_t kReportDriftPercent = 10;
@@ -28,21 +32,29 @@ std::string machine_address(std::size_t index) {
   return "10.77.0." + std::to_string(11 + index);
 }
 
-Config random_config(Rng& rng, const std::vector<NodeId>& nodes) {
+Config random_config(Rng& rng, std::size_t min_nodes, std::size_t max_nodes) {
   Config config;
   config.path = "skep.yaml";
   config.cluster = "vega";
-  for (const NodeId& node : nodes) config.nodes.push_back({.name = node});
+  config.provider = "simulated";
+  const std::size_t count = min_nodes + rng.below(max_nodes - min_nodes + 1);
+  for (std::size_t i = 1; i <= count; ++i)
+    config.nodes.push_back({.name = NodeId("sw" + std::to_string(i))});
+  if (count >= 3 && rng.percent(kArbitratorPercent))
+    config.nodes[rng.below(count)].role = NodeRole::Arbitrator;
   config.consul.image = "consul:1.15";
-  config.galera.image = "skep/mariadb:10.11";
+  config.galera.series = kOldSeries;
+  config.galera.image = "skep/mariadb:" + config.galera.series;
   config.galera.cluster_name = "vega";
   config.probe_image = "docker.io/busybox:1.36";
   if (rng.percent(kHostsProviderPercent)) {
-    config.provider = ProviderKind::Hosts;
+    config.capabilities.manages_machines = false;
     config.private_subnet = "10.77.0.0/24";
-    for (std::size_t i = 0; i < nodes.size(); ++i) {
+    for (std::size_t i = 0; i < count; ++i) {
       config.nodes[i].address = config.nodes[i].private_address = machine_address(i);
     }
+  } else {
+    config.capabilities.billed = rng.percent(kBilledPercent);
   }
   if (rng.percent(kNarrowOverlayPercent)) config.overlay_subnet = "10.78.0.0/25";
   if (rng.percent(kManualRecoveryPercent)) config.recover = RecoveryMode::Manual;

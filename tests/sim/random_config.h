@@ -3,7 +3,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "coordinator/config/config.h"
 #include "tests/sim/rng.h"
@@ -18,6 +17,6 @@ inline constexpr const char* kForeignUuid = "5a0b0000-0000-4000-8000-00000000bee
 
 std::string machine_address(std::size_t index);
 
-coordinator::Config random_config(Rng& rng, const std::vector<NodeId>& nodes);
+coordinator::Config random_config(Rng& rng, std::size_t min_nodes, std::size_t max_nodes);
 
 }  // namespace skep::sim

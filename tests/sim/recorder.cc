@@ -1,5 +1,7 @@
 #include "tests/sim/recorder.h"
 
+#include "common/machine_name.h"
+#include "common/strings.h"
 #include "tests/sim/describe_effect.h"
 
 namespace skep::sim {
@@ -9,8 +11,10 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// The product's longest deadline, which is for package transactions.
+// The product's longest ordinary deadline, which is for package transactions.
 constexpr Duration kMaxEffectDeadline = 30min;
+// mariadb-upgrade may rebuild tables. It runs as a task, so it delays no repair.
+constexpr Duration kMaxUpgradeDeadline = 6h;
 
 std::optional<Duration> effect_deadline(const Effect& effect) {
   return std::visit(
@@ -36,7 +40,9 @@ void Recorder::check_deadline(const NodeId& node, const Effect& effect) {
   const auto deadline = effect_deadline(effect);
   if (!deadline) return;  // Local file operations have none: a hung disk hangs the agent too.
   ++deadlines_checked;
-  if (*deadline > 0ms && *deadline <= kMaxEffectDeadline) return;
+  const auto* tool = std::get_if<RunTool>(&effect);
+  const bool upgrades = tool != nullptr && contains(tool->argv, "mariadb-upgrade");
+  if (*deadline > 0ms && *deadline <= (upgrades ? kMaxUpgradeDeadline : kMaxEffectDeadline)) return;
   unbounded_effects.push_back({node, describe_effect(effect)});
   ++changes;
 }
@@ -61,7 +67,7 @@ bool is_disruptive(const Effect& effect, const NodeId& node) {
   if (call->path.starts_with("/containers/consul")) {
     return !call->path.ends_with("/start") && !call->path.ends_with("/unpause");
   }
-  const std::string member = "/containers/db-" + node.value;
+  const std::string member = "/containers/db-" + configured_name(node).value;
   return call->path.starts_with(member + "/stop") || call->path == member + "/kill" ||
          (call->method == "DELETE" && call->path.starts_with(member + "?"));
 }

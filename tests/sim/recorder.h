@@ -63,7 +63,9 @@ struct Recorder {
   /// Nodes whose position report still says "running" long after the member has exited.
   std::vector<NodeId> stale_positions;
   std::vector<Disruption> disruptions;
-  std::vector<NodeId> permits;  ///< Permit holders, in the order of issue.
+  std::vector<NodeId> permits;           ///< Permit holders, in the order of issue.
+  std::vector<NodeId> planned_stops;     ///< Members that operations have ordered to stop.
+  std::vector<NodeId> created_machines;  ///< By the provider, in the order of creation.
   std::vector<Wait> waits;
   std::vector<Leak> leaks;
   std::vector<LimitViolation> unbounded_effects;

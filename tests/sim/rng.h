@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <iterator>
+
 #include "common/random.h"
 #include "common/time.h"
 
@@ -19,6 +21,10 @@ class Rng : public Random {
     return min + Duration(static_cast<Duration::rep>(below(width)));
   }
   bool percent(std::uint64_t probability) { return below(100) < probability; }
+  /// Returns a copy of a random element. `items` must not be empty.
+  auto pick(const auto& items) {
+    return *std::next(items.begin(), static_cast<std::ptrdiff_t>(below(items.size())));
+  }
 
  private:
   SeededRandom random_;

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "tests/sim/world.h"
+#include "tests/sim/simulation.h"
 
 namespace skep::sim {
 

@@ -6,7 +6,10 @@
 
 #include "agent/core/core.h"
 #include "agent/effects/results.h"
+#include "common/machine_name.h"
 #include "protocol/codec.h"
+#include "protocol/server_settings.h"
+#include "tests/fakes/fake_server_tools.h"
 #include "tests/sim/random_config.h"
 
 namespace skep::sim {
@@ -50,13 +53,20 @@ class SimMachine::Programs : public fakes::FakeProgram {
  public:
   explicit Programs(SimMachine& machine) : machine_(machine) {}
 
-  RunResult start(const std::string& name, const std::vector<std::string>&) override {
+  RunResult start(const std::string& name, const std::vector<std::string>& command) override {
+    if (name != "consul")
+      series_ = protocol::series_of_image(machine_.docker_.containers.at(name).image);
     if (name == "consul") {
       if (const auto message = machine_.cluster_.consul.startup_error(machine_.node_);
           !message.empty()) {
         return {.exit_code = 1, .log = {message}};
       }
       machine_.cluster_.consul.start(machine_.node_);
+    } else if (!command.empty() && command[0] == "--group") {  // Only garbd has this option.
+      exit_codes_.erase(name);
+      machine_.on_member_start(name);
+      machine_.cluster_.galera.start_arbitrator(machine_.node_, command[1]);
+      current_ = name;
     } else if (name == database::kRecoverContainer) {
       exit_codes_.erase(name);
       machine_.cluster_.galera.recover(machine_.node_);
@@ -64,6 +74,8 @@ class SimMachine::Programs : public fakes::FakeProgram {
     } else {
       exit_codes_.erase(name);
       machine_.on_member_start(name);
+      const auto config = machine_.file(std::string(database::kConfigPath));
+      if (auto exit = fakes::reject_server_config(config.value_or(""))) return *exit;
       machine_.cluster_.galera.start(machine_.node_);
       current_ = name;
     }
@@ -101,10 +113,12 @@ class SimMachine::Programs : public fakes::FakeProgram {
 
   void exited(int code) { exit_codes_[current_] = code; }
   const std::string& current() const { return current_; }
+  const std::string& series() const { return series_; }
 
  private:
   SimMachine& machine_;
   std::string current_;  // The member or recovery container, whichever started last.
+  std::string series_;   // Of that container's image.
   std::map<std::string, int> exit_codes_;
 };
 
@@ -145,7 +159,8 @@ SimMachine::SimMachine(Environment& env, Cluster& cluster, const Params& params)
                     emit_container_events();
                   },
               .cut_power = [this] { cut_power_(); },
-              .is_disk_full = [this] { return full_; }});
+              .is_disk_full = [this] { return full_; },
+              .series = [this] { return programs_->series(); }});
 }
 
 SimMachine::~SimMachine() = default;
@@ -178,7 +193,7 @@ void SimMachine::power_off() {
   docker_.power_cut();
   host_.power_cut();
   if (env_.queue.now() - member_started_at_ < kContainerStartTime)
-    interrupt_start("db-" + node_.value);
+    interrupt_start("db-" + configured_name(node_).value);
   if (env_.trace.enabled()) env_.trace.log(node_.value, "power is cut");
 }
 
@@ -192,7 +207,14 @@ void SimMachine::replace_hardware() {
   docker_.replace_machine();
   docker_.unpullable = kUnpullableImages;
   host_.replace_hardware();
-  if (env_.trace.enabled()) env_.trace.log(node_.value, "machine replaced");
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "machine destroyed");
+}
+
+void SimMachine::set_address(const std::string& address) {
+  address_ = address;
+  docker_.set_address(address);
+  cluster_.consul.set_address(node_, address);
+  cluster_.galera.set_address(node_, address + ":3306");
 }
 
 void SimMachine::shift_clock(Duration offset) {
@@ -204,7 +226,7 @@ void SimMachine::shift_clock(Duration offset) {
 
 void SimMachine::edit_by_hand() {
   if (!on_) return;
-  const std::string db = "db-" + node_.value;
+  const std::string db = "db-" + configured_name(node_).value;
   if (env_.rng.one_in(4) && unpack_foreign_database()) return;
   const ChangeUnit stop{.verb = UnitVerb::Stop, .unit = "docker.service"};
   switch (env_.rng.below(10)) {
@@ -280,7 +302,9 @@ void SimMachine::kill_frozen_member() {
 }
 
 void SimMachine::shut_member_down() {
-  if (cluster_.links.is_frozen(node_) || !cluster_.galera.is_synced(node_)) return;
+  if (cluster_.links.is_frozen(node_) ||
+      !(cluster_.galera.is_synced(node_) || cluster_.galera.is_arbitrating(node_)))
+    return;
   cluster_.galera.stop(node_);
   on_member_exit(0);
 }
@@ -289,8 +313,9 @@ void SimMachine::on_member_start(const std::string& container) {
   constexpr std::string_view kPool = "innodb_buffer_pool_size";
   const std::string config = file(std::string(database::kConfigPath)).value_or("");
   const std::size_t pool = std::min(config.find(kPool), config.size());
-  member_starts_.settings = docker_.containers.at(container).image + ", " +
-                            config.substr(pool, config.find('\n', pool) - pool);
+  member_starts_.image = docker_.containers.at(container).image;
+  member_starts_.settings =
+      member_starts_.image + ", " + config.substr(pool, config.find('\n', pool) - pool);
   ++member_starts_.count;
   member_started_at_ = env_.queue.now();
 }
@@ -341,7 +366,7 @@ bool SimMachine::unpack_foreign_database() {
   const bool exists = host_.files().list("/opt/mysql/data").has_value();
   const bool free = host_.is_mounted("/opt/mysql") && exists && !running && !being_removed &&
                     !directory.has_data() && !directory.is_transfer_in_progress() &&
-                    !directory.control("seeding");
+                    !directory.control("bootstrapping");
   if (!free) return false;
   const Position position{.uuid = kForeignUuid, .seqno = 4711};
   // A mariabackup restore has no grastate.dat. Deciding by the time avoids a random draw.
@@ -466,6 +491,10 @@ EffectResult SimMachine::call_docker(const CallDocker& call) {
 EffectResult SimMachine::run_tool(const RunTool& tool) {
   sync_clock();
   if (auto result = docker_.handle(tool)) return *result;
+  if (tool.argv[0] == "systemctl" && tool.argv[1] == "reboot") {
+    reboot_();
+    return ToolResult{};
+  }
   if (tool.argv[0] == "pidof") {
     const bool running = cluster_.galera.is_starting(node_) || cluster_.galera.is_listening(node_);
     return ToolResult{.status = running ? 0 : 1};
@@ -590,6 +619,11 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
     cluster_.galera.set_sst_method(node_, "mariabackup");
     return rows;
   }
+  if (last.find("information_schema.PROCESSLIST") != std::string::npos) {
+    rows.rows.push_back({env_.rng.one_in(4) ? "0" : "1", "7"});  // One client, which soon leaves.
+    return rows;
+  }
+  if (auto answer = fakes::answer_preflight(last)) return *answer;
   if (last.starts_with(kSentinelQuery)) {
     const bool creates = sql.statements.front().starts_with("CREATE");
     if (creates) cluster_.galera.create_sentinel();
@@ -612,7 +646,7 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
 
 Duration SimMachine::stop_delay(const Effect& effect) const {
   const auto* call = std::get_if<CallDocker>(&effect);
-  const std::string stop = "/containers/db-" + node_.value + "/stop?t=";
+  const std::string stop = "/containers/db-" + configured_name(node_).value + "/stop?t=";
   if (call == nullptr || !call->path.starts_with(stop)) return Duration(0);
   if (!cluster_.galera.ignores_sigterm(node_)) return Duration(0);
   return std::chrono::seconds(std::stoi(call->path.substr(stop.size())));

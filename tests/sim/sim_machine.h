@@ -74,6 +74,8 @@ class SimMachine : public Machine {
   void emit_swarm_event();
   /// Sets the callback through which the Galera model injects power failures.
   void on_power_failure(std::function<void()> callback) { cut_power_ = std::move(callback); }
+  /// Sets the callback that restarts the machine when its agent asks for a reboot.
+  void on_reboot(std::function<void()> callback) { reboot_ = std::move(callback); }
 
   // Faults.
   void shift_clock(Duration offset);
@@ -104,9 +106,13 @@ class SimMachine : public Machine {
   void power_off();
   /// Replaces the machine with a new one of the same name and address.
   void replace_hardware();
+  /// Moves a blank machine to another address.
+  void set_address(const std::string& address);
   void install(const std::string& version);
 
   const NodeId& node() const override { return node_; }
+  /// Tells apart the machines that have had this name.
+  std::string id() const { return node_.value + "/" + std::to_string(machine_number_); }
   const std::string& address() const { return address_; }
   bool is_on() const override { return on_; }
   std::uint64_t boot_count() const override { return boot_count_; }
@@ -120,9 +126,9 @@ class SimMachine : public Machine {
     return docker_.hangs_on(call.path);
   }
   void hang_engine();
-  std::string agent_key() const override { return "key of " + machine_name(); }
-  std::string certificate_request() const override { return "request of " + machine_name(); }
-  std::string host_key() const { return "ssh-ed25519 " + machine_name(); }
+  std::string agent_key() const override { return "key of " + id(); }
+  std::string certificate_request() const override { return "request of " + id(); }
+  std::string host_key() const { return "ssh-ed25519 " + id(); }
   std::optional<std::string> file(const std::string& path) const override;
   agent::EffectResult execute(const agent::Effect& effect) override;
   void execute_partially(const agent::Effect& effect) override;
@@ -151,6 +157,7 @@ class SimMachine : public Machine {
   /// How often the member was started, and the image and settings of its last start.
   struct MemberStarts {
     std::uint64_t count = 0;
+    std::string image;
     std::string settings;
   };
   const MemberStarts& member_starts() const { return member_starts_; }
@@ -164,7 +171,6 @@ class SimMachine : public Machine {
  private:
   class Programs;
 
-  std::string machine_name() const { return node_.value + "/" + std::to_string(machine_number_); }
   agent::EffectResult dispatch(const agent::Effect& effect);
   agent::EffectResult call_docker(const agent::CallDocker& call);
   agent::EffectResult run_sql(const agent::RunSql& sql);
@@ -210,6 +216,7 @@ class SimMachine : public Machine {
   std::map<std::string, std::string> followed_;          ///< Container name to start time.
   std::function<void(const agent::Event&)> listener_;
   std::function<void()> cut_power_;
+  std::function<void()> reboot_;
 };
 
 }  // namespace skep::sim

@@ -22,6 +22,8 @@ struct Statistics {
   std::map<std::string, std::uint64_t> quirks;
   std::map<std::string, std::uint64_t> ledger_events;  ///< By event kind.
   std::map<std::string, std::uint64_t> closed_gates;   ///< Specs held back, by reason.
+  std::map<std::string, std::uint64_t> operations;     ///< By kind and result: "replace aborted".
+  std::map<std::string, std::uint64_t> outages;        ///< During operations, by their kind.
   std::map<std::string, std::uint64_t> outcomes;
   std::map<std::string, std::uint64_t> checks;  ///< By invariant.
 
@@ -36,6 +38,8 @@ struct Statistics {
     for (const auto& [name, count] : other.quirks) quirks[name] += count;
     for (const auto& [name, count] : other.ledger_events) ledger_events[name] += count;
     for (const auto& [name, count] : other.closed_gates) closed_gates[name] += count;
+    for (const auto& [name, count] : other.operations) operations[name] += count;
+    for (const auto& [name, count] : other.outages) outages[name] += count;
     for (const auto& [name, count] : other.outcomes) outcomes[name] += count;
     for (const auto& [name, count] : other.checks) checks[name] += count;
   }

@@ -5,6 +5,7 @@
 
 #include "common/reason.h"
 #include "common/strings.h"
+#include "tests/sim/changes.h"
 #include "tests/sim/invariants/checker.h"
 #include "tests/sim/models/fault_profile.h"
 #include "tests/sim/quirk.h"
@@ -43,6 +44,7 @@ void print(const char* title, const Counts& counts) {
 std::vector<std::string> coverage_gaps(const Statistics& stats, const CommandLine& command) {
   const Options& options = command.options;
   if (command.runs < kSmallBatch || options.no_checks || options.faults.bring_up) return {};
+  if (!options.operation.empty()) return {};
   std::vector<std::string> gaps;
   const auto require = [&](const Counts& counts, const std::string& kind, std::string_view name) {
     const std::string key(name);
@@ -59,6 +61,14 @@ std::vector<std::string> coverage_gaps(const Statistics& stats, const CommandLin
   }
   for (const Quirk& quirk : initial_quirks()) require(stats.quirks, "host quirk", quirk.name);
   for (const Reason gate : kRequiredGates) require(stats.closed_gates, "gate", to_string(gate));
+  for (const Change& change : all_changes()) {
+    if (change.kind.empty() ||
+        (change.fault && contains(options.faults.disabled, std::string(fault_name(*change.fault)))))
+      continue;
+    require(stats.operations, "operation", operation_result(change.kind, change.result));
+  }
+  if (options.faults.disabled.empty() && stats.outages.empty())
+    gaps.emplace_back("no operation met a full outage");
   return gaps;
 }
 
@@ -71,6 +81,8 @@ void print(const Statistics& stats) {
               static_cast<double>(stats.simulated.count()) / 3'600'000.0);
   std::printf("slowest convergence: %s\n", format_duration(stats.max_convergence_time).c_str());
   print("outcomes", stats.outcomes);
+  print("operations", stats.operations);
+  print("outages during operations", stats.outages);
   print("faults", stats.faults);
   print("host quirks", stats.quirks);
   print("closed gates", stats.closed_gates);

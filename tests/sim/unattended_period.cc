@@ -45,7 +45,7 @@ bool needs_intervention(const View& view, const Config& config) {
 void UnattendedPeriod::start() {
   const auto& last = coordinator_.final_view();
   const bool healthy =
-      coordinator_.operation() == RunKind::Up && last && !last->error && all_serve(*last);
+      coordinator_.run_kind() == RunKind::Up && last && !last->error && all_serve(*last);
   must_self_heal_ = healthy && env_.rng.percent(80);
   until_ = std::min(env_.profile.faults_end, env_.queue.now() + env_.rng.between(5s, 90s));
   if (must_self_heal_) until_ = env_.profile.faults_end;
@@ -54,7 +54,7 @@ void UnattendedPeriod::start() {
 
 bool UnattendedPeriod::poll(bool has_quirks) {
   // A second operator may have replaced the service with a command.
-  if (coordinator_.operation() != RunKind::Watch) until_.reset();
+  if (coordinator_.run_kind() != RunKind::Watch) until_.reset();
   if (!until_) return false;
   must_self_heal_ = must_self_heal_ && !has_quirks && coordinator_.has_current_ledger();
   coordinator_.run({.kind = RunKind::Watch});

@@ -36,10 +36,25 @@ BringUp::BringUp(Config config) : config_(std::move(config)), ledger_(make_memor
                                      {fact::kTerm, 1U},
                                      {fact::kInstanceId, InstanceId("first")}});
   (void)written;
-  for (const NodeConfig& entry : config_.nodes) {
-    agents_[entry.name] = std::make_unique<fakes::FakeAgent>(entry.name, cluster);
-    all_.push_back(agents_[entry.name].get());
+  for (const NodeConfig& entry : config_.nodes) agent(entry.name);
+}
+
+fakes::FakeAgent& BringUp::agent(const NodeId& machine) {
+  auto& slot = agents_[machine];
+  if (!slot) {
+    slot = std::make_unique<fakes::FakeAgent>(machine, cluster);
+    all_.push_back(slot.get());
   }
+  return *slot;
+}
+
+Result<void> BringUp::destroy(const DestroyMachine& call) {
+  auto result = provider.destroy(call.node, call.machine_id);
+  if (provider.exists(call.node)) return result;
+  installer.forget(call.node);
+  std::erase(all_, &agent(call.node));
+  agents_.erase(call.node);
+  return result;
 }
 
 void BringUp::start_core(const Request& request) {
@@ -105,13 +120,13 @@ void BringUp::step_agents() {
   }
 }
 
-void BringUp::power_off(int number) {
-  provider.power_off(node(number));
-  agent(number).power_off();
+void BringUp::power_off(const NodeId& machine) {
+  provider.power_off(machine);
+  agent(machine).power_off();
 }
 
 void BringUp::start(int number) {
-  const auto started = provider.order(node(number));
+  const auto started = provider.order({.name = node(number)}, "");
   (void)started;
   agent(number).boot(now_.tick);
   if (listening_) agent(number).connect();
@@ -154,30 +169,34 @@ bool BringUp::execute(const Action& action) {
   }
   if (std::holds_alternative<PrepareEnvironment>(action))
     after(kProviderCallDuration, EnvironmentPrepared{provider.prepare()});
-  if (std::holds_alternative<DescribeMachines>(action))
-    after(kProviderCallDuration, MachinesDescribed{provider.describe()});
+  if (const auto* call = std::get_if<DescribeMachines>(&action))
+    after(kProviderCallDuration, MachinesDescribed{provider.describe(call->nodes)});
   if (const auto* call = std::get_if<OrderMachine>(&action)) {
-    after(order_duration, MachineOrdered{call->node, provider.order(call->node)});
+    after(order_duration,
+          MachineOrdered{call->node.name, provider.order(call->node, call->approval)});
   }
+  if (const auto* call = std::get_if<DestroyMachine>(&action))
+    after(kProviderCallDuration, MachineDestroyed{call->node, destroy(*call)});
+  if (const auto* call = std::get_if<ForgetMachine>(&action)) admitted_.erase(call->node);
   if (const auto* call = std::get_if<CheckSsh>(&action)) {
     after(kSshProbeDuration,
           SshChecked{call->machine.node, installer.check_reachable(call->machine)});
   }
   if (const auto* call = std::get_if<InstallAgent>(&action)) {
     auto enrolled = installer.install(call->machine, call->enrollment);
-    if (enrolled) agents_.at(call->machine.node)->version = "1";
+    if (enrolled) agent(call->machine.node).version = "1";
     after(kInstallDuration, AgentInstalled{call->machine.node, std::move(enrolled)});
   }
   if (const auto* call = std::get_if<AuthorizeAgent>(&action)) {
     admitted_[call->node] = call->key;
-    agents_.at(call->node)->disconnect();
-    if (listening_) agents_.at(call->node)->connect();
+    agent(call->node).disconnect();
+    if (listening_) agent(call->node).connect();
   }
   if (const auto* call = std::get_if<Send>(&action)) {
     if (const auto* assign = std::get_if<protocol::Assign>(&call->message)) {
-      agents_.at(call->node)->receive(*assign, now_.tick);
+      agent(call->node).receive(*assign, now_.tick);
     } else if (const auto* requested = std::get_if<protocol::LogRequest>(&call->message)) {
-      agents_.at(call->node)->receive(*requested);
+      agent(call->node).receive(*requested);
     }
   }
   return true;

@@ -43,14 +43,20 @@ class BringUp {
   /// Crashes the coordinator after this many ledger writes of the next run(), and restarts it.
   void crash_after_write(std::uint64_t write) { crash_after_write_ = write; }
 
-  fakes::FakeAgent& agent(int number) { return *agents_.at(node(number)); }
-  void power_off(int number);
+  fakes::FakeAgent& agent(int number) { return agent(node(number)); }
+  /// Returns the agent of any machine, which need not exist yet. Valid until it is destroyed.
+  fakes::FakeAgent& agent(const NodeId& machine);
+  const std::vector<fakes::FakeAgent*>& agents() const { return all_; }
+  void power_off(const NodeId& machine);
+  void power_off(int number) { power_off(node(number)); }
   void start(int number);
 
   Ledger& ledger() { return *ledger_; }
   std::uint64_t writes() const { return writes_; }
   std::uint64_t restarts() const { return restarts_; }
   Now now() const { return now_; }
+  /// Edits take effect in the next run.
+  Config& config() { return config_; }
   const Config& config() const { return config_; }
 
   fakes::FakeProvider provider;
@@ -67,6 +73,7 @@ class BringUp {
   void start_core(const Request& request);
   bool dispatch(const Event& event);
   bool execute(const Action& action);
+  Result<void> destroy(const DestroyMachine& call);
   void step_agents();
 
   Config config_;

@@ -99,6 +99,7 @@ void FakeAgent::receive(const protocol::Assign& assign, Tick now) {
   const bool same = spec_ && *spec_ == assign.spec && assigned_ && !assign.reconcile_now;
   spec_ = assign.spec;
   assigned_ = true;
+  run_task();
   if (changed) reconcilers_.clear();
   load_script(now);
   for (ScriptedReconciler& reconciler : reconcilers_) {
@@ -112,6 +113,15 @@ void FakeAgent::receive(const protocol::Assign& assign, Tick now) {
 
 bool FakeAgent::is_behind_gate(const ScriptedReconciler& reconciler) const {
   return spec_ && !spec_->down && reconciler.stage > spec_->target_stage;
+}
+
+void FakeAgent::run_task() {
+  const auto& task = spec_->task;
+  if (!task || (task_ && task_->id == task->id)) return;
+  tasks_run.push_back(task->kind);
+  task_ = {task->id, protocol::TaskState::Succeeded};
+  if (failing_tasks.contains(task->kind))
+    task_ = {task->id, protocol::TaskState::Failed, "the task fails", Reason::ChangeFailed};
 }
 
 void FakeAgent::load_script(Tick /*now*/) {
@@ -256,6 +266,7 @@ std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now,
                               const std::vector<FakeAgent*>& all) {
   const auto& requested = spec_->galera;
   reconciler.findings = {};
+  if (spec_->is_arbitrator()) return arbitrate(reconciler, all);
   if (requested.stopped) {
     if (database.primary) {
       database.was_last = std::ranges::none_of(
@@ -271,11 +282,18 @@ std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now,
     database.running = database.primary = false;
     reconciler.findings.galera = {.stopped = true,
                                   .position = protocol::Position{database.uuid, database.seqno},
-                                  .safe_to_bootstrap = database.was_last};
+                                  .safe_to_bootstrap = database.was_last,
+                                  .clean_shutdown = stops_cleanly};
     return {};
   }
   if (database.running && database.primary) return {};
   if (!requested.run) return "waiting for permission to start";
+  if (fails_to_start && fails_to_start(requested)) {
+    reconciler.reason = Reason::MemberCrashLoop;
+    reconciler.findings.galera.no_database = database.data == protocol::DataState::Empty;
+    return "MariaDB keeps exiting, most recently at " +
+           std::to_string(now.time_since_epoch().count());
+  }
   const bool bootstraps =
       requested.bootstrap_node == node_ && requested.bootstrap_mode != BootstrapMode::None;
   if (bootstraps && database.bootstrap_epoch < requested.epoch) {
@@ -321,6 +339,20 @@ std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now,
   return {};
 }
 
+std::string FakeAgent::arbitrate(ScriptedReconciler& reconciler,
+                                 const std::vector<FakeAgent*>& all) {
+  const auto& requested = spec_->galera;
+  const bool may_join = requested.run && std::ranges::any_of(all, [](const FakeAgent* entry) {
+                          return entry->database.primary;
+                        });
+  for (ScriptedReconciler& other : reconcilers_) {
+    if (other.name == "position" && requested.stopped && database.running) other.due = true;
+  }
+  database.running = !requested.stopped && (database.running || may_join);
+  reconciler.findings.galera.stopped = requested.stopped;
+  return database.running || requested.stopped ? "" : "waiting for a data member";
+}
+
 std::string FakeAgent::bootstrap() {
   const auto& requested = spec_->galera;
   database.bootstrap_epoch = requested.epoch;
@@ -358,7 +390,7 @@ void FakeAgent::tear_down(const std::string& reconciler) {
     }
   }
   if (reconciler == "swarm") swarm_.clear();
-  if (reconciler == "network") cluster_.network.clear();
+  if (reconciler == "network" && !spec_->leave) cluster_.network.clear();
   if (reconciler == "consul") consul_ = false;
 }
 
@@ -387,7 +419,19 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   protocol::Health health{.boot_id = node_.value + " boot " + std::to_string(boots_),
                           .sequence = ++sequence_,
                           .generation = assigned_ ? state_.generation : 0};
+  health.task = task_;
+  if (cluster_.reports_roles && spec_) {
+    using protocol::ConsulRole, protocol::SwarmRole;
+    if (consul_ && spec_->self().consul_server) health.consul_role = ConsulRole::Voter;
+    if (!swarm_.empty())
+      health.swarm_role = spec_->self().swarm_manager ? SwarmRole::Manager : SwarmRole::Worker;
+  }
   health.galera.container_running = database.running;
+  if (runs_garbd()) {
+    health.galera.size = static_cast<std::uint32_t>(spec_->peers.size());
+    health.good_samples = ++good_samples_;
+    return health;
+  }
   health.galera.answered = database.running;
   if (!database.running) return health;
   const bool primary = database.primary;
@@ -399,6 +443,9 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.galera.ready = primary;
   health.galera.size = static_cast<std::uint32_t>(std::ranges::count_if(
       all, [&](const FakeAgent* entry) { return is_primary_member(*entry, database.uuid); }));
+  health.galera.arbitrators =
+      static_cast<std::uint32_t>(std::ranges::count_if(all, &FakeAgent::runs_garbd));
+  health.galera.size += health.galera.arbitrators;
   good_samples_ = primary && state_.state_uuid == database.uuid ? good_samples_ + 1 : 0;
   health.good_samples = good_samples_;
   return health;

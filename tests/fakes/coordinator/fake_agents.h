@@ -6,6 +6,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -25,6 +26,7 @@ struct FakeCluster {
   int swarms_created = 0;
   int networks_created = 0;
   bool views_saved = true;          // Galera can restore its last view after a full outage.
+  bool reports_roles = false;       // Samples include the Consul and swarm roles of the spec.
   int histories = 0;                // Bootstraps from an empty data directory.
   std::map<Epoch, int> bootstraps;  // Attempts in each epoch.
 };
@@ -102,6 +104,12 @@ class FakeAgent {
   bool disk_is_full = false;
   /// Makes every SST to this node fail.
   bool transfer_fails = false;
+  /// Makes MariaDB crash in a loop with the specs for which it returns true.
+  std::function<bool(const protocol::GaleraSpec&)> fails_to_start;
+  bool stops_cleanly = true;
+  /// Tasks of these kinds fail. All others succeed at once.
+  std::set<protocol::TaskKind> failing_tasks;
+  std::vector<protocol::TaskKind> tasks_run;
   std::vector<std::string> log;  // The MariaDB log.
 
  private:
@@ -120,6 +128,7 @@ class FakeAgent {
   };
 
   bool is_behind_gate(const ScriptedReconciler& reconciler) const;
+  void run_task();
   void load_script(Tick now);
   void work(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
   std::string outcome(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
@@ -127,6 +136,8 @@ class FakeAgent {
                              const protocol::QuorumRecoverySpec& request, bool majority);
   std::string galera(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
   std::string bootstrap();
+  std::string arbitrate(ScriptedReconciler& reconciler, const std::vector<FakeAgent*>& all);
+  bool runs_garbd() const { return database.running && spec_ && spec_->is_arbitrator(); }
   void tear_down(const std::string& reconciler);
   void set_state(ScriptedReconciler& reconciler, protocol::ReconcilerState state,
                  std::string message, Tick now);
@@ -157,6 +168,7 @@ class FakeAgent {
   std::string swarm_;
   protocol::PersistentState state_;
   std::optional<protocol::NodeSpec> spec_;
+  std::optional<protocol::TaskStatus> task_;
   std::vector<ScriptedReconciler> reconcilers_;
   std::vector<protocol::Message> outbox_;
 };

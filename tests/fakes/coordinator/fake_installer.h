@@ -20,6 +20,7 @@ class FakeInstaller : public coordinator::Installer {
   void no_route(const NodeId& node) { unreachable_.insert(node); }
   void fail(const NodeId& node, int times) { failing_[node] = times; }
   void set_owner(const NodeId& node, const std::string& cluster) { foreign_[node] = cluster; }
+  void forget(const NodeId& node) { enrollments_.erase(node); }
   bool installed(const NodeId& node) const { return enrollments_.contains(node); }
 
  private:

@@ -3,6 +3,7 @@
 namespace skep::fakes {
 
 using coordinator::Machine;
+using coordinator::NodeConfig;
 using coordinator::ProviderEnvironment;
 
 Result<ProviderEnvironment> FakeProvider::prepare() {
@@ -10,7 +11,8 @@ Result<ProviderEnvironment> FakeProvider::prepare() {
       .private_subnet = "10.77.0.0/24", .listen = "10.77.0.1", .dial = "10.77.0.1"};
 }
 
-Result<Machine> FakeProvider::order(const NodeId& node) {
+Result<Machine> FakeProvider::order(const NodeConfig& wanted, const std::string& /*approval*/) {
+  const NodeId& node = wanted.name;
   if (int& left = failing_[node]; left > 0) {
     --left;
     return Error{Code::Unavailable, "no capacity for " + node.value};
@@ -20,8 +22,9 @@ Result<Machine> FakeProvider::order(const NodeId& node) {
   if (inserted) {
     ++created_;
     machine.node = node;
+    machine.id = std::to_string(created_);
     machine.kind = kind;
-    machine.private_address = "10.77.0." + std::to_string(10 + machines_.size());
+    machine.private_address = "10.77.0." + std::to_string(10 + created_);
     machine.ssh_address = machine.private_address;
   }
   int& pending_polls = pending_polls_[node];
@@ -31,10 +34,25 @@ Result<Machine> FakeProvider::order(const NodeId& node) {
   return machine;
 }
 
-Result<std::vector<Machine>> FakeProvider::describe() {
-  std::vector<Machine> all;
-  for (const auto& [node, machine] : machines_) all.push_back(machine);
-  return all;
+Result<std::vector<Machine>> FakeProvider::describe(std::span<const NodeConfig> nodes) {
+  std::vector<Machine> found;
+  for (const NodeConfig& node : nodes) {
+    if (exists(node.name)) found.push_back(machines_.at(node.name));
+  }
+  return found;
+}
+
+Result<void> FakeProvider::destroy(const NodeId& node, const std::string& machine_id) {
+  if (exists(node) && (machine_id.empty() || machines_.at(node).id == machine_id)) {
+    machines_.erase(node);
+  }
+  return {};
+}
+
+Result<coordinator::Inventory> FakeProvider::discover() {
+  coordinator::Inventory inventory;
+  for (const auto& [node, machine] : machines_) inventory.machines.push_back(machine);
+  return inventory;
 }
 
 void FakeProvider::power_off(const NodeId& node) {

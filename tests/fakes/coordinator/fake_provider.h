@@ -13,8 +13,12 @@ namespace skep::fakes {
 class FakeProvider : public coordinator::Provider {
  public:
   Result<coordinator::ProviderEnvironment> prepare() override;
-  Result<coordinator::Machine> order(const NodeId& node) override;
-  Result<std::vector<coordinator::Machine>> describe() override;
+  Result<coordinator::Machine> order(const coordinator::NodeConfig& wanted,
+                                     const std::string& approval) override;
+  Result<std::vector<coordinator::Machine>> describe(
+      std::span<const coordinator::NodeConfig> nodes) override;
+  Result<void> destroy(const NodeId& node, const std::string& machine_id) override;
+  Result<coordinator::Inventory> discover() override;
 
   /// Makes the next `times` calls of order() fail.
   void fail(const NodeId& node, int times) { failing_[node] = times; }
@@ -22,6 +26,7 @@ class FakeProvider : public coordinator::Provider {
   void delay_provisioning(const NodeId& node, int polls) { pending_polls_[node] = polls; }
   void power_off(const NodeId& node);
   bool is_running(const NodeId& node) const;
+  bool exists(const NodeId& node) const { return machines_.contains(node); }
   int created() const { return created_; }  // How many machines were created.
 
   std::string kind = "container";

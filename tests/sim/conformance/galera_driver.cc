@@ -121,7 +121,7 @@ class GaleraDriver : public Driver {
   }
 
   Result<void> given(const std::string& count) {
-    directory("1").set_control("token", "seed-empty 1\n");
+    directory("1").set_control("token", "bootstrap-empty 1\n");
     for (const char* id : {"1", "2", "3"}) {
       if (id > count) break;
       start(id);
@@ -237,7 +237,7 @@ class GaleraDriver : public Driver {
   }
 
   Position position(const std::string& id) {
-    const bool has_position = directory(id).has_state() || directory(id).is_uncertain();
+    const bool has_position = directory(id).contents().has_position();
     return has_position ? directory(id).innodb_position()
                         : Position{.uuid = std::string(kZeroUuid)};
   }

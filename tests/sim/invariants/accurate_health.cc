@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <span>
 #include <string_view>
 #include <utility>
 
@@ -12,7 +11,6 @@
 #include "agent/health/limits.h"
 #include "agent/reconcile/reconcile_loop.h"
 #include "coordinator/model/cluster_state.h"
-#include "coordinator/model/servers.h"
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {
@@ -90,7 +88,9 @@ class AccurateHealth : public Checker {
     for (const auto& [node, machine] : world.machines) {
       // Skep cannot distinguish a member that locks its agent out from an unresponsive one.
       const bool responsive = machine->is_on() && !machine->host().agent_is_locked_out;
-      synced_[node].update(responsive && world.galera.is_synced(node), world.now);
+      synced_[node].update(
+          responsive && (world.galera.is_synced(node) || world.galera.is_arbitrating(node)),
+          world.now);
     }
     if (world.now < world.faults_end + kMaxHealthDelay || world.now - checked_at_ < kCheckInterval)
       return "";
@@ -109,7 +109,7 @@ class AccurateHealth : public Checker {
       if (!node.last_seen || *node.last_seen > kMaxHeartbeatAge) continue;
       if (std::string message = compare(node, world.now); !message.empty()) return message;
     }
-    return coordinator.operation() == RunKind::Down ? "" : compare_subsystems(world, view);
+    return coordinator.run_kind() == RunKind::Down ? "" : compare_subsystems(world, view);
   }
 
  private:
@@ -172,8 +172,8 @@ class AccurateHealth : public Checker {
     bool reporting = true;
     bool votes = true;
     bool manages = true;
-    for (const NodeView& node :
-         std::span(view.nodes).first(coordinator::server_count(view.nodes.size()))) {
+    for (const NodeView& node : view.nodes) {
+      if (!node.server) continue;
       reporting = reporting && nodes_.at(node.name).reporting.value &&
                   world.swarm.has_leader(node.name.value);
       votes = votes && world.consul.is_active_voter(node.name);

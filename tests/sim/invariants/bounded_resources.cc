@@ -1,4 +1,5 @@
-// Action lists, messages, reports and the ledger stay within their size limits.
+// Action lists, messages, reports and the ledger stay within their size limits. The ledger has
+// facts only about real nodes.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -21,6 +22,10 @@ class BoundedResources : public Checker {
     }
     // Counting once after each command is enough.
     if (world.coordinator.is_running()) return "";
+    for (const NodeId& node : world.coordinator.ledger().facts().nodes()) {
+      if (!world.config.has_ever_listed(node))
+        return "the ledger holds facts about " + node.value + ", which was never a node";
+    }
     const std::size_t facts = world.coordinator.ledger().facts().size();
     if (facts > kMaxClusterFacts + kMaxFactsPerNode * world.machines.size()) {
       return "the ledger holds " + std::to_string(facts) + " facts";

@@ -9,11 +9,14 @@
 #include <string_view>
 #include <vector>
 
-#include "tests/sim/agent_process.h"
+#include "tests/sim/config_file.h"
 #include "tests/sim/coordinator_process.h"
-#include "tests/sim/sim_machine.h"
+#include "tests/sim/datacenter.h"
 
 namespace skep::sim {
+
+/// The coordinator learns of a lost member only after missed heartbeats.
+inline constexpr Duration kMemberDetectionDelay{8'000};
 
 /// The actual state of the simulation, as opposed to what Skep believes.
 struct WorldState {
@@ -22,10 +25,18 @@ struct WorldState {
   const GaleraModel& galera;
   const ConsulModel& consul;
   const fakes::FakeSwarm& swarm;
+  const Datacenter& datacenter;
+  /// These include the machines that do not exist at the moment, which are blank and off.
   const std::map<NodeId, std::unique_ptr<SimMachine>>& machines;
   const std::map<NodeId, std::unique_ptr<AgentProcess>>& agents;
+  const ConfigFile& config;
   const CoordinatorProcess& coordinator;
   const Recorder& recorder;
+
+  /// Whether the member has been out of service for so long that the coordinator must know it.
+  bool is_known_out(const NodeId& node) const {
+    return !machines.contains(node) || galera.last_synced(node) + kMemberDetectionDelay < now;
+  }
 };
 
 class Checker {
@@ -65,6 +76,11 @@ std::unique_ptr<Checker> check_gate_order();
 std::unique_ptr<Checker> check_ledger_durability();
 std::unique_ptr<Checker> check_accurate_health();
 std::unique_ptr<Checker> check_term_fencing();
+std::unique_ptr<Checker> check_one_member_out();
+std::unique_ptr<Checker> check_redundancy_preserved();
+std::unique_ptr<Checker> check_no_extra_machines();
+std::unique_ptr<Checker> check_same_series_sst();
+std::unique_ptr<Checker> check_operations_end();
 
 std::vector<std::unique_ptr<Checker>> all_checkers();
 

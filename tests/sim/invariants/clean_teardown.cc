@@ -19,7 +19,7 @@ class CleanTeardown : public Checker {
   std::string check(const WorldState& world) override {
     const auto& view = world.coordinator.final_view();
     const bool done =
-        view && !view->error && world.coordinator.operation() == coordinator::RunKind::Down;
+        view && !view->error && world.coordinator.run_kind() == coordinator::RunKind::Down;
     if (!done || !world.coordinator.has_current_ledger()) return "";
     for (const auto& [node, machine] : world.machines) {
       // `down` cannot clean a node that was missing from skep.yaml.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/machine_name.h"
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {
@@ -14,6 +15,8 @@ bool may_run(const Ledger& ledger, const NodeId& node, Incarnation incarnation) 
   for (const auto key : {coordinator::fact::kJoinAllowed, coordinator::fact::kMember}) {
     if (ledger.get(key.of(node)) == incarnation) return true;
   }
+  // A node that is leaving has its container until its agent removes it.
+  if (ledger.has(coordinator::fact::kHasLeft.of(node))) return true;
   for (const auto& intent : ledger.intents(coordinator::IntentKind::Bootstrap)) {
     if (intent.node == node) return true;
   }
@@ -39,7 +42,7 @@ class GateOrder : public Checker {
     for (const auto& [node, machine] : world.machines) {
       const bool consul = machine->has_container("consul");
       const bool swarm = machine->in_swarm();
-      const bool member = machine->has_container("db-" + node.value);
+      const bool member = machine->has_container("db-" + configured_name(node).value);
       if (!consul && !swarm && !member) continue;
       ++check_count_;
       if (consul && !quorate) {

@@ -13,18 +13,15 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The coordinator learns of a lost member only after missed heartbeats. A lost voter or manager
-// takes an additional probe interval.
-constexpr Duration kMemberDetectionDelay = 8s;
+// Noticing a lost voter or manager takes an additional probe interval.
 constexpr Duration kVoterDetectionDelay = kMemberDetectionDelay + agent::kConsulProbeInterval;
 // The real Consul removes dead servers (autopilot's cleanup_dead_servers). The model does not.
 constexpr Duration kAutopilotCleanupDelay = 60s;
 constexpr Duration kManagerDetectionDelay = kMemberDetectionDelay + agent::kDockerProbeInterval;
 
-/// Skep does not wait for a node that is missing from skep.yaml, but its vote still counts.
+/// Skep does not wait for a node that is not in its roster, but that node's vote still counts.
 bool is_configured(const WorldState& world, const NodeId& node) {
-  const auto& nodes = world.coordinator.loaded_config().nodes;
-  return std::ranges::find(nodes, node, &coordinator::NodeConfig::name) != nodes.end();
+  return std::ranges::count(world.coordinator.roster(), node) > 0;
 }
 
 /// The voters of one Raft cluster, as far as the coordinator can know them.
@@ -78,13 +75,28 @@ std::string check_permit(const WorldState& world, const NodeId& holder) {
   const std::string given = holder.value + " was given a permit while ";
   for (const auto& [node, machine] : world.machines) {
     if (node == holder || !is_configured(world, node)) continue;
-    if (world.galera.last_synced(node) + kMemberDetectionDelay >= world.now) continue;
-    return given + node.value + " was not serving";
+    // A replacement that has not joined yet, or a machine that has left, is not a member.
+    const coordinator::Ledger& ledger = world.coordinator.ledger();
+    if (ledger.has(coordinator::fact::kNeverJoined.of(node)) ||
+        ledger.has(coordinator::fact::kHasLeft.of(node)))
+      continue;
+    if (world.is_known_out(node)) return given + node.value + " was not serving";
   }
   if (voters(world, holder).would_lose_quorum()) return given + "Consul had no majority without it";
   if (managers(world, holder).would_lose_quorum())
     return given + "the swarm had no majority without it";
   return "";
+}
+
+/// The agent connects to every manager right before a demotion. It cannot know of one that fails
+/// while the request is under way.
+bool has_manager_just_failed(const WorldState& world) {
+  constexpr Duration kRequestDuration = 1s;
+  return std::ranges::any_of(world.swarm.members, [&](const auto& entry) {
+    const auto& member = entry.second;
+    return member.manager && !member.up && !member.gone &&
+           world.machines.at(NodeId(member.name))->last_in_swarm() + kRequestDuration >= world.now;
+  });
 }
 
 class QuorumPreserved : public Checker {
@@ -100,7 +112,8 @@ class QuorumPreserved : public Checker {
       checked_ = given.size();
       return "";
     }
-    if (lost_quorum) return "demoting a manager cost the swarm its quorum";
+    if (lost_quorum && !has_manager_just_failed(world))
+      return "demoting a manager cost the swarm its quorum";
     for (; checked_ < given.size(); ++checked_) {
       ++check_count_;
       if (std::string message = check_permit(world, given[checked_]); !message.empty())

@@ -1,35 +1,39 @@
 // A restarted member keeps its image and settings until it is its node's turn to change them.
 
-#include "agent/reconcile/context.h"
-#include "protocol/codec.h"
+#include <algorithm>
+#include <utility>
+
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {
 namespace {
-
-/// Whether the node has a spec that was applied in this incarnation and not released by a permit.
-bool has_applied_spec(const SimMachine& machine) {
-  const auto read = [&machine](const std::string& path) {
-    return protocol::decode_node_spec(machine.file(path).value_or(""));
-  };
-  const auto applied = read(std::string(agent::kAppliedSpecPath));
-  const auto spec = read("/var/lib/skep/spec");
-  return applied && spec && applied->swarm.cluster == spec->swarm.cluster;
-}
 
 class RollingChanges : public Checker {
  public:
   std::string_view name() const override { return "rolling-changes"; }
 
   std::string check(const WorldState& world) override {
+    const coordinator::Facts& facts = world.coordinator.ledger().facts();
+    const bool stopped = !facts.has(coordinator::fact::kBootstrapGate) ||
+                         facts.has(coordinator::fact::kDown) || world.galera.primaries().empty();
     for (const auto& [node, machine] : world.machines) {
-      SimMachine::MemberStarts& before = known_[node];
+      Member& member = members_[node];
+      const auto own = coordinator::fact::kNodeSettings.of(node);
+      const auto& assigned = facts.get(facts.has(own) ? own : coordinator::fact::kServerSettings);
+      if (assigned != member.assigned) {
+        // Only a stopped cluster changes all nodes at once.
+        if (stopped || facts.has(own) || member.had_own) ++member.turns;
+        member.assigned = assigned;
+      }
+      member.had_own = facts.has(own);
+      // The other copy of the ledger may bring other settings, and then the original ones again.
+      if (!world.coordinator.has_current_ledger()) member.turns = std::max(member.turns, 2);
+      if (std::exchange(member.machine_id, machine->id()) != machine->id()) member.turns = 1;
       const SimMachine::MemberStarts& now = machine->member_starts();
-      if (now.count == before.count) continue;
-      const std::string previous = std::exchange(before, now).settings;
-      if (previous.empty() || !has_applied_spec(*machine)) continue;
+      if (now.count == member.started.count) continue;
+      const std::string previous = std::exchange(member.started, now).settings;
       ++check_count_;
-      if (previous != now.settings)
+      if (previous != now.settings && member.turns-- == 0)
         return node.value + " started with " + now.settings + " before its turn; it had " +
                previous;
     }
@@ -37,7 +41,15 @@ class RollingChanges : public Checker {
   }
 
  private:
-  std::map<NodeId, SimMachine::MemberStarts> known_;
+  struct Member {
+    std::string machine_id;
+    SimMachine::MemberStarts started;
+    protocol::ServerSettings assigned;  ///< According to the ledger.
+    bool had_own = false;               ///< Whether a rollout had reached it at the last check.
+    int turns = 0;                      ///< How many changes it may still apply.
+  };
+
+  std::map<NodeId, Member> members_;
 };
 
 }  // namespace

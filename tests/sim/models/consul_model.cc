@@ -30,6 +30,11 @@ void ConsulModel::add(const NodeId& node, const std::string& address, Files& fil
   servers_[node] = {.address = address, .files = &files, .is_server = server};
 }
 
+void ConsulModel::set_address(const NodeId& node, const std::string& address) {
+  if (voters_.erase(servers_.at(node).address) > 0) voters_.insert(address);
+  servers_.at(node).address = address;
+}
+
 void ConsulModel::start(const NodeId& node) {
   Server& instance = servers_.at(node);
   const auto run_id = ++instance.run_id;
@@ -138,6 +143,37 @@ bool ConsulModel::reaches_leader(const NodeId& node) const {
          (!instance.is_server || voters_.contains(instance.address));
 }
 
+std::optional<EffectResult> ConsulModel::call_membership(const NodeId& node,
+                                                         std::string_view path) {
+  if (path == "/v1/agent/leave") {
+    kill(node);
+    return HttpResult{200, ""};
+  }
+  if (path.starts_with("/v1/agent/force-leave/")) {
+    if (!reaches_leader(node)) return no_leader();
+    voters_.erase(servers_.at(NodeId(std::string(path.substr(path.rfind('/') + 1)))).address);
+    update_leader();
+    return HttpResult{200, ""};
+  }
+  fakes::JsonText json;
+  if (path == "/v1/status/peers") {
+    json.list();
+    for (const std::string& voter : voters_) json.text({}, voter + ":8300");
+    return ok(json);
+  }
+  if (path != "/v1/agent/members") return std::nullopt;
+  json.list();
+  for (const auto& [name, other] : servers_) {
+    // Unreachable voters stay listed, with the status "failed".
+    const bool alive = other.running && links_.connected(node, name);
+    if (!alive && !voters_.contains(other.address)) continue;
+    json.object().text("Name", name.value).text("Addr", other.address);
+    json.raw("Status", alive ? "1" : "4");
+    json.object("Tags").text("role", other.is_server || !alive ? "consul" : "node").end().end();
+  }
+  return ok(json);
+}
+
 EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
   Server& instance = servers_.at(node);
   if (!instance.running) return Error{Code::Unavailable, "connection refused"};
@@ -146,18 +182,7 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
   const std::string leader = has_leader ? servers_.at(leader_).address : "";
   fakes::JsonText json;
   if (path == "/v1/status/leader") return ok(json.text({}, has_leader ? leader + ":8300" : ""));
-  if (path == "/v1/agent/members") {
-    json.list();
-    for (const auto& [name, other] : servers_) {
-      // Unreachable voters stay listed, with the status "failed".
-      const bool alive = other.running && links_.connected(node, name);
-      if (!alive && !voters_.contains(other.address)) continue;
-      json.object().text("Name", name.value).text("Addr", other.address);
-      json.raw("Status", alive ? "1" : "4");
-      json.object("Tags").text("role", other.is_server || !alive ? "consul" : "node").end().end();
-    }
-    return ok(json);
-  }
+  if (auto result = call_membership(node, path)) return *std::move(result);
   if (path.starts_with("/v1/agent/service/register")) {
     instance.services.insert(Json::parse(call.body).value("ID", ""));
     return HttpResult{200, ""};

@@ -24,6 +24,8 @@ class ConsulModel {
       : env_(env), links_(links), bootstrap_expect_(bootstrap_expect) {}
 
   void add(const NodeId& node, const std::string& address, Files& files, bool server);
+  /// If the node is a voter, its new address takes the place of the old one.
+  void set_address(const NodeId& node, const std::string& address);
   void start(const NodeId& node);
   void kill(const NodeId& node);
   /// May truncate the node-id file, which is not synced until 30 s after the first start.
@@ -65,6 +67,8 @@ class ConsulModel {
   void update_leader();
   bool reaches_leader(const NodeId& node) const;
   void read_state(const NodeId& node);
+  /// Handles the requests that concern membership and need no leader. Returns nullopt for others.
+  std::optional<agent::EffectResult> call_membership(const NodeId& node, std::string_view path);
 
   Environment& env_;
   const Links& links_;

@@ -8,8 +8,6 @@
 
 namespace skep::sim {
 
-using agent::database::kIntactName;
-using agent::database::kInterruptedDdlName;
 using agent::database::kTempTablespaceName;
 using agent::database::parse_position;
 using agent::database::serialize;
@@ -23,12 +21,6 @@ bool DataDirectory::exists() const {
          files_.list(volume_ + "/control").has_value();
 }
 
-bool DataDirectory::has_state() const {
-  const auto text = files_.read(data_path("grastate.dat"));
-  const auto saved = text ? agent::database::parse_grastate(*text) : std::nullopt;
-  return saved && saved->position.uuid != kZeroUuid && !is_transfer_in_progress();
-}
-
 std::string DataDirectory::cluster_name() const {
   constexpr std::string_view kKey = "wsrep_cluster_name=";
   const auto text = files_.read(std::string(agent::database::kConfigPath));
@@ -37,15 +29,28 @@ std::string DataDirectory::cluster_name() const {
   return text->substr(at + kKey.size(), text->find('\n', at) - at - kKey.size());
 }
 
-bool DataDirectory::has_data() const {
-  const auto text = files_.read(data_path("grastate.dat"));
-  const auto saved = text ? agent::database::parse_grastate(*text) : std::nullopt;
-  return files_.read(data_path("ibdata1")) || (saved && saved->position.uuid != kZeroUuid);
+agent::datadir::Contents DataDirectory::contents() const {
+  const auto names = files_.list(volume_ + "/data").value_or(std::vector<std::string>{});
+  return agent::datadir::classify(names, files_.read(data_path("grastate.dat")),
+                                  control("bootstrapping").has_value());
 }
 
-bool DataDirectory::is_standalone_database() const {
-  return !files_.read(data_path("grastate.dat")) && files_.read(data_path("ibdata1")) &&
-         !is_transfer_in_progress() && !control("seeding");
+bool DataDirectory::has_data() const {
+  const auto data = contents();
+  return data.has_database || data.has_uuid();
+}
+
+fakes::FakeStart DataDirectory::start_program(agent::datadir::StartMode mode) const {
+  Files* files = &files_;
+  const fakes::FakeVolume volume{
+      .text = [files](const std::string& path) { return files->read(path); },
+      .put = [files](const std::string& path, const auto& text) { files->write(path, text); },
+      .remove = [files](const std::string& path) { files->remove(path); },
+      .list =
+          [files](const std::string& path) {
+            return files->list(path).value_or(std::vector<std::string>{});
+          }};
+  return {volume, volume_, mode};
 }
 
 Position DataDirectory::innodb_position() const {
@@ -87,9 +92,7 @@ void DataDirectory::adopt(const Position& position, std::size_t branch) {
 
 void DataDirectory::save_state(const Position& position, bool safe_to_bootstrap) {
   files_.write(data_path("grastate.dat"),
-               "# GALERA saved state\nversion: 2.1\nuuid:    " + position.uuid +
-                   "\nseqno:   " + std::to_string(position.seqno) +
-                   "\nsafe_to_bootstrap: " + (safe_to_bootstrap ? "1" : "0") + "\n");
+               serialize(agent::database::SavedState{position, safe_to_bootstrap}));
 }
 
 void DataDirectory::forget_position() {
@@ -141,11 +144,6 @@ void DataDirectory::forget_view() {
   files_.remove(data_path("gvwstate.dat"));
 }
 
-void DataDirectory::forget_single_member_view() {
-  const auto last = view();
-  if (last && last->members.find(' ') == std::string::npos) forget_view();
-}
-
 bool DataDirectory::is_transfer_in_progress() const {
   return files_.read(data_path("sst_in_progress")).has_value();
 }
@@ -171,36 +169,9 @@ void DataDirectory::request_transfer() {
   mark_transfer(true);
 }
 
-void DataDirectory::save_intact_position() {
-  files_.write(data_path(kIntactName), to_string(innodb_position()));
-}
-
-void DataDirectory::undo_transfer_request() {
-  const std::string name = data_path(kIntactName);
-  const auto intact = files_.read(name);
-  if (!intact || (!is_transfer_in_progress() && !is_uncertain())) return;
-  if (*intact == to_string(innodb_position())) {
-    if (!files_.read(data_path(kInterruptedDdlName)))
-      save_state({.uuid = innodb_position().uuid}, false);
-    mark_transfer(false);
-  }
-  files_.remove(name);
-}
-
-void DataDirectory::discard_interrupted_transfer() {
-  if (is_transfer_in_progress()) files_.remove(data_path("grastate.dat"));
-}
-
 void DataDirectory::interrupt_schema_change() {
   save_state({.uuid = std::string(kZeroUuid)}, false);
   files_.write(data_path(kTempTablespaceName), "");
-}
-
-bool DataDirectory::is_uncertain() const {
-  const bool marked =
-      files_.read(data_path(kTempTablespaceName)) || files_.read(data_path(kInterruptedDdlName));
-  return marked && files_.read(data_path("grastate.dat")) && !has_state() &&
-         !is_transfer_in_progress();
 }
 
 void DataDirectory::record_state(ServerState state) {
@@ -220,26 +191,6 @@ void DataDirectory::record_reversal(std::int64_t own_seqno, std::int64_t cluster
 
 void DataDirectory::leave_open() {
   files_.write(data_path(kTempTablespaceName), "");
-}
-
-void DataDirectory::verify_ahead() {
-  if (!files_.read(data_path(kTempTablespaceName))) return;
-  const std::string path = data_path(agent::database::kAheadName);
-  const auto ahead = agent::database::parse_ahead(files_.read(path).value_or(""));
-  if (ahead && innodb_position().seqno <= ahead->cluster) files_.remove(path);
-}
-
-void DataDirectory::mark_uncertain() {
-  if (!files_.read(data_path(kTempTablespaceName)) || !is_uncertain()) return;
-  files_.remove(data_path(kIntactName));
-  files_.write(data_path(kInterruptedDdlName), "");
-  files_.remove(data_path(kTempTablespaceName));
-}
-
-void DataDirectory::clear_uncertain() {
-  for (const std::string_view name : {kInterruptedDdlName, kTempTablespaceName}) {
-    if (files_.read(data_path(name))) files_.remove(data_path(name));
-  }
 }
 
 std::optional<std::string> DataDirectory::control(const std::string& name) const {

@@ -1,8 +1,8 @@
-// Models one member's data and control directories, as the start program and mariadbd write them.
+// Models one member's data and control directories, as mariadbd writes them.
 //
 // `ibdata1` represents the committed data. It holds UUID:SEQNO, and the history branch on a second
 // line (see galera_model.h). The other files have their real formats; see galera.md 2.1 and
-// packaging/database/README.md.
+// agent/datadir/README.md.
 
 #pragma once
 
@@ -14,7 +14,9 @@
 
 #include "agent/clients/database.h"
 #include "agent/clients/server_state.h"
+#include "agent/datadir/contents.h"
 #include "common/ids.h"
+#include "tests/fakes/fake_start.h"
 #include "tests/sim/files.h"
 
 namespace skep::sim {
@@ -35,12 +37,11 @@ class DataDirectory {
   DataDirectory(Files& files, const std::string& volume);
 
   bool exists() const;
-  /// Whether grastate.dat has a UUID and no transfer is in progress. Position recovery needs both.
-  bool has_state() const;
+  agent::datadir::Contents contents() const;
+  /// Returns a new run of the start program on this directory.
+  fakes::FakeStart start_program(agent::datadir::StartMode mode) const;
   /// Whether there is any sign of a database, in which case an empty bootstrap is refused.
   bool has_data() const;
-  /// Whether there is a database without grastate.dat that no bootstrap or SST left behind.
-  bool is_standalone_database() const;
   Position innodb_position() const;
   std::size_t branch() const;
   void commit(const Position& position, std::size_t branch);
@@ -61,7 +62,6 @@ class DataDirectory {
   std::optional<SavedView> view() const;
   void save_view(const SavedView& view);
   void forget_view();
-  void forget_single_member_view();
 
   /// Returns the configured wsrep_cluster_name, or "" if there is none.
   std::string cluster_name() const;
@@ -70,10 +70,6 @@ class DataDirectory {
   void mark_transfer(bool in_progress);
   /// Zeroes the UUID in grastate.dat, as Galera does even if the transfer never begins.
   void request_transfer();
-  void save_intact_position();
-  /// Restores grastate.dat if the data is unchanged since save_intact_position().
-  void undo_transfer_request();
-  void discard_interrupted_transfer();
 
   /// In this model, the gcache file exists only if it is damaged (galera.md 2.8).
   void damage_cache();
@@ -81,14 +77,8 @@ class DataDirectory {
 
   /// Leaves the files as a crash during a schema change would (galera.md 2.7).
   void interrupt_schema_change();
-  /// Whether a crash zeroed the UUID in grastate.dat although the database is still there.
-  bool is_uncertain() const;
-  void mark_uncertain();
   /// Leaves ibtmp1 behind, like a server that dies with its database open.
   void leave_open();
-  /// Clears skep-ahead if the member had not applied the surplus write sets (galera.md 2.9).
-  void verify_ahead();
-  void clear_uncertain();
 
   /// Writes wsrep-notify's state file. Unknown begins a new run, which removes the status file too.
   void record_state(ServerState state);

@@ -68,6 +68,11 @@ constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::RecoveryAsked,        "recovery-asked",               1,       6},
     {Fault::MachineReplaced,      "machine-replaced",             1,       6},
     {Fault::Unattended,        "unattended",                   1,       2},
+    {Fault::RestartAsked,         "restart-asked",                1,       4},
+    {Fault::ClusterScaled,        "cluster-scaled",               1,       4},
+    {Fault::ServerReconfigured,   "server-reconfigured",          1,       4},
+    {Fault::ServerUpgraded,       "server-upgraded",              1,       4},
+    {Fault::OperationAborted,     "operation-aborted",            8,      30},
 }};
 // clang-format on
 
@@ -78,6 +83,23 @@ constexpr bool is_table_ordered() {
   return true;
 }
 static_assert(is_table_ordered());
+
+bool is_listed(const std::vector<std::string>& kinds, Fault fault) {
+  return std::ranges::find(kinds, fault_name(fault)) != kinds.end();
+}
+
+/// Operations make a run long, so few runs keep them. Their faults start after the bring-up.
+void adjust_for_operations(FaultProfile& profile, Rng& rng, const FaultOptions& options) {
+  for (const Fault fault : {Fault::MachineReplaced, Fault::RestartAsked, Fault::ClusterScaled,
+                            Fault::ServerReconfigured, Fault::ServerUpgraded}) {
+    std::uint64_t& rate = profile.rates[static_cast<std::size_t>(fault)];
+    const Duration duration = rng.between(30s, 200s);
+    if (rng.percent(85) && !is_listed(options.boosted, fault)) rate = 0;
+    if (rate == 0) continue;
+    profile.faults_start = Tick{} + 100s;
+    profile.faults_end = profile.faults_start + duration;
+  }
+}
 
 }  // namespace
 
@@ -92,9 +114,6 @@ std::vector<std::string> all_fault_names() {
 }
 
 FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
-  const auto is_listed = [](const std::vector<std::string>& kinds, Fault fault) {
-    return std::ranges::find(kinds, fault_name(fault)) != kinds.end();
-  };
   FaultProfile profile;
   if (rng.percent(25)) profile.final_down_cycles = rng.percent(75) ? 1 : 2;
   if (is_listed(options.disabled, Fault::TakenDown)) profile.final_down_cycles = 0;
@@ -109,7 +128,9 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
   // Newer faults use a side generator, so that older regression seeds keep their runs.
   Rng side_rng(Rng(rng).next());
   for (const Row& row : kTable) {
-    const bool added_later = row.fault >= Fault::SchemaChanges && row.fault <= Fault::JoinerAhead;
+    const bool added_later =
+        (row.fault >= Fault::SchemaChanges && row.fault <= Fault::JoinerAhead) ||
+        row.fault > Fault::Unattended;
     Rng& source = added_later ? side_rng : rng;
     const std::uint64_t rate = row.min_period + source.below(row.max_period - row.min_period + 1);
     const bool enabled = source.percent(enable_percent) && !fault_free;
@@ -120,7 +141,7 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
     profile.rates[static_cast<std::size_t>(row.fault)] = is_boosted ? row.min_period : rate;
   }
   // These faults need a running cluster and therefore a long run. Keep such runs rare.
-  for (const Fault fault : {Fault::MachinesGone, Fault::MachineReplaced, Fault::Unattended}) {
+  for (const Fault fault : {Fault::MachinesGone, Fault::Unattended}) {
     std::uint64_t& rate = profile.rates[static_cast<std::size_t>(fault)];
     const bool dropped = rate > 0 && rng.percent(60);
     if (dropped && !is_listed(options.boosted, fault)) rate = 0;
@@ -132,6 +153,7 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
     profile.faults_start = Tick{} + 100s;
     profile.faults_end = profile.faults_start + rng.between(20s, 180s);
   }
+  adjust_for_operations(profile, side_rng, options);
   if (options.fault_minutes > 0 && !fault_free)
     profile.faults_end = Tick{} + std::chrono::minutes(options.fault_minutes);
   return profile;

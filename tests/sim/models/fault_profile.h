@@ -66,11 +66,16 @@ enum class Fault : std::uint8_t {
   TakenDown,
   DataWiped,  ///< Only together with a `down`.
   NodePaused,
-  RecoveryAsked,    ///< `skep recover`, whether it is needed or not.
-  MachineReplaced,  ///< As by `skep replace`.
-  Unattended,       ///< Only `skep serve` runs; see unattended_period.h.
+  RecoveryAsked,       ///< `skep recover`, whether it is needed or not.
+  MachineReplaced,     ///< `skep replace`.
+  Unattended,          ///< Only `skep serve` runs; see unattended_period.h.
+  RestartAsked,        ///< `skep restart`.
+  ClusterScaled,       ///< A node is added or removed.
+  ServerReconfigured,  ///< MariaDB gets new settings, which may be wrong.
+  ServerUpgraded,      ///< MariaDB moves to the next release series.
+  OperationAborted,    ///< At one in N turns during an operation.
 };
-inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::Unattended) + 1;
+inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::OperationAborted) + 1;
 
 /// Returns the name that the command line uses for the fault.
 std::string_view fault_name(Fault fault);

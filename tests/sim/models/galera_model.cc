@@ -62,10 +62,12 @@ void GaleraModel::log(const NodeId& node, const std::string& line) {
 }
 
 void GaleraModel::set_phase(const NodeId& node, Phase phase) {
-  if (member(node).phase == Phase::Synced) member(node).synced_until = env_.queue.now();
+  if (member(node).phase == Phase::Synced || member(node).phase == Phase::Arbitrating)
+    member(node).synced_until = env_.queue.now();
   member(node).appliers_running = true;
   member(node).disconnected = false;
-  member(node).socket_open = phase == Phase::Synced || phase == Phase::NotPrimary;
+  member(node).socket_open =
+      phase == Phase::Synced || (phase == Phase::NotPrimary && !member(node).arbitrator);
   member(node).phase = phase;
   if (phase == Phase::Script) data(node).record_state(ServerState::Unknown);
   if (phase == Phase::Connecting) data(node).record_state(ServerState::Connecting);
@@ -93,6 +95,7 @@ void GaleraModel::stop(const NodeId& node) {
   const bool last = own != nullptr && own->primary && own->view.size() == 1;
   leave(node, true);
   ++db.run_id;
+  if (db.arbitrator) return set_phase(node, Phase::Down);
   DataDirectory directory = data(node);
   directory.save_state(db.position, last);
   if (!db.disconnected) directory.record_state(ServerState::Stopping);
@@ -142,6 +145,9 @@ bool GaleraModel::needs_bootstrap() const {
     return db.second.phase == Phase::Down && !data(db.first).view();
   });
   if (shut_down) return false;
+  // Agents restore no view in a cluster with an arbitrator.
+  if (std::ranges::any_of(members_, [](const auto& db) { return db.second.arbitrator; }))
+    return true;
   for (const auto& [node, db] : members_) {
     const auto view = data(node).view();
     if (!view) continue;
@@ -151,7 +157,8 @@ bool GaleraModel::needs_bootstrap() const {
       const Member& other = members_.at(name);
       const bool survived = other.phase == Phase::NotPrimary && other.component->saved == *view;
       const bool stuck = other.phase == Phase::Joining && !other.component->primary;
-      const bool has_view = data(name).view() == view && !data(name).is_uncertain();
+      const bool has_view = data(name).view() == view &&
+                            data(name).contents().kind != agent::datadir::Kind::InterruptedDdl;
       if (!stuck && (survived || has_view)) ++holders;
     }
     if (holders == all.size()) return false;
@@ -160,7 +167,8 @@ bool GaleraModel::needs_bootstrap() const {
 }
 
 Tick GaleraModel::last_synced(const NodeId& node) const {
-  return is_synced(node) ? env_.queue.now() : members_.at(node).synced_until;
+  return is_synced(node) || is_arbitrating(node) ? env_.queue.now()
+                                                 : members_.at(node).synced_until;
 }
 
 bool GaleraModel::is_starting(const NodeId& node) const {
@@ -169,6 +177,7 @@ bool GaleraModel::is_starting(const NodeId& node) const {
 }
 
 bool GaleraModel::ignores_sigterm(const NodeId& node) const {
+  if (members_.at(node).arbitrator) return members_.at(node).phase == Phase::Connecting;
   return is_starting(node) || (is_listening(node) && !members_.at(node).appliers_running);
 }
 
@@ -201,7 +210,8 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
   const bool hides_uuid = joining && env_.queue.now() < db.reports_uuid_at;
   std::string addresses;
   for (const NodeId& name : db.component->view) {
-    addresses += (addresses.empty() ? "" : ",") + members_.at(name).host.address;
+    if (name != *db.component->view.begin()) addresses += ",";
+    if (!members_.at(name).arbitrator) addresses += members_.at(name).host.address;
   }
   // A lagging member shows an older view. Its own address alone could pass for the current one.
   if (primary && !has_applied_view(db)) addresses.clear();
@@ -228,16 +238,6 @@ std::vector<std::string> GaleraModel::sentinel(const NodeId& node) const {
   }
   const std::string committed = std::to_string(component.committed);
   return {committed, "1", component.uuid + "/" + std::to_string(branch), committed};
-}
-
-bool GaleraModel::is_replicated_elsewhere(const NodeId& node) const {
-  const auto found = members_.find(node);
-  if (found == members_.end() || found->second.phase != Phase::Synced) return true;
-  return std::ranges::any_of(members_, [&](const auto& other) {
-    return other.first != node && other.second.phase == Phase::Synced &&
-           other.second.component == found->second.component &&
-           other.second.position.seqno >= found->second.position.seqno;
-  });
 }
 
 bool GaleraModel::reaches_all(const NodeId& node, const Component& component) const {
@@ -357,7 +357,9 @@ bool GaleraModel::restore_primary(const NodeId& node) {
   }
   install_view(component);
   for (const NodeId& name : present) {
-    if (member(name).position.seqno == best.seqno) {
+    if (member(name).arbitrator) {
+      set_phase(name, Phase::Arbitrating);
+    } else if (member(name).position.seqno == best.seqno) {
       check_branch(name);
       schedule(name, 50ms, 800ms, [this, name] { become_synced(name); });
     } else if (member(name).position.seqno > best.seqno) {
@@ -426,8 +428,9 @@ void GaleraModel::enter(const NodeId& node, Component& component) {
   Member& db = member(node);
   db.component = &component;
   component.view.insert(node);
-  set_phase(node, Phase::Joining);
+  set_phase(node, db.arbitrator ? Phase::Arbitrating : Phase::Joining);
   install_view(component);
+  if (db.arbitrator) return;
   const Position& own = db.position;
   if (own.uuid == component.uuid && own.seqno > component.committed) {
     return reverse_history(node, component);
@@ -437,6 +440,8 @@ void GaleraModel::enter(const NodeId& node, Component& component) {
 
 void GaleraModel::request_state(const NodeId& node) {
   Member& db = member(node);
+  if (!supports_protocol(node, *db.component))
+    return exit(node, kAbortExitCode, "WSREP: Group requested appl_proto_ver: 5");
   db.transfer_seqno = db.component->committed;
   if (db.position == Position{.uuid = db.component->uuid, .seqno = db.transfer_seqno}) {
     check_branch(node);
@@ -453,18 +458,17 @@ void GaleraModel::find_donor(const NodeId& node) {
   const Position& own = db.position;
   const bool same_uuid = own.uuid == db.component->uuid && own.seqno >= 0;
   db.transfer_seqno = db.component->committed;
-  for (auto& [name, donor] : members_) {
-    const bool free =
-        donor.phase == Phase::Synced && donor.component == db.component && !donor.is_donor;
-    if (!free || name == node) continue;
-    // A real gcache covers hours, so a joiner with a damaged one must not get an SST just by
-    // waiting.
-    const std::int64_t oldest_cached =
-        data(node).is_cache_damaged() ? 0 : db.component->committed - kCacheWriteSets;
-    const std::int64_t cache_start = std::max(donor.cache_start, oldest_cached);
-    return transfer(node, name, !same_uuid || own.seqno < cache_start);
-  }
-  schedule(node, 1s, 1s, [this, node] { find_donor(node); });
+  const NodeId* donor = choose_donor(node);
+  if (donor == nullptr) return schedule(node, 1s, 1s, [this, node] { find_donor(node); });
+  // A real gcache covers hours, so a joiner with a damaged one must not get an SST just by waiting.
+  const bool all_cached = has_large_cache_ || data(node).is_cache_damaged();
+  const std::int64_t oldest_cached = all_cached ? 0 : db.component->committed - kCacheWriteSets;
+  const bool needs_sst =
+      !same_uuid || own.seqno < std::max(member(*donor).cache_start, oldest_cached);
+  if (passes_handshake(node, *donor, needs_sst)) return transfer(node, *donor, needs_sst);
+  schedule(node, 500ms, 1s, [this, node] {
+    exit(node, kAbortExitCode, "WSREP: State transfer failed: Will never receive state");
+  });
 }
 
 void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_sst) {
@@ -500,6 +504,8 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_s
   // The stream starts shortly after the request. Once it has started, the joiner notices a break.
   schedule(node, 500ms, 1s, [=, this] {
     if (!donor_reachable()) return wait_for_stream(node);
+    snapshots_.push_back({donor, node});
+    ++changes_;
     data(node).clear_for_sst();
     data(node).mark_transfer(true);
     member(node).position = {.uuid = std::string(kZeroUuid)};
@@ -718,6 +724,10 @@ void GaleraModel::install_view(Component& component) {
     const Member& db = member(name);
     if (db.component != &component) continue;
     log(name, "component  = PRIMARY,");
+    if (db.arbitrator) {
+      save_arbitrator_view(name, component);
+      continue;
+    }
     data(name).save_view(component.saved);
     if (db.phase != Phase::Synced || has_applied_view(db)) {
       db.host.on_view_change();
@@ -735,7 +745,7 @@ void GaleraModel::install_view(Component& component) {
 
 void GaleraModel::become_non_primary(const NodeId& node) {
   set_phase(node, Phase::NotPrimary);
-  member(node).host.on_view_change();
+  if (!member(node).arbitrator) member(node).host.on_view_change();
   schedule(node, 200ms, 400ms, [this, node] { reconnect(node); });
 }
 
@@ -753,6 +763,8 @@ void GaleraModel::lose_quorum(Component& component) {
     log(name, "WSREP: Received NON-PRIMARY.");
     if (db.phase == Phase::Synced) {
       apply(name, component.committed);
+      become_non_primary(name);
+    } else if (db.arbitrator) {
       become_non_primary(name);
     } else if (!db.socket_open && !data(name).is_transfer_in_progress()) {
       exit(name, kAbortExitCode, "WSREP: the Primary was lost during a state transfer");

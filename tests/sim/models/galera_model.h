@@ -12,6 +12,7 @@
 // - A restored view continues from its highest survivor, which may lack the last rows. If all its
 //   members were restarted and an evicted member is reachable, history reverts to that member.
 // - A view's number exceeds all that its members remember. A bootstrap restarts the count.
+// - An arbitrator votes and keeps a component Primary, but neither commits nor donates.
 //
 // State transfer:
 // - A joiner gets an IST if it has the cluster's UUID and the gcache covers the gap. Otherwise it
@@ -21,6 +22,8 @@
 // - Catching up may take long, and never finishes if the appliers have exited. With a damaged
 //   gcache, the joiner disconnects but keeps running, on every start.
 // - A joiner may be aborted for being ahead although it has applied nothing extra.
+// - A member of the old release series gets no IST from the new one, and cannot join a component
+//   that has only new members. Only Skep's guard prevents an SST across series.
 //
 // Data:
 // - Clients commit continuously, and members lag. A member reports a view only after it has applied
@@ -51,6 +54,12 @@ struct Bootstrap {
   Epoch epoch = 0;  ///< From the token.
   std::string uuid;
   bool from_empty = false;
+};
+
+/// Records a state snapshot transfer (SST) that has started to replace the joiner's data.
+struct SnapshotTransfer {
+  NodeId donor;
+  NodeId joiner;
 };
 
 /// The commits made since one Primary Component formed. Two branches can use the same UUID and
@@ -85,16 +94,25 @@ class GaleraModel {
     std::function<void()> kill;                    ///< Injects a SIGKILL.
     std::function<void()> cut_power;
     std::function<bool()> is_disk_full = [] { return false; };
+    /// The release series of the container that started last.
+    std::function<std::string()> series = [] { return kOldSeries; };
   };
 
   GaleraModel(Environment& env, const Links& links) : env_(env), links_(links) {}
 
   void add(const NodeId& node, Host host);
+  void set_address(const NodeId& node, const std::string& address) {
+    member(node).host.address = address;
+  }
+  /// Makes the gcache cover every write. By default it covers about 25 s, so that SSTs are common.
+  void use_large_cache() { has_large_cache_ = true; }
 
   /// Runs the start program, which is the container's entry point.
   void start(const NodeId& node);
   /// Runs the start program's `recover` command.
   void recover(const NodeId& node);
+  /// Runs garbd instead of MariaDB.
+  void start_arbitrator(const NodeId& node, const std::string& cluster_name);
   /// Sends SIGTERM, followed by SIGKILL if the member ignores it.
   void stop(const NodeId& node);
   /// Injects a SIGKILL through the host, so that Docker sees the exit.
@@ -146,18 +164,17 @@ class GaleraModel {
   /// Returns the wsrep status variables, or nullopt if the socket is not open.
   std::optional<std::map<std::string, std::string>> status(const NodeId& node) const;
 
-  /// Whether another Synced member has applied at least as much. Also true if this one is not
-  /// Synced.
-  bool is_replicated_elsewhere(const NodeId& node) const;
-
   // The actual state, for the invariant checkers.
   DataDirectory data(const NodeId& node) const;
   const std::vector<Bootstrap>& bootstraps() const { return bootstraps_; }
+  const std::vector<SnapshotTransfer>& snapshots() const { return snapshots_; }
   std::vector<const Component*> primaries() const;
   bool is_synced(const NodeId& node) const;
+  /// Whether the node runs garbd in a Primary Component. It is never Synced.
+  bool is_arbitrating(const NodeId& node) const;
   /// Whether the cluster has commits, but has failed and cannot restore any saved view.
   bool needs_bootstrap() const;
-  /// Returns when the member was last Synced, or now if it still is.
+  /// Returns when the member was last Synced or arbitrating, or now if it still is.
   Tick last_synced(const NodeId& node) const;
   /// Returns the highest seqno acknowledged to a client, for each state UUID.
   const std::map<std::string, std::int64_t>& acknowledged() const { return acknowledged_; }
@@ -167,7 +184,16 @@ class GaleraModel {
   const std::vector<std::string>& violations() const { return violations_; }
 
  private:
-  enum class Phase { Down, Script, Recovering, Connecting, Joining, Synced, NotPrimary };
+  enum class Phase {
+    Down,
+    Script,
+    Recovering,
+    Connecting,
+    Joining,
+    Synced,
+    Arbitrating,
+    NotPrimary
+  };
 
   struct Member {
     Host host;
@@ -184,6 +210,7 @@ class GaleraModel {
     std::int64_t cache_start = 0;     ///< The lowest seqno from which it can serve an IST.
     std::string cluster_name;         ///< As configured at startup.
     std::string sst_method;
+    bool arbitrator = false;
     bool is_donor = false;
     bool lags = false;
     bool socket_open = false;
@@ -199,13 +226,11 @@ class GaleraModel {
   void set_phase(const NodeId& node, Phase phase);
   void exit(const NodeId& node, int code, const std::string& message);
 
-  void consume_token(const NodeId& node);
-  void run_token_command(const NodeId& node, const std::string& command, Epoch epoch,
-                         const std::string& expected);
-  void bootstrap_empty(const NodeId& node, Epoch epoch);
-  void bootstrap_from(const NodeId& node, Epoch epoch, const std::string& expected);
+  void run_start_program(const NodeId& node, agent::datadir::StartMode mode);
+  /// Performs one action of the start program, and schedules the next.
+  void continue_start(const NodeId& node, const std::shared_ptr<fakes::FakeStart>& program);
+  void launch_server(const NodeId& node, const agent::datadir::Launch& launch, Epoch epoch);
   void bootstrap(const NodeId& node, Epoch epoch);
-  void join(const NodeId& node);
   void connect(const NodeId& node);
 
   void reverse_history(const NodeId& node, const Component& component);
@@ -224,6 +249,11 @@ class GaleraModel {
   void enter(const NodeId& node, Component& component);
   void request_state(const NodeId& node);
   void find_donor(const NodeId& node);
+  /// Returns a free donor, preferring those in wsrep_sst_donor, or null.
+  const NodeId* choose_donor(const NodeId& node) const;
+  /// Whether the component still speaks a protocol version that the member supports.
+  bool supports_protocol(const NodeId& node, const Component& component) const;
+  bool passes_handshake(const NodeId& node, const NodeId& donor, bool needs_sst) const;
   void transfer(const NodeId& node, const NodeId& donor, bool needs_sst);
   void wait_for_stream(const NodeId& node);
   void receive_ist(const NodeId& node, const NodeId& donor, std::uint64_t run_id);
@@ -240,6 +270,7 @@ class GaleraModel {
   void reconnect(const NodeId& node);
   void leave(const NodeId& node, bool graceful);
   void install_view(Component& component);
+  void save_arbitrator_view(const NodeId& node, const Component& component);
   void lose_quorum(Component& component);
   void become_non_primary(const NodeId& node);
   void write_rows();
@@ -254,12 +285,14 @@ class GaleraModel {
   std::map<NodeId, Member> members_;
   std::vector<std::unique_ptr<Component>> components_;
   std::uint64_t last_view_id_ = 0;
+  bool has_large_cache_ = false;
   bool writing_ = false;
   bool wiping_ = false;
   bool clients_stopped_ = false;
   bool has_sentinel_ = false;
   std::uint64_t changes_ = 0;
   std::vector<Bootstrap> bootstraps_;
+  std::vector<SnapshotTransfer> snapshots_;
   std::vector<Branch> branches_{Branch{}};
   std::map<std::string, std::int64_t> acknowledged_;
   std::vector<std::string> violations_;

@@ -39,14 +39,14 @@ coordinator::Config make_config(int nodes) {
   coordinator::Config config;
   config.path = "vega.yaml";
   config.cluster = "vega";
-  config.provider = coordinator::ProviderKind::SoftLayer;
-  config.softlayer.domain = "example.com";
-  config.softlayer.tags = {"dockerhost"};
-  config.softlayer.shape.datacenter = "tor01";
+  config.provider = "softlayer";
+  softlayer_config(config).domain = "example.com";
+  softlayer_config(config).tags = {"dockerhost"};
+  softlayer_config(config).shape.datacenter = "tor01";
   for (int i = 1; i <= nodes; ++i) {
     coordinator::NodeConfig node;
     node.name = NodeId("sw" + std::to_string(i));
-    node.guest = config.softlayer.shape;
+    guest_shape(node) = softlayer_config(config).shape;
     config.nodes.push_back(node);
   }
   return config;

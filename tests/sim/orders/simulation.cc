@@ -142,7 +142,8 @@ class Simulation {
   /// The operator resolves each unknown order correctly.
   void settle() {
     softlayer::ApiClient service = make_service();
-    softlayer::Canceller cancel(config_, *ledger_, service, world());
+    softlayer::OrderJournal journal(*ledger_);
+    softlayer::Canceller cancel(config_, journal, service, world());
     for (const Purchase& entry : softlayer::OrderJournal(*ledger_).purchases()) {
       if (entry.state != PurchaseState::Unknown) continue;
       std::vector<std::int64_t> matches;
@@ -212,16 +213,15 @@ class Simulation {
 
   void run_up() {
     softlayer::ApiClient service = make_service();
-    softlayer::Provisioner provisioner(config_, crashing_ledger_, service, world());
-    const Tick started = clock_.now().tick;
     softlayer::OrderJournal journal(crashing_ledger_);
+    softlayer::Provisioner provisioner(config_, journal, service, world());
+    const Tick started = clock_.now().tick;
     auto key = softlayer::ensure_key(service, journal, kKey, "skep vega");
     while (!key && clock_.now().tick - started < kUpTimeout) {
       clock_.advance(kPollInterval);
       key = softlayer::ensure_key(service, journal, kKey, "skep vega");
     }
     if (!key) return fail("no SSH key: " + key.error().message);
-    provisioner.set_options({.user_data = "", .keys = {*key}, .may_order = true});
     last_.clear();
     std::set<NodeId> finished;
     while (finished.size() < config_.nodes.size()) {
@@ -231,7 +231,7 @@ class Simulation {
       }
       for (const auto& node : config_.nodes) {
         if (finished.contains(node.name)) continue;
-        const auto status = provisioner.order(node.name);
+        const auto status = provisioner.order(node, softlayer::OrderOptions{.keys = {*key}});
         if (!status) {
           const Code code = status.error().code;
           if (code == Code::Unavailable || code == Code::NotFound) continue;
@@ -255,7 +255,8 @@ class Simulation {
 
   bool run_cancel() {
     softlayer::ApiClient service = make_service();
-    softlayer::Canceller cancel(config_, crashing_ledger_, service, world());
+    softlayer::OrderJournal journal(crashing_ledger_);
+    softlayer::Canceller cancel(config_, journal, service, world());
     bool all = true;
     for (const auto& node : config_.nodes) {
       const auto targets = cancel.find_guests(std::span(&node.name, 1));
@@ -274,7 +275,6 @@ class Simulation {
         cancel_blocked_ |= hangs && !result;
       }
     }
-    softlayer::OrderJournal journal(crashing_ledger_);
     return all && softlayer::remove_key(service, journal, kKey.fingerprint);
   }
 
@@ -330,7 +330,8 @@ class Simulation {
     const auto orphans = [this](coordinator::Ledger& ledger) {
       softlayer::ApiClient service = make_service();
       std::set<std::int64_t> named;
-      const auto found = softlayer::Canceller(config_, ledger, service, world()).find_orphans();
+      softlayer::OrderJournal journal(ledger);
+      const auto found = softlayer::Canceller(config_, journal, service, world()).find_orphans();
       if (!found) fail("orphans: " + found.error().message);
       if (found) {
         for (const auto& entry : *found) named.insert(entry.id);

@@ -1,0 +1,207 @@
+#include "tests/sim/changes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/machine_name.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/policy/removal.h"
+#include "tests/fakes/fake_server_tools.h"
+#include "tests/sim/world.h"
+
+namespace skep::sim {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace coordinator;
+using Command = std::optional<Request>;
+
+constexpr std::size_t kMaxScaledNodes = 7;
+
+Request up() {
+  return {.kind = RunKind::Up};
+}
+
+std::vector<NodeId> current_machines(const World& world) {
+  std::vector<NodeId> machines = world.coordinator.roster(world.config.intended);
+  machines.resize(world.config.intended.nodes.size());
+  return machines;
+}
+
+Command restart(World& world) {
+  return operate(world, RestartParams{});
+}
+
+Command update_and_reboot(World& world) {
+  return operate(world, RestartParams{.reboot = true, .update_packages = true});
+}
+
+/// Returns the --lose-after that `skep replace` would suggest for a machine that is off.
+std::optional<std::int64_t> suggested_loss(World& world, const NodeId& machine) {
+  const auto& view = world.coordinator.final_view();
+  if (!view || world.datacenter.machine(machine).is_on()) return std::nullopt;
+  const auto refused = check_removal(*view, machine, /*isolated=*/true);
+  return refused ? refused->lose_after : std::nullopt;
+}
+
+Command replace_machines(World& world, const std::vector<NodeId>& machines) {
+  ReplaceParams params{.nodes = machines, .lose_after = suggested_loss(world, machines.front())};
+  OrderApproval approval;
+  for (const NodeId& machine : machines) {
+    if (world.config.uses_hosts_provider())
+      params.addresses.push_back(world.config.new_host_address());
+    approval[machine] = approval[successor_name(machine)] = kApprovedPrice;
+    // The new machine may lack the disk that skep.yaml names.
+    world.config.set_disk(machine, "");
+  }
+  Request request = operate(world, params);
+  request.approved_orders = approval;
+  return request;
+}
+
+/// Prefers a machine that is off, since most replacements are due to a failure.
+Command replace_one(World& world) {
+  std::vector<NodeId> off = current_machines(world);
+  std::erase_if(off, [&](const NodeId& node) { return world.datacenter.machine(node).is_on(); });
+  const bool picks_off = !off.empty() && world.env.rng.percent(60);
+  return replace_machines(world, {world.env.rng.pick(picks_off ? off : current_machines(world))});
+}
+
+/// The machine comes back eventually, in case the replacement is refused or aborted.
+Command replace_dead(World& world) {
+  const NodeId dead = world.env.rng.pick(current_machines(world));
+  world.env.unavailable.insert(dead);
+  world.datacenter.cut_power(dead);
+  world.env.queue.after(150s, [&world, dead] {
+    world.env.unavailable.erase(dead);
+    world.datacenter.switch_on(dead);
+  });
+  return replace_machines(world, {dead});
+}
+
+Command replace_every_machine(World& world) {
+  return replace_machines(world, current_machines(world));
+}
+
+Command grow(World& world) {
+  if (world.config.intended.nodes.size() + 2 > kMaxScaledNodes) return std::nullopt;
+  world.config.add_node();
+  world.config.add_node();
+  return up();
+}
+
+Command shrink_by_one(World& world) {
+  if (world.config.data_nodes().size() < 3) return std::nullopt;
+  world.config.remove_node(world.env.rng.pick(world.config.intended.nodes).name);
+  return up();
+}
+
+Command cancel_one(World& world) {
+  if (world.config.uses_hosts_provider()) return std::nullopt;
+  const NodeId machine = world.env.rng.pick(current_machines(world));
+  world.config.set_disk(machine, "");
+  return operate(world, RemoveParams{.nodes = {machine}});
+}
+
+Command cancel_cluster(World& world) {
+  if (world.config.uses_hosts_provider()) return std::nullopt;
+  world.datacenter.cluster.galera.set_wiping(true);
+  return operate(world, RemoveParams{.nodes = current_machines(world), .whole_cluster = true});
+}
+
+Command set_option(World& world, std::string_view option) {
+  world.env.trace.log("skep.yaml", option);
+  world.config.intended.galera.settings = {std::string(option)};
+  return up();
+}
+
+Command set_online(World& world) {
+  return set_option(world, "max_connections=" + std::to_string(200 + world.env.rng.below(800)));
+}
+
+Command set_invalid(World& world) {
+  return set_option(world, fakes::kInvalidOption);
+}
+
+Command set_fatal(World& world) {
+  return set_option(world, fakes::kFatalOption);
+}
+
+Command set_with_restart(World& world) {
+  Bytes& pool = world.config.intended.galera.buffer_pool;
+  pool = pool == mib(192) ? mib(320) : mib(192);
+  return up();
+}
+
+Command upgrade_series(World& world) {
+  if (std::exchange(world.config.intended.galera.series, kNewSeries) == kNewSeries)
+    return std::nullopt;
+  world.config.use_next_image();
+  return up();
+}
+
+/// Gives the first disk that HostModel::offer_disk() has marked.
+Command give_offered_disk(World& world) {
+  for (const auto& [node, machine] : world.datacenter.machines()) {
+    const auto disk = machine->host().offered_disk();
+    if (!disk || !machine->is_on()) continue;
+    // The operator has consented, even if the command fails.
+    machine->host().give_disk(*disk);
+    return operate(world, GiveDiskParams{node, agent::disk_identifier(*disk)});
+  }
+  return std::nullopt;
+}
+
+constexpr auto kSucceeds = OperationState::Succeeded;
+constexpr auto kFails = OperationState::Failed;
+
+static_assert(std::variant_size_v<OperationParams> == 6, "add the new kind of operation below");
+
+constexpr Change kChanges[] = {
+    {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},
+    {"reboot", RestartParams::kName, Fault::RestartAsked, update_and_reboot, Impact::RebootsAll},
+    {"replace", ReplaceParams::kName, Fault::MachineReplaced, replace_one, Impact::DestroysOne},
+    {"replace-dead", ReplaceParams::kName, Fault::MachineReplaced, replace_dead,
+     Impact::DestroysOne, kSucceeds, true},
+    {"replace-all", ReplaceParams::kName, Fault::MachineReplaced, replace_every_machine,
+     Impact::DestroysAll},
+    {"grow", "", Fault::ClusterScaled, grow},
+    {"shrink", RemoveParams::kName, Fault::ClusterScaled, shrink_by_one, Impact::DestroysOne},
+    {"cancel", RemoveParams::kName, Fault::ClusterScaled, cancel_one, Impact::DestroysOne,
+     kSucceeds, true},
+    {"cancel-all", RemoveParams::kName, std::nullopt, cancel_cluster, Impact::DestroysAll,
+     kSucceeds, true},
+    {"set-online", ReconfigureParams::kName, Fault::ServerReconfigured, set_online},
+    {"set-restart", ReconfigureParams::kName, Fault::ServerReconfigured, set_with_restart,
+     Impact::RestartsAll},
+    {"set-invalid", ReconfigureParams::kName, Fault::ServerReconfigured, set_invalid, Impact::None,
+     kFails},
+    {"set-fatal", ReconfigureParams::kName, Fault::ServerReconfigured, set_fatal,
+     Impact::RestartsOne, kFails},
+    {"upgrade", UpgradeParams::kName, Fault::ServerUpgraded, upgrade_series, Impact::RestartsAll},
+    {"give-disk", GiveDiskParams::kName, std::nullopt, give_offered_disk, Impact::None, kSucceeds,
+     true},
+};
+
+}  // namespace
+
+std::span<const Change> all_changes() {
+  return kChanges;
+}
+
+const Change* find_change(std::string_view name) {
+  const Change* found = std::ranges::find(kChanges, name, &Change::name);
+  return found == std::end(kChanges) ? nullptr : found;
+}
+
+Request operate(World& world, std::optional<OperationParams> params) {
+  return {.kind = RunKind::Operate,
+          .operation = std::move(params),
+          .token = std::to_string(world.env.rng.next())};
+}
+
+std::string operation_result(std::string_view kind, OperationState state) {
+  return std::string(kind) + " " + std::string(protocol::to_string(state));
+}
+
+}  // namespace skep::sim

@@ -1,0 +1,79 @@
+#include "tests/sim/end_state.h"
+
+#include <algorithm>
+#include <set>
+
+#include "coordinator/model/servers.h"
+#include "tests/sim/world.h"
+
+namespace skep::sim {
+namespace {
+
+std::string describe_count(const char* what, std::size_t actual, std::size_t expected) {
+  if (actual == expected) return "";
+  return std::to_string(actual) + " " + what + " instead of " + std::to_string(expected) + ". ";
+}
+
+}  // namespace
+
+MachineHistories machine_histories(const World& world) {
+  MachineHistories histories;
+  for (const NodeId& node : world.datacenter.existing()) {
+    const SimMachine& machine = *world.datacenter.machines().at(node);
+    histories[node] = {machine.id(), machine.boot_count(), machine.member_starts().count,
+                       world.datacenter.cluster.galera.is_synced(node)};
+  }
+  return histories;
+}
+
+std::string describe_wrong_impact(const World& world, const MachineHistories& before,
+                                  Impact impact) {
+  MachineHistories after = machine_histories(world);
+  std::size_t destroyed = 0;
+  std::size_t members = 0;
+  std::size_t restarted = 0;
+  std::size_t reboots = 0;
+  for (const auto& [node, old] : before) {
+    const MachineHistory& now = after[node];
+    if (now.id != old.id) ++destroyed;
+    if (now.id != old.id || !old.synced) continue;
+    ++members;
+    if (now.member_starts != old.member_starts) ++restarted;
+    reboots += (now.boots - old.boots) / 2;  // The count also rises when the power goes off.
+  }
+  using enum Impact;
+  const bool restarts_all = impact == RestartsAll || impact == RebootsAll;
+  return describe_count(
+             "machines were destroyed", destroyed,
+             impact == DestroysAll ? before.size() : std::size_t{impact == DestroysOne}) +
+         describe_count("members were restarted", restarted,
+                        restarts_all ? members : std::size_t{impact == RestartsOne}) +
+         describe_count("reboots happened", reboots, impact == RebootsAll ? members : 0);
+}
+
+std::string describe_config_mismatch(const World& world) {
+  const coordinator::Config& config = world.config.intended;
+  const Cluster& cluster = world.datacenter.cluster;
+  std::set<std::string> variants;
+  std::size_t voters = 0;
+  std::size_t managers = 0;
+  for (const auto& [node, machine] : world.datacenter.machines()) {
+    if (cluster.consul.is_voter(node)) ++voters;
+    if (machine->is_manager()) ++managers;
+    if (!cluster.galera.is_synced(node)) continue;
+    const SimMachine::MemberStarts& started = machine->member_starts();
+    if (!started.image.ends_with(config.galera.image)) return node.value + " runs " + started.image;
+    variants.insert(started.settings);
+    const std::string file = machine->file(std::string(agent::database::kConfigPath)).value_or("");
+    for (const std::string& setting : config.galera.settings) {
+      if (file.find(setting) == std::string::npos) return node.value + " lacks " + setting;
+    }
+  }
+  const std::size_t nodes = config.nodes.size();
+  return describe_count("variants of the settings are in use", variants.size(), 1) +
+         describe_count("machines exist", world.datacenter.existing().size(), nodes) +
+         describe_count("Consul servers vote", voters, coordinator::server_count(nodes)) +
+         describe_count("swarm managers run", managers, coordinator::server_count(nodes));
+}
+
+}  // namespace skep::sim
