@@ -17,6 +17,7 @@ NodeView node(const char* name, Stage stage) {
           .stage = stage,
           .last_seen = seconds(1),
           .machine_kind = "container",
+          .server = true,
           .health = protocol::Health{},
           .verdict = make_verdict({}, "healthy", seconds(1))};
 }
@@ -43,6 +44,7 @@ NodeView serving(const char* name, std::uint32_t docker) {
 View base_view() {
   return {.cluster = "vega",
           .provider = "local",
+          .capabilities = {.on_this_computer = true},
           .at = utc("2026-11-23T02:17:27Z"),
           .state_uuid = kUuid,
           .verdict = make_verdict({}, "healthy", seconds(1))};
@@ -252,6 +254,30 @@ std::vector<GuestRow> guests() {
            .description = "guest 100016 (sw3.example.com in tor01, 10.0.8.13)",
            .usage = {},
            .inspection_error = "ssh: 10.0.8.13:22: No route to host"}};
+}
+
+View restarting() {
+  using std::chrono::seconds;
+  View view = healthy();
+  view.elapsed = seconds(23);
+  NodeView& sw2 = view.nodes[1];
+  sw2.stage = protocol::Stage::Networked;
+  sw2.health->galera = {.container_running = true, .phase = protocol::GaleraPhase::Sst};
+  sw2.in_maintenance = true;
+  sw2.why.reason = Reason::NodeInMaintenance;
+  sw2.transfer = TransferView{NodeId("sw3"), mib(412), mib(671), mib(52), seconds(5)};
+  view.followed_operation = 14;
+  view.operations.push_back(
+      {.id = 14,
+       .kind = "restart",
+       .title = "Restart sw2",
+       .started_at = view.at - seconds(22),
+       .duration = seconds(22),
+       .steps = {{StepKind::Reserve, sw2.name, StepState::Done},
+                 {StepKind::Drain, sw2.name, StepState::Done, seconds(5)},
+                 {StepKind::Stop, sw2.name, StepState::Done, seconds(3)},
+                 {StepKind::Start, sw2.name, StepState::Running, seconds(14)}}});
+  return view;
 }
 
 }  // namespace skep::coordinator::sample

@@ -14,6 +14,7 @@ View starting();     // During `up`: two nodes wait for sw3.
 View brought_up();   // At the end of `up`, with a timeline.
 View healthy();      // After an `up` with nothing to change.
 View degraded();     // sw2 is lost.
+View restarting();   // Operation 14 is restarting sw2, which is receiving an SST.
 View outage();       // There is no Primary Component, and sw2 is lost.
 View refused();      // The spare disk of sw3 is not empty.
 View not_created();  // Has a plan with several kinds of change.

@@ -99,8 +99,8 @@ int main(int count, char** arguments) {
   });
   const Config config = sim::orders::make_config(nodes);
   const auto ledger = make_memory_ledger();
-  softlayer::Provisioner provisioner(config, *ledger, client, world);
-  provisioner.set_options({.user_data = "", .keys = {}, .may_order = true});
+  softlayer::OrderJournal journal(*ledger);
+  softlayer::Provisioner provisioner(config, journal, client, world);
 
   const Tick started = clock.tick;
   Tick finished = started;
@@ -112,7 +112,7 @@ int main(int count, char** arguments) {
     queue.pop();
     Tick& worker = *std::ranges::min_element(workers);
     clock.tick = std::max(worker, due.at);
-    const auto status = provisioner.order(config.nodes[due.node].name);
+    const auto status = provisioner.order(config.nodes[due.node], softlayer::OrderOptions{});
     worker = clock.tick;
     if (status && status->step == softlayer::OrderStep::Blocked) {
       std::cerr << status->message << '\n';
