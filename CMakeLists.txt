@@ -74,7 +74,7 @@ add_subdirectory(coordinator)
 
 # Only the documentation is installed. The programs run from the build directory.
 include(GNUInstallDirs)
-install(FILES packaging/docs/operating.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/skep)
+install(DIRECTORY packaging/docs/ DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/skep)
 install(FILES packaging/man/skep.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES packaging/man/skep.yaml.5 DESTINATION ${CMAKE_INSTALL_MANDIR}/man5)
 install(FILES packaging/man/skep-agent.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
