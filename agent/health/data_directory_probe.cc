@@ -90,6 +90,7 @@ Duration DataDirectoryProbe::on_result(const EffectResult& result, HealthState& 
     run.payload_rate = payload_rate(run, payload, now);
     run.payload_size = payload;
     run.data_measured_at = now;
+    if (found->receiving) state.schedule(ProbeId::Disk, now);  // An SST may fill the volume.
   }
   return state.member.answered ? kDataSizeInterval : kSstProgressInterval;
 }

@@ -15,6 +15,13 @@ namespace {
 
 constexpr Duration kDiskInterval{60'000};
 
+/// Returns whether the usage of the mysql volume has grown by more than 5 %.
+bool has_data_grown(const Disks& before, const Disks& after) {
+  if (!before.volumes.contains("mysql") || !after.volumes.contains("mysql")) return false;
+  const std::uint64_t used = before.volumes.at("mysql").used.count;
+  return after.volumes.at("mysql").used.count > used + used / 20;
+}
+
 }  // namespace
 
 Disks read_disks(const EffectResult& result) {
@@ -54,9 +61,13 @@ Effect DiskProbe::request(const HealthState& state) const {
                  .timeout = kQuickLaneTimeout};
 }
 
-Duration DiskProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+Duration DiskProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+  Disks disks = read_disks(result);
+  // The data is measured rarely, but the coordinator compares it with the disks of joiners.
+  if (state.member.answered && has_data_grown(state.disks, disks))
+    state.schedule(ProbeId::DataDirectory, now);
   // Keep the last figures if df times out on a busy disk: the volume may still be full.
-  if (Disks disks = read_disks(result); !disks.percent.empty()) state.disks = std::move(disks);
+  if (!disks.percent.empty()) state.disks = std::move(disks);
   return kDiskInterval;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/machine_name.h"
 #include "coordinator/model/roster.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
@@ -38,15 +39,21 @@ const NodeState* smallest_donor(const PolicyInput& input) {
 Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
   const NodeState* donor = node.health && !node.arbitrator ? smallest_donor(input) : nullptr;
   if (donor == nullptr || !node.health->volumes.contains("mysql")) return Gate::pass();
-  const Bytes size = node.health->volumes.at("mysql").size;
+  const auto [size, used] = node.health->volumes.at("mysql");
   const Bytes data = data_size(*donor);
-  if (size.count == 0 || data <= size) return Gate::pass();
+  // An SST frees the space of the old data, but a new machine has none.
+  const Bytes taken = input.state.has(fact::kNeverJoined.of(node.name)) ? used : Bytes{};
+  if (size.count == 0 || data.count + taken.count <= size.count) return Gate::pass();
+  const Bytes room{size.count - std::min(size, taken).count};
+  const NodeConfig* machine = find_in_roster(input.config.nodes, node.name);
+  const bool replacing = machine != nullptr && machine->listing == Listing::Replacement;
   return Gate::refuse(
       Reason::DiskTooSmall,
       fmt::format("the disk is too small: {} has {} of data, but the mysql volume holds only {}. "
-                  "Enlarge it (see `disks` in `man skep.yaml`), or move to a larger disk with "
+                  "Enlarge it (see `disks` in `man skep.yaml`), or {}move to a larger disk with "
                   "`skep replace {}`",
-                  donor->name.value, format_bytes(data), format_bytes(size), node.name.value));
+                  donor->name.value, format_bytes(data), format_bytes(room),
+                  replacing ? "abort and then " : "", configured_name(node.name).value));
 }
 
 /// Returns whether the node had its turn, but lacks the space to set its inconsistent data aside.
@@ -159,6 +166,10 @@ Gate gate_join(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
   const std::string& uuid = input.state.get(fact::kStateUuid);
   if (is_member(state, node.name) || is_join_allowed(state, node.name)) {
+    // The data may have grown since the join was allowed. Do not retry an SST that cannot fit.
+    if (is_joining(input, node) && node.health && !node.health->galera.container_running) {
+      if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
+    }
     // Without a Primary, Galera needs every member of the last view in order to restore it.
     const bool primary = membership(input.fleet, uuid).highest_seqno >= 0;
     const bool needs_turn = has_lost_state(input, node) || is_held_for_space(input, node);

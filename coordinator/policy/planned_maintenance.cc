@@ -3,12 +3,19 @@
 #include <fmt/format.h>
 
 #include "coordinator/model/serving.h"
+#include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {
 
 std::optional<std::string> planned_maintenance(const ClusterState& state, const NodeState& node) {
   const Operation* operation = current_operation(state);
   if (operation == nullptr || operation->state != OperationState::Running) return std::nullopt;
+  // A member that keeps failing to start is not part of any plan.
+  constexpr std::uint32_t kRepeatedFailures = 3;
+  const ReconcilerStatus* member = node.reconciler(protocol::reconciler::kGalera);
+  if (member != nullptr &&
+      (member->failures >= kRepeatedFailures || member->report.reason == Reason::MemberCrashLoop))
+    return std::nullopt;
   const Step& step = operation->steps[operation->current];
   const bool taken_out = state.get(fact::kMaintenance.of(node.name)) >= Maintenance::Drained;
   const std::string& uuid = state.get(fact::kStateUuid);

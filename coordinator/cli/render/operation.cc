@@ -58,7 +58,11 @@ std::string step_activity(const View& view, const OperationView& operation) {
   const std::size_t current = current_step_index(operation);
   if (current == operation.steps.size()) return "";
   const NodeView* node = find_node(view, operation.steps[current].node);
-  return node != nullptr && node->transfer ? transfer_text(*node->transfer) : operation.activity;
+  if (node == nullptr) return operation.activity;
+  if (node->transfer) return transfer_text(*node->transfer);
+  const bool failing = !node->in_maintenance && !serves_clients(*node);
+  if (!failing || node->why.summary.empty()) return operation.activity;
+  return node->why.summary + " (see `skep why " + node->name.value + "`)";
 }
 
 std::vector<std::string> operation_lines(const View& view, const OperationView& operation,

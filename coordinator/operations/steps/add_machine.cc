@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/explanation.h"
 #include "common/machine_name.h"
 #include "coordinator/model/roster.h"
 #include "coordinator/model/serving.h"
@@ -18,8 +19,30 @@
 namespace skep::coordinator::operations {
 namespace {
 
+/// File systems refuse writes slightly before they are completely full.
+constexpr std::uint32_t kFullVolumePercent = 99;
+
+/// The join gate compares sizes beforehand, but an SST also needs room for temporary files.
+std::optional<Error> check_volume_not_full(const StepInput& input, const NodeState& node) {
+  if (!node.health || is_member(input.state, node.name)) return std::nullopt;
+  const auto percent = node.health->disk_percent.find("mysql");
+  const auto volume = node.health->volumes.find("mysql");
+  if (percent == node.health->disk_percent.end() || percent->second < kFullVolumePercent ||
+      volume == node.health->volumes.end()) {
+    return std::nullopt;
+  }
+  return refusal(Reason::DiskTooSmall,
+                 node.name.value + ": the disk is too small: its mysql volume of " +
+                     format_bytes(volume->second.size) + " filled up while copying the data",
+                 {.fix = {"Abort, choose a larger disk, and run `skep replace " +
+                          configured_name(node.name).value + "` again."}});
+}
+
 std::optional<Error> find_arrival_obstacle(const StepInput& input, const NodeState& node) {
-  if (node.phase == Phase::Online) return find_stall(input, node);
+  if (node.phase == Phase::Online) {
+    if (auto full = check_volume_not_full(input, node)) return full;
+    return find_stall(input, node);
+  }
   if (auto stuck = stuck_error(node, input.now.tick))
     return std::move(*stuck).within(node.name.value);
   if (node.phase != Phase::Unknown || input.elapsed <= kStallTimeout) return std::nullopt;

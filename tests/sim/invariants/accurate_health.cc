@@ -89,7 +89,7 @@ class AccurateHealth : public Checker {
       // Skep cannot distinguish a member that locks its agent out from an unresponsive one.
       const bool responsive = machine->is_on() && !machine->host().agent_is_locked_out;
       synced_[node].update(
-          responsive && (world.galera.is_synced(node) || world.galera.is_arbitrating(node)),
+          (responsive && world.galera.is_synced(node)) || world.galera.is_arbitrating(node),
           world.now);
     }
     if (world.now < world.faults_end + kMaxHealthDelay || world.now - checked_at_ < kCheckInterval)

@@ -125,6 +125,11 @@ TEST_F(HealthMonitorTest, MaintenanceIsHealthyOnlyWhileItsOperationRuns) {
   EXPECT_EQ(node_health(2).reason, Reason::NodeInMaintenance);
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
 
+  fleet.find(node(2))->reconcilers["galera"].failures = 3;
+  evaluate();
+  EXPECT_EQ(node_health(2).reason, Reason::MemberDown) << "repeated failures are not planned";
+  fleet.find(node(2))->reconcilers.clear();
+
   request.kind = RunKind::Observe;
   evaluate();
   EXPECT_EQ(cluster().reason, Reason::OperationSuspended);

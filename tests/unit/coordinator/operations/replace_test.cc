@@ -1,3 +1,4 @@
+#include "coordinator/operations/step.h"
 #include "tests/unit/coordinator/operations/membership_fixture.h"
 
 namespace skep::coordinator {
@@ -64,6 +65,19 @@ TEST_F(ReplaceTest, KeepsADeadMachineIfItsRemovalBecomesUnsafe) {
   EXPECT_EQ(reason_of(view), Reason::RemovalMayLoseData);
   EXPECT_EQ(view.operations.at(0).state, OperationState::Failed);
   EXPECT_TRUE(harness.provider.exists(node(2)));
+}
+
+TEST_F(ReplaceTest, AFullVolumeBlocksTheJoinAtOnce) {
+  harness.up();
+  ClusterState state = read_cluster_state(harness.ledger());
+  state.apply(Put{{{fact::kMember.of(node(2)), kUnset}}});
+  Fleet fleet = make_fleet(harness.config(), harness.now().tick);
+  NodeState& joiner = fleet.nodes[1];
+  joiner.phase = Phase::Online;
+  joiner.health = {.disk_percent = {{"mysql", 100}}, .volumes = {{"mysql", {gib(1), gib(1)}}}};
+  const auto outcome = operations::join_cluster(
+      {{harness.config(), {}, state, fleet, harness.now()}, {}, joiner.name, &joiner, 0s});
+  EXPECT_EQ(std::get<operations::Blocked>(outcome).error.reason, Reason::DiskTooSmall);
 }
 
 TEST_F(ReplaceTest, AnUnusableMachineBlocksUntilAnAbortDestroysIt) {

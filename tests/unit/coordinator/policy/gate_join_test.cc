@@ -49,6 +49,19 @@ TEST_F(GateJoinTest, RefusesADiskSmallerThanTheData) {
                                         "10.0 GiB. Enlarge it"));
 }
 
+TEST_F(GateJoinTest, ANewMachineNeedsEnoughFreeSpace) {
+  set_serving(fleet.nodes[0], gib(9));
+  fleet.nodes[2].health->volumes["mysql"].used = gib(2);
+  EXPECT_FALSE(gate().refused);
+  state.apply(Put{{{fact::kNeverJoined.of(node(3)), true}}});
+  EXPECT_EQ(gate().reason, Reason::DiskTooSmall);
+}
+
+TEST_F(GateJoinTest, DoesNotRetryAJoinThatCannotFit) {
+  state.apply(Put{{{fact::kJoinAllowed.of(node(3)), 1U}}});
+  EXPECT_EQ(gate().reason, Reason::DiskTooSmall);
+}
+
 TEST_F(GateJoinTest, MemberHeldForSpaceLeavesTheSstQueue) {
   set_serving(fleet.nodes[0], gib(1));
   lose_state(2);
