@@ -44,7 +44,7 @@ Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
   // An SST frees the space of the old data, but a new machine has none.
   const Bytes taken = input.state.has(fact::kNeverJoined.of(node.name)) ? used : Bytes{};
   if (size.count == 0 || data.count + taken.count <= size.count) return Gate::pass();
-  const Bytes room{size.count - std::min(size, taken).count};
+  const Bytes usable{size.count - std::min(size, taken).count};
   const NodeConfig* machine = find_in_roster(input.config.nodes, node.name);
   const bool replacing = machine != nullptr && machine->listing == Listing::Replacement;
   return Gate::refuse(
@@ -52,7 +52,7 @@ Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
       fmt::format("the disk is too small: {} has {} of data, but the mysql volume holds only {}. "
                   "Enlarge it (see `disks` in `man skep.yaml`), or {}move to a larger disk with "
                   "`skep replace {}`",
-                  donor->name.value, format_bytes(data), format_bytes(room),
+                  donor->name.value, format_bytes(data), format_bytes(usable),
                   replacing ? "abort and then " : "", configured_name(node.name).value));
 }
 

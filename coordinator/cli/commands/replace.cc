@@ -8,6 +8,7 @@
 #include "common/explanation.h"
 #include "common/machine_name.h"
 #include "common/strings.h"
+#include "common/time.h"
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/command_line.h"
@@ -21,6 +22,27 @@
 
 namespace skep::coordinator {
 namespace {
+
+/// How long after a coordinator has started a running machine's agent may still be connecting.
+constexpr Duration kSlowAgentTimeout{10'000};
+
+/// Like read_view(), but waits longer for agents, which can be slow to connect through SSH. A node
+/// that has not reported yet would be taken for dead.
+Result<View> read_complete_view(const ClusterContext& context) {
+  const auto is_incomplete = [](const View& view) {
+    const auto is_awaited = [](const NodeView& node) { return !node.health && !node.isolated; };
+    return !view.state_uuid.empty() && view.elapsed < kSlowAgentTimeout &&
+           std::ranges::any_of(view.nodes, is_awaited);
+  };
+  auto latest = read_view(context);
+  if (!latest || !is_incomplete(*latest)) return latest;
+  const Tick deadline = SystemClock().now().tick + kSlowAgentTimeout;
+  const auto watched = watch_view(context, [&](const View& view) {
+    *latest = view;
+    return is_incomplete(view) && SystemClock().now().tick < deadline;
+  });
+  return watched ? latest : watched.error();
+}
 
 Result<ReplaceParams> replace_params(const ClusterContext& context, const ReplaceOptions& options) {
   std::vector<std::string> names = options.nodes.names;
@@ -141,7 +163,7 @@ int run_command(const Invocation& invocation, const ReplaceOptions& options) {
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const auto params = replace_params(context, options);
   if (!params) return fail(invocation, context.config.cluster, params.error());
-  const auto observed = read_view(context);
+  const auto observed = read_complete_view(context);
   if (!observed) return fail(invocation, context.config.cluster, observed.error());
   const View before = sanitize_view(*observed);
   Request request{.operation = *params};

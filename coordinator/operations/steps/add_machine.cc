@@ -22,7 +22,7 @@ namespace {
 /// File systems refuse writes slightly before they are completely full.
 constexpr std::uint32_t kFullVolumePercent = 99;
 
-/// The join gate compares sizes beforehand, but an SST also needs room for temporary files.
+/// The join gate compares sizes beforehand, but an SST also needs space for temporary files.
 std::optional<Error> check_volume_not_full(const StepInput& input, const NodeState& node) {
   if (!node.health || is_member(input.state, node.name)) return std::nullopt;
   const auto percent = node.health->disk_percent.find("mysql");
