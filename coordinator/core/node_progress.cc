@@ -94,9 +94,11 @@ Error stalled_error(const PolicyInput& input, const NodeState& node) {
 
 NodeProgress node_progress(const PolicyInput& input, const NodeState& node) {
   const Tick now = input.now.tick;
-  // Ignore the reports of an agent that is about to be upgraded. A refused node is not upgraded.
+  // Ignore the reports of an agent that is about to be upgraded. A refused node is not upgraded,
+  // and neither is one whose machine the provider has not listed.
   const bool upgraded = node.agent_upgraded && !node.calls.busy;
-  const bool upgrade_pending = node.agent_outdated && !upgraded && node.phase != Phase::Refused;
+  const bool upgrade_pending =
+      node.agent_outdated && !upgraded && node.phase != Phase::Refused && node.machine;
   if (input.request.brings_up() && upgrade_pending) {
     return {.state = ProgressState::Progressing};
   }

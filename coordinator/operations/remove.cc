@@ -117,8 +117,10 @@ Result<std::optional<OperationParams>> implied_removal(const PolicyInput& input)
                          ", and its removal was not confirmed. Nothing was changed",
                      {.fix = {"Add the node back, or run `skep up` and confirm its removal."}});
     }
-    if (require_running_cluster(input) ||
-        must_go_before_start(input, *input.fleet.find(machine.name))) {
+    const NodeState* node = input.fleet.find(machine.name);
+    // Only a repair can run before an unfinished operation has ended.
+    if (current_operation(input.state) != nullptr && !is_repair(input, {node})) continue;
+    if (require_running_cluster(input) || must_go_before_start(input, *node)) {
       params.nodes.push_back(machine.name);
     }
   }

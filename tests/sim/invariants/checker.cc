@@ -6,7 +6,7 @@ std::vector<std::unique_ptr<Checker>> all_checkers() {
   std::vector<std::unique_ptr<Checker>> all;
   // The ledger comes first, because the other checkers rely on its contents.
   for (const auto make :
-       {check_ledger_durability,  check_single_bootstrap,     check_single_primary,
+       {check_ledger_durability,  check_single_primary,       check_single_bootstrap,
         check_single_uuid,        check_no_lost_commits,      check_disk_safety,
         check_clean_teardown,     check_explained_waits,      check_bounded_waits,
         check_no_secret_leaks,    check_bounded_resources,    check_accurate_reports,
