@@ -8,6 +8,7 @@
 
 #include "common/explanation.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/model/roster.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
@@ -64,6 +65,14 @@ std::optional<Decision> begin_incarnation(const PolicyInput& input) {
            {fact::kEpoch, state.get(fact::kEpoch) + 1}}};
   for (const NodeState& node : input.fleet.nodes) {
     if (is_readmitted(state, node.name)) put.facts.unset(fact::kExcluded.of(node.name));
+  }
+  // If the demotion of one of two servers was interrupted, Consul still needs both votes.
+  if (input.fleet.nodes.size() == 2) {
+    for (const NodeState& node : input.fleet.nodes) {
+      if (!node.server && state.has(fact::kAgentKey.of(node.name)) &&
+          !is_detached(state, node.name))
+        put.facts.set(fact::kServer.of(node.name), true);
+    }
   }
   // If only the swarm is gone, Consul still has its quorum.
   if (gone && choose_swarm_initializer(input) != nullptr) {

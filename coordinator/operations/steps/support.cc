@@ -6,6 +6,7 @@
 #include "coordinator/model/limits.h"
 #include "coordinator/model/report.h"
 #include "coordinator/model/roster.h"
+#include "coordinator/operations/retirement.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/mixed_series.h"
 #include "coordinator/policy/pause.h"
@@ -22,6 +23,22 @@ Error about_node(const NodeId& node, Error error) {
   error.message = node.value + ": " + error.message;
   if (error.explanation.fix.empty()) error.explanation.fix = {"skep why " + node.value};
   return error;
+}
+
+bool is_being_started(const NodeState& node) {
+  return node.calls.busy || node.calls.provisioning || node.phase == Phase::Booting;
+}
+
+std::optional<Error> find_unreachable(const NodeState& node, Tick now) {
+  if (node.phase == Phase::Online || is_being_started(node) ||
+      now - node.phase_since <= kOfflineTolerance)
+    return std::nullopt;
+  const std::string& name = node.name.value;
+  return Error{Code::Unavailable,
+               name + " is unreachable",
+               Reason::NodeUnreachable,
+               {.fix = {"skep up  # starts the machine if it is off",
+                        "skep replace " + name + "  # if the machine is permanently lost"}}};
 }
 
 /// Returns the problem if the node has one that only the operator can resolve.
@@ -61,21 +78,17 @@ std::optional<Error> find_stall(const StepInput& input, const NodeState& node) {
     return refusal(Reason::NodePaused, name + " is paused", {.fix = {"skep resume " + name}});
   if (auto refused = find_refusal(input, node)) return refused;
   if (auto stuck = stuck_error(node, now)) return about_node(node.name, std::move(*stuck));
-  if (node.calls.busy || node.calls.provisioning || node.phase == Phase::Booting)
-    return std::nullopt;
-  if (node.phase != Phase::Online && now - node.phase_since > kOfflineTolerance) {
-    return Error{Code::Unavailable,
-                 name + " is unreachable",
-                 Reason::NodeUnreachable,
-                 {.fix = {"skep up  # starts the machine if it is off",
-                          "skep replace " + name + "  # if the machine is permanently lost"}}};
-  }
+  if (is_being_started(node)) return std::nullopt;
+  if (auto unreachable = find_unreachable(node, now)) return unreachable;
   // Restarting in a loop looks like progress, so only a state transfer may take longer.
   const bool transferring = node.health && node.health->galera.phase >= protocol::GaleraPhase::Sst;
   if (!transferring && input.elapsed > kStallTimeout) {
     // The node is probably waiting for one that needs the operator.
+    const bool outage = !is_served_by_others(input, node.name);
     for (const NodeState& other : input.fleet.nodes) {
       if (auto refused = find_refusal(input, other)) return refused;
+      if (!outage || is_detached(input.state, other.name)) continue;
+      if (auto unreachable = find_unreachable(other, now)) return unreachable;
     }
   }
   const Tick progress = transferring ? node.last_progress : node.last_ready_at;
