@@ -22,9 +22,8 @@ const std::array<ControlRequest, 9> kRequests{
     ChangeRequest{{.kind = RunKind::Up, .until = protocol::Stage::Quorate}},
     ChangeRequest{{.kind = RunKind::Up, .lose_after = 23}},
     ChangeRequest{{.kind = RunKind::Down, .purge = true, .wipe_data = true}},
-    ChangeRequest{{.kind = RunKind::Recover,
-                      .missing = {NodeId("sw3")},
-                      .assume_off = {NodeId("sw3")}}},
+    ChangeRequest{
+        {.kind = RunKind::Recover, .missing = {NodeId("sw3")}, .assume_off = {NodeId("sw3")}}},
     ProgressRequest{12},
     InterruptRequest{12}};
 

@@ -205,8 +205,8 @@ TEST(EventLoopTest, DoesNotRegenerateKeysOnceNodesAreEnrolled) {
   config.nodes.resize(1);
   const RunHooks hooks{.on_view = {}, .should_stop = [] { return true; }};
   const auto command = [&] {
-    return run(config, {.kind = RunKind::Up},
-               {provider, installer, **ledger, directory.path(), ""}, hooks);
+    return run(config, {.kind = RunKind::Up}, {provider, installer, **ledger, directory.path(), ""},
+               hooks);
   };
   ASSERT_TRUE(command());
   ASSERT_TRUE((*ledger)->put({{fact::kAgentKey.of(NodeId("sw1")), "k"}}));

@@ -130,9 +130,8 @@ TEST_F(PauseTest, SilencesNodeConditionsButNotLostMajority) {
   pause({node(2)});
   stop_database(2);
   harness.advance(Duration(20'000));
-  const View one_down =
-      harness.run({.kind = RunKind::Observe, .timeout = Duration(150'000), .watch = true},
-                  Duration(150'000));
+  const View one_down = harness.run(
+      {.kind = RunKind::Observe, .timeout = Duration(150'000), .watch = true}, Duration(150'000));
   EXPECT_LT(one_down.nodes[1].verdict.severity, Severity::Warning)
       << one_down.nodes[1].verdict.message;
   EXPECT_THAT(one_down.nodes[1].verdict.message, HasSubstr("paused since"));
@@ -140,9 +139,8 @@ TEST_F(PauseTest, SilencesNodeConditionsButNotLostMajority) {
 
   stop_database(1);
   harness.agent(1).fail("galera");
-  const View two_down =
-      harness.run({.kind = RunKind::Observe, .timeout = Duration(150'000), .watch = true},
-                  Duration(150'000));
+  const View two_down = harness.run(
+      {.kind = RunKind::Observe, .timeout = Duration(150'000), .watch = true}, Duration(150'000));
   EXPECT_EQ(severity(two_down, Reason::MembersMissing), Severity::Critical);
 }
 
