@@ -197,6 +197,13 @@ struct OutcomeHandler {
   }
 };
 
+/// If a repair has reserved a node, the node's maintenance is no longer a suspended operation's.
+bool has_reserved(const Operation& operation, const NodeId& node) {
+  return std::ranges::any_of(operation.steps, [&](const Step& step) {
+    return step.kind == StepKind::Reserve && step.node == node && step.state == StepState::Done;
+  });
+}
+
 Error in_progress_error(const Operation& operation) {
   return refusal(Reason::OperationInProgress,
                  fmt::format("operation {} ({}) has not finished. Nothing was changed",
@@ -258,7 +265,8 @@ std::optional<Decision> preempt(const PolicyInput& input) {
     if (maintenance == Maintenance::None || maintenance > Maintenance::Stopped) continue;
     if (!running)
       return Transition(input, operation).release(node, "the cluster needs a new bootstrap");
-    if (&operation != current_operation(input.state))
+    const Operation& current = *current_operation(input.state);
+    if (&operation != &current && !has_reserved(current, node))
       return Transition(input, operation).release(node, "a repair takes precedence");
   }
   return std::nullopt;

@@ -1,5 +1,7 @@
 // Tests the operation engine through the core, with `skep restart` as the example.
 
+#include "coordinator/operations/engine.h"
+
 #include <gmock/gmock.h>
 
 #include "tests/fakes/coordinator/bring_up.h"
@@ -123,6 +125,19 @@ TEST_F(EngineTest, RunsRepairWhileAnotherOperationIsUnfinished) {
   ASSERT_EQ(view.operations.size(), 2U);
   EXPECT_EQ(view.operations[0].state, OperationState::Succeeded);
   EXPECT_EQ(view.operations[1].state, OperationState::Running);
+}
+
+TEST_F(EngineTest, SuspendedOperationDoesNotReleaseNodeThatTheRepairHasReserved) {
+  const auto releases = [&](StepState reservation) {
+    const Operation suspended{.id = 1, .steps = {{StepKind::Reserve, node(1)}}};
+    const Operation repair{.id = 2, .steps = {{StepKind::Reserve, node(1), reservation}}};
+    ClusterState state = read_cluster_state(harness.ledger());
+    state.facts.apply({{fact::kOperations, std::vector{suspended, repair}},
+                       {fact::kMaintenance.of(node(1)), Maintenance::Drained}});
+    return operations::preempt({harness.config(), {}, state, {}, harness.now()}).has_value();
+  };
+  EXPECT_TRUE(releases(StepState::Pending));
+  EXPECT_FALSE(releases(StepState::Done));
 }
 
 TEST_F(EngineTest, RepeatedRequestStartsNoSecondOperation) {
