@@ -39,6 +39,7 @@ pkg_check_modules(HTTPLIB REQUIRED IMPORTED_TARGET cpp-httplib)
 find_package(sdbus-c++ REQUIRED)
 pkg_check_modules(MARIADB REQUIRED IMPORTED_TARGET libmariadb)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
+pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(BLKID REQUIRED IMPORTED_TARGET blkid)
 
 # Compile options and basic libraries for every target.
@@ -56,6 +57,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=  # keeps the checkout's path out of __FILE__
     -Wno-subobject-linkage  # mistakes the sources of a unity build for headers
     -fpch-preprocess)  # lets ccache see which precompiled header a file uses
+else()
+  # Clang reports what libstdc++ 12 uses inside std::stable_sort.
+  target_compile_options(skep_options INTERFACE -Wno-deprecated-declarations)
 endif()
 target_include_directories(skep_options INTERFACE ${PROJECT_SOURCE_DIR})
 target_link_libraries(skep_options INTERFACE
@@ -78,6 +82,11 @@ if(SKEP_SANITIZE)
   # Catches what sanitizers miss, such as reading an empty optional.
   target_compile_definitions(skep_options INTERFACE _GLIBCXX_ASSERTIONS)
 endif()
+
+# Exploit mitigations, which tests/lint/hardening checks. FORTIFY needs an optimized build.
+add_compile_options(-fstack-protector-strong -fstack-clash-protection
+  "$<$<CONFIG:Release>:SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2>")
+add_link_options(LINKER:-z,relro,-z,now,-z,noexecstack)
 
 include(common/targets.cmake)
 skep_precompiled_headers(standard_headers)

@@ -9,7 +9,7 @@ target_link_libraries(skep_agent_core PUBLIC skep_messages PRIVATE skep_common s
 skep_library(skep_agent_runtime runtime/*.cc runtime/*/*.cc)
 target_link_libraries(skep_agent_runtime
   PUBLIC skep_agent_core skep_protocol
-  PRIVATE CURL::libcurl OpenSSL::Crypto PkgConfig::BLKID PkgConfig::MARIADB SDBusCpp::sdbus-c++)
+  PRIVATE CURL::libcurl OpenSSL::SSL PkgConfig::BLKID PkgConfig::MARIADB SDBusCpp::sdbus-c++)
 
 add_library(skep_agent_main OBJECT cmd/skep_agent.cc)
 target_link_libraries(skep_agent_main PUBLIC skep_agent_runtime)
@@ -23,8 +23,9 @@ skep_link_for_bundle(skep-agent)
 add_executable(skep-agent-here)
 target_link_libraries(skep-agent-here PRIVATE skep_agent_main)
 
-# These two run inside the database container, so they are linked statically. That rules out
+# These programs run inside containers, so they are linked statically. That rules out
 # sanitizers, and with them Skep's libraries.
+add_executable(skep-run-as cmd/run_as.cc)
 add_executable(wsrep-notify cmd/wsrep_notify.cc)
 file(GLOB start_sources CONFIGURE_DEPENDS cmd/db_start/*.cc datadir/start_*.cc)
 add_executable(skep-db-start ${start_sources}
@@ -32,10 +33,10 @@ add_executable(skep-db-start ${start_sources}
   ../common/strings.cc ../protocol/position.cc ../protocol/server_settings.cc)
 target_link_libraries(skep-db-start PRIVATE tl::expected)
 set_target_properties(skep-db-start PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
-foreach(program wsrep-notify skep-db-start)
+foreach(program skep-run-as wsrep-notify skep-db-start)
   target_compile_options(${program} PRIVATE -Wall -Wextra -Werror -Wno-missing-field-initializers
     $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -Wno-restrict>)
   target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR})
   target_compile_features(${program} PRIVATE cxx_std_20)
-  target_link_options(${program} PRIVATE -static)
+  target_link_options(${program} PRIVATE -static-pie)
 endforeach()

@@ -60,7 +60,9 @@ void copy_security_label(const std::string& from, int to) {
 }
 
 Result<void> write_and_rename(int descriptor, const std::string& temporary, const std::string& path,
-                              std::string_view text, std::uint32_t mode) {
+                              std::string_view text, std::uint32_t mode,
+                              std::optional<std::uint32_t> group) {
+  if (group && ::fchown(descriptor, ::geteuid(), *group) != 0) return errno_error(temporary);
   if (::fchmod(descriptor, static_cast<mode_t>(mode)) != 0) return errno_error(temporary);
   copy_security_label(path, descriptor);
   auto written = write_all(descriptor, text);
@@ -98,13 +100,14 @@ Result<std::optional<std::string>> read_file(const std::string& path, Bytes max)
   }
 }
 
-Result<void> replace_file(const std::string& path, std::string_view text, std::uint32_t mode) {
+Result<void> replace_file(const std::string& path, std::string_view text, std::uint32_t mode,
+                          std::optional<std::uint32_t> group) {
   auto directory = make_directory(parent_directory(path));
   if (!directory) return std::move(directory).error();
   std::string temporary = path + ".XXXXXX";
   const Descriptor file(::mkostemp(temporary.data(), O_CLOEXEC));
   if (!file.is_open()) return errno_error(temporary);
-  auto written = write_and_rename(file.get(), temporary, path, text, mode);
+  auto written = write_and_rename(file.get(), temporary, path, text, mode, group);
   if (!written) ::unlink(temporary.c_str());
   return written;
 }

@@ -22,8 +22,8 @@ Result<std::optional<std::string>> read_file(const std::string& path, Bytes max 
 
 /// Creates or replaces a file atomically and syncs it to disk. Readers see either the old or the
 /// new content, also after a power cut. Creates missing parents and keeps the SELinux label.
-Result<void> replace_file(const std::string& path, std::string_view text,
-                          std::uint32_t mode = 0644);
+Result<void> replace_file(const std::string& path, std::string_view text, std::uint32_t mode = 0644,
+                          std::optional<std::uint32_t> group = {});
 
 /// Removes a file and syncs its directory. Succeeds if the file does not exist.
 Result<void> remove_file(const std::string& path);

@@ -48,7 +48,7 @@ skep_library(skep_coordinator_runtime api/*.cc api/*/*.cc pki/*.cc runtime/*.cc 
 target_sources(skep_coordinator_runtime PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/packaged.cc)
 target_link_libraries(skep_coordinator_runtime
   PUBLIC skep_providers skep_store
-  PRIVATE CURL::libcurl OpenSSL::Crypto PkgConfig::HTTPLIB PkgConfig::PROMETHEUS)
+  PRIVATE CURL::libcurl OpenSSL::Crypto PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
 
 skep_library(skep_cli cli/*.cc cli/commands/*.cc cli/commands/*/*.cc cli/parser/*.cc
   EXCLUDE cli/main.cc)

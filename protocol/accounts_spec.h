@@ -36,6 +36,7 @@ struct UserSpec {
   Secret password_hash{};             // For mysql_native_password: "*" and 40 hex digits.
   /// If the user already exists with another password, applications may depend on it: keep it.
   bool keep_existing_password = false;
+  bool require_tls = true;
   bool operator==(const UserSpec&) const = default;
 };
 

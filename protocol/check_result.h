@@ -34,6 +34,7 @@ enum class Check : std::uint8_t {
   Clock,
   Packages,
   Sources,
+  Users,
   Ports,
   Subnets,
   Tcp,
@@ -41,9 +42,10 @@ enum class Check : std::uint8_t {
   Mtu
 };
 
-constexpr EnumNames<17> enum_names(Check) {
-  return {"config", "provider", "images",  "ssh",   "cluster", "os",  "memory", "disks", "modules",
-          "clock",  "packages", "sources", "ports", "subnets", "tcp", "udp",    "mtu"};
+constexpr EnumNames<18> enum_names(Check) {
+  return {"config", "provider", "images",  "ssh",   "cluster",  "os",
+          "memory", "disks",    "modules", "clock", "packages", "sources",
+          "users",  "ports",    "subnets", "tcp",   "udp",      "mtu"};
 }
 
 struct CheckResult {

@@ -18,9 +18,7 @@ struct EngineSpec {
   std::uint32_t log_max_file = 10;
   std::vector<std::string> labels;               // "dc=tor01"
   std::vector<std::string> insecure_registries;  // Registries without TLS: "10.77.0.1:5000".
-  std::string ca_certificate;                    // The cluster's CA, in PEM.
-  std::string certificate;          // PEM. Empty until the node's request has been signed.
-  std::vector<std::string> images;  // Images to load or pull in advance.
+  std::vector<std::string> images;               // Images to load or pull in advance.
   /// Further keys of daemon.json (daemon_keys.h). Each value is JSON text.
   std::map<std::string, std::string> settings{};
   bool operator==(const EngineSpec&) const = default;
@@ -37,9 +35,12 @@ struct SwarmSpec {
   /// after the coordinator has recorded that choice.
   SwarmAction action = SwarmAction::Wait;
   std::string cluster;                // The swarm's id, or empty until it is known.
-  Secret join_token;                  // Set for Join.
+  Secret join_token;                  // Set for Join, until the node has joined.
   std::vector<std::string> managers;  // The addresses to join: "10.77.0.11:2377".
   QuorumRecoverySpec quorum_recovery;
+  /// When these increase, a manager replaces the join tokens or the swarm's root CA.
+  std::uint64_t token_version = 0;
+  std::uint64_t ca_version = 0;
   bool operator==(const SwarmSpec&) const = default;
 };
 

@@ -20,14 +20,27 @@ struct Switchover {
   bool operator==(const Switchover&) const = default;
 };
 
+/// The account with which agents probe the members. It is the only one of Skep's accounts that has
+/// a password. The others log in through the Unix socket.
+struct MonitorLogin {
+  Secret password{};
+  Secret also_accepted{};  // Set during a rotation.
+  /// Increases when the accepted passwords change. The database records it, so that a node with an
+  /// old spec cannot bring back a retired password.
+  std::uint64_t revision = 1;
+  std::string authorities{};  // PEM. They verify the members. Empty if TLS is off.
+  std::string server_name{};  // Also verified, if the authorities are not the cluster's own.
+  bool operator==(const MonitorLogin&) const = default;
+};
+
 struct EndpointSpec {
   std::string image;  // Contains HAProxy and keepalived.
   std::uint16_t writer_port = 3307;
   std::uint16_t reader_port = 3308;
   /// How long existing connections may stay on a member or proxy that gets no new ones.
   Duration drain_timeout{30'000};
-  std::string virtual_ip;   // An IPv4 address that one working proxy holds. Empty for none.
-  Secret monitor_password;  // Of the account with which agents probe the members.
+  std::string virtual_ip;  // An IPv4 address that one working proxy holds. Empty for none.
+  MonitorLogin monitor;
   Switchover switchover;
   bool operator==(const EndpointSpec&) const = default;
 };

@@ -29,6 +29,7 @@ void fields(M& m, F&& f) {
   f("highest_seqno", m.highest_seqno);
   f("recovery_generation", m.recovery_generation);
   f("seqno_reset_epoch", m.seqno_reset_epoch);
+  f("credential_revision", m.credential_revision);
 }
 
 template <Is<HostFacts> M, typename F>
@@ -51,7 +52,6 @@ void fields(M& m, F&& f) {
   f("boot_id", m.boot_id);
   f("facts", m.facts);
   f("persistent_state", m.persistent_state);
-  f("certificate_request", m.certificate_request);
 }
 
 template <Is<Permit> M, typename F>
@@ -107,6 +107,19 @@ void fields(M& m, F&& f) {
   f("device", m.device);
 }
 
+template <Is<SigningRequest> M, typename F>
+void fields(M& m, F&& f) {
+  f("domain", m.domain);
+  f("key_version", m.key_version);
+  f("request", m.request);
+}
+
+template <Is<CertificatesFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("requests", m.requests);
+  f("pending", m.pending);
+}
+
 template <Is<EngineFindings> M, typename F>
 void fields(M& m, F&& f) {
   f("responsive", m.responsive);
@@ -142,6 +155,8 @@ void fields(M& m, F&& f) {
   f("inactive", m.inactive);
   f("cluster_id", m.cluster_id);
   f("node_id", m.node_id);
+  f("token_version", m.token_version);
+  f("ca_version", m.ca_version);
 }
 
 template <Is<NetworkFindings> M, typename F>
@@ -190,6 +205,7 @@ void fields(M& m, F&& f) {
   f("network", m.network);
   f("galera", m.galera);
   f("images", m.images);
+  f("certificates", m.certificates);
 }
 
 template <Is<JoinTokens> M, typename F>
@@ -213,6 +229,7 @@ void fields(M& m, F&& f) {
   f("age_ms", m.age);
   f("findings", m.findings);
   f("join_tokens", m.join_tokens);
+  f("outdated", m.outdated);
 }
 
 template <Is<GaleraLoad> M, typename F>
@@ -297,6 +314,7 @@ void fields(M& m, F&& f) {
   f("in_dns", m.in_dns);
   f("members", m.members);
   f("store_error", m.store_error);
+  f("account_revision", m.account_revision);
 }
 
 template <Is<UnmetPrecondition> M, typename F>
@@ -476,6 +494,20 @@ void fields(M& m, F&& f) {
   f("logins", m.logins);
 }
 
+template <Is<IdentitySpec> M, typename F>
+void fields(M& m, F&& f) {
+  f("domain", m.domain);
+  f("authorities", m.authorities);
+  f("key_version", m.key_version);
+  f("certificate", m.certificate);
+  f("supplied_key", m.supplied_key);
+}
+
+template <Is<TlsSpec> M, typename F>
+void fields(M& m, F&& f) {
+  f("identities", m.identities);
+}
+
 template <Is<EngineSpec> M, typename F>
 void fields(M& m, F&& f) {
   f("log_max_size", m.log_max_size);
@@ -483,8 +515,6 @@ void fields(M& m, F&& f) {
   f("labels", m.labels);
   f("insecure_registries", m.insecure_registries);
   f("settings", m.settings);
-  f("ca_certificate", m.ca_certificate);
-  f("certificate", m.certificate);
   f("images", m.images);
 }
 
@@ -492,6 +522,15 @@ template <Is<QuorumRecoverySpec> M, typename F>
 void fields(M& m, F&& f) {
   f("number", m.number);
   f("rejoin", m.rejoin);
+}
+
+template <Is<ConsulAclSpec> M, typename F>
+void fields(M& m, F&& f) {
+  f("version", m.version);
+  f("node_token", m.node_token);
+  f("management_token", m.management_token);
+  f("other_version", m.other_version);
+  f("other_management_token", m.other_management_token);
 }
 
 template <Is<ConsulSpec> M, typename F>
@@ -502,6 +541,8 @@ void fields(M& m, F&& f) {
   f("gossip_key", m.gossip_key);
   f("recursors", m.recursors);
   f("quorum_recovery", m.quorum_recovery);
+  f("other_gossip_key", m.other_gossip_key);
+  f("acl", m.acl);
 }
 
 template <Is<SwarmSpec> M, typename F>
@@ -511,6 +552,8 @@ void fields(M& m, F&& f) {
   f("join_token", m.join_token);
   f("managers", m.managers);
   f("quorum_recovery", m.quorum_recovery);
+  f("token_version", m.token_version);
+  f("ca_version", m.ca_version);
 }
 
 template <Is<NetworkSpec> M, typename F>
@@ -554,6 +597,7 @@ void fields(M& m, F&& f) {
   f("max_connections", m.max_connections);
   f("password_hash", m.password_hash);
   f("keep_existing_password", m.keep_existing_password);
+  f("require_tls", m.require_tls);
 }
 
 template <Is<InitScript> M, typename F>
@@ -602,7 +646,6 @@ void fields(M& m, F&& f) {
   f("client_port", m.client_port);
   f("buffer_pool", m.buffer_pool);
   f("gcache", m.gcache);
-  f("root_password", m.root_password);
   f("settings", m.settings);
   f("sentinel", m.sentinel);
   f("fast_failover", m.fast_failover);
@@ -629,6 +672,15 @@ void fields(M& m, F&& f) {
   f("node", m.node);
 }
 
+template <Is<MonitorLogin> M, typename F>
+void fields(M& m, F&& f) {
+  f("password", m.password);
+  f("also_accepted", m.also_accepted);
+  f("revision", m.revision);
+  f("authorities", m.authorities);
+  f("server_name", m.server_name);
+}
+
 template <Is<EndpointSpec> M, typename F>
 void fields(M& m, F&& f) {
   f("image", m.image);
@@ -636,7 +688,7 @@ void fields(M& m, F&& f) {
   f("reader_port", m.reader_port);
   f("drain_timeout_ms", m.drain_timeout);
   f("virtual_ip", m.virtual_ip);
-  f("monitor_password", m.monitor_password);
+  f("monitor", m.monitor);
   f("switchover", m.switchover);
 }
 
@@ -677,6 +729,8 @@ void fields(M& m, F&& f) {
   f("task", m.task);
   f("accounts", m.accounts);
   f("image_sources", m.image_sources);
+  f("credential_revision", m.credential_revision);
+  f("tls", m.tls);
 }
 
 }  // namespace skep::protocol

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/ids.h"
 #include "common/secret.h"
@@ -14,6 +15,7 @@
 #include "protocol/host_spec.h"
 #include "protocol/position.h"
 #include "protocol/quorum_recovery.h"
+#include "protocol/tls_spec.h"
 
 namespace skep::protocol {
 
@@ -35,6 +37,15 @@ struct PartitionFindings {
   std::optional<Layout> layout;
   std::string device;  // Empty if the disk is missing.
   bool operator==(const PartitionFindings&) const = default;
+};
+
+struct CertificatesFindings {
+  /// One for each identity without a supplied key, also after it has been signed. The text changes
+  /// only with the key, and a certificate for an earlier text is then useless.
+  std::vector<SigningRequest> requests{};
+  /// The domains in which the node's files are not yet, or no longer, what the spec says.
+  std::vector<TrustDomain> pending{};
+  bool operator==(const CertificatesFindings&) const = default;
 };
 
 struct EngineFindings {
@@ -90,6 +101,9 @@ struct SwarmFindings {
   bool inactive = false;   // Docker confirms that the node is in no swarm.
   std::string cluster_id;  // Both ids are empty unless the node is in a swarm that Skep set up.
   std::string node_id;
+  /// The versions of SwarmSpec that the swarm has fully reached. Only managers report them.
+  std::uint64_t token_version = 0;
+  std::uint64_t ca_version = 0;
   bool operator==(const SwarmFindings&) const = default;
 };
 
@@ -152,6 +166,7 @@ struct Findings {
   NetworkFindings network;
   GaleraFindings galera;
   ImagesFindings images{};
+  CertificatesFindings certificates{};
   bool operator==(const Findings&) const = default;
 };
 

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "common/secret.h"
 #include "common/units.h"
 #include "protocol/enum_names.h"
 #include "protocol/position.h"
@@ -39,10 +38,9 @@ struct GaleraSpec {
   std::string image;
   std::string series;  // The image's release series of MariaDB, such as "11.8". Empty if unknown.
   std::string cluster_name;
-  std::uint16_t client_port = 3306;  // Published on the private address.
-  Bytes buffer_pool;                 // 0 derives the size from the node's memory.
-  Bytes gcache;                      // 0 derives the size from the node's disk.
-  Secret root_password;
+  std::uint16_t client_port = 3306;   // Published on the private address.
+  Bytes buffer_pool;                  // 0 derives the size from the node's memory.
+  Bytes gcache;                       // 0 derives the size from the node's disk.
   std::vector<std::string> settings;  // Extra lines for the [mariadb] section, from skep.yaml.
   std::vector<NodeId> donors;  // The members to ask first for a state transfer. Usually empty.
   NodeId required_donor{};     // If set, no other member may send a state transfer.

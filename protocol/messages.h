@@ -37,6 +37,7 @@ struct PersistentState {
   Epoch seqno_reset_epoch = 0;  // The last epoch in which `highest_seqno` was lowered.
   /// The highest GaleraSpec::recovery_generation (request to examine the data) that was accepted.
   std::uint64_t recovery_generation = 0;
+  std::uint64_t credential_revision = 0;  // That of the last accepted spec.
   bool operator==(const PersistentState&) const = default;
 };
 
@@ -61,7 +62,6 @@ struct Hello {
   std::string boot_id;
   HostFacts facts;
   PersistentState persistent_state;
-  std::string certificate_request;  // The signing request for Docker's certificate, in PEM.
   bool operator==(const Hello&) const = default;
 };
 
@@ -107,6 +107,8 @@ struct Report {
   Duration age{0};                   // The time since the state was observed.
   Findings findings;
   JoinTokens join_tokens;
+  /// The reconciler has not finished a pass since its input changed, so `state` may no longer hold.
+  bool outdated = false;
   bool operator==(const Report&) const = default;
 };
 

@@ -22,6 +22,7 @@
 #include "protocol/packages_spec.h"
 #include "protocol/stage.h"
 #include "protocol/task.h"
+#include "protocol/tls_spec.h"
 
 namespace skep::protocol {
 
@@ -77,6 +78,9 @@ struct NodeSpec {
   /// Empty unless `task` needs it. TaskSpec cannot hold secrets, as the ledger stores it.
   AccountsSpec accounts{};
   ImageSources image_sources{};
+  TlsSpec tls{};
+  /// Rises with each phase of a rotation, so that a ledger can tell that it has missed one.
+  std::uint64_t credential_revision = 0;
 
   /// Returns this node's entry in `peers`, which must exist.
   const Peer& self() const;

@@ -5,6 +5,7 @@
 namespace skep::protocol::reconciler {
 
 inline constexpr const char* kIdentity = "identity";
+inline constexpr const char* kUsers = "users";
 inline constexpr const char* kTime = "time";
 inline constexpr const char* kPackages = "packages";
 inline constexpr const char* kPartition = "partition";
@@ -14,6 +15,7 @@ inline constexpr const char* kMount = "mount";
 inline constexpr const char* kGrowth = "growth";
 inline constexpr const char* kResolv = "resolv";
 inline constexpr const char* kFirewall = "firewall";
+inline constexpr const char* kCertificates = "certificates";
 inline constexpr const char* kEngine = "engine";
 inline constexpr const char* kImages = "images";
 inline constexpr const char* kPosition = "position";

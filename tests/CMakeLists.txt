@@ -1,6 +1,6 @@
 # Tests link the optimized product, but are not optimized themselves, so that they compile faster.
 add_library(test_options INTERFACE)
-target_compile_options(test_options INTERFACE $<$<CONFIG:Release>:-O0>)
+target_compile_options(test_options INTERFACE $<$<CONFIG:Release>:-O0> -U_FORTIFY_SOURCE)
 target_link_libraries(test_options INTERFACE skep_options GTest::gmock_main)
 skep_precompiled_headers(test_headers <gmock/gmock.h> <gtest/gtest.h>)
 target_link_libraries(test_headers PRIVATE test_options)

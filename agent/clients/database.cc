@@ -1,5 +1,6 @@
 #include "agent/clients/database.h"
 
+#include "agent/clients/galera_tls.h"
 #include "agent/clients/option_file.h"
 #include "agent/clients/sst_guard.h"
 #include "common/machine_name.h"
@@ -21,8 +22,32 @@ std::string series_environment(const NodeSpec& spec) {
   return std::string(kSeriesVariable) + "=" + spec.galera.series;
 }
 
+std::string user_environment() {
+  return std::string(kDatabaseUserVariable) + "=" + std::to_string(kDatabaseUser);
+}
+
+/// The start program begins as root, because MariaDB must not be able to write the control files.
+/// MariaDB itself has no capabilities.
+std::vector<std::string> start_capabilities() {
+  return {"CHOWN", "DAC_OVERRIDE", "SETGID", "SETUID"};
+}
+
 docker::Mount read_only(std::string_view source, std::string target) {
   return {.source = std::string(source), .target = std::move(target), .read_only = true};
+}
+
+std::vector<docker::Mount> member_mounts(const NodeSpec& spec) {
+  std::vector<docker::Mount> mounts{
+      {.source = data_directory(spec), .target = "/var/lib/mysql"},
+      {.source = control_directory(spec), .target = "/skep/control"},
+      {.source = spec.disk.mysql_path, .target = "/skep/volume"},
+      {.source = std::string(kSocketDirectory), .target = "/run/mysqld"},
+      read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
+      read_only(kStartProgram, std::string(kEntrypoint)),
+      read_only(kNotifyProgram, "/skep/notify")};
+  for (const std::string_view method : kSstMethods)
+    mounts.push_back(read_only(kStartProgram, std::string(kSstGuardPrefix).append(method)));
+  return with_tls_mounts(spec.tls, std::move(mounts));
 }
 
 }  // namespace
@@ -58,17 +83,9 @@ docker::ContainerSpec member_container(const NodeSpec& spec, const HostFacts& ho
   const auto& self = spec.self();
   return {.image = spec.galera.image,
           .entrypoint = {std::string(kEntrypoint)},
-          .environment = {"MARIADB_ROOT_PASSWORD_FILE=/skep/root_password",
-                          series_environment(spec), std::string(kSstGuardEnvironment)},
-          .mounts = {{.source = data_directory(spec), .target = "/var/lib/mysql"},
-                     {.source = control_directory(spec), .target = "/skep/control"},
-                     {.source = spec.disk.mysql_path, .target = "/skep/volume"},
-                     {.source = std::string(kSocketDirectory), .target = "/run/mysqld"},
-                     read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
-                     read_only(kPasswordPath, "/skep/root_password"),
-                     read_only(kStartProgram, std::string(kSstGuardPath)),
-                     read_only(kStartProgram, std::string(kEntrypoint)),
-                     read_only(kNotifyProgram, "/skep/notify")},
+          .environment = {series_environment(spec), std::string(kSstGuardEnvironment),
+                          user_environment()},
+          .mounts = member_mounts(spec),
           .network = spec.network.name,
           .address = self.overlay_address,
           .published = {{.container_port = 3306,
@@ -76,20 +93,22 @@ docker::ContainerSpec member_container(const NodeSpec& spec, const HostFacts& ho
                          .port = spec.galera.client_port}},
           .stop_seconds = kStopSeconds,
           .sysctls = {{"net.ipv4.tcp_retries2", std::string(kTcpRetries)}},
-          .labels = {{std::string(docker::kConfigLabel), config_fingerprint(spec, host)}}};
+          .labels = {{std::string(docker::kConfigLabel), config_fingerprint(spec, host)}},
+          .capabilities = start_capabilities()};
 }
 
 docker::ContainerSpec recovery_container(const NodeSpec& spec, std::uint64_t generation) {
   return {.image = spec.galera.image,
           .entrypoint = {std::string(kEntrypoint)},
           .command = {"recover"},
-          .environment = {series_environment(spec)},
+          .environment = {series_environment(spec), user_environment()},
           .mounts = {{.source = data_directory(spec), .target = "/var/lib/mysql"},
                      read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
                      read_only(kStartProgram, std::string(kEntrypoint)),
                      read_only(kNotifyProgram, "/skep/notify")},
           .stop_seconds = kStopSeconds,
-          .labels = {{std::string(kGenerationLabel), std::to_string(generation)}}};
+          .labels = {{std::string(kGenerationLabel), std::to_string(generation)}},
+          .capabilities = start_capabilities()};
 }
 
 std::optional<Position> recovered_position(const std::vector<std::string>& log) {

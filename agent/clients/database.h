@@ -18,7 +18,6 @@
 namespace skep::agent::database {
 
 constexpr std::string_view kConfigPath = "/etc/skep/galera/skep.cnf";
-constexpr std::string_view kPasswordPath = "/etc/skep/galera/root_password";
 /// The host path of the start program: the container's entry point, which checks the data and then
 /// launches MariaDB (agent/datadir/README.md).
 constexpr std::string_view kStartProgram = "/opt/skep/share/skep-db-start";
@@ -33,8 +32,6 @@ constexpr std::string_view kSocket = "/run/skep/mysqld/mysqld.sock";
 /// Caches the result of position recovery. It is removed before the member starts.
 constexpr std::string_view kPositionPath = "/var/lib/skep/position";
 constexpr std::string_view kRecoverContainer = "skep-recover";
-/// The UID of `mysql`, in both Skep's image and the official one.
-constexpr std::uint32_t kMysqlUser = 999;
 
 std::string container_name(const protocol::NodeSpec& spec);  // "db-sw1"
 std::string data_directory(const protocol::NodeSpec& spec);

@@ -33,9 +33,11 @@ nlohmann::json host_config(const ContainerSpec& spec) {
   nlohmann::json config{{"NetworkMode", spec.network},
                         {"RestartPolicy", {{"Name", spec.restart_always ? "always" : "no"}}},
                         {"PortBindings", ports},
-                        {"Mounts", mounts}};
+                        {"Mounts", mounts},
+                        {"CapDrop", nlohmann::json::array({"ALL"})},
+                        {"SecurityOpt", nlohmann::json::array({"no-new-privileges"})}};
   // With `selinux-enabled`, a confined container could not use what it shares with the agent.
-  if (!spec.mounts.empty()) config["SecurityOpt"] = nlohmann::json::array({"label=disable"});
+  if (!spec.mounts.empty()) config["SecurityOpt"].push_back("label=disable");
   if (!spec.capabilities.empty()) config["CapAdd"] = spec.capabilities;
   if (!spec.sysctls.empty()) config["Sysctls"] = spec.sysctls;
   return config;
@@ -94,8 +96,7 @@ std::string Container::config() const {
 std::string create_body(const ContainerSpec& spec) {
   nlohmann::json body{
       {"Image", spec.image}, {"Labels", spec.labels}, {"StopTimeout", spec.stop_seconds}};
-  // Entry points need root to read their files and bind ports, but UBI images name another user.
-  body["User"] = "0:0";
+  body["User"] = std::to_string(spec.user) + ":" + std::to_string(spec.user);
   if (!spec.entrypoint.empty()) body["Entrypoint"] = spec.entrypoint;
   if (!spec.command.empty()) body["Cmd"] = spec.command;
   if (!spec.environment.empty()) body["Env"] = spec.environment;

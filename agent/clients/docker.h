@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/clients/service_users.h"
 #include "agent/effects/effect.h"
 #include "common/result.h"
 
@@ -30,7 +31,8 @@ struct PublishedPort {
   std::uint16_t port = 0;
 };
 
-/// The definition of a container. It must hold no secrets: those are mounted as files.
+/// The definition of a container. It must hold no secrets: those are mounted as files. No process
+/// in it can gain privileges through a set-user-ID program.
 struct ContainerSpec {
   std::string image;
   std::vector<std::string> entrypoint;
@@ -45,7 +47,9 @@ struct ContainerSpec {
   std::string stop_signal;                     // Empty for the image's default.
   std::map<std::string, std::string> sysctls;  // For its network namespace.
   std::map<std::string, std::string> labels;
-  std::vector<std::string> capabilities{};  // In addition to Docker's defaults: "NET_ADMIN".
+  std::uint32_t user = 0;  // Both uid and gid. It overrides the image's.
+  /// All others are dropped: "NET_ADMIN". They take effect only for root.
+  std::vector<std::string> capabilities{};
 };
 
 /// The label that holds the fingerprint of a container's configuration.

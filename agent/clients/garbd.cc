@@ -2,29 +2,34 @@
 
 #include <utility>
 
+#include "agent/clients/galera_tls.h"
 #include "common/strings.h"
 
 namespace skep::agent::garbd {
 
-std::string config_fingerprint(const protocol::NodeSpec& spec) {
+std::string config_fingerprint(const protocol::NodeSpec& spec, const std::string& revision) {
   return docker::fingerprint(spec.galera.image + "\n" + spec.galera.cluster_name + "\n" +
-                             spec.network.name + "\n");
+                             spec.network.name + "\n" + revision);
 }
 
-docker::ContainerSpec container(const protocol::NodeSpec& spec) {
+docker::ContainerSpec container(const protocol::NodeSpec& spec, const std::string& revision) {
   // The list includes this node, so it is never empty, which would bootstrap a cluster.
   std::vector<std::string> peers;
   for (const protocol::Peer& peer : spec.peers) peers.push_back(peer.overlay_address + ":4567");
+  std::vector<std::string> options = database::tls_provider_options(spec.tls);
+  options.emplace_back("pc.recovery=true");
   const std::string directory(kWorkDirectory);
-  return {.image = spec.galera.image,
-          .entrypoint = {std::string(kProgram)},
-          .command = {"--group", spec.galera.cluster_name, "--name", spec.node.value, "--address",
-                      "gcomm://" + join(peers, ","), "--workdir", directory, "--options",
-                      "pc.recovery=true"},
-          .mounts = {{.source = directory, .target = directory}},
-          .network = spec.network.name,
-          .address = spec.self().overlay_address,
-          .labels = {{std::string(docker::kConfigLabel), config_fingerprint(spec)}}};
+  return {
+      .image = spec.galera.image,
+      .entrypoint = {std::string(kProgram)},
+      .command = {"--group", spec.galera.cluster_name, "--name", spec.node.value, "--address",
+                  "gcomm://" + join(peers, ","), "--workdir", directory, "--options",
+                  join(options, ";")},
+      .mounts = database::with_tls_mounts(spec.tls, {{.source = directory, .target = directory}}),
+      .network = spec.network.name,
+      .address = spec.self().overlay_address,
+      .labels = {{std::string(docker::kConfigLabel), config_fingerprint(spec, revision)}},
+      .user = kDatabaseUser};
 }
 
 ViewMembers parse_incoming_addresses(std::string_view text) {

@@ -19,11 +19,12 @@ constexpr std::string_view kWorkDirectory = "/run/skep/garbd";
 constexpr std::string_view kViewPath = "/run/skep/garbd/gvwstate.dat";
 
 /// Returns a hash of everything whose change requires a restart. Peer addresses are excluded,
-/// because a running garbd learns them from the cluster.
-std::string config_fingerprint(const protocol::NodeSpec& spec);
+/// because a running garbd learns them from the cluster. It cannot reload certificates, so the
+/// `revision` of its identity (tls_files.h) is included.
+std::string config_fingerprint(const protocol::NodeSpec& spec, const std::string& revision);
 
 /// Returns the container, which uses MariaDB's image and can only join an existing cluster.
-docker::ContainerSpec container(const protocol::NodeSpec& spec);
+docker::ContainerSpec container(const protocol::NodeSpec& spec, const std::string& revision);
 
 /// The members of a view, as a MariaDB server lists them.
 struct ViewMembers {

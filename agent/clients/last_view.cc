@@ -4,6 +4,7 @@
 #include <iterator>
 #include <tuple>
 
+#include "common/ipv4.h"
 #include "common/strings.h"
 
 namespace skep::agent::galera {
@@ -17,6 +18,13 @@ std::string_view take_word(std::string_view& text) {
   const auto end = std::find_if(begin, text.end(), is_space);
   text = {end, text.end()};
   return {begin, end};
+}
+
+bool is_client_address(std::string_view text) {
+  const std::size_t colon = text.find(':');
+  const auto host = parse_ipv4(text.substr(0, colon));
+  return host && !is_unusable({.address = *host}) && colon != std::string_view::npos &&
+         parse_integer<std::uint16_t>(text.substr(colon + 1));
 }
 
 }  // namespace
@@ -34,6 +42,12 @@ std::optional<SavedView> parse_saved_view(std::string_view text) {
     if (word == "#vwend") complete = true;
   }
   return complete && saved.number > 0 && saved.members > 0 ? std::optional(saved) : std::nullopt;
+}
+
+bool View::is_well_formed() const {
+  return !addresses.empty() && addresses.size() <= kMaxViewMembers &&
+         evicted.size() <= kMaxEvicted && std::ranges::all_of(addresses, is_client_address) &&
+         std::ranges::all_of(evicted, is_client_address);
 }
 
 bool View::has(const std::string& address) const {
@@ -55,7 +69,7 @@ std::optional<View> parse_view(std::string_view text) {
     const bool evicted = word.starts_with('-');
     (evicted ? view.evicted : view.addresses).emplace_back(word.substr(evicted ? 1 : 0));
   }
-  return view.addresses.empty() ? std::nullopt : std::optional(std::move(view));
+  return view.is_well_formed() ? std::optional(std::move(view)) : std::nullopt;
 }
 
 std::string serialize(const View& view) {

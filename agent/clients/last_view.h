@@ -49,6 +49,10 @@ constexpr Duration kIsolatedPeerTimeout{2 * kIsolationTimeout};
 
 /// The number of evicted members that a view records.
 constexpr std::size_t kMaxEvicted = 16;
+/// Limits how many addresses a view can make the agent probe.
+constexpr std::size_t kMaxViewMembers = 255;
+/// A serving member cannot have missed this many bootstraps.
+constexpr Epoch kMaxEpochLead = 50;
 
 using protocol::SavedView;
 
@@ -66,6 +70,8 @@ struct View {
   /// removed from skep.yaml since.
   std::vector<std::string> evicted;
 
+  /// Returns whether the view is within the limits above, and all addresses are routable IPv4 ones.
+  bool is_well_formed() const;
   bool has(const std::string& address) const;
   bool matches(const SavedView& saved) const {
     return number == saved.number && uuid == saved.uuid;
@@ -74,7 +80,7 @@ struct View {
   bool operator==(const View&) const = default;
 };
 
-/// Parses "EPOCH NUMBER UUID ADDRESS... -EVICTED...". Returns nullopt for anything else.
+/// Parses "EPOCH NUMBER UUID ADDRESS... -EVICTED...". Returns nullopt unless it is well formed.
 std::optional<View> parse_view(std::string_view text);
 std::string serialize(const View& view);
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "agent/clients/data_files.h"
+#include "agent/clients/galera_tls.h"
 #include "agent/clients/haproxy.h"
 #include "agent/clients/server_state.h"
 #include "common/strings.h"
@@ -62,6 +63,7 @@ OptionLines server_options(const NodeSpec& spec, const HostFacts& host) {
                                         kInterruptedDdlName, kSeriesName, kVerifyingAheadName}) {
     lines.push_back("loose_ignore_db_dirs=" + join(split(marker, '-'), "@002d"));
   }
+  for (const std::string& option : tls_server_options(spec.tls)) lines.push_back(option);
   return lines;
 }
 
@@ -71,6 +73,7 @@ std::string merged_provider_options(const NodeSpec& spec) {
   for (const std::string& option : extra_provider_options(spec)) {
     if (!option.starts_with("gcache.size=")) all.push_back(option);
   }
+  for (const std::string& option : tls_provider_options(spec.tls)) all.push_back(option);
   return join(all, ";");
 }
 
@@ -128,10 +131,12 @@ std::string server_section(const NodeSpec& spec, const HostFacts& host, const Op
 
 std::string config_text(const NodeSpec& spec, const HostFacts& host) {
   // By default the SST script reports errors to syslog, which the container does not have.
-  // In UBI images, clients look for the socket in another directory.
+  // In UBI images, clients look for the socket in another directory. Those of 11.8 would use TLS
+  // even on the socket, so an expired certificate would break `skep sql` and mariadb-backup.
   return "# Written by Skep. Manual changes will be overwritten.\n" +
          server_section(spec, host, spec.galera.settings) + join(peer_options(spec), "\n") +
-         "\n\n[client]\nsocket=/run/mysqld/mysqld.sock\n\n[sst]\nsst-syslog=-1\n";
+         "\n\n[client]\nsocket=/run/mysqld/mysqld.sock\nskip-ssl\n\n[sst]\nsst-syslog=-1\n" +
+         tls_sst_options(spec.tls);
 }
 
 std::optional<std::string> configured_value(const NodeSpec& spec, const HostFacts& host,

@@ -6,6 +6,12 @@
 
 namespace skep::agent::database {
 
+Result<void> check_sst_method(std::string_view method, bool can_encrypt_rsync) {
+  if (method == "mariabackup" || (method == "rsync" && can_encrypt_rsync)) return {};
+  return Error{Code::Refused, "refusing an SST by " + std::string(method) +
+                                  ", which might not be encrypted; use mariabackup"};
+}
+
 Result<std::vector<std::string>> guard_sst(std::vector<std::string> arguments,
                                            std::string_view series) {
   const auto value_of = [&](std::string_view option) {
@@ -22,6 +28,8 @@ Result<std::vector<std::string>> guard_sst(std::vector<std::string> arguments,
   if (*role == "joiner") {
     if (!contains(*address, ":")) address->append(":4444");
     address->append(prefix).append(series);
+    arguments.insert(arguments.begin(),
+                     {"--defaults-group-suffix", std::string(kJoinerGroupSuffix)});
     return arguments;
   }
   const std::string joiner = text_between(*address, prefix, "/");

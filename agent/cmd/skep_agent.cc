@@ -91,10 +91,8 @@ Result<Started> load_startup_event(const Paths& paths) {
   if (!spec) return std::move(spec).error();
   auto applied_spec = read_file(paths.applied_spec());
   if (!applied_spec) return std::move(applied_spec).error();
-  auto request = read_file(paths.tls_request());
-  if (!request) return std::move(request).error();
-  return Started{boot_id(),        collect_host_facts(),     std::move(*state),
-                 std::move(*spec), std::move(*applied_spec), request->value_or("")};
+  return Started{boot_id(), collect_host_facts(), std::move(*state), std::move(*spec),
+                 std::move(*applied_spec)};
 }
 
 struct Enrollment {

@@ -29,6 +29,8 @@ constexpr std::array kFileTriggers{
     Trigger{"/etc/resolv.conf",        protocol::reconciler::kResolv  },
     Trigger{"/etc/hosts",              protocol::reconciler::kIdentity},
     Trigger{"/etc/hostname",           protocol::reconciler::kIdentity},
+    Trigger{"/etc/passwd",             protocol::reconciler::kUsers   },
+    Trigger{"/etc/group",              protocol::reconciler::kUsers   },
     Trigger{"/etc/fstab",              protocol::reconciler::kMount   },
     Trigger{"/etc/docker/daemon.json", protocol::reconciler::kEngine  },
     Trigger{"/etc/ufw/ufw.conf",       protocol::reconciler::kFirewall},
@@ -131,8 +133,7 @@ void Core::State::on(const Started& event, Now now) {
   hello = {.node = settings.node,
            .agent_version = settings.version,
            .boot_id = event.boot_id,
-           .facts = event.facts,
-           .certificate_request = event.certificate_request};
+           .facts = event.facts};
   if (event.state_file) {
     auto decoded = protocol::decode_state(*event.state_file);
     if (!decoded) {

@@ -96,7 +96,10 @@ void Core::State::activate_spec(Now now) {
     remove_applied_spec();
     discard_applied_spec(now);
   }
-  if (assign.reconcile_now) loop.trigger_all(now.tick);
+  if (assign.reconcile_now) {
+    loop.trigger_all(now.tick);
+    precondition_monitor.probe_now();
+  }
   if (changed) {
     log::info("spec_accepted", {{"generation", persistent_state.generation},
                                 {"target_stage", protocol::to_string(spec->target_stage)}});

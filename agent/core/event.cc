@@ -27,7 +27,8 @@ Lane lane_for(const Effect& effect) {
       std::holds_alternative<InspectFirewalld>(effect) ||
       std::holds_alternative<ChangeFirewalld>(effect) ||
       std::holds_alternative<ChangeUnit>(effect) || std::holds_alternative<ListDisks>(effect) ||
-      std::holds_alternative<ProbeDisk>(effect) || std::holds_alternative<GenerateKey>(effect);
+      std::holds_alternative<ProbeDisk>(effect) || std::holds_alternative<GenerateKey>(effect) ||
+      std::holds_alternative<InstallIdentity>(effect);
   return slow ? Lane::Long : Lane::Quick;
 }
 

@@ -24,7 +24,6 @@ struct Started {
   std::optional<std::string> state_file;         // protocol::kStatePath
   std::optional<std::string> spec_file;          // protocol::kSpecPath
   std::optional<std::string> applied_spec_file;  // kAppliedSpecPath
-  std::string certificate_request;               // PEM
 };
 
 /// The handshake with the coordinator has completed. The core responds with Hello.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "agent/core/spec_validation.h"
 #include "common/explanation.h"
 
 namespace skep::agent {
@@ -67,11 +68,13 @@ Result<PersistentState> accept_assign(const PersistentState& state, const NodeId
     return std::move(addressed).error();
   if (auto authorized = check_authority(state, assign); !authorized)
     return std::move(authorized).error();
+  if (auto valid = validate_spec(assign.spec); !valid) return std::move(valid).error();
   PersistentState next = state;
   next.cluster = assign.spec.cluster;
   next.term = assign.term;
   next.instance = assign.instance;
   next.generation = assign.generation;
+  next.credential_revision = assign.spec.credential_revision;
   // The promised epoch never decreases. A spec with a lower epoch is accepted but cannot bootstrap.
   const GaleraSpec& galera = assign.spec.galera;
   next.epoch = std::max(state.epoch, galera.epoch);
@@ -97,11 +100,14 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   rest.wait_message = before.wait_message;
   rest.wait_reason = before.wait_reason;
   rest.engine = before.engine;
+  // The certificates reconciler notifies the service once it has installed a changed identity.
+  if (rest.tls.identities.size() == before.tls.identities.size()) rest.tls = before.tls;
   rest.consul = before.consul;
   rest.swarm = before.swarm;
   rest.network = before.network;
   rest.galera = before.galera;
   rest.task = before.task;
+  rest.credential_revision = before.credential_revision;
   rest.accounts = before.accounts;
   rest.image_sources = before.image_sources;
   rest.endpoint = before.endpoint;
@@ -116,6 +122,7 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   if (rest != before) return std::nullopt;
 
   std::set<std::string> reconcilers;
+  if (before.tls != after.tls) reconcilers.insert(protocol::reconciler::kCertificates);
   if (before.engine != after.engine)
     reconcilers.insert({protocol::reconciler::kEngine, protocol::reconciler::kImages});
   if (before.image_sources != after.image_sources)
@@ -126,6 +133,8 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
     reconcilers.insert(protocol::reconciler::kImages);
   if (before.consul != after.consul)
     reconcilers.insert({protocol::reconciler::kResolv, protocol::reconciler::kConsul});
+  if (before.consul.acl.version != after.consul.acl.version)
+    reconcilers.insert(protocol::reconciler::kGalera);
   if (before.swarm != after.swarm) reconcilers.insert(protocol::reconciler::kSwarm);
   if (before.network != after.network) reconcilers.insert(protocol::reconciler::kNetwork);
   if (before.galera != after.galera) reconcilers.insert(protocol::reconciler::kGalera);

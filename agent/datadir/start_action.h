@@ -37,7 +37,7 @@ struct TakeOwnership {};
 /// Runs `mariadbd --wsrep-recover`, which also closes the database, and sets StartFacts::recovered.
 struct RecoverPosition {};
 
-/// Creates the system tables and sets the root password.
+/// Creates the system tables.
 struct InstallDatabase {};
 
 struct Log {

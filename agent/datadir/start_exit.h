@@ -12,7 +12,7 @@ enum class StartExit : std::uint8_t {
   NotEmpty = 65,           // A new cluster was requested on an existing database.
   UnsuitableData = 66,     // The data has the wrong position, or joining would destroy it.
   RecoveryFailed = 67,     // No position could be recovered.
-  MissingFile = 68,        // The data directory or the root password is missing.
+  MissingFile = 68,        // The data directory is missing.
   InstallFailed = 69,      // The system tables could not be created.
   DiskFull = 70,           // Position recovery ran out of space.
   WrongSeries = 71,        // The server is older than the data, or not the expected series.

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "agent/effects/firewalld.h"
+#include "agent/effects/identity.h"
 #include "agent/effects/signature.h"
 #include "common/result.h"
 #include "common/secret.h"
@@ -45,6 +46,8 @@ struct ReplaceFile {
   std::string path;
   std::string text;
   std::uint32_t mode = 0644;
+  /// The gid of the service that uses the file. If set, `mode` applies whatever the old file had.
+  std::optional<std::uint32_t> group{};
 };
 
 /// Removes a file. A missing file is not an error.
@@ -87,12 +90,13 @@ struct CallDocker {
   Secret registry_auth{};      // If set, the value of the X-Registry-Auth header.
 };
 
-/// Calls the local Consul at 127.0.0.1:8500 and returns HttpResult.
+/// Calls the local Consul on its unix socket and returns HttpResult.
 struct CallConsul {
   std::string method;
   std::string path;  // "/v1/status/leader"
   std::string body;
   Duration timeout = 5s;
+  Secret token{};  // The ACL token. Empty for an anonymous request.
 };
 
 /// Sends commands to the admin socket of the local HAProxy and returns ProxyResponse.
@@ -139,22 +143,17 @@ struct RunRemoteSql {
   std::string source_address;  // The local address to connect from.
   std::string user;
   Secret password;
+  std::string authorities{};  // PEM. If set, the connection uses TLS and verifies the server.
+  std::string server_name{};  // If set, the server's certificate must be valid for it.
   std::vector<std::string> statements;
   Duration timeout = 3s;
-};
-
-/// Creates a private key (mode 0600) and a certificate request, unless they already exist.
-struct GenerateKey {
-  std::string key_path;      // PEM, P-256
-  std::string request_path;  // PEM
-  std::string common_name;
-  std::vector<std::string> names;  // SANs: "DNS:sw1", "IP:10.77.0.11"
 };
 
 using Effect =
     std::variant<RunTool, ReadFile, ReplaceFile, RemoveFile, MakeDirectory, ListDirectory,
                  ListDisks, ProbeDisk, CallDocker, CallConsul, ChangeUnit, InspectUnit, Dial,
-                 RunSql, RunRemoteSql, GenerateKey, CallProxy, InspectFirewalld, ChangeFirewalld>;
+                 RunSql, RunRemoteSql, GenerateKey, ReadKey, ValidateIdentity, InstallIdentity,
+                 InspectIdentity, CallProxy, InspectFirewalld, ChangeFirewalld>;
 
 /// The result of a program that exited. Long output is reduced to its beginning and end.
 struct ToolResult {
@@ -230,10 +229,10 @@ struct RemoteRows {
 
 /// An error means that the effect could not be started or did not finish, for example after a
 /// timeout. A nonzero exit status or an HTTP error status is a regular result.
-using EffectResult =
-    Result<std::variant<ToolResult, FileContents, Done, DirectoryListing, DiskListing,
-                        DiskProbeResult, HttpResult, UnitStatus, DialResult, Rows, RemoteRows,
-                        ProxyResponse, FirewalldStatus>>;
+using EffectResult = Result<
+    std::variant<ToolResult, FileContents, Done, DirectoryListing, DiskListing, DiskProbeResult,
+                 HttpResult, UnitStatus, DialResult, Rows, RemoteRows, ProxyResponse,
+                 FirewalldStatus, GeneratedKey, IdentityVerdict, InstalledIdentity>>;
 
 /// Returns a short description for logs, such as "run mkfs.btrfs" or "read /etc/fstab".
 std::string describe(const Effect& effect);

@@ -37,7 +37,7 @@ CheckResults check_software(const Host& host) {
 
 CheckResults check_host(const Host& host) {
   CheckResults results{check_os(host), protocol::check_memory(host.context.spec, host.context.host),
-                       check_clock(host), check_subnets(host)};
+                       check_clock(host), check_users(host), check_subnets(host)};
   for (const auto check : {check_disks, check_ports, check_software, check_daemon_json})
     std::ranges::move(check(host), std::back_inserter(results));
   return results;

@@ -23,6 +23,8 @@ CheckResult check_sources(const Host& host, packages::Facts facts);
 /// Fails if the host has a daemon.json whose keys cannot be kept. Otherwise returns nothing.
 CheckResults check_daemon_json(const Host& host);
 
+/// Checks that no account has an ID under which the containers run.
+CheckResult check_users(const Host& host);
 CheckResults check_ports(const Host& host);
 /// Checks that the overlay subnet and Docker's bridge hide no network that the host can reach.
 CheckResult check_subnets(const Host& host);

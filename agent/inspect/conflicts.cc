@@ -1,4 +1,4 @@
-// Looks for programs and networks that use the cluster's ports and addresses.
+// Looks for accounts, programs and networks that use the cluster's IDs, ports and addresses.
 
 #include <algorithm>
 #include <map>
@@ -7,6 +7,7 @@
 #include "agent/effects/results.h"
 #include "agent/inspect/checks.h"
 #include "agent/reconcilers/host/connectivity/facts.h"
+#include "agent/reconcilers/host/users/reconciler.h"
 #include "agent/reconcilers/shared/routes.h"
 #include "common/ipv4.h"
 #include "common/strings.h"
@@ -20,13 +21,11 @@ using protocol::IpProtocol;
 using protocol::Port;
 
 constexpr std::uint16_t kConsulDnsPort = 53;
-constexpr std::uint16_t kConsulApiPort = 8500;
 /// A shorter prefix is a summary route, such as 10.0.0.0/8 on SoftLayer, and not a network.
 constexpr int kShortestNetworkPrefix = 16;
 
 std::vector<Port> needed_ports(const protocol::NodeSpec& spec) {
-  std::vector<Port> ports{{IpProtocol::Tcp, kConsulApiPort, "Consul API"},
-                          {IpProtocol::Tcp, spec.galera.client_port, "galera.client.port"},
+  std::vector<Port> ports{{IpProtocol::Tcp, spec.galera.client_port, "galera.client.port"},
                           {IpProtocol::Tcp, spec.endpoint.writer_port, "client.writer_port"},
                           {IpProtocol::Tcp, spec.endpoint.reader_port, "client.reader_port"}};
   ports.insert(ports.end(), protocol::kClusterPorts.begin(), protocol::kClusterPorts.end());
@@ -38,7 +37,7 @@ bool is_in_the_way(const Host& host, const Listener& listener) {
   // The kernel owns the socket of VXLAN, so ss shows no program for it.
   const std::vector<std::string> own{"consul", "dockerd", "docker-proxy", "haproxy", ""};
   if (host.enrolled && contains(own, listener.program)) return false;
-  const bool loopback = listener.port == kConsulDnsPort || listener.port == kConsulApiPort;
+  const bool loopback = listener.port == kConsulDnsPort;
   return connectivity::covers(listener, host.context.spec.self().private_address, loopback);
 }
 
@@ -58,6 +57,17 @@ CheckResult port_conflict(const Host& host, const Port& port, const Listener& li
 }
 
 }  // namespace
+
+CheckResult check_users(const Host& host) {
+  const users::UsersReconciler reconciler(host.context);
+  const auto observed = host.observe(reconciler);
+  const auto decision = reconciler.decide(observed);
+  if (decision) return CheckResult::pass(Check::Users, "no conflicts");
+  CheckResult result = from_error(Check::Users, decision.error());
+  if (host.enrolled && reconciler.is_tolerable(decision.error(), observed))
+    result.status = protocol::CheckStatus::Warn;
+  return result;
+}
 
 CheckResults check_ports(const Host& host) {
   std::map<IpProtocol, std::vector<Listener>> listeners;

@@ -3,7 +3,6 @@
 #include "agent/clients/database.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
-#include "common/sql.h"
 #include "common/strings.h"
 
 namespace skep::agent::preconditions {
@@ -37,12 +36,12 @@ RunSql account_query(const std::string& user, std::uint64_t privileges) {
        user + "'"});
 }
 
-/// Keeps a password that the operator has set. The statements replicate.
-std::vector<std::string> restore_root(const std::string& password) {
+/// Keeps a password that the operator has set. No password matches the hash 'invalid', which a new
+/// installation also has. The statements replicate.
+std::vector<std::string> restore_root() {
   return {
       "SET @hash = IFNULL((SELECT NULLIF(REGEXP_SUBSTR(Priv, '[*][0-9A-F]{40}'), '')"
-      " FROM mysql.global_priv WHERE Host = 'localhost' AND User = 'root'), PASSWORD(" +
-          password + "))",
+      " FROM mysql.global_priv WHERE Host = 'localhost' AND User = 'root'), 'invalid')",
       "EXECUTE IMMEDIATE CONCAT('GRANT ALL ON *.* TO root@localhost IDENTIFIED VIA"
       " mysql_native_password USING ', QUOTE(@hash), ' OR unix_socket WITH GRANT OPTION')",
       "ALTER USER root@localhost REQUIRE NONE ACCOUNT UNLOCK"};
@@ -50,12 +49,11 @@ std::vector<std::string> restore_root(const std::string& password) {
 
 /// GRANT fails for an account that exists only in memory. The loss of its row did not replicate,
 /// so neither does this.
-RunSql restore_root_row(const std::string& password) {
-  return as_root(
-      {"SET SESSION wsrep_on = OFF, sql_log_bin = OFF, @hash = PASSWORD(" + password + ")",
-       "INSERT IGNORE INTO mysql.global_priv VALUES ('localhost', 'root', JSON_OBJECT("
-       "'access', ~0, 'plugin', 'mysql_native_password', 'authentication_string', @hash,"
-       " 'auth_or', JSON_ARRAY(JSON_OBJECT(), JSON_OBJECT('plugin', 'unix_socket'))))"});
+RunSql restore_root_row() {
+  return as_root({"SET SESSION wsrep_on = OFF, sql_log_bin = OFF, @hash = 'invalid'",
+                  "INSERT IGNORE INTO mysql.global_priv VALUES ('localhost', 'root', JSON_OBJECT("
+                  "'access', ~0, 'plugin', 'mysql_native_password', 'authentication_string', @hash,"
+                  " 'auth_or', JSON_ARRAY(JSON_OBJECT(), JSON_OBJECT('plugin', 'unix_socket'))))"});
 }
 
 }  // namespace
@@ -85,16 +83,14 @@ Finding check_root_account(const Node& node, Results results) {
               "Then run: DROP USER IF EXISTS root@localhost; "
               "GRANT ALL ON *.* TO root@localhost IDENTIFIED VIA unix_socket WITH GRANT OPTION;"}}};
   if (!account) problem.explanation.evidence = {account.error().message};
-  const std::string password = quote_string(node.spec.galera.root_password.reveal());
   if (missing) {
-    problem.repairs = {{restore_root_row(password)}};
+    problem.repairs = {{restore_root_row()}};
     return problem;
   }
-  const RunSql sql = as_root(restore_root(password));
-  // The client would otherwise print a failed statement, including the password.
-  const RunTool as_mysql{.argv = {"docker", "exec", "-i", "-u", "mysql", container, "mariadb",
-                                  "--user=mysql", "--loose-skip-print-query-on-error"},
-                         .input = join(sql.statements, ";\n")};
+  const RunSql sql = as_root(restore_root());
+  const RunTool as_mysql{
+      .argv = {"docker", "exec", "-i", "-u", "mysql", container, "mariadb", "--user=mysql"},
+      .input = join(sql.statements, ";\n")};
   problem.repairs = {{as_mysql}, {.effect = sql, .on_open_connection = true}};
   return problem;
 }

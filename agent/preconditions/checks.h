@@ -58,6 +58,10 @@ Finding check_permissions(const Node& node, Results results);
 Probes probe_stray_files(const Node& node);
 Finding check_stray_files(const Node& node, Results results);
 
+// certificates.cc
+Probes probe_certificates(const Node& node);
+Finding check_certificates(const Node& node, Results results);
+
 // deleted_files.cc
 Probes probe_binary_log(const Node& node);
 Finding check_binary_log(const Node& node, Results results);

@@ -13,9 +13,12 @@ namespace skep::agent::preconditions {
 /// Prints the names in the data directory, and the path of the last binary log in the index.
 Probes probe_binary_log(const Node& node) {
   if (node.spec.is_arbitrator()) return {};
-  return {probe_tool({"find", database::data_directory(node.spec), "-maxdepth", "1", "-type", "f",
-                      "-printf", "%f\\n", "-name", "*.index", "!", "-name", "*relay*", "-exec",
-                      "tail", "-qn1", "{}", "+"})};
+  RunTool tool =
+      probe_tool({"find", database::data_directory(node.spec), "-maxdepth", "1", "-type", "f",
+                  "-printf", "%f\\n", "-name", "*.index", "!", "-name", "*relay*", "-execdir"});
+  const auto tail = as_database_user({"tail", "-qn1", "{}", "+"});
+  tool.argv.insert(tool.argv.end(), tail.begin(), tail.end());
+  return {std::move(tool)};
 }
 
 /// A starting server reads the last binary log, to see whether it has to recover from a crash.
@@ -52,7 +55,7 @@ Probes probe_open_files(const Node& node) {
   RunTool tool = probe_tool(split_fields(
       "find /proc -mindepth 1 -maxdepth 3 ( -path /proc/*/fd -o -path /proc/*/fd/* -o"
       " ! -path /proc/*/* -uid " +
-      std::to_string(database::kMysqlUser) +
+      std::to_string(kDatabaseUser) +
       " -o -prune ) -lname /var/lib/mysql/*(deleted) ! -lname *#sql* ( -lname *.ibd?(deleted) -o"
       " -lname */ibdata* -o -lname */ib_logfile0* -o -lname */undo0* ) -printf %l -quit"));
   return {std::move(tool)};

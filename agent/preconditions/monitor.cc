@@ -45,7 +45,9 @@ void Monitor::set_spec(const protocol::NodeSpec& spec) {
   if (!allows_repairs(spec)) docker_restart_.reset();
   rechecking_ = enabled_ && spec.task && spec.task->kind == protocol::TaskKind::Drain;
   if (rechecking_) slow_probes_due_ = Tick{};
-  if (rechecking_ || !unmet_.empty()) probe_now();
+  // A member that is about to restart depends on this node's certificates and on it as a donor.
+  const bool any_drained = std::ranges::any_of(spec.peers, &protocol::Peer::drained);
+  if (rechecking_ || any_drained || !unmet_.empty()) probe_now();
   if (enabled_) return;
   prepared_ = false;
   unmet_.clear();

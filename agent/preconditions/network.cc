@@ -1,5 +1,7 @@
 // Whether new connections work. A firewall usually lets the established ones continue.
 
+#include "agent/clients/database.h"
+#include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
 #include "agent/routing/tables.h"
@@ -16,6 +18,23 @@ constexpr std::uint16_t kServerPorts[]{2377, 7946, 8300, 8301};
 constexpr const char* kPrintSilentPorts =
     "for to; do (timeout 2 nc ${to%:*} ${to#*:} </dev/null >/dev/null; "
     "[ $? != 143 ] || echo $to) & done; wait";
+
+/// Returns a tool that prints the members whose replication port is silent. Galera logs each failed
+/// TLS handshake, so it connects from MariaDB's container, with the node's certificate.
+RunTool print_silent_members(const protocol::NodeSpec& spec) {
+  constexpr auto kDomain = protocol::TrustDomain::Galera;
+  const std::string target = spec.tls.find(kDomain) == nullptr
+                                 ? "tcp:$to"
+                                 : "openssl:$to,verify=0,cert=" + tls::certificate_path(kDomain) +
+                                       ",key=" + tls::key_path(kDomain);
+  const std::string script =
+      "for to; do timeout 3 socat -u /dev/null " + target +
+      ",connect-timeout=2 2>&1 | grep -q 'timed out' && echo $to & done; wait";
+  RunTool tool = probe_tool(
+      {"docker", "exec", "--user=mysql", database::container_name(spec), "sh", "-c", script, "sh"});
+  for (const protocol::Peer& peer : spec.peers) tool.argv.push_back(peer.overlay_address + ":4567");
+  return tool;
+}
 
 }  // namespace
 
@@ -101,24 +120,26 @@ Finding check_proxy_ports(const Node& node, Results results) {
                       .fix = {"Allow TCP to " + ports + " from the clients and from all nodes."}}};
 }
 
-/// Connects from the probe container, because the host is not on the overlay network. A connection
+/// Connects from containers, because the host is not on the overlay network. A connection
 /// to the IST or SST port would break a transfer, so only those of this Synced member are tried.
 Probes probe_galera_ports(const Node& node) {
   if (node.member.state != "Synced") return {};
   const std::string& self = node.spec.self().overlay_address;
-  RunTool tool = probe_tool({"docker", "exec", "skep-probe", "sh", "-c", kPrintSilentPorts, "sh",
-                             self + ":4444", self + ":4568"});
-  for (const protocol::Peer& peer : node.spec.peers)
-    tool.argv.push_back(peer.overlay_address + ":4567");
-  return {std::move(tool)};
+  return {probe_tool({"docker", "exec", "skep-probe", "sh", "-c", kPrintSilentPorts, "sh",
+                      self + ":4444", self + ":4568"}),
+          print_silent_members(node.spec)};
 }
 
 Finding check_galera_ports(const Node& /*node*/, Results results) {
-  const auto silent = tool_output(results[0]);
-  if (!silent) return silent.error();
-  if (silent->empty()) return std::nullopt;
+  std::string silent;
+  for (const EffectResult& result : results) {
+    const auto output = tool_output(result);
+    if (!output) return output.error();
+    silent += *output;
+  }
+  if (silent.empty()) return std::nullopt;
   return Problem{
-      .message = "new connections to " + join(split_lines(*silent), ", ") + " get no response",
+      .message = "new connections to " + join(split_lines(silent), ", ") + " get no response",
       .explanation = {.cause = "A firewall drops them. After a restart, this member may be unable "
                                "to rejoin or to receive a state transfer.",
                       .fix = {"Allow UDP 4789 and 7946 between all nodes, and TCP 4444, 4567 and "

@@ -1,5 +1,6 @@
 #include "agent/preconditions/precondition.h"
 
+#include "agent/clients/service_users.h"
 #include "agent/preconditions/checks.h"
 #include "common/strings.h"
 
@@ -13,6 +14,7 @@ std::span<const Precondition> table() {
   // clang-format off
   static constexpr Precondition kTable[]{
     // The database.
+    {BadCertificateFile,   Restart,  Always,        0s, probe_certificates, check_certificates},
     {AgentLockedOut,       Restart,  MemberRuns,    2s, probe_root_account, check_root_account},
     {SstAccountBroken,     Donation, MemberRuns,    2s, probe_sst_account,  check_sst_account},
     {SstAuthChanged,       Nothing,  MemberRuns,    0s, probe_sst_auth,     check_sst_auth},
@@ -63,6 +65,12 @@ Problem fixed_by_docker_restart(const Node& node, std::string message, Explanati
 
 RunTool probe_tool(std::vector<std::string> argv) {
   return {.argv = std::move(argv), .timeout = kProbeTimeout};
+}
+
+std::vector<std::string> as_database_user(std::vector<std::string> argv) {
+  const std::string id = std::to_string(kDatabaseUser);
+  argv.insert(argv.begin(), {"setpriv", "--reuid=" + id, "--regid=" + id, "--clear-groups"});
+  return argv;
 }
 
 }  // namespace skep::agent::preconditions

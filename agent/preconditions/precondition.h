@@ -88,4 +88,8 @@ Problem fixed_by_docker_restart(const Node& node, std::string message, Explanati
 /// Returns a probe that runs a program.
 RunTool probe_tool(std::vector<std::string> argv);
 
+/// Returns a command that runs `argv` without root. Use it for any tool that opens files in the
+/// data directory, because MariaDB can replace them with links at any moment.
+std::vector<std::string> as_database_user(std::vector<std::string> argv);
+
 }  // namespace skep::agent::preconditions

@@ -73,11 +73,9 @@ Finding check_free_space(const Node& node, Results results) {
 Probes probe_permissions(const Node& node) {
   if (node.spec.is_arbitrator()) return {};
   std::vector<std::string> tests{"!", "-perm", "-u=rw", "-o", "-type", "d", "!", "-perm", "-u=x"};
-  // The start program corrects the owners of a stopped member's files. mariadb-upgrade runs as
-  // root, and leaves a file that anybody can read.
+  // The start program corrects the owners of a stopped member's files.
   if (node.member.state == "Synced") {
-    tests.insert(tests.end(), {"-o", "!", "-uid", std::to_string(database::kMysqlUser), "!",
-                               "-name", "*_upgrade_info"});
+    tests.insert(tests.end(), {"-o", "!", "-uid", std::to_string(kDatabaseUser)});
   }
   return {find_in_data(node, tests, "%U %p")};
 }
@@ -87,14 +85,14 @@ Finding check_permissions(const Node& node, Results results) {
   const auto found = tool_output(results[0]);
   if (!found) return found.error();
   if (found->empty()) return std::nullopt;
-  const std::string mysql = std::to_string(database::kMysqlUser);
+  const std::string mysql = std::to_string(kDatabaseUser);
   const std::string data = database::data_directory(node.spec);
   const std::string path = found->substr(found->find(' ') + 1);
   const Explanation explanation{.cause =
                                     "MariaDB and SST need access to all files in " + data + "."};
   if (found->starts_with(mysql + " ")) {
     return fixed_by_command(node, path + " has the wrong permissions", explanation,
-                            {"chmod", "-R", "u+rwX", data});
+                            as_database_user({"chmod", "-R", "u+rwX", data}));
   }
   return fixed_by_command(node, path + " does not belong to MariaDB's user", explanation,
                           {"chown", "-R", "--no-dereference", mysql + ":" + mysql, data});

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "agent/reconcile/serving.h"
 #include "protocol/messages.h"
 #include "protocol/node_spec.h"
 
@@ -41,6 +42,7 @@ struct Context {
   bool assigned = false;          // The coordinator has sent this spec since the agent started.
   bool settings_pending = false;  // New settings await a permit; their images may be downloading.
   std::optional<DockerRestart> docker_restart{};
+  Serving serving = Serving::Unknown;
 
   /// Returns the spec to enforce now. Containers are repaired with the settings that they had.
   protocol::NodeSpec effective_spec() const {

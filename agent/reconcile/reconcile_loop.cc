@@ -58,6 +58,13 @@ void ReconcileLoop::Slot::set_status(Reason new_reason, std::string_view text,
                  .fix = truncated_lines(std::move(details.fix))};
 }
 
+void ReconcileLoop::Slot::invalidate(Tick now) {
+  due = now;
+  was_ready = false;
+  outdated = true;
+  reported_at.reset();  // Report the next result even if it is unchanged.
+}
+
 ReconcileLoop::ReconcileLoop(Registry registry, Random& random)
     : registry_(std::move(registry)), random_(random) {}
 
@@ -65,6 +72,7 @@ void ReconcileLoop::set_context(const Context& context,
                                 const std::optional<std::set<std::string>>& affected, Tick now) {
   const bool direction_changed = has_context_ && context.spec.down != context_.spec.down;
   context_ = context;
+  context_.serving = serving_;
   stale_ = true;
   has_context_ = true;
   if (runner_ && !abandon_ &&
@@ -76,10 +84,7 @@ void ReconcileLoop::set_context(const Context& context,
   if (!runner_) build_reconcilers(now);
   for (Slot& slot : slots_) {
     const bool needs_pass = !affected || affected->contains(slot.name) || !slot.due;
-    if (!needs_pass) continue;
-    slot.due = now;
-    slot.was_ready = false;
-    slot.reported_at.reset();  // Report the next result even if it is unchanged.
+    if (needs_pass) slot.invalidate(now);
   }
 }
 
@@ -107,8 +112,12 @@ void ReconcileLoop::set_permit(Tick permit_until, Serving serving, Tick now) {
   const bool unblocked = (permit_until > now && permit_until_ <= now) ||
                          (serving == Serving::No && serving_ != Serving::No);
   permit_until_ = permit_until;
+  // The next start needs valid certificates, even if their repair has been withheld so far.
+  if (serving == Serving::No && serving_ != serving)
+    trigger(protocol::reconciler::kCertificates, now);
   serving_ = serving;
-  if (context_.permitted != (permit_until > now)) {
+  if (context_.permitted != (permit_until > now) || context_.serving != serving) {
+    context_.serving = serving;
     context_.permitted = permit_until > now;
     stale_ = true;
   }
@@ -424,6 +433,10 @@ bool ReconcileLoop::withhold_for_drift() {
 void ReconcileLoop::report_change(Tick now) {
   if (!runner_->is_changing() || change_reported_) return;
   change_reported_ = true;
+  if (Slot* affected = find(runner_->affects()); affected != nullptr && !affected->outdated) {
+    affected->invalidate(now);
+    if (!is_behind_gate(*affected)) reports_.push_back(make_report(*affected, now));
+  }
   Slot& slot = slots_[active_index_];
   if (slot.failure_tolerated) return;  // The failure stays in the report until a retry succeeds.
   slot.state = ReconcilerState::Working;
@@ -446,6 +459,7 @@ void ReconcileLoop::finish_pass(Tick now) {
   slot.secrets = runner_->secrets();
   slot.elapsed = now - pass_started_;
   slot.observed_at = now;
+  slot.outdated = false;
   slot.drift = truncated(drift_, kMaxReportTextBytes);
   if (runner_->timed_out()) ++slot.timeouts;
   slot.failure_tolerated = runner_->failed_tolerably();
@@ -528,7 +542,12 @@ void ReconcileLoop::record_wait(Slot& slot, const Wait& wait, Tick now) {
     const bool hung = context_.docker_hung && slot.name == protocol::reconciler::kEngine;
     slot.ready = !hung && (slot.ready || serving_ == Serving::Yes);
   } else {
-    slot.ready = false;
+    slot.ready = slot.ready && wait.harmless;
+    if (slot.ready) {
+      slot.state = ReconcilerState::Ready;
+      slot.reason = Reason::None;
+      slot.outdated = true;
+    }
     if (slot.wait_reason != wait.reason || slot.wait_progress != wait.progress ||
         !slot.changes.empty()) {
       slot.wait_reason = wait.reason;
@@ -558,8 +577,8 @@ protocol::Report ReconcileLoop::make_report(const Slot& slot, Tick now) const {
   const protocol::NodeSpec& spec = context_.spec;
   const bool removes_more =
       spec.down && (spec.wipe_data || spec.purge) && slot.name == protocol::reconciler::kEngine;
-  const bool outdated = removes_more && slot.state == ReconcilerState::Ready && !slot.was_ready;
-  return {.generation = outdated ? 0 : generation_,
+  const bool obsolete = removes_more && slot.state == ReconcilerState::Ready && !slot.was_ready;
+  return {.generation = obsolete ? 0 : generation_,
           .reconciler = ReconcilerName(slot.name),
           .stage = slot.stage,
           .state = slot.state,
@@ -571,7 +590,8 @@ protocol::Report ReconcileLoop::make_report(const Slot& slot, Tick now) const {
           .elapsed = slot.elapsed,
           .age = slot.observed_at == Tick{} ? Duration(0) : now - slot.observed_at,
           .findings = slot.findings,
-          .join_tokens = slot.secrets};
+          .join_tokens = slot.secrets,
+          .outdated = slot.outdated};
 }
 
 }  // namespace skep::agent

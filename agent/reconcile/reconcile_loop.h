@@ -112,6 +112,7 @@ class ReconcileLoop {
     protocol::JoinTokens secrets;
     bool ready = false;       // The last completed pass left the reconciler ready.
     bool was_ready = false;   // The reconciler has been ready since its input last changed.
+    bool outdated = true;     // No pass has finished since its input last changed.
     std::string drift;        // The withheld repair, if any.
     std::optional<Tick> due;  // The next pass. Nullopt after a refusal.
     bool triggered = false;   // An event has arrived since the last pass started.
@@ -128,6 +129,8 @@ class ReconcileLoop {
     std::optional<Tick> reported_at;
 
     bool blocks() const { return !ready && !independent; }
+    /// Schedules a pass because the input of the reconciler has changed.
+    void invalidate(Tick now);
     /// Sets the reported reason and texts. The texts are truncated to fit in a report.
     void set_status(Reason new_reason, std::string_view text, Explanation details = {});
   };

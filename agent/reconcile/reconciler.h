@@ -58,6 +58,8 @@ struct Change {
   std::vector<Effect> followed_by;
   /// If set, turns a tool's nonzero exit status into the outcome of the pass.
   std::function<Diagnosis(const ToolResult&)> diagnose;
+  /// If set, a later reconciler whose input this change alters, as a new spec would.
+  std::string_view affects{};
 };
 
 /// The change to make once a wait has lasted for `timeout` with the same reason and progress.
@@ -88,6 +90,8 @@ struct Wait {
   /// Observed values, such as a seqno, whose change restarts the timer of `on_timeout`. They are
   /// only compared, never shown.
   std::vector<std::string> progress{};
+  /// The node works meanwhile. A ready reconciler stays ready, but its report counts as outdated.
+  bool harmless = false;
 };
 
 /// The observed state matches the spec.

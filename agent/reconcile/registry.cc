@@ -1,6 +1,7 @@
 #include "agent/reconcile/registry.h"
 
 #include "agent/reconcile/teardown_reconciler.h"
+#include "agent/reconcilers/certificates/reconciler.h"
 #include "agent/reconcilers/consul/reconciler.h"
 #include "agent/reconcilers/docker/engine/facts.h"
 #include "agent/reconcilers/docker/engine/reconciler.h"
@@ -20,6 +21,7 @@
 #include "agent/reconcilers/host/packages/software.h"
 #include "agent/reconcilers/host/resolv/reconciler.h"
 #include "agent/reconcilers/host/time/reconciler.h"
+#include "agent/reconcilers/host/users/reconciler.h"
 #include "agent/reconcilers/proxy/reconciler.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "agent/reconcilers/storage/filesystem/reconciler.h"
@@ -51,6 +53,7 @@ Reconcilers bring_up_reconcilers(const Context& context) {
   if (context.applied_spec) effective.spec = context.effective_spec();
   effective.settings_pending = context.applied_spec && effective.spec != context.spec;
   Reconcilers reconcilers = make_reconcilers<identity::IdentityReconciler,          //
+                                             users::UsersReconciler,                //
                                              time::TimeReconciler,                  //
                                              packages::PackagesReconciler,          //
                                              partition::PartitionReconciler,        //
@@ -60,6 +63,7 @@ Reconcilers bring_up_reconcilers(const Context& context) {
                                              growth::GrowthReconciler,              //
                                              resolv::ResolvReconciler,              //
                                              firewall::FirewallReconciler,          //
+                                             certificates::CertificatesReconciler,  //
                                              engine::EngineReconciler,              //
                                              images::ImagesReconciler,              //
                                              position::PositionReconciler,          //

@@ -26,9 +26,11 @@ Source probe_source(const Effect& effect) {
   if (const auto* call = std::get_if<CallConsul>(&effect)) {
     return call->method == "GET" ? Source::Consul : Source::Other;
   }
-  const bool local = std::holds_alternative<ReadFile>(effect) ||
-                     std::holds_alternative<ListDirectory>(effect) ||
-                     std::holds_alternative<InspectUnit>(effect);
+  const bool local =
+      std::holds_alternative<ReadFile>(effect) || std::holds_alternative<ListDirectory>(effect) ||
+      std::holds_alternative<ReadKey>(effect) || std::holds_alternative<ValidateIdentity>(effect) ||
+      std::holds_alternative<InspectIdentity>(effect) ||
+      std::holds_alternative<InspectUnit>(effect);
   return local ? Source::Local : Source::Other;
 }
 

@@ -50,6 +50,7 @@ class Runner {
   bool is_disruptive() const;
   bool modifies_node() const;
   bool restores_service() const;
+  std::string_view affects() const { return is_changing() ? change_->affects : ""; }
   /// Ends the pass with a Wait instead of making the pending change.
   void withhold(Reason reason, const std::string& message, Duration recheck_after);
 

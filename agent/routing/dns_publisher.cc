@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "agent/clients/consul.h"
 #include "agent/effects/results.h"
 
 namespace skep::agent::routing {
@@ -28,7 +29,14 @@ std::optional<CallConsul> DnsPublisher::next(const protocol::NodeSpec& spec,
                                              const Snapshot& snapshot, Tick now) {
   if (in_flight_ || now < retry_at_) return std::nullopt;
   removing_ = false;
+  // Consul maintains a service with the token that registered it, so register again with a new one.
+  if (token_ != spec.consul.acl.node_token) {
+    token_ = spec.consul.acl.node_token;
+    member_.reset();
+    writer_.reset();
+  }
   auto call = choose_call(spec, snapshot, now);
+  if (call) call->token = token_;
   in_flight_ = call.has_value();
   return call;
 }
@@ -69,7 +77,7 @@ void DnsPublisher::on_result(const EffectResult& result, Tick now) {
   in_flight_ = false;
   // Consul may answer the removal of an unknown service with an error.
   const auto body = http_body(result);
-  if (removing_ ? result.has_value() : body && body->has_value()) {
+  if (removing_ ? result && !consul::is_denied(result) : body && body->has_value()) {
     if (member_) member_listed_ = !member_->empty();
     return;
   }

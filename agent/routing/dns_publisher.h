@@ -31,6 +31,7 @@ class DnsPublisher {
   /// The registrations last sent: JSON, "" for a removal, or nullopt if Consul's state is unknown.
   std::optional<std::string> member_;
   std::optional<std::string> writer_;
+  Secret token_;
   bool member_listed_ = false;
   bool in_flight_ = false;
   bool removing_ = false;  // The call in flight is a removal.

@@ -13,7 +13,7 @@ namespace {
 constexpr Duration kMaxLag{10'000};
 /// Flow control keeps a Synced member's queue below this, even behind a long ALTER TABLE.
 constexpr std::uint32_t kMaxSyncedQueue = 500;
-/// Longer than the repair of the monitor account takes.
+/// Longer than it takes to repair the monitor account, or to load another CA's certificate.
 constexpr Duration kMaxDeniedTime{15'000};
 constexpr std::size_t kMaxEvidenceBytes = 160;
 
@@ -56,7 +56,8 @@ void MemberTracker::add(Result<Sample> probe, const Expectation& expected, Tick 
     if (!probe->tables && last_finding_ == Usability::Usable) access_error_ = probe->tables.error();
     sample_ = *std::move(probe);
     if (last_finding_ == Usability::Down || !sample_->wsrep_on) sample_.reset();
-  } else if (probe.error().reason == Reason::SqlAccessDenied) {
+  } else if (probe.error().reason == Reason::SqlAccessDenied ||
+             probe.error().reason == Reason::CertificateUntrusted) {
     access_error_ = probe.error();
     changing_since_.reset();
     sample_.reset();

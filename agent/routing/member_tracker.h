@@ -32,8 +32,8 @@ struct Finding {
 
 class MemberTracker {
  public:
-  /// Records a probe. A rejected login counts against the member only if it lasts while other
-  /// members accept the same login.
+  /// Records a probe. A rejected login or certificate counts against the member only if it lasts
+  /// while probes of other members succeed.
   void add(Result<Sample> probe, const Expectation& expected, Tick now);
 
   const Finding& verdict() const { return verdict_; }

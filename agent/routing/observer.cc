@@ -195,6 +195,10 @@ std::optional<Snapshot> Observer::snapshot(const protocol::NodeSpec& spec, Tick 
     Member& member = result.members.emplace_back(assess(targets_.at(peer.node)));
     if (member.usability == Usability::Unreachable) result.unreachable.push_back(peer.node.value);
     if (result.tables) count_votes(spec, *result.tables, member);
+    if (const auto& sample = targets_.at(peer.node).tracker.sample(); sample && sample->tables) {
+      const std::uint64_t revision = sample->tables->account.revision;
+      result.account_revision = std::min(revision, result.account_revision.value_or(revision));
+    }
   }
   result.spec_outdated = view != nullptr && in_view < view->view_hosts.size();
   detect_isolation(spec, result);

@@ -6,7 +6,7 @@ namespace skep::agent::routing {
 
 void Router::set_spec(const protocol::NodeSpec& spec, Tick now) {
   const bool enabled =
-      !spec.down && !spec.galera.state_uuid.empty() && !spec.endpoint.monitor_password.empty();
+      !spec.down && !spec.galera.state_uuid.empty() && !spec.endpoint.monitor.password.empty();
   if (!enabled || (spec_ && spec_->galera.state_uuid != spec.galera.state_uuid)) {
     spec_.reset();
     observer_ = {};
@@ -82,6 +82,8 @@ void Router::update_status(const std::optional<Snapshot>& snapshot) {
   if (!snapshot) return;
   status_.version = snapshot->record.version;
   status_.switchover = snapshot->record.switchover;
+  // A repair that is still running could undo the next phase of a rotation.
+  if (!tables_.is_repairing()) status_.account_revision = snapshot->account_revision.value_or(0);
   for (const Member& member : snapshot->members) {
     status_.members.push_back({member.peer.node, member.usability, member.evidence});
     if (member.peer.node == snapshot->record.writer && member.usability != Usability::Down)

@@ -33,6 +33,8 @@ struct Snapshot {
   Duration record_age{0};        // The time since this node first saw `record`.
   std::optional<Tables> tables;  // From the most advanced member that could read them.
   std::vector<std::string> unreachable;  // The members of the view that this node cannot reach.
+  /// The lowest AccountRecord::revision among the members that could read it.
+  std::optional<std::uint64_t> account_revision;
 
   /// Returns null if `node` is not a data member.
   const Member* find(const NodeId& node) const {

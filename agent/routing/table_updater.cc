@@ -88,7 +88,13 @@ void TableUpdater::repair(const protocol::NodeSpec& spec, const Snapshot& snapsh
   const Reason reason = failing ? own->access_error->reason : Reason::None;
   const bool missing = reason == Reason::SqlAccessDenied || reason == Reason::SqlTableMissing;
   const bool waited = snapshot.record.version == 0 || elapsed >= kRepairDelay;
-  if (repair_.start(missing && waited, kRepairRetryDelay, now))
+  const bool outdated =
+      synced && snapshot.tables && is_outdated(snapshot.tables->account, spec.endpoint.monitor);
+  // The writer's agent makes the change. The others do so only if it does not.
+  const bool leads =
+      outdated && snapshot.record.writer == spec.node && snapshot.tables->account.revision > 0;
+  const bool overdue = time_true(outdated, account_outdated_since_, now) >= kRepairDelay;
+  if (repair_.start((missing && waited) || leads || overdue, kRepairRetryDelay, now))
     requests.push_back({{RequestKind::Repair}, create_tables_and_account(spec)});
 }
 

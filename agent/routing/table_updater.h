@@ -21,6 +21,7 @@ class TableUpdater {
 
   /// Returns why the tables have been unusable on the local member for a long time, or "".
   const std::string& error() const { return error_; }
+  bool is_repairing() const { return repair_.in_flight; }
 
  private:
   /// Allows one write of a kind at a time, and spaces repeated ones further and further apart.
@@ -41,6 +42,7 @@ class TableUpdater {
   Pacer repair_;
   std::optional<Tick> record_lost_since_;
   std::optional<Tick> inaccessible_since_;
+  std::optional<Tick> account_outdated_since_;
   std::string error_;
 };
 

@@ -1,7 +1,7 @@
 // The routing state that all nodes share, and the statements that change it.
 //
-// It is stored in two replicated tables, so only the Primary component can change it. Each row is
-// keyed by the cluster's state UUID, so rows from a dump of another cluster are ignored.
+// It is stored in replicated tables, so only the Primary component can change it. Each row is keyed
+// by the cluster's state UUID or ID, so rows from a dump of another cluster are ignored.
 
 #pragma once
 
@@ -16,7 +16,7 @@
 
 namespace skep::agent::routing {
 
-/// The account that agents use over the network. It can only read and write the two tables.
+/// The account that agents use over the network. It has access only to these tables.
 constexpr std::string_view kMonitorUser = "skep_monitor";
 
 /// The row of skep.writer.
@@ -27,8 +27,16 @@ struct WriterRecord {
   bool operator==(const WriterRecord&) const = default;
 };
 
+/// The row of skep.monitor_account: which protocol::MonitorLogin the account was last given.
+struct AccountRecord {
+  std::uint64_t revision = 0;  // 0 if there is no row.
+  bool requires_tls = false;
+  bool operator==(const AccountRecord&) const = default;
+};
+
 struct Tables {
   WriterRecord record;
+  AccountRecord account;
   /// The rows of skep.reachability: for each node, the members whose client port it cannot reach.
   std::map<NodeId, std::vector<std::string>> unreachable;
 };
@@ -48,7 +56,11 @@ std::string store_record(const protocol::NodeSpec& spec, const WriterRecord& rec
 std::string store_unreachable(const protocol::NodeSpec& spec,
                               const std::vector<std::string>& members);
 
-/// Creates or repairs the tables and the monitor account, as root on the local member.
+/// Returns whether the account lacks the passwords or the TLS requirement of `login`.
+bool is_outdated(const AccountRecord& account, const protocol::MonitorLogin& login);
+
+/// Creates or repairs the tables and the monitor account, as root on the local member. Fails
+/// without changing the account if that has newer passwords than `spec`.
 RunSql create_tables_and_account(const protocol::NodeSpec& spec);
 
 }  // namespace skep::agent::routing

@@ -34,8 +34,6 @@ struct Paths {
   std::string config() const { return root + "/etc/skep/agent.conf"; }
   std::string public_key() const { return root + "/etc/skep/keys/curve.public"; }
   std::string secret_key() const { return root + "/etc/skep/keys/curve.secret"; }
-  std::string tls_key() const { return root + "/etc/skep/tls/key.pem"; }
-  std::string tls_request() const { return root + "/etc/skep/tls/request.pem"; }
   std::string state() const { return root + protocol::kStatePath; }
   std::string spec() const { return root + protocol::kSpecPath; }
   std::string applied_spec() const { return root + "/var/lib/skep/applied-spec"; }

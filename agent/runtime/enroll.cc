@@ -3,7 +3,6 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "agent/runtime/executor/keys.h"
 #include "common/files.h"
 #include "common/strings.h"
 #include "protocol/state_file.h"
@@ -12,13 +11,13 @@
 namespace skep::agent {
 namespace {
 
-Result<std::string> ensure_curve_keys(const Paths& paths) {
+Result<std::string> ensure_curve_keys(const Paths& paths, bool replace) {
   auto existing = read_file(paths.public_key());
   if (!existing) return std::move(existing).error();
   auto secret = read_file(paths.secret_key());
   if (!secret) return std::move(secret).error();
   // The public key is written last, so the pair is complete if that file exists.
-  if (*existing && *secret) return trim_right(**existing);
+  if (*existing && *secret && !replace) return trim_right(**existing);
   const protocol::CurveKeys created = protocol::generate_curve_keys();
   auto stored = replace_file(paths.secret_key(), created.secret_key.reveal() + "\n", 0600);
   if (!stored) return std::move(stored).error();
@@ -27,28 +26,15 @@ Result<std::string> ensure_curve_keys(const Paths& paths) {
   return created.public_key;
 }
 
-/// A host that was cloned from another node's disk image has that node's key. It needs a new one,
-/// because the coordinator identifies nodes by key.
-Result<void> discard_cloned_key(const Config& config, const Paths& paths) {
+/// A host that was cloned from another node's disk image needs a key of its own, because the
+/// coordinator identifies nodes by key. The key is also replaced together with the coordinator's.
+/// agent.conf is written after the key, so an interrupted replacement is repeated.
+Result<bool> needs_new_key(const Config& config, const Paths& paths) {
   auto text = read_file(paths.config());
   if (!text) return std::move(text).error();
   const auto previous = parse_config(text->value_or(""));
-  if (!previous || previous->node == config.node) return {};
-  return remove_file(paths.public_key());
-}
-
-Result<std::string> ensure_certificate_request(const Config& config, const Paths& paths) {
-  auto directory = make_directory(paths.root + "/etc/skep/tls", 0700);
-  if (!directory) return std::move(directory).error();
-  auto created = executor::ensure_key(
-      {paths.tls_key(),
-       paths.tls_request(),
-       config.node.value,
-       {"DNS:" + config.node.value, "IP:" + config.private_address, "IP:127.0.0.1"}});
-  if (!created) return std::move(created).error();
-  auto text = read_file(paths.tls_request());
-  if (!text) return std::move(text).error();
-  return text->value_or("");
+  return previous.has_value() &&
+         (previous->node != config.node || previous->coordinator_key != config.coordinator_key);
 }
 
 Result<protocol::PersistentState> load_state(const Paths& paths) {
@@ -115,19 +101,18 @@ Result<std::string> enroll(const Config& config, const Paths& paths, std::string
     return to_json_line({{"refused", message}, {"state", state_to_json(*state)}});
   }
   auto directory = make_directory(paths.root + "/etc/skep/keys", 0700);
+  // MariaDB's options may contain passwords. Its container mounts the files, not the directory.
+  if (directory) directory = make_directory(paths.root + "/etc/skep/galera", 0700);
   if (!directory) return std::move(directory).error();
-  if (auto dropped = discard_cloned_key(config, paths); !dropped) {
-    return std::move(dropped).error();
-  }
-  auto key = ensure_curve_keys(paths);
+  const auto replace = needs_new_key(config, paths);
+  if (!replace) return replace.error();
+  auto key = ensure_curve_keys(paths, *replace);
   if (!key) return std::move(key).error();
-  auto csr = ensure_certificate_request(config, paths);
-  if (!csr) return std::move(csr).error();
   auto written = write_if_changed(paths.config(), format_config(config), 0644);
   if (!written) return std::move(written).error();
   written = write_if_changed(paths.unit(), unit, 0644);
   if (!written) return std::move(written).error();
-  return to_json_line({{"agent_key", *key}, {"request", *csr}, {"state", state_to_json(*state)}});
+  return to_json_line({{"agent_key", *key}, {"state", state_to_json(*state)}});
 }
 
 }  // namespace skep::agent

@@ -16,12 +16,12 @@ namespace skep::agent {
 /// with Code::Invalid and a message that lists every error.
 Result<Config> parse_enroll_flags(std::span<const std::string_view> arguments);
 
-/// Enrolls the host. `unit` is the text of the systemd unit. Existing keys are reused, except for a
-/// CURVE key that was cloned from another node.
+/// Enrolls the host. `unit` is the text of the systemd unit. An existing key is reused, unless the
+/// node's name or the coordinator's key has changed.
 ///
-/// Returns one line of JSON with "agent_key", "request" (the certificate request) and "state". If
-/// the host belongs to another cluster, changes nothing and returns "refused" (a message) and
-/// "state". Fails if the state is unreadable or a file cannot be written.
+/// Returns one line of JSON with "agent_key" and "state". If the host belongs to another cluster,
+/// changes nothing and returns "refused" (a message) and "state". Fails if the state is unreadable
+/// or a file cannot be written.
 Result<std::string> enroll(const Config& config, const Paths& paths, std::string_view unit);
 
 }  // namespace skep::agent

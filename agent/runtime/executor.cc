@@ -1,5 +1,6 @@
 #include "agent/runtime/executor.h"
 
+#include "agent/clients/consul.h"
 #include "agent/clients/haproxy.h"
 #include "agent/runtime/executor/dial.h"
 #include "agent/runtime/executor/disks.h"
@@ -7,7 +8,9 @@
 #include "agent/runtime/executor/files.h"
 #include "agent/runtime/executor/firewalld.h"
 #include "agent/runtime/executor/http.h"
+#include "agent/runtime/executor/identities.h"
 #include "agent/runtime/executor/keys.h"
+#include "agent/runtime/executor/pinned_path.h"
 #include "agent/runtime/executor/proxy.h"
 #include "agent/runtime/executor/remote_sql.h"
 #include "agent/runtime/executor/sql.h"
@@ -16,8 +19,6 @@
 
 namespace skep::agent {
 namespace {
-
-constexpr const char* kConsulUrl = "http://127.0.0.1:8500";
 
 template <typename T>
 EffectResult to_effect_result(Result<T> result) {
@@ -63,9 +64,15 @@ class HostExecutor : public Executor {
   }
   EffectResult perform(const CallDocker& call) { return to_effect_result(docker_.call(call)); }
   EffectResult perform(const CallConsul& call) {
-    executor::HttpCall http{call.method, std::string(kConsulUrl) + call.path, "", call.body};
+    auto socket = executor::PinnedPath::open(consul::kSocket);
+    if (!socket) {
+      socket.error().code = Code::Unavailable;
+      return std::move(socket).error();
+    }
+    executor::HttpCall http{call.method, "http://consul" + call.path, socket->get(), call.body};
+    http.consul_token = call.token;
     http.timeout = call.timeout;
-    return to_effect_result(http_.call(http));
+    return to_effect_result(socket->translate(http_.call(http)));
   }
   EffectResult perform(const CallProxy& call) {
     return to_effect_result(executor::call_proxy(haproxy::kAdminSocket, call));
@@ -88,10 +95,21 @@ class HostExecutor : public Executor {
     return to_effect_result(executor::run_remote_sql(sql, cancel_));
   }
   EffectResult perform(const GenerateKey& key) {
-    return to_effect_result(executor::ensure_key(key));
+    return to_effect_result(executor::generate_key(key));
+  }
+  EffectResult perform(const ReadKey& key) { return to_effect_result(executor::read_key(key)); }
+  EffectResult perform(const ValidateIdentity& probe) {
+    return IdentityVerdict{x509::find_defect(probe.identity, probe.usage, clock_.now().utc)};
+  }
+  EffectResult perform(const InstallIdentity& install) {
+    return to_effect_result(executor::install_identity(install));
+  }
+  EffectResult perform(const InspectIdentity& probe) {
+    return executor::inspect_identity(probe, clock_.now().utc);
   }
 
   const std::atomic<bool>& cancel_;
+  SystemClock clock_;
   executor::Http http_{cancel_};
   executor::Docker docker_{http_};
   executor::Sql sql_;

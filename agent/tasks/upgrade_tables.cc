@@ -15,13 +15,15 @@ constexpr Duration kUpgradeTablesTimeout = 6h;
 
 Result<Step> UpgradeTablesTask::next(const TaskInput& input) {
   if (!std::exchange(started_, true)) {
-    // The file that records the data's version is not copied by an SST, hence --force.
-    return Step{
-        Execute{"running mariadb-upgrade",
-                RunTool{.argv = {"docker", "exec", database::container_name(input.context.spec),
-                                 "mariadb-upgrade", "--force", "--skip-write-binlog"},
-                        .timeout = kUpgradeTablesTimeout,
-                        .idle_timeout = kUpgradeTablesTimeout}}};
+    // The file that records the data's version is not copied by an SST, hence --force. Root
+    // must not write that file, because MariaDB could have replaced it with a link.
+    return Step{Execute{
+        "running mariadb-upgrade",
+        RunTool{
+            .argv = {"docker", "exec", "--user=mysql", database::container_name(input.context.spec),
+                     "mariadb-upgrade", "--user=mysql", "--force", "--skip-write-binlog"},
+            .timeout = kUpgradeTablesTimeout,
+            .idle_timeout = kUpgradeTablesTimeout}}};
   }
   const auto output = tool_output(input.result);
   if (output) return Step{Succeeded{"the tables are upgraded"}};

@@ -14,21 +14,21 @@ namespace skep::agent::tasks {
 namespace {
 
 constexpr const char* kValidationContainer = "skep-validate";
-constexpr const char* kCandidateConfigPath = "/run/skep/candidate.cnf";
+/// Only root can enter the directory.
+constexpr const char* kCandidateConfigPath = "/etc/skep/galera/candidate.cnf";
 
 ReplaceFile write_candidate_config(const Context& context) {
   protocol::NodeSpec spec = context.spec;
   protocol::set_server_settings(spec.galera, spec.task->server);
-  return {.path = kCandidateConfigPath,
-          .text = database::config_text(spec, context.host),
-          .mode = 0600};
+  return {.path = kCandidateConfigPath, .text = database::config_text(spec, context.host)};
 }
 
 /// With these options the server reads its configuration and loads its plugins (galera.md 11.3).
 RunTool parse_candidate_config(const std::string& image) {
   return {.argv = {"docker", "run", "--rm", "--name", kValidationContainer, "--network=none",
-                   "--log-driver=none", "--security-opt=label=disable", "--user=0:0", "--volume",
-                   std::string(kCandidateConfigPath) + ":/etc/mysql/conf.d/skep.cnf:ro",
+                   "--log-driver=none", "--security-opt=label=disable", "--cap-drop=ALL",
+                   "--security-opt=no-new-privileges", fmt::format("--user={0}:{0}", kDatabaseUser),
+                   "--volume", std::string(kCandidateConfigPath) + ":/etc/mysql/conf.d/skep.cnf:ro",
                    "--entrypoint=mariadbd", image, "--help", "--verbose"}};
 }
 

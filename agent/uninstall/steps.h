@@ -50,6 +50,11 @@ void remove_leftovers(Host& host, const Baseline& baseline);
 /// Enables and starts the host's own Docker again, if it was enabled or running.
 void restore_units(Host& host, const Baseline& baseline);
 
+// users.cc
+
+/// Removes the accounts that reserve the containers' IDs. The containers must be gone.
+void remove_service_users(Host& host);
+
 // agent_files.cc
 
 /// Stops the agent's service, so that it repairs nothing, even after a reboot.

@@ -87,6 +87,7 @@ Result<protocol::UninstallReport> uninstall_host(Host& host, const Options& opti
     remove_leftovers(host, *records.baseline);
     restore_units(host, *records.baseline);
   }
+  remove_service_users(host);
   remove_agent(host);
   if (host.error()) return *host.error();
   return report;

@@ -14,6 +14,7 @@
 #include "coordinator/config/limits.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/options/rules.h"
+#include "coordinator/policy/security_settings.h"
 #include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {
@@ -105,6 +106,7 @@ Config operating_config(const ClusterContext& context) {
   const auto machines = read_config_copy(context, machine_settings_path(context));
   if (!machines || machines->provider != config.provider) return config;
   config.provider_settings = machines->provider_settings;
+  for (const auto& [address, key] : machines->host_keys) config.host_keys[address] = key;
   for (NodeConfig& node : config.nodes) {
     const auto found = std::ranges::find(machines->nodes, node.name, &NodeConfig::name);
     if (found != machines->nodes.end()) node.provider_settings = found->provider_settings;
@@ -127,11 +129,15 @@ Result<void> check_config_change(const ClusterContext& context, const Ledger& le
   const auto mtu = [](const Config& config) {
     return config.mtu == 0 ? "automatic" : std::to_string(config.mtu);
   };
-  const std::array<FixedSetting, 4> fixed{
+  const SecurityConfig security = effective_security(after.security, ledger.facts());
+  const auto flag = [](bool value) { return value ? "true" : "false"; };
+  const std::array<FixedSetting, 6> fixed{
       {{ledger.has(fact::kBootstrapGate), "galera.cluster_name", before.galera.cluster_name,
         after.galera.cluster_name},
        {ledger.has(fact::kQuorateGate), "consul.datacenter", before.consul.datacenter,
         after.consul.datacenter},
+       {true, "security.tls", flag(security.tls), flag(after.security.tls)},
+       {true, "security.consul_acls", flag(security.consul_acls), flag(after.security.consul_acls)},
        {ledger.has(fact::kNetworkId), "network.subnet", before.overlay_subnet,
         after.overlay_subnet},
        {ledger.has(fact::kNetworkId), "network.mtu", mtu(before), mtu(after)}}};

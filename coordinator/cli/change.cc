@@ -6,6 +6,7 @@
 #include "common/explanation.h"
 #include "coordinator/cli/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/certificate_inputs.h"
 #include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/image_inputs.h"
 #include "coordinator/cli/progress.h"
@@ -166,6 +167,8 @@ std::variant<ChangeResult, int> run_change(const Invocation& invocation,
                                                                       : retry_command(invocation)};
   if (request.kind == RunKind::Up) {
     if (auto copied = copy_account_inputs(context); !copied)
+      return fail(invocation, cluster, copied.error());
+    if (auto copied = copy_certificate_inputs(context); !copied)
       return fail(invocation, cluster, copied.error());
   }
   if (request.kind == RunKind::Up || replaces_machines(request)) {

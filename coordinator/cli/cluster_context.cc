@@ -126,6 +126,9 @@ void resolve_paths(Config& config, const fs::path& directory) {
     const std::string path = copied_key_path((directory / ".skep").string(), node.name);
     node.key = fs::exists(path, ec) ? path : resolve_path(node.key, directory);
   }
+  ClientTlsConfig& tls = config.client_tls;
+  for (std::string* path : {&tls.certificate_file, &tls.key_file, &tls.ca_file})
+    *path = resolve_path(*path, directory);
   for (auto& [name, path] : config.accounts.script_paths) path = resolve_path(path, directory);
   for (auto& [user, source] : config.accounts.password_sources) resolve_source(source, directory);
   for (auto& [host, account] : config.registries) resolve_source(account.password, directory);

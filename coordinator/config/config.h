@@ -12,7 +12,10 @@
 #include "common/ids.h"
 #include "common/units.h"
 #include "coordinator/config/accounts.h"
+#include "coordinator/config/client_tls.h"
+#include "coordinator/config/host_keys.h"
 #include "coordinator/config/provider_capabilities.h"
+#include "coordinator/config/security.h"
 #include "protocol/node_spec.h"
 
 namespace skep::coordinator {
@@ -94,7 +97,9 @@ struct Config {
   protocol::EndpointSpec client;
   /// client.allow, as subnets in CIDR notation. policy/firewall.h has the default.
   std::optional<std::vector<std::string>> allowed_clients{};
+  ClientTlsConfig client_tls{};
   AccountsConfig accounts{};
+  SecurityConfig security{};
   /// Whether agents only report drift (changes made to a node outside Skep) instead of undoing it.
   bool report_drift = false;
   /// The image of the container that tests Docker's overlay network from each node.
@@ -103,6 +108,7 @@ struct Config {
   std::map<std::string, RegistryAccount> registries{};  // By host, such as "r.example:5000".
   /// All available archives, and the logins of `registries`. Set when a run starts.
   protocol::ImageSources image_sources{};
+  HostKeys host_keys{};
 };
 
 /// An error or warning about skep.yaml, printed as "FILE:LINE:COLUMN: KEY: MESSAGE".

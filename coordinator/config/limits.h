@@ -26,7 +26,5 @@ inline constexpr Bytes kMaxConfigSize = kib(256);
 inline constexpr std::size_t kMaxNodes = 64;
 /// A host name of 63 characters must also hold the suffix of a replacement, such as "-gen999".
 inline constexpr std::size_t kMaxNodeNameLength = 56;
-/// A certificate that expires within this time is due for renewal and raises a warning.
-inline constexpr Duration kCertificateExpiryWarning{std::chrono::hours(24 * 30)};
 
 }  // namespace skep::coordinator

@@ -92,7 +92,8 @@ void read_user_password(Section& user, const std::string& name, AccountsConfig& 
       "Skep generates a password");
 }
 
-void read_database_user(Section section, const std::string& name, AccountsConfig& accounts) {
+void read_database_user(Section section, const std::string& name, Config& config) {
+  AccountsConfig& accounts = config.accounts;
   protocol::UserSpec user{.name = name};
   read_parsed_list(section, "grants", user.grants, parse_grant);
   read_parsed_list(section, "hosts", user.hosts, parse_client_host);
@@ -102,6 +103,10 @@ void read_database_user(Section section, const std::string& name, AccountsConfig
   section.read_number("max_connections", 0, kMaxUserConnections, [&](std::uint64_t n) {
     user.max_connections = static_cast<std::uint32_t>(n);
   });
+  section.read_bool("require_tls", user.require_tls);
+  const Tree* requirement = section.find("require_tls");
+  if (requirement != nullptr && user.require_tls && !config.security.tls)
+    section.add_error(*requirement, "require_tls", "cannot be met, because security.tls is false");
   read_user_password(section, name, accounts);
   section.report_unknown_keys();
   accounts.spec.users.push_back(std::move(user));
@@ -132,8 +137,7 @@ void read_accounts(Section& top, Config& config) {
   }
   const NameRules users{"_.-", {"root", "mysql", "mariadb.sys", "public"}};
   for (const Entry& entry : named_entries(top, "users", users))
-    read_database_user({top.errors(), entry.value, "users." + entry.key}, entry.key,
-                       config.accounts);
+    read_database_user({top.errors(), entry.value, "users." + entry.key}, entry.key, config);
 }
 
 void read_init_scripts(Section& galera, Config& config) {

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "common/strings.h"
+#include "coordinator/config/host_name.h"
 #include "coordinator/config/readers.h"
 
 namespace skep::coordinator::config {
@@ -12,6 +13,8 @@ namespace {
 constexpr Duration kMaxDrainTimeout = std::chrono::minutes(10);
 /// Each one costs several rules in the host's firewall.
 constexpr std::size_t kMaxAllowedClients = 64;
+/// The certificate is sent with every connection.
+constexpr std::size_t kMaxCertificateNames = 64;
 
 void read_drain_timeout(Section& section, Duration& timeout) {
   const Tree* value = section.find("drain_timeout");
@@ -75,6 +78,54 @@ void read_allowed_clients(Section& section, Diagnostics& warnings, Config& confi
   }
 }
 
+bool is_certificate_name(const std::string& name) {
+  constexpr std::size_t kMaxDnsName = 253;
+  if (name.find_first_not_of("0123456789.") == std::string::npos)
+    return parse_ipv4(name).has_value();
+  const auto is_label = [](const std::string& label) {
+    return is_host_name(label) || parse_integer<std::uint32_t>(label);
+  };
+  return name.size() <= kMaxDnsName && !name.ends_with('.') &&
+         std::ranges::all_of(split(name, '.'), is_label);
+}
+
+void read_client_tls(Section& client, Config& config) {
+  const Tree* value = client.find("tls");
+  if (value == nullptr) return;
+  const auto reject = [&](const std::string& message) { client.add_error(*value, "tls", message); };
+  ClientTlsConfig& tls = config.client_tls;
+  Section section = client.section("tls");
+  section.read_strings("names", tls.names);
+  section.read_string("certificate", tls.certificate_file);
+  section.read_string("key", tls.key_file);
+  section.read_string("ca", tls.ca_file);
+  section.report_unknown_keys();
+
+  if (!config.security.tls) reject("has no effect, because security.tls is false; remove one");
+  if (tls.names.size() > kMaxCertificateNames)
+    reject("more than " + std::to_string(kMaxCertificateNames) + " names");
+  for (std::string& name : tls.names) {
+    name = to_lower(name);
+    if (!is_certificate_name(name)) reject("\"" + name + "\" is not a DNS name or IPv4 address");
+  }
+  const bool supplied = !tls.certificate_file.empty();
+  if (tls.key_file.empty() == supplied || tls.ca_file.empty() == supplied) {
+    reject("set certificate, key and ca together");
+  } else if (supplied && tls.names.empty()) {
+    reject("add the names that applications connect to, such as `names: [db.example.com]`");
+  }
+}
+
+void check_secure_transport(Section& section, const Config& config) {
+  for (const std::string& option : config.galera.settings) {
+    if (config.security.tls || !contains(option, "require_secure_transport")) continue;
+    const std::string value = to_lower(option.substr(option.find('=') + 1));
+    if (value == "0" || value == "off" || value == "false" || option.starts_with("skip")) continue;
+    section.errors().add({}, "galera.settings.require_secure_transport",
+                         "no client could connect, because security.tls is false");
+  }
+}
+
 void check_distinct_ports(Section& section, const Config& config) {
   const auto conflict = [&](const char* key, std::uint16_t port, const char* other) {
     const Tree* value = section.find(key);
@@ -98,6 +149,8 @@ void read_client(Section section, Diagnostics& warnings, Config& config) {
   read_drain_timeout(section, config.client.drain_timeout);
   read_virtual_ip(section, warnings, config);
   read_allowed_clients(section, warnings, config);
+  read_client_tls(section, config);
+  check_secure_transport(section, config);
   section.report_unknown_keys();
 }
 

@@ -88,7 +88,7 @@ void read_network(Section section, Config& config, Subnets& subnets) {
     config.overlay_subnet = kAlternativeOverlay;
   section.read_number("mtu", 576, 9216,
                       [&](std::uint64_t n) { config.mtu = static_cast<std::uint32_t>(n); });
-  section.read_string("probe_image", config.probe_image);
+  read_image(section, config.probe_image, "probe_image");
   section.read_bool("firewall", config.firewall);
   section.report_unknown_keys();
 }

@@ -97,14 +97,14 @@ void read_validated_list(Section& section, const std::string& key, std::vector<s
   });
 }
 
-void read_image(Section& section, std::string& out) {
-  const Tree* value = section.find("image");
+void read_image(Section& section, std::string& out, const std::string& key) {
+  const Tree* value = section.find(key);
   std::string text;
-  if (value == nullptr || !section.read_scalar(*value, section.full_key("image"), text)) return;
+  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), text)) return;
   const bool valid = !text.empty() && !text.starts_with('-') &&
                      text.find_first_of(" \t'\"\\$") == std::string::npos;
   if (!valid) {
-    section.add_error(*value, "image",
+    section.add_error(*value, key,
                       "\"" + text + "\" is not an image name such as skep/mariadb:11.8");
     return;
   }
@@ -176,7 +176,6 @@ void read_port(Section& client, const std::string& key, std::uint16_t& port) {
       {8300, "Consul"},
       {8301, "Consul"},
       {8302, "Consul"},
-      {8500, "Consul"},
   };
   const Tree* value = client.find(key);
   client.read_number(key, 1, 65535, [&](std::uint64_t n) { port = static_cast<std::uint16_t>(n); });

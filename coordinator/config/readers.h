@@ -34,7 +34,7 @@ void read_subnet(Section& section, const std::string& key, bool public_allowed, 
                  std::optional<ConfiguredSubnet>& configured);
 
 /// Reads the key `image`.
-void read_image(Section& section, std::string& out);
+void read_image(Section& section, std::string& out, const std::string& key = "image");
 /// Reads a list of strings. Each invalid item is dropped and reported, followed by `complaint`.
 void read_validated_list(Section& section, const std::string& key, std::vector<std::string>& out,
                          bool (*is_valid)(const std::string&), const std::string& complaint);
@@ -64,6 +64,7 @@ void read_registries(Section& top, Config& config);
 std::optional<PasswordSource> read_password_source(Section& owner);
 /// Requires the nodes and the sections `network` and `galera` to have been read.
 void read_client(Section section, Diagnostics& warnings, Config& config);
+void read_security(Section section, Config& config);
 void read_watch(Section section, Config& config);
 
 /// Reads the node list. `nodes` is the value of the top-level key `nodes`, or null if it is absent.
@@ -78,5 +79,8 @@ void check_images(Diagnostics& errors, Diagnostics& warnings, const Tree& nodes,
                   const Config& config);
 /// Reports subnets that overlap or are too small.
 void check_subnets(Diagnostics& errors, const Config& config, const Subnets& subnets);
+
+/// Call this after read_nodes(). If `host_keys` is present, it must cover every node.
+void read_host_keys(Section& top, Config& config);
 
 }  // namespace skep::coordinator::config

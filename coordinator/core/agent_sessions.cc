@@ -8,7 +8,6 @@
 #include "common/explanation.h"
 #include "common/limits.h"
 #include "common/time.h"
-#include "coordinator/config/limits.h"
 #include "coordinator/model/donor.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/report.h"
@@ -99,10 +98,6 @@ bool affects_decisions(const NodeState& node, const ReconcilerStatus& before,
          before.report.join_tokens != report.join_tokens;
 }
 
-constexpr const char* kOutdatedLedgerAdvice =
-    "this ledger is an old copy of Skep's record of the cluster. Use the newest "
-    "copy. If that is lost, move .skep/ledger.db* elsewhere and run `skep adopt`";
-
 /// Returns an error if the agent's persistent state contradicts the ledger.
 std::optional<Error> check_agent_state(const ClusterState& state,
                                        const protocol::PersistentState& agent) {
@@ -113,13 +108,8 @@ std::optional<Error> check_agent_state(const ClusterState& state,
                        "), so the node was not changed. Run skep in that cluster's directory");
   }
   const Term term = state.get(fact::kTerm);
-  if (agent.term > term) {
-    return refusal(Reason::LedgerOutdated,
-                   "the node was taken over by `skep adopt` or `skep state import` elsewhere "
-                   "(its ownership term is " +
-                       std::to_string(agent.term) + ", but only " + std::to_string(term) +
-                       " is recorded here): " + kOutdatedLedgerAdvice);
-  }
+  const auto current = check_ledger_is_current(agent, term, credential_revision(state.facts));
+  if (!current) return current.error();
   if (agent.term == term && !agent.instance.empty() &&
       agent.instance != state.get(fact::kInstanceId)) {
     return refusal(Reason::TermConflict,
@@ -229,68 +219,6 @@ void AgentSessions::on_hello(NodeState& node, const protocol::Hello& hello) {
   if (auto error = check_agent_state(run_.state(), hello.persistent_state)) {
     return run_.refuse(node, std::move(*error));
   }
-  if (run_.may_write()) sign_certificate_if_due(node);
-}
-
-void AgentSessions::sign_due_certificates() {
-  if (!run_.may_write()) return;
-  for (NodeState& node : run_.fleet().nodes) {
-    if (node.phase == Phase::Online && node.hello) sign_certificate_if_due(node);
-  }
-}
-
-/// Requests the node's first certificate, or a renewal if it is about to expire or the address has
-/// changed. A renewal is not repeated in this run unless it produced a long-lived certificate.
-void AgentSessions::sign_certificate_if_due(NodeState& node) {
-  const std::string& request = node.hello->certificate_request;
-  if (request.empty() || node.signing) return;
-  const bool has_certificate =
-      run_.state().get(fact::kCertificateRequest.of(node.name)) == request &&
-      run_.state().has(fact::kCertificate.of(node.name));
-  const auto expires_at = run_.state().find(fact::kCertificateExpiry.of(node.name));
-  const bool expiring = expires_at && *expires_at - run_.now().utc < kCertificateExpiryWarning;
-  const std::string& address = run_.state().get(fact::kPrivateAddress.of(node.name));
-  const std::string& certified_address = run_.state().get(fact::kCertificateAddress.of(node.name));
-  const bool moved = !certified_address.empty() && certified_address != address;
-  // A new certificate restarts Docker, which must not happen during teardown or an outage.
-  const auto may_restart_docker = [&] {
-    return run_.request().kind != RunKind::Down && !is_tearing_down(run_.policy_input()) &&
-           open_recovery(run_.state()) == nullptr &&
-           is_gate_open(run_.state(), fact::kBootstrapGate);
-  };
-  const bool renews =
-      has_certificate && (expiring || moved) && may_restart_docker() && !node.renewed_certificate;
-  if (has_certificate && !renews) return;
-  node.signing = true;
-  node.renewed_certificate = renews;
-  run_.emit(SignCertificate{node.name, address, request});
-}
-
-void AgentSessions::on_signed(const CertificateSigned& event) {
-  NodeState* node = run_.fleet().find(event.node);
-  if (node == nullptr) return;
-  node->signing = false;
-  if (!event.certificate) {
-    const bool has_certificate =
-        run_.state().get(fact::kCertificateRequest.of(node->name)) == event.request &&
-        run_.state().has(fact::kCertificate.of(node->name));
-    Error error = Error(event.certificate.error()).within("certificate");
-    error.reason = Reason::CertificateSigningFailed;
-    if (has_certificate)
-      return run_.log_event(node->name, "", EventKind::CertificateRenewalFailed,
-                            one_line(error.message));
-    return run_.refuse(*node, error);
-  }
-  const auto expires_at = event.expires_at > Utc{} ? std::optional(event.expires_at) : kUnset;
-  if (event.expires_at - run_.now().utc > kCertificateExpiryWarning)
-    node->renewed_certificate = false;
-  run_.save(Put{{{fact::kCertificate.of(node->name), *event.certificate},
-                 {fact::kCertificateExpiry.of(node->name), expires_at},
-                 {fact::kCertificateAddress.of(node->name),
-                  run_.state().get(fact::kPrivateAddress.of(node->name))},
-                 {fact::kCertificateRequest.of(node->name), event.request}}});
-  run_.log_event(node->name, "", EventKind::CertificateSigned,
-                 "issued a certificate for the node's name and private address");
 }
 
 bool AgentSessions::on_report(NodeState& node, const protocol::Report& report) {
@@ -364,7 +292,8 @@ bool AgentSessions::detect_silent_agents() {
 void AgentSessions::reconnect_relays() {
   for (NodeState& node : run_.fleet().nodes) {
     const bool silent = node.phase != Phase::Online && node.phase != Phase::Refused;
-    const bool enrolled = has_agent(run_.state(), node.name);
+    const bool enrolled =
+        has_agent(run_.state(), node.name) && !run_.state().has(fact::kEnrollmentDue.of(node.name));
     if (!silent || !enrolled || !node.machine || !node.machine->running) continue;
     if (run_.now().tick < node.calls.retry_at) continue;
     node.calls.retry_at = run_.now().tick + kMaxRetryDelay;

@@ -1,6 +1,6 @@
 // Tracks the connection to each agent. Checks its first message (Hello) against the coordinator's
-// records, applies its reports and health samples to the node's NodeState, issues its certificate,
-// and notices when it falls silent.
+// records, applies its reports and health samples to the node's NodeState, and notices when it
+// falls silent.
 
 #pragma once
 
@@ -23,20 +23,15 @@ class AgentSessions {
 
   /// Handles one message from an agent. Returns true if it can affect a decision.
   bool on_message(const MessageReceived& event);
-  /// Records a new certificate. If signing failed and the node has none, work on the node stops.
-  void on_signed(const CertificateSigned& event);
 
   /// Times out silent agents, at most every 50 ms. Returns true if that changed the Phase
   /// (connection state) of any node.
   bool detect_silent_agents();
-  /// Emits SignCertificate for each online node whose certificate is missing, expiring or outdated.
-  void sign_due_certificates();
 
  private:
   void on_hello(NodeState& node, const protocol::Hello& hello);
   /// Records a reconciler's report. Returns true if it can affect a decision.
   bool on_report(NodeState& node, const protocol::Report& report);
-  void sign_certificate_if_due(NodeState& node);
   /// After a failed state transfer to `joiner`, asks the member that sent the data for its log.
   void request_donor_log(const NodeState& joiner);
   void on_donor_log(NodeState& donor, const protocol::LogLines& log);

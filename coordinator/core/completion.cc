@@ -18,6 +18,7 @@
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/revocation.h"
 #include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/stop_order.h"
 
@@ -95,6 +96,7 @@ std::optional<RunOutcome> CompletionChecker::check(bool operating,
       return check_pause();
     case RunKind::Operate:
       if (waits_for_endpoint(gate_endpoint(run_.policy_input()))) break;
+      if (is_revocation_progressing(run_.policy_input())) break;
       if (auto outcome = check_server_roles()) return after_specs_arrive(std::move(*outcome));
       break;
     case RunKind::Watch:
@@ -176,7 +178,8 @@ std::optional<RunOutcome> CompletionChecker::check_endpoint() {
     return failed_run(*std::move(error), node.name);
   }
   const Gate gate = gate_endpoint(run_.policy_input());
-  if (waits_for_endpoint(gate)) return std::nullopt;
+  if (waits_for_endpoint(gate) || is_revocation_progressing(run_.policy_input()))
+    return std::nullopt;
   return gate.open ? check_server_roles() : failed_run(gate.error(), gate.node);
 }
 

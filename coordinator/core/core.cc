@@ -4,6 +4,8 @@
 
 #include "common/time.h"
 #include "coordinator/core/image_delivery.h"
+#include "coordinator/core/signing.h"
+#include "coordinator/health/expiry.h"
 #include "coordinator/model/critical_path.h"
 #include "coordinator/policy/data_differences.h"
 #include "coordinator/policy/plan.h"
@@ -27,15 +29,12 @@ void record_request(RunState& run) {
 
 }  // namespace
 
-Core::Core(Config config, Request request, ClusterState state, ClusterKeys keys,
+Core::Core(Config config, Request request, ClusterState state, Keyring keyring,
            std::string agent_version, Now now)
-    : run_(std::move(config), std::move(request), std::move(state), now),
-      machines_(run_, std::move(keys.coordinator_key)),
+    : run_(std::move(config), std::move(request), std::move(state), now, std::move(keyring)),
+      machines_(run_),
       sessions_(run_, monitor_, std::move(agent_version)),
-      publisher_(run_, {.ca_certificate = std::move(keys.ca_certificate),
-                        .gossip_key = std::move(keys.gossip_key),
-                        .root_password = std::move(keys.root_password),
-                        .monitor_password = std::move(keys.monitor_password)}),
+      publisher_(run_),
       operations_(run_),
       completion_(run_) {}
 
@@ -74,7 +73,8 @@ bool Core::dispatch(const Event& event) {
     void operator()(const SshChecked& e) const { machines.on_ssh_checked(e); }
     void operator()(const AgentInstalled& e) const { machines.on_installed(e); }
     void operator()(const ImagesDelivered& e) const { on_images_delivered(core.run_, e); }
-    void operator()(const CertificateSigned& e) const { core.sessions_.on_signed(e); }
+    void operator()(const CertificatesSigned& e) const { on_certificates_signed(core.run_, e); }
+    void operator()(const MaterialStored& e) const { core.run_.on_material_stored(e); }
     void operator()(const MessageReceived&) const {}
     void operator()(const TimerTick&) const {}
     void operator()(const Interrupted&) const {
@@ -96,7 +96,6 @@ void Core::evaluate() {
   evaluated_at_ = now;
   if (run_.take_health_invalid() || now - health_evaluated_at_ >= kHealthInterval) {
     health_evaluated_at_ = now;
-    sessions_.sign_due_certificates();
     evaluate_health();
   }
   if (finished()) return;
@@ -110,6 +109,8 @@ void Core::evaluate() {
   if (operations_.may_publish()) publisher_.publish();
   start_image_deliveries(run_);
   log_stage_changes();
+  // Specs are being held back, so the run cannot be complete.
+  if (run_.awaits_material()) return;
   auto outcome = completion_.check(operations_.is_busy(), operation_error_);
   if (outcome && !operation_error_) {
     outcome = accounts_.complete(std::move(*outcome));
@@ -119,7 +120,7 @@ void Core::evaluate() {
 }
 
 void Core::evaluate_health() {
-  for (const Condition& critical : monitor_.evaluate(run_.policy_input())) {
+  for (const Condition& critical : monitor_.evaluate(run_.policy_input(), run_.keyring())) {
     if (!run_.request().maintains()) continue;
     if (critical.latched)
       run_.save(Put{{{fact::kLatchedCondition.of(to_string(critical.reason)), critical.message}}});
@@ -198,6 +199,7 @@ View Core::view(Now now) const {
     node.verdict = monitor_.node_health(*run_.fleet().find(node.name), now.tick);
     explain_verdict(node);
   }
+  view.security = build_security_view(input, run_.keyring());
   operations_.describe(view);
   view.changes = changes();
   accounts_.describe(view);

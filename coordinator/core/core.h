@@ -27,19 +27,10 @@
 
 namespace skep::coordinator {
 
-/// The credentials that are stored in files next to the ledger.
-struct ClusterKeys {
-  std::string ca_certificate;
-  Secret gossip_key;
-  Secret root_password;
-  Secret monitor_password{};
-  std::string coordinator_key;  // The public key for ZeroMQ's CURVE encryption, as Z85 text.
-};
-
 class Core {
  public:
   /// `state` is the ledger as read at `now`. The core applies its own Save effects to this copy.
-  Core(Config config, Request request, ClusterState state, ClusterKeys keys,
+  Core(Config config, Request request, ClusterState state, Keyring keyring,
        std::string agent_version, Now now);
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;

@@ -12,6 +12,7 @@
 #include "coordinator/model/check_target.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/model/enrollment.h"
+#include "coordinator/model/keyring.h"
 #include "coordinator/model/machine.h"
 #include "protocol/messages.h"
 
@@ -53,11 +54,14 @@ struct MessageReceived {
   NodeId node;  // The sender, as authenticated by the transport.
   protocol::Message message;
 };
-struct CertificateSigned {
+struct CertificatesSigned {
   NodeId node;
-  std::string request;  // The certificate signing request that this answers.
-  Result<std::string> certificate;
-  Utc expires_at;
+  Result<std::vector<IssuedCertificate>> certificates;
+};
+/// Answers CreateMaterial and RenewAuthority.
+struct MaterialStored {
+  CredentialVersion id;
+  Material material;
 };
 struct TimerTick {};    // Sent at least once per kLoopInterval.
 struct Interrupted {};  // The operator asked to stop, for example with Ctrl-C.
@@ -65,16 +69,17 @@ struct Interrupted {};  // The operator asked to stop, for example with Ctrl-C.
 using Event =
     std::variant<Started, EnvironmentPrepared, Listening, MachinesDescribed, MachineOrdered,
                  MachineDestroyed, SshChecked, AgentInstalled, ImagesDelivered, MessageReceived,
-                 CertificateSigned, TimerTick, Interrupted>;
+                 CertificatesSigned, MaterialStored, TimerTick, Interrupted>;
 
 // Effects: work that the core asks the event loop to do.
 
 /// Asks the provider to prepare what all machines share, such as their network.
 struct PrepareEnvironment {};
-/// Binds the socket that agents connect to.
+/// Binds the socket that agents connect to, after closing any previous one.
 struct Listen {
   std::string address;
   std::uint16_t port = 0;  // 0 selects a free port.
+  CredentialVersion key{Credential::CoordinatorKey};
 };
 /// Asks the provider to list the cluster's machines.
 struct DescribeMachines {
@@ -90,7 +95,7 @@ struct DestroyMachine {
   NodeId node;
   std::string machine_id;
 };
-/// Revokes the key of a removed machine's agent, and closes its relay.
+/// Revokes the key of a machine's agent, and closes its relay.
 struct ForgetMachine {
   NodeId node;
 };
@@ -117,11 +122,21 @@ struct AuthorizeAgent {
 struct OpenRelay {
   Machine machine;
 };
-/// Signs the PEM certificate `request` for the node's name and its private `address`.
-struct SignCertificate {
+/// Fills in the `certificate` of each draft.
+struct SignCertificates {
   NodeId node;
-  std::string address;
-  std::string request;
+  std::vector<IssuedCertificate> drafts;
+};
+/// The next three change the state directory (pki/credential_store.h). Like Save, each is finished
+/// before any later effect, and its failure ends the run.
+struct CreateMaterial {
+  CredentialVersion id;
+};
+struct RenewAuthority {
+  CredentialVersion id;
+};
+struct DeleteMaterial {
+  CredentialVersion id;
 };
 struct Send {
   NodeId node;
@@ -135,9 +150,9 @@ struct LogEvent {
 };
 struct Finish {};  // Ends the event loop. Core::view() then has the outcome.
 
-using Action =
-    std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine, DestroyMachine,
-                 ForgetMachine, CheckSsh, InstallAgent, DeliverImages, AuthorizeAgent, OpenRelay,
-                 SignCertificate, Send, Save, LogEvent, Finish>;
+using Action = std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine,
+                            DestroyMachine, ForgetMachine, CheckSsh, InstallAgent, DeliverImages,
+                            AuthorizeAgent, OpenRelay, SignCertificates, CreateMaterial,
+                            RenewAuthority, DeleteMaterial, Send, Save, LogEvent, Finish>;
 
 }  // namespace skep::coordinator

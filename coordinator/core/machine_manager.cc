@@ -7,6 +7,7 @@
 #include "common/explanation.h"
 #include "common/strings.h"
 #include "coordinator/checks/targets.h"
+#include "coordinator/core/ssh_access.h"
 #include "coordinator/model/roster.h"
 #include "coordinator/policy/node_number.h"
 #include "coordinator/policy/pause.h"
@@ -29,6 +30,15 @@ std::string approval_for(const PolicyInput& input, const NodeId& machine) {
   const Operation* operation = current_operation(input.state);
   if (operation == nullptr || !operation->approved_orders.contains(machine)) return "";
   return operation->approved_orders.at(machine);
+}
+
+CredentialVersion coordinator_key_version(const ClusterState& state) {
+  constexpr Credential kKind = Credential::CoordinatorKey;
+  return {kKind, credential_state(state.facts, kKind).version};
+}
+
+bool is_enrollment_due(const ClusterState& state, const NodeId& node) {
+  return state.has(fact::kEnrollmentDue.of(node)) && has_agent(state, node);
 }
 
 }  // namespace
@@ -68,11 +78,18 @@ Result<void> MachineManager::on_prepared(const EnvironmentPrepared& event) {
   if (run_.may_write() && !known) run_.save(Put{facts});
   for (const NodeConfig& node : run_.config().nodes) {
     const std::string& key = run_.state().get(fact::kAgentKey.of(node.name));
-    if (!key.empty()) run_.emit(AuthorizeAgent{node.name, key});
+    if (!key.empty() && !is_enrollment_due(run_.state(), node.name))
+      run_.emit(AuthorizeAgent{node.name, key});
   }
-  run_.emit(Listen{run_.uses_relay() ? kRelayedAddress : environment.listen,
-                   static_cast<std::uint16_t>(run_.state().get(fact::kListenPort))});
+  listen();
   return {};
+}
+
+void MachineManager::listen() {
+  listening_key_ = coordinator_key_version(run_.state());
+  run_.emit(Listen{run_.uses_relay() ? kRelayedAddress : run_.environment().listen,
+                   static_cast<std::uint16_t>(run_.state().get(fact::kListenPort)),
+                   listening_key_});
 }
 
 Result<void> MachineManager::on_listening(const Listening& event) {
@@ -184,10 +201,14 @@ void MachineManager::on_destroyed(const MachineDestroyed& event) {
 void MachineManager::on_ssh_checked(const SshChecked& event) {
   NodeState* node = run_.fleet().find(event.node);
   if (node == nullptr) return;
+  if (node->ssh_access.calls.busy)
+    return on_ssh_access_checked(*node, event.result, run_.now().tick);
   node->calls.busy = false;
   if (!event.result) {
     const Error& error = event.result.error();
     if (error.code == Code::Refused) return run_.refuse(*node, error);
+    // The agent has connected meanwhile. No further check would ever clear a recorded failure.
+    if (node->phase == Phase::Online) return;
     std::string message = "ssh: " + one_line(error);
     // SSH is retried every few seconds, so log only a new error.
     if (node->calls.message != message)
@@ -228,6 +249,7 @@ void MachineManager::on_installed(const AgentInstalled& event) {
   mark_call_succeeded(node->calls);
   std::vector<Entry> entries{Put{{{fact::kAgentKey.of(node->name), enrolled.agent_key},
                                   {fact::kUninstalled.of(node->name), kUnset},
+                                  {fact::kEnrollmentDue.of(node->name), kUnset},
                                   {fact::kHostKey.of(node->name), enrolled.host_key},
                                   roster_update(config_of(*node))}}};
   if (const Intent* open = run_.state().open(IntentKind::Install, node->name)) {
@@ -250,16 +272,35 @@ void MachineManager::start_due_calls(const std::optional<operations::MachineEffe
     described_roster_ = run_.roster_revision();
     run_.emit(DescribeMachines{run_.config().nodes});
   }
-  const bool provisions = effect && effect->kind == operations::MachineEffect::Kind::Provision;
-  if (effect && !provisions) start_destruction(*effect);
+  using Kind = operations::MachineEffect::Kind;
+  const bool provisions = effect && effect->kind == Kind::Provision;
+  if (effect && effect->kind == Kind::Destroy) start_destruction(*effect);
+  check_ssh_access(run_, effect && effect->kind == Kind::CheckSsh);
+  if (!run_.listening() || !run_.may_write() || run_.awaits_material()) return;
+  follow_key_rotation();
   const bool brings_up = run_.request().brings_up();
-  if (!run_.listening() || (!brings_up && !provisions)) return;
   if (brings_up) upgrade_agents();
   for (const DueCall& call : due_calls(run_.fleet(), run_.now().tick)) {
     const bool wanted = (provisions && effect->node == call.node) ||
                         (brings_up && may_bring_up(run_.policy_input(), call));
-    if (wanted && !is_paused(run_.state(), call.node)) start_call(call);
+    // Even a paused node needs the new keys, or it could never be resumed.
+    const bool locked_out =
+        call.kind != CallKind::Order && is_enrollment_due(run_.state(), call.node);
+    if (locked_out || (wanted && !is_paused(run_.state(), call.node))) start_call(call);
   }
+}
+
+/// Revokes the keys that operations/steps/agent_keys.cc has retired. That leaves the nodes
+/// Reachable, so their agents are installed again.
+void MachineManager::follow_key_rotation() {
+  const bool new_key = listening_key_ != coordinator_key_version(run_.state());
+  for (NodeState& node : run_.fleet().nodes) {
+    const bool affected = is_enrollment_due(run_.state(), node.name) && node.machine &&
+                          find_transition(node.phase, PhaseEvent::KeysReplaced) != nullptr;
+    if (new_key || affected) run_.emit(ForgetMachine{node.name});
+    if (affected) run_.transition(node, PhaseEvent::KeysReplaced);
+  }
+  if (new_key) listen();
 }
 
 /// Reinstalls agents whose build differs from this program's, at most once per run.
@@ -314,8 +355,10 @@ void MachineManager::start_call(const DueCall& call) {
       .endpoint = run_.uses_relay() ? kRelayEndpoint
                                     : "tcp://" + run_.environment().dial + ":" +
                                           std::to_string(run_.state().get(fact::kListenPort)),
-      .coordinator_key = coordinator_key_,
-      .private_address = machine.private_address};
+      .coordinator_key = run_.keyring().get(listening_key_).public_part,
+      .private_address = machine.private_address,
+      .term = run_.state().get(fact::kTerm),
+      .credential_revision = credential_revision(run_.state().facts)};
   if (enrollment.private_address.empty()) {
     enrollment.private_address = run_.state().get(fact::kPrivateAddress.of(node.name));
   }

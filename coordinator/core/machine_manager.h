@@ -16,10 +16,8 @@ namespace skep::coordinator {
 
 class MachineManager {
  public:
-  /// `run` must outlive this object. `coordinator_key` is the public CURVE key (Z85) that newly
-  /// installed agents will trust.
-  MachineManager(RunState& run, std::string coordinator_key)
-      : run_(run), coordinator_key_(std::move(coordinator_key)) {}
+  /// `run` must outlive this object.
+  explicit MachineManager(RunState& run) : run_(run) {}
 
   /// Handlers for events that concern all nodes. An error ends the run (the current command).
   Result<void> on_started();
@@ -35,13 +33,16 @@ class MachineManager {
   void on_installed(const AgentInstalled& event);
 
   /// Emits the calls that are due. Each node has at most one call in flight.
-  /// `effect` is what the current operation needs. Without one, only `up` and `recover` make calls.
+  /// `effect` is what the current operation needs. Without one, only `up` and `recover` make calls,
+  /// except to enroll an agent that has fact::kEnrollmentDue.
   void start_due_calls(const std::optional<operations::MachineEffect>& effect);
 
   /// Returns the number of machines started and agents installed in this run.
   std::uint32_t changes() const { return changes_; }
 
  private:
+  void listen();
+  void follow_key_rotation();
   void upgrade_agents();
   void start_call(const DueCall& call);
   void start_order(const NodeState& node);
@@ -49,7 +50,7 @@ class MachineManager {
   const NodeConfig& config_of(const NodeState& node) const;
 
   RunState& run_;
-  std::string coordinator_key_;
+  CredentialVersion listening_key_;     // That of the last Listen effect.
   bool describing_ = false;             // A DescribeMachines effect is in flight.
   std::optional<Tick> described_at_;    // When the provider last finished listing machines.
   std::uint64_t described_roster_ = 0;  // The RunState::roster_revision() of the latest listing.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/explanation.h"
+#include "coordinator/core/signing.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/report.h"
 #include "coordinator/model/serving.h"
@@ -123,7 +124,10 @@ NodeProgress node_progress(const PolicyInput& input, const NodeState& node) {
   if (!is_tearing_down(input) && node.phase == Phase::Online && node.sent) {
     const std::string& uuid = input.state.get(fact::kStateUuid);
     const bool serving = describe_not_serving(node, membership(input.fleet, uuid), uuid).empty();
-    if (stage == Stage::Serving && serving) return {.state = ProgressState::Done};
+    if (stage == Stage::Serving && serving) {
+      const bool loading = is_loading_certificates(node, now);
+      return {.state = loading ? ProgressState::Progressing : ProgressState::Done};
+    }
     const Stage target = target_stage(input);
     if (target < Stage::Serving && stage >= target) return {.state = ProgressState::Done};
     if (is_about_to_use_permit(input, node)) return {.state = ProgressState::Progressing};

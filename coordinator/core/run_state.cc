@@ -6,6 +6,7 @@
 #include "common/explanation.h"
 #include "coordinator/model/roster.h"
 #include "coordinator/policy/node_number.h"
+#include "coordinator/policy/security_settings.h"
 
 namespace skep::coordinator {
 namespace {
@@ -49,14 +50,16 @@ bool forgets_machine(const std::vector<Entry>& entries, const NodeId& machine) {
 
 }  // namespace
 
-RunState::RunState(Config config, Request request, ClusterState state, Now now)
+RunState::RunState(Config config, Request request, ClusterState state, Now now, Keyring keyring)
     : parsed_config_(std::move(config)),
       config_(ordered_roster(parsed_config_, state)),
       request_(std::move(request)),
       state_(std::move(state)),
       fleet_(make_fleet(config_, now.tick)),
       started_at_(now),
-      now_(now) {
+      now_(now),
+      keyring_(std::move(keyring)) {
+  parsed_config_.security = config_.security = effective_security(config_.security, state_.facts);
   update_server_roles();
 }
 
@@ -69,11 +72,33 @@ PolicyInput RunState::policy_input() const {
   return {.config = config_, .request = request_, .state = state_, .fleet = fleet_, .now = now_};
 }
 
+void RunState::request_material(Action effect) {
+  ++awaited_material_;
+  emit(std::move(effect));
+}
+
+void RunState::on_material_stored(const MaterialStored& event) {
+  --awaited_material_;
+  ++revision_;
+  keyring_.entries[event.id] = event.material;
+  invalidate_health();
+}
+
 void RunState::save(std::vector<Entry> entries) {
   ++revision_;
+  const std::vector<CredentialVersion> before = required_material(state_.facts);
   for (const Entry& entry : entries) state_.apply(entry);
   update_server_roles();
+  const std::vector<CredentialVersion> after = required_material(state_.facts);
+  for (const CredentialVersion id : after) {
+    if (std::ranges::count(before, id) == 0) request_material(CreateMaterial{id});
+  }
   emit(Save{std::move(entries)});
+  for (const CredentialVersion id : before) {
+    if (std::ranges::count(after, id) > 0) continue;
+    keyring_.entries.erase(id);
+    emit(DeleteMaterial{id});
+  }
 }
 
 void RunState::save_and_update_roster(std::vector<Entry> entries) {

@@ -16,7 +16,7 @@ namespace skep::coordinator {
 class RunState {
  public:
   /// `state` is the content of the ledger (the coordinator's database) at the start time `now`.
-  RunState(Config config, Request request, ClusterState state, Now now);
+  RunState(Config config, Request request, ClusterState state, Now now, Keyring keyring = {});
 
   /// Returns skep.yaml with the roster (model/roster.h) as its nodes, in node order.
   const Config& config() const { return config_; }
@@ -44,13 +44,21 @@ class RunState {
   /// Returns true once the socket for agents is bound.
   bool listening() const { return listening_; }
   void set_listening() { listening_ = true; }
-  /// Returns a counter that increases whenever state() or environment() changes.
+  /// Returns a counter that increases whenever state(), environment() or keyring() changes.
   std::uint64_t revision() const { return revision_; }
+
+  /// Returns the material that state() refers to. It is incomplete while awaits_material().
+  const Keyring& keyring() const { return keyring_; }
+  bool awaits_material() const { return awaited_material_ > 0; }
+  /// Queues an effect that is answered by MaterialStored.
+  void request_material(Action effect);
+  void on_material_stored(const MaterialStored& event);
 
   /// Queues an effect. Effects are executed in the order in which they were queued.
   void emit(Action effect) { effects_.push_back(std::move(effect)); }
   std::vector<Action> take_effects() { return std::exchange(effects_, {}); }
-  /// Applies `entries` to state() and queues one atomic ledger write for them.
+  /// Applies `entries` to state() and queues one atomic ledger write for them. Material for a new
+  /// version of a credential is created before that write, and retired material is deleted after.
   void save(std::vector<Entry> entries);
   void save(Entry entry) { save(std::vector{std::move(entry)}); }
   /// Like save(), for entries that may add or remove machines. This invalidates all references
@@ -87,6 +95,8 @@ class RunState {
   Fleet fleet_;
   Now started_at_;
   Now now_;
+  Keyring keyring_;
+  std::size_t awaited_material_ = 0;
   ProviderEnvironment environment_;
   bool listening_ = false;
   bool health_invalid_ = true;

@@ -5,10 +5,13 @@
 #include <vector>
 
 #include "common/time.h"
+#include "coordinator/core/signing.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/revocation.h"
+#include "coordinator/policy/rotation.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -28,12 +31,13 @@ constexpr int kMaxPlanSteps = 32;
 
 /// Returns true after a Hello, while the spec is unacknowledged, or if an unfinished node is idle.
 /// The agent responds with reports from all reconcilers, which replaces any that were lost.
-bool needs_resend(const NodeState& node, Tick now) {
+bool needs_resend(const ClusterState& state, const NodeState& node, Tick now) {
   if (!node.sent_at) return true;
   if (node.acked_generation < node.assign.generation) {
     return now - *node.sent_at > (node.refused ? kRefusedResendInterval : kResendInterval);
   }
   if (now - std::max(*node.sent_at, node.last_progress) <= kIdleResendInterval) return false;
+  if (is_rotating(state) || has_exposed_tokens(state)) return true;
   return node.sent->down ? !is_torn_down(node)
                          : verified_stage(node, true) != protocol::Stage::Serving;
 }
@@ -43,7 +47,8 @@ bool needs_resend(const NodeState& node, Tick now) {
 void SpecPublisher::publish() {
   if (!run_.listening() || !may_publish()) return;
   record_decisions();
-  send_specs();
+  renew_due_authorities(run_);
+  if (!run_.awaits_material()) send_specs();
 }
 
 /// Monitoring maintains a bootstrapped cluster. It leaves an interrupted bring-up or teardown to
@@ -88,8 +93,8 @@ void SpecPublisher::record_decisions() {
 
 const protocol::NodeSpec& SpecPublisher::common_spec() {
   if (common_revision_ != run_.revision()) {
-    inputs_.provider = run_.environment();
-    common_ = build_common_spec(run_.policy_input(), inputs_);
+    common_ = build_common_spec(run_.policy_input(),
+                                {.provider = run_.environment(), .keyring = run_.keyring()});
     common_revision_ = run_.revision();
   }
   return common_;
@@ -108,7 +113,7 @@ void SpecPublisher::send_specs() {
       stop_order(run_.policy_input(), run_.started_at().tick).step == StopStep::AwaitReports)
     return;
   for (NodeState& node : run_.fleet().nodes) {
-    if (node.phase != Phase::Online || !node.hello || node.signing || teardown_finished) continue;
+    if (node.phase != Phase::Online || !node.hello || teardown_finished) continue;
     // A bootstrap order could reach both machines.
     if (may_be_cloned(node, run_.now().tick)) continue;
     if (node.refused && node.sent && node.acked_generation >= node.assign.generation) {
@@ -118,10 +123,7 @@ void SpecPublisher::send_specs() {
     const bool named =
         std::ranges::find(run_.request().pause, node.name) != run_.request().pause.end();
     if (run_.request().kind == RunKind::Pause && !named) continue;
-    if (!run_.state().has(fact::kCertificate.of(node.name)) &&
-        !node.hello->certificate_request.empty()) {
-      continue;
-    }
+    if (sign_due_certificates(run_, node)) continue;
     const auto desired = [&] {
       return down ? coordinator::build_teardown_spec(run_.policy_input(), common_spec(), node,
                                                      run_.started_at().tick)
@@ -131,7 +133,7 @@ void SpecPublisher::send_specs() {
         node.sent && node.assign.permit != permit_for(run_.state(), node.name);
     if (!node.sent || permit_differs || !is_equivalent_spec(*node.sent, desired())) {
       due.push_back({&node, desired()});
-    } else if (needs_resend(node, run_.now().tick)) {
+    } else if (needs_resend(run_.state(), node, run_.now().tick)) {
       // An agent that acknowledged this spec has already started its probes.
       node.assign.reconcile_now =
           node.assign.reconcile_now && node.acked_generation < node.assign.generation;

@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <utility>
 
 #include "coordinator/core/run_state.h"
 #include "coordinator/policy/spec_builder.h"
@@ -15,9 +14,8 @@ namespace skep::coordinator {
 
 class SpecPublisher {
  public:
-  /// `run` must outlive this object. `inputs` holds the credentials that go into every spec; its
-  /// environment is taken from `run`.
-  SpecPublisher(RunState& run, SpecEnvironment inputs) : run_(run), inputs_(std::move(inputs)) {}
+  /// `run` must outlive this object.
+  explicit SpecPublisher(RunState& run) : run_(run) {}
 
   /// Records all pending decisions, then sends the specs that changed or are unacknowledged. Does
   /// nothing before the coordinator listens, or if this run must not instruct agents.
@@ -31,7 +29,6 @@ class SpecPublisher {
   void send_spec(NodeState& node, protocol::NodeSpec spec);
 
   RunState& run_;
-  SpecEnvironment inputs_;
   /// A cache of the part of the spec that is the same for all nodes.
   protocol::NodeSpec common_;
   /// The RunState::revision() from which `common_` was built.

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "coordinator/health/data.h"
+#include "coordinator/health/expiry.h"
 #include "coordinator/health/host.h"
 #include "coordinator/health/member.h"
 #include "coordinator/health/proxy.h"
+#include "coordinator/health/rotation.h"
 #include "coordinator/health/usability.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/pause.h"
@@ -83,6 +85,13 @@ void check_operation(const PolicyInput& input, Conditions& conditions) {
   }
 }
 
+/// All agents are disconnected meanwhile, so their silence says nothing about the quorums.
+bool are_agents_getting_keys(const ClusterState& state) {
+  const Operation* operation = current_operation(state);
+  return operation != nullptr && operation->state == OperationState::Running &&
+         operation->steps[operation->current].kind == StepKind::ReplaceAgentKeys;
+}
+
 Severity severity_after(const Condition& condition, Duration duration) {
   if (condition.critical_after && duration >= *condition.critical_after) return Severity::Critical;
   if (condition.warning_after && duration >= *condition.warning_after) return Severity::Warning;
@@ -117,7 +126,7 @@ void HealthMonitor::restore_latched(const ClusterState& state, Tick now) {
   }
 }
 
-std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
+std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const Keyring& keyring) {
   const ExpectedMembers expected = expected_members(input);
   const Membership members = membership(input.fleet, expected.state_uuid);
   const Tick now = input.now.tick;
@@ -129,6 +138,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
     if (torn_down || input.state.has(fact::kHasLeft.of(node.name))) continue;
     check_set_aside_data(node, conditions);
     check_data_report(node, input.state, conditions);
+    check_certificate_expiry(input, node, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.info(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
       continue;
@@ -138,7 +148,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
       check_docker_in_maintenance(node, conditions);
       continue;
     }
-    check_host_health(node, trend, input.state, input.now, conditions);
+    check_host_health(node, trend, input.now, conditions);
     if (expected.members == 0 || !is_member(input.state, node)) continue;
     check_reporting(node, conditions);
     check_usability(input.fleet, node, now, conditions);
@@ -150,10 +160,14 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
   if (!torn_down) {
     if (expected.members > 0) consistency_.evaluate(input.fleet, expected, conditions);
     catalog_.evaluate(input, expected.paused, conditions);
-    quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
+    if (!are_agents_getting_keys(input.state))
+      quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
     if (expected.members > 0) check_writer(input.fleet, now, conditions);
     check_outage(input, conditions);
+    check_supplied_certificate(input, conditions);
+    check_authorities(input, keyring, conditions);
     check_operation(input, conditions);
+    check_rotations(input.state, conditions);
   }
 
   restore_latched(input.state, now);

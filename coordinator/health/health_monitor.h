@@ -16,6 +16,7 @@
 #include "coordinator/health/trend.h"
 #include "coordinator/model/condition.h"
 #include "coordinator/model/fleet.h"
+#include "coordinator/model/keyring.h"
 #include "coordinator/model/policy_input.h"
 #include "coordinator/model/verdict.h"
 
@@ -36,7 +37,7 @@ class HealthMonitor {
   /// Runs the checks and returns the conditions that have just become critical or latched. A
   /// condition that is no longer found is cleared, unless it is latched. Call about once a second,
   /// and whenever a node changes state.
-  std::vector<Condition> evaluate(const PolicyInput& input);
+  std::vector<Condition> evaluate(const PolicyInput& input, const Keyring& keyring = {});
 
   /// Returns the node's conditions as of the last evaluate().
   Verdict node_health(const NodeState& node, Tick now) const;

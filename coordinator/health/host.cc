@@ -8,7 +8,6 @@
 
 #include "common/explanation.h"
 #include "common/time.h"
-#include "coordinator/config/limits.h"
 #include "coordinator/model/limits.h"
 
 namespace skep::coordinator {
@@ -26,7 +25,6 @@ constexpr Duration kCriticalClockOffset{5'000};
 constexpr Duration kClockSkewGrace{30'000};
 /// The agent checks only every few minutes, and the first sync after a boot takes minutes too.
 constexpr Duration kUnsynchronizedWarnAfter{15 * 60'000};
-constexpr Duration kCertificateCritical{std::chrono::hours(24 * 7)};
 /// Docker is probed every 30 s. One missed probe may be just a restart.
 constexpr Duration kDockerWarnAfter{35'000};
 constexpr Duration kDockerCriticalAfter{65'000};
@@ -80,7 +78,11 @@ void check_reconciler_warnings(const NodeState& node, Conditions& conditions) {
     const protocol::Report& report = reconciler.report;
     if (report.state != protocol::ReconcilerState::Ready || report.reason == Reason::None) continue;
     if (report.reason == Reason::DriftNotRepaired) continue;  // Reported as DriftDetected.
-    conditions.warn(report.reason, report.message).explanation = report.explanation;
+    if (report.reason == Reason::AwaitingCertificate || report.reason == Reason::SwarmCaRotating) {
+      conditions.info(report.reason, report.message);
+    } else {
+      conditions.warn(report.reason, report.message).explanation = report.explanation;
+    }
   }
 }
 
@@ -105,28 +107,9 @@ void check_time_sync(const NodeState& node, Conditions& conditions) {
                   kUnsynchronizedWarnAfter);
 }
 
-void check_certificate(const NodeState& node, const ClusterState& state, Now now,
-                       Conditions& conditions) {
-  const auto expires_at = state.find(fact::kCertificateExpiry.of(node.name));
-  if (!expires_at) return;
-  const Duration left = *expires_at - now.utc;
-  if (left > kCertificateExpiryWarning) return;
-  const std::string date = format_rfc3339(*expires_at).substr(0, 10);
-  const std::string message = (left <= Duration{0} ? "the node's certificate expired on "
-                                                   : "the node's certificate expires on ") +
-                              date + ". Run `skep up` to renew it";
-  if (left <= kCertificateCritical) {
-    conditions.critical(Reason::CertificateExpiring, message);
-  } else {
-    conditions.warn(Reason::CertificateExpiring, message);
-  }
-}
-
 }  // namespace
 
-void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state,
-                       Now now, Conditions& conditions) {
-  check_certificate(node, state, now, conditions);
+void check_host_health(const NodeState& node, const Trend& trend, Now now, Conditions& conditions) {
   if (node.refused) conditions.critical(Reason::OperatorRequired, one_line(*node.refused));
   // The phase may have moved on from Lost, if the provider has since reported on the machine.
   const bool silent = node.last_seen && now.tick - *node.last_seen > kAgentSilenceTimeout;

@@ -1,11 +1,10 @@
-// Health checks for everything on a node except the database: agent, Docker, volumes, clock,
-// certificate and drift (changes that moved the machine away from its desired state).
+// Health checks for everything on a node except the database: agent, Docker, volumes, clock and
+// drift (changes that moved the machine away from its desired state).
 
 #pragma once
 
 #include "common/time.h"
 #include "coordinator/health/trend.h"
-#include "coordinator/model/cluster_state.h"
 #include "coordinator/model/condition.h"
 #include "coordinator/model/fleet.h"
 
@@ -16,7 +15,6 @@ namespace skep::coordinator {
 inline constexpr Duration kMaxClockOffset{500};
 
 /// Adds the conditions that currently apply to `node`. Ignores the samples of a silent agent.
-void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state,
-                       Now now, Conditions& conditions);
+void check_host_health(const NodeState& node, const Trend& trend, Now now, Conditions& conditions);
 
 }  // namespace skep::coordinator

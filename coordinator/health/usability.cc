@@ -67,10 +67,10 @@ std::optional<UsabilityFault> usability_fault(const NodeId& node, Usability usab
       return {{Reason::MemberRejectsQueries,
                "MariaDB rejects queries",
                {.cause = "The member is in the cluster, but answers ordinary accounts with errors. "
-                         "wsrep_reject_queries, require_secure_transport or a failing init_connect "
-                         "has that effect. Reset the one that the evidence points to.",
+                         "wsrep_reject_queries, a failing init_connect or a wrong certificate "
+                         "has that effect. Correct the one that the evidence points to.",
                 .fix = {sql_remedy(node, "SET GLOBAL wsrep_reject_queries = NONE"),
-                        sql_remedy(node, "SET GLOBAL require_secure_transport = OFF"),
+                        "skep up  # installs the current certificate",
                         sql_remedy(node, "SET GLOBAL init_connect = DEFAULT") +
                             "  # and correct it in skep.yaml, if it is set there",
                         "skep restart " + node.value + "  # if that does not help"}}}};
@@ -161,11 +161,14 @@ void check_usability(const Fleet& fleet, const NodeState& node, Tick now, Condit
                 "the agent cannot use the routing tables, so the writer may not fail over")
       .explanation = {
       .cause =
-          "The tables skep.writer and skep.reachability are locked or were altered, or the "
-          "account skep_monitor cannot log in.",
+          "The routing tables in the database skep are locked or were altered, or the "
+          "account skep_monitor cannot log in, or the member's certificate does not work.",
       .evidence = {report->store_error},
-      .fix = {sql_remedy(node.name, "DROP TABLE IF EXISTS skep.writer, skep.reachability") +
-              "  # Skep recreates the tables and the account"}};
+      .fix = {sql_remedy(node.name,
+                         "DROP TABLE IF EXISTS skep.writer, skep.reachability, "
+                         "skep.monitor_account") +
+                  "  # Skep recreates the tables and the account",
+              "If the evidence names TLS or a certificate, correct client.tls and run `skep up`."}};
 }
 
 void check_writer(const Fleet& fleet, Tick now, Conditions& conditions) {

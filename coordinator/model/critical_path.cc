@@ -22,6 +22,7 @@ struct ReconcilerActivity {
 
 constexpr std::array kReconcilerActivities{
     ReconcilerActivity{protocol::reconciler::kIdentity, Activity::Identity},
+    ReconcilerActivity{protocol::reconciler::kUsers, Activity::Identity},
     ReconcilerActivity{protocol::reconciler::kTime, Activity::Identity},
     ReconcilerActivity{protocol::reconciler::kPackages, Activity::Packages},
     ReconcilerActivity{protocol::reconciler::kPartition, Activity::Disk},
@@ -31,6 +32,7 @@ constexpr std::array kReconcilerActivities{
     ReconcilerActivity{protocol::reconciler::kGrowth, Activity::Disk},
     ReconcilerActivity{protocol::reconciler::kResolv, Activity::Docker},
     ReconcilerActivity{protocol::reconciler::kFirewall, Activity::Docker},
+    ReconcilerActivity{protocol::reconciler::kCertificates, Activity::Docker},
     ReconcilerActivity{protocol::reconciler::kEngine, Activity::Docker},
     ReconcilerActivity{protocol::reconciler::kImages, Activity::Images},
     ReconcilerActivity{protocol::reconciler::kPosition, Activity::Position},

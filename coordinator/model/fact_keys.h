@@ -14,6 +14,7 @@
 
 #include "common/ids.h"
 #include "common/time.h"
+#include "coordinator/model/credential.h"
 #include "coordinator/model/operation.h"
 #include "protocol/findings.h"
 #include "protocol/node_spec.h"
@@ -72,12 +73,12 @@ struct JsonObject {
   bool operator==(const JsonObject&) const = default;
 };
 
-using FactValue = std::variant<bool, std::uint64_t, Seqno, std::string, ClusterId, InstanceId,
-                               NodeId, Utc, Duration, DownState, Exclusion, QuorumRecoveryRequest,
-                               std::vector<QuorumRecoveryRequest>, JsonObject, protocol::Position,
-                               protocol::SavedView, protocol::QuorumRecovery, protocol::Stage,
-                               std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>,
-                               Maintenance, protocol::TaskSpec, protocol::ServerSettings>;
+using FactValue = std::variant<
+    bool, std::uint64_t, Seqno, std::string, ClusterId, InstanceId, NodeId, Utc, Duration,
+    DownState, Exclusion, QuorumRecoveryRequest, std::vector<QuorumRecoveryRequest>, JsonObject,
+    protocol::Position, protocol::SavedView, protocol::QuorumRecovery, protocol::Stage,
+    std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>, Maintenance,
+    protocol::TaskSpec, protocol::ServerSettings, CredentialState, std::vector<IssuedCertificate>>;
 
 enum class FactScope : std::uint8_t { Cluster, Node, Named };
 

@@ -96,6 +96,20 @@ struct DeliveryState {
   std::optional<Error> error;      // Set while attempts are failing.
 };
 
+/// Tracks the test of SSH that an operation asks for while the agent is online.
+struct SshAccess {
+  CallState calls;
+  std::optional<Result<void>> result;  // Of the latest attempt.
+};
+
+/// Tracks the signing of a node's certificates (core/signing.h).
+struct SigningState {
+  bool busy = false;
+  std::optional<Tick> renewed_at;  // When this run last replaced one of them.
+  std::optional<Error> error;      // Set while attempts are failing.
+  Tick retry_at;
+};
+
 struct NodeState {
   NodeId name;
   bool arbitrator = false;  // The node's role is NodeRole::Arbitrator.
@@ -121,6 +135,7 @@ struct NodeState {
   std::uint32_t failed_installs = 0;
   CallState calls;
   DeliveryState delivery;
+  SshAccess ssh_access;
   /// A problem that only the operator can fix. For an online node, the agent has rejected its spec.
   std::optional<Error> refused;
 
@@ -175,10 +190,7 @@ struct NodeState {
   Generation teardown_generation = 0;
   /// How often the agent has rejected the current spec.
   std::uint32_t refusals = 0;
-  /// The TLS certificate for the node's Docker Engine is being signed.
-  bool signing = false;
-  /// A renewal of the Docker Engine's certificate has been attempted.
-  bool renewed_certificate = false;
+  SigningState signing;
 
   /// Returns the reconciler's status, or null if it has not reported.
   const ReconcilerStatus* reconciler(std::string_view reconciler_name) const;

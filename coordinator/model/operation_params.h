@@ -128,6 +128,35 @@ void fields(protocol::Is<RotatePasswordParams> auto& m, auto&& f) {
   f("version", m.version);
 }
 
+/// The argument of `skep rotate`. All includes every other scope except ClientCa.
+enum class RotationScope : std::uint8_t {
+  Certificates,
+  Ca,
+  Gossip,
+  Swarm,
+  AgentKeys,
+  Passwords,
+  All,
+  ClientCa,
+};
+
+constexpr protocol::EnumNames<8> enum_names(RotationScope) {
+  return {"certificates", "ca", "gossip", "swarm", "agent-keys", "passwords", "all", "client-ca"};
+}
+
+/// Replaces credentials that the cluster itself uses.
+struct RotateParams {
+  static constexpr std::string_view kName = "rotate";
+  RotationScope scope = RotationScope::All;
+  bool finish = false;  // ClientCa: the applications trust the new CA, so the members may use it.
+  bool operator==(const RotateParams&) const = default;
+};
+
+void fields(protocol::Is<RotateParams> auto& m, auto&& f) {
+  f("scope", m.scope);
+  f("finish", m.finish);
+}
+
 /// Makes another member the writer.
 struct SwitchoverParams {
   static constexpr std::string_view kName = "switchover";
@@ -139,8 +168,8 @@ void fields(protocol::Is<SwitchoverParams> auto& m, auto&& f) {
   f("node", m.node);
 }
 
-using OperationParams =
-    std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams, UpgradeParams,
-                 GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams>;
+using OperationParams = std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams,
+                                     UpgradeParams, GiveDiskParams, SwitchoverParams,
+                                     RotatePasswordParams, ResyncParams, RotateParams>;
 
 }  // namespace skep::coordinator

@@ -11,9 +11,9 @@ std::string_view to_string(Phase phase) {
 }
 
 std::string_view to_string(PhaseEvent event) {
-  static constexpr std::array<std::string_view, 9> kNames{
+  static constexpr std::array<std::string_view, 10> kNames{
       "machine off", "machine on", "enrolled machine on", "ssh connected", "installed",
-      "hello",       "silence",    "agent outdated",      "refusal"};
+      "hello",       "silence",    "agent outdated",      "keys replaced", "refusal"};
   return kNames.at(static_cast<std::size_t>(event));
 }
 

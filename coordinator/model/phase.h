@@ -33,6 +33,7 @@ enum class PhaseEvent : std::uint8_t {
   Hello,              // The agent sent a Hello.
   Silence,            // The agent sent nothing within the timeout.
   AgentOutdated,      // The agent's build differs from the one we would install.
+  KeysReplaced,       // The coordinator has a key that the agent does not know yet.
   Refusal,            // A call or the agent reported a problem that needs the operator.
 };
 
@@ -70,13 +71,16 @@ inline constexpr std::array kRows{
     PhaseTransition{Enrolled,  MachineOff,        Absent,    "the machine was powered off"},
     PhaseTransition{Enrolled,  Silence,           Booting,   "the agent has not connected"},
     PhaseTransition{Enrolled,  Hello,             Online,    "the agent is online"},
+    PhaseTransition{Enrolled,  KeysReplaced,      Reachable, "the agent is getting new keys"},
     PhaseTransition{Enrolled,  Refusal,           Refused,   "operator action is required"},
     PhaseTransition{Online,    AgentOutdated,     Reachable, "the agent needs an upgrade"},
     PhaseTransition{Online,    Silence,           Lost,      "the agent is not responding"},
+    PhaseTransition{Online,    KeysReplaced,      Reachable, "the agent is getting new keys"},
     PhaseTransition{Online,    Refusal,           Refused,   "operator action is required"},
     PhaseTransition{Lost,      MachineOff,        Absent,    "the machine was powered off"},
     PhaseTransition{Lost,      EnrolledMachineOn, Enrolled,  "waiting for the agent to connect"},
     PhaseTransition{Lost,      Hello,             Online,    "the agent is back online"},
+    PhaseTransition{Lost,      KeysReplaced,      Reachable, "the agent is getting new keys"},
     PhaseTransition{Lost,      Refusal,           Refused,   "operator action is required"},
 };
 // clang-format on

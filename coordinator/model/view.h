@@ -17,6 +17,7 @@
 #include "coordinator/config/config.h"
 #include "coordinator/config/provider_capabilities.h"
 #include "coordinator/model/ledger.h"
+#include "coordinator/model/security_view.h"
 #include "coordinator/model/verdict.h"
 #include "protocol/messages.h"
 
@@ -207,6 +208,7 @@ struct View {
   /// MariaDB's rolled-out settings, if the cluster has data. They may contain credentials.
   std::optional<protocol::ServerSettings> server_settings;
   AccountsView accounts{};
+  SecurityView security{};
   /// What `skep up` would do now.
   std::vector<PlanLine> plan;
   /// How many checks of their machines the reconcilers of all nodes have reported.

@@ -160,6 +160,21 @@ void fields(M& m, F&& f) {
   f("notes", m.notes);
 }
 
+template <protocol::Is<CertificateView> M, typename F>
+void fields(M& m, F&& f) {
+  f("domain", m.domain);
+  f("node", m.node);
+  f("expires_at_ms", m.expires_at);
+}
+
+template <protocol::Is<SecurityView> M, typename F>
+void fields(M& m, F&& f) {
+  f("tls", m.tls);
+  f("consul_acls", m.consul_acls);
+  f("certificates", m.certificates);
+  f("authorities", m.authorities);
+}
+
 template <protocol::Is<View> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
@@ -181,6 +196,7 @@ void fields(M& m, F&& f) {
   f("followed_operation", m.followed_operation);
   f("server_settings", m.server_settings);
   f("accounts", m.accounts);
+  f("security", m.security);
   f("plan", m.plan);
   f("observations", m.observations);
   f("oldest_observation_ms", m.oldest_observation);

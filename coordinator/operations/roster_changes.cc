@@ -7,6 +7,7 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/policy/node_number.h"
+#include "coordinator/policy/revocation.h"
 
 namespace skep::coordinator::operations {
 namespace {
@@ -104,8 +105,11 @@ std::vector<Entry> forget_machine(const PolicyInput& input, const Operation& ope
   const auto* replace = std::get_if<ReplaceParams>(&operation.params);
 
   FactUpdates facts = unset_machine_facts(input.state, node.name);
-  if (!is_unused_machine(input.state, node.name))
+  if (!is_unused_machine(input.state, node.name)) {
     facts.add(announce_removal(input.state, node.name));
+    facts.add(mark_tokens_exposed(input.state));
+    facts.set(fact::kJoinTokenVersion, input.state.get(fact::kJoinTokenVersion) + 1);
+  }
   if (input.fleet.find(successor) != nullptr && !is_retiring(input.state, successor)) {
     facts.set(current, successor);
   } else if (old.listing == Listing::Deleted && input.state.get(current) == node.name) {

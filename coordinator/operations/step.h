@@ -28,6 +28,7 @@ struct MachineEffect {
   enum class Kind : std::uint8_t {
     Provision,  // Create or start the machine, and install its agent.
     Destroy,
+    CheckSsh,  // Fill in NodeState::ssh_access of all machines.
   };
   Kind kind{};
   NodeId node{};

@@ -16,6 +16,13 @@ constexpr const char* kDefaultBinaryLog = "mysql-bin";
 /// Seven days. MariaDB would keep the binary log until the volume is full.
 constexpr const char* kBinaryLogRetentionSeconds = "604800";
 
+bool lists_only_current_tls(const std::string& versions) {
+  const auto is_current = [](const std::string& version) {
+    return version == "tlsv1.2" || version == "tlsv1.3";
+  };
+  return !versions.empty() && std::ranges::all_of(split(to_lower(versions), ','), is_current);
+}
+
 class Resolver {
  public:
   explicit Resolver(const RelatedKeys& keys) : keys_(keys) {}
@@ -87,6 +94,9 @@ class Resolver {
       } else if (option.name == "enforce_storage_engine" && option.value != "" &&
                  !same_value(option.value.value_or(""), "InnoDB")) {
         report(Level::Error, option, "refused: Galera replicates only InnoDB tables");
+      } else if (option.name == "tls_version" &&
+                 !lists_only_current_tls(option.value.value_or(""))) {
+        report_managed(option, "it may list only TLSv1.2 and TLSv1.3");
       } else if (rule == nullptr && scope == Scope::Provider) {
         report(Level::Error, option, "Galera has no such provider option");
       } else if (rule == nullptr || apply_rule(*rule, option)) {

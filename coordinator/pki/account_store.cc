@@ -14,13 +14,14 @@
 #include "common/files.h"
 #include "common/sha256.h"
 #include "common/strings.h"
-#include "coordinator/pki/secrets.h"
+#include "coordinator/pki/random_secret.h"
 #include "protocol/limits.h"
 
 namespace skep::coordinator {
 namespace {
 
 constexpr const char* kScriptCopies = "/init-scripts/";
+constexpr const char* kPasswordSalt = "/secrets/password_salt";
 
 /// `version` is nullopt for a supplied password.
 std::string password_path(const std::string& directory, const std::string& user,
@@ -42,24 +43,9 @@ std::optional<std::uint64_t> password_version(const Facts& facts, const Accounts
 
 /// The digest includes a secret, so that the ledger is of no use for guessing a weak password.
 Result<std::string> password_id(const std::string& directory, const std::string& password) {
-  const auto secrets = read_secrets(directory);
-  if (!secrets) return secrets.error();
-  return sha256(secrets->value_or(Secrets{}).root_password.reveal() + password);
-}
-
-/// Root may be storing the file for a service that runs as its own user.
-Result<void> store_copy(const std::string& directory, const std::string& path,
-                        const std::string& text) {
-  const std::string parent = path.substr(0, path.rfind('/'));
-  if (auto created = make_directory(parent, 0700); !created) return created;
-  if (auto written = replace_file(path, text, 0600); !written) return written;
-  if (::geteuid() != 0) return {};
-  struct stat owner {};
-  if (::stat(directory.c_str(), &owner) == 0 &&
-      ::lchown(parent.c_str(), owner.st_uid, owner.st_gid) == 0 &&
-      ::lchown(path.c_str(), owner.st_uid, owner.st_gid) == 0)
-    return {};
-  return Error{Code::Unavailable, "cannot set the owner of " + path + ": " + std::strerror(errno)};
+  const auto salt = read_file(directory + kPasswordSalt);
+  if (!salt) return salt.error();
+  return sha256(salt->value_or("") + password);
 }
 
 Result<std::string> read_copy(const std::string& path, const std::string& what) {
@@ -101,6 +87,20 @@ Result<void> load_init_scripts(const std::string& directory, AccountsConfig& acc
 
 }  // namespace
 
+Result<void> store_copy(const std::string& directory, const std::string& path,
+                        const std::string& text) {
+  const std::string parent = path.substr(0, path.rfind('/'));
+  if (auto created = make_directory(parent, 0700); !created) return created;
+  if (auto written = replace_file(path, text, 0600); !written) return written;
+  if (::geteuid() != 0) return {};
+  struct stat owner {};
+  if (::stat(directory.c_str(), &owner) == 0 &&
+      ::lchown(parent.c_str(), owner.st_uid, owner.st_gid) == 0 &&
+      ::lchown(path.c_str(), owner.st_uid, owner.st_gid) == 0)
+    return {};
+  return Error{Code::Unavailable, "cannot set the owner of " + path + ": " + std::strerror(errno)};
+}
+
 Result<void> store_account_inputs(const std::string& directory, const AccountInputs& inputs) {
   for (const auto& [user, password] : inputs.passwords) {
     const std::string path = password_path(directory, user, std::nullopt);
@@ -128,6 +128,8 @@ Result<void> load_accounts(const std::string& directory, const Facts& facts, con
                            Random& random, AccountsConfig& accounts) {
   const RotatePasswordParams* rotation = find_rotation(facts, request);
   if (request.kind != RunKind::Up && rotation == nullptr) return {};
+  if (auto salt = read_or_generate_password(directory + kPasswordSalt, random); !salt)
+    return std::move(salt).error();
   for (protocol::UserSpec& user : accounts.spec.users) {
     auto version = password_version(facts, accounts, user.name);
     if (version && rotation != nullptr && rotation->user == user.name) version = rotation->version;

@@ -28,6 +28,11 @@ struct AccountInputs {
   std::map<std::string, std::string> scripts;  // By name.
 };
 
+/// Writes the private file `path` in a folder of the state directory, for the owner of `directory`.
+/// Root may be storing it for a service that runs as its own user.
+Result<void> store_copy(const std::string& directory, const std::string& path,
+                        const std::string& text);
+
 /// Stores copies of `inputs`, which then belong to the owner of the state directory.
 Result<void> store_account_inputs(const std::string& directory, const AccountInputs& inputs);
 

@@ -25,6 +25,7 @@ std::string describe_database_user(const protocol::UserSpec& user, const Account
   if (parts.empty()) parts.emplace_back("no grants");
   if (user.hosts != protocol::UserSpec{}.hosts) parts.push_back("from " + join(user.hosts, ", "));
   if (user.max_connections != 0) parts.push_back(plural(user.max_connections, "connection"));
+  if (!user.require_tls) parts.emplace_back("TLS optional");
   if (accounts.password_sources.contains(user.name)) parts.emplace_back("supplied password");
   return join(parts, "; ");
 }

@@ -42,7 +42,8 @@ std::optional<Decision> continue_permit_drain(const PolicyInput& input, const No
                          node.health->task->state == protocol::TaskState::Succeeded;
   if (succeeded || elapsed > kRerouteTimeout + input.config.client.drain_timeout) {
     // Another node may have failed since the permit was granted. It is then requested again.
-    if (!describe_disruption_obstacle(input, node).empty()) {
+    if (!describe_disruption_obstacle(input, node).empty() ||
+        is_held_by_precondition(input, node)) {
       return decide({{fact::kRevokedPermit, state.get(fact::kLastPermit)}},
                     "the cluster can no longer spare the node");
     }

@@ -8,6 +8,7 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/model/roster.h"
+#include "coordinator/policy/certificate_profile.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/view_builder.h"
@@ -18,6 +19,24 @@ namespace {
 std::string describe_removal(const Config& config) {
   return config.capabilities.manages_machines ? "drain, leave the cluster and destroy the machine"
                                               : "drain, leave the cluster and release the host";
+}
+
+void add_renewals(const PolicyInput& input, std::vector<PlanLine>& lines) {
+  std::vector<NodeId> nodes;
+  bool restarts = false;
+  for (const NodeState& node : input.fleet.nodes) {
+    for (const IssuedCertificate& issued : input.state.get(fact::kCertificates.of(node.name))) {
+      if (input.now.utc < issued.renews_at() || is_paused(input.state, node.name) ||
+          !needs_certificate(input.config, node, issued.domain))
+        continue;
+      if (nodes.empty() || nodes.back() != node.name) nodes.push_back(node.name);
+      restarts = restarts || issued.domain == protocol::TrustDomain::Engine;
+    }
+  }
+  if (nodes.empty()) return;
+  lines.push_back({restarts ? PlanAction::Restart : PlanAction::Prepare, join_names(nodes),
+                   "renew certificates", restarts,
+                   restarts ? "rolling restart of Docker and MariaDB" : "applied online"});
 }
 
 }  // namespace
@@ -60,6 +79,7 @@ std::vector<PlanLine> pending_changes(const PolicyInput& input) {
                      state.has(fact::kStateUuid) ? "bootstrap from the node with the highest seqno"
                                                  : "bootstrap a new, empty cluster"});
   }
+  add_renewals(input, lines);
   add(PlanAction::Remove, describe_removal(input.config));
   add(PlanAction::Keep, "");
   add(PlanAction::Skip, "paused; skipped until `skep resume`");

@@ -174,14 +174,19 @@ std::string describe_disruption_obstacle(const PolicyInput& input, const NodeSta
   return "";
 }
 
+bool is_held_by_precondition(const PolicyInput& input, const NodeState& node) {
+  const ReconcilerStatus* requester = permit_requester(node);
+  // A hung Docker daemon keeps the agent from repairing anything else.
+  if (requester != nullptr && is_for_hung_docker(*requester)) return false;
+  return find_restart_obstacle(input, node, RestartKind::Host).has_value();
+}
+
 const NodeState* next_permit_holder(const PolicyInput& input) {
   const NodeState* writer = nullptr;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || permit_requester(node) == nullptr) continue;
     if (!describe_permit_obstacle(input, node).empty()) continue;
-    // A hung Docker daemon keeps the agent from repairing anything else.
-    const bool hung = is_for_hung_docker(*permit_requester(node));
-    if (!hung && find_restart_obstacle(input, node, RestartKind::Host)) continue;
+    if (is_held_by_precondition(input, node)) continue;
     if (!needs_drain_for_permit(input, node) ||
         current_writer(input.fleet, input.now.tick) != node.name)
       return &node;

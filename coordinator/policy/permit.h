@@ -28,6 +28,9 @@ std::vector<std::string> manual_stop_commands(const NodeState& node, Tick now);
 /// Returns whether the node is serving according to a health sample that has just arrived.
 bool is_known_serving(const PolicyInput& input, const NodeState& node);
 
+/// Returns whether the node gets no permit because its member might not come back.
+bool is_held_by_precondition(const PolicyInput& input, const NodeState& node);
+
 /// Returns why the node may not be disrupted now, or "" if it may. Operations use the same rule.
 std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& node);
 /// Like describe_permit_obstacle(), but ignores who holds the permit.

@@ -25,6 +25,8 @@
 #include "coordinator/policy/plan_disk.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/revocation.h"
+#include "coordinator/policy/security_settings.h"
 #include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/server_settings.h"
 #include "coordinator/policy/stop_order.h"
@@ -265,6 +267,7 @@ std::optional<Error> check_unknown_primary(const PolicyInput& input) {
 std::optional<Decision> next_decision(const PolicyInput& input) {
   // In bring-up order. The first step that has something to record wins.
   static constexpr std::array kSteps{plan_resume,
+                                     record_security_settings,
                                      begin_incarnation,
                                      apply_settings_while_stopped,
                                      end_disk_grant,
@@ -284,6 +287,7 @@ std::optional<Decision> next_decision(const PolicyInput& input) {
                                      follow_serving_series,
                                      plan_server_roles,
                                      begin_join,
+                                     plan_revocation,
                                      plan_permits,
                                      plan_permit_drain};
   for (const auto& step : kSteps) {

@@ -21,7 +21,9 @@ std::optional<std::string> planned_maintenance(const ClusterState& state, const 
   const std::string& uuid = state.get(fact::kStateUuid);
   const bool being_set_up = step.node == node.name && step.kind != StepKind::Reserve &&
                             !describe_not_serving(node, Membership{}, uuid).empty();
-  if (!taken_out && !being_set_up) return std::nullopt;
+  const bool getting_keys = step.kind == StepKind::ReplaceAgentKeys &&
+                            step.state == StepState::Running && node.phase != Phase::Absent;
+  if (!taken_out && !being_set_up && !getting_keys) return std::nullopt;
   return fmt::format("operation {} ({}): {}", operation->id, operation->title,
                      step_title(step.kind));
 }

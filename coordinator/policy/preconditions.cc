@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "coordinator/model/roster.h"
 
 namespace skep::coordinator {
 namespace {
@@ -24,6 +25,19 @@ RestartObstacle obstacle_from(const UnmetPrecondition& unmet, const std::string&
   return {refusal(unmet.reason, prefix + unmet.message, unmet.explanation), unmet.repairing};
 }
 
+/// A member that rejoins makes a TLS connection to every other node.
+std::optional<RestartObstacle> find_bad_certificate(const PolicyInput& input) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.phase != Phase::Online || !node.health || is_detached(input.state, node.name))
+      continue;
+    for (const UnmetPrecondition& unmet : node.health->preconditions.unmet) {
+      if (unmet.reason == Reason::BadCertificateFile)
+        return obstacle_from(unmet, "no member can restart safely. On " + node.name.value + ", ");
+    }
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<RestartObstacle> find_restart_obstacle(const PolicyInput& input,
@@ -33,6 +47,7 @@ std::optional<RestartObstacle> find_restart_obstacle(const PolicyInput& input,
     if (prevents_restart(unmet, kind))
       return obstacle_from(unmet, node.name.value + " could not come back from a restart: ");
   }
+  if (auto obstacle = find_bad_certificate(input)) return obstacle;
   if (node.arbitrator) return std::nullopt;
   std::optional<RestartObstacle> obstacle;
   for (const NodeState& donor : input.fleet.nodes) {

@@ -21,8 +21,9 @@ struct RestartObstacle {
   bool repairing = false;  // The agent is likely to remove it within seconds.
 };
 
-/// Returns an unmet precondition of the node, or one that leaves it without any donor. Returns
-/// nullopt if there is none, or if the node's member is not running and has nothing to lose.
+/// Returns an unmet precondition of the node, a bad certificate on any node, or a precondition that
+/// leaves the node without any donor. Returns nullopt if there is none, or if the node's member is
+/// not running and has nothing to lose.
 std::optional<RestartObstacle> find_restart_obstacle(const PolicyInput& input,
                                                      const NodeState& node, RestartKind kind);
 

@@ -60,11 +60,25 @@ bool may_be_secret(const std::string& option) {
   return std::ranges::any_of(kMarkers, [&](const char* marker) { return contains(lower, marker); });
 }
 
+/// Keys of one type begin alike, so only their ends are shown.
+void add_host_keys(const HostKeys& keys, Settings& all) {
+  constexpr std::size_t kShownBytes = 16;
+  for (const auto& [address, key] : keys)
+    all["host_keys." + address] = {ApplyBy::Online, "..." + last_bytes(key, kShownBytes)};
+}
+
 void add_daemon_settings(const protocol::EngineSpec& engine, Settings& all) {
   for (const auto& [key, value] : engine.settings) {
     const bool online = protocol::is_reloadable_daemon_key(key);
     all["engine.settings." + key] = {online ? ApplyBy::Online : ApplyBy::RestartDocker, value};
   }
+}
+
+void add_security_settings(const SecurityConfig& security, Settings& all) {
+  all["security.tls"] = {ApplyBy::StoppedCluster, security.tls ? "true" : "false"};
+  all["security.consul_acls"] = {ApplyBy::StoppedCluster, security.consul_acls ? "true" : "false"};
+  all["security.certificate_lifetime"] = {ApplyBy::Online,
+                                          format_lifetime(security.certificate_lifetime)};
 }
 
 Settings list_package_settings(const Config& config) {
@@ -118,6 +132,7 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
     add("client.allow", ApplyBy::Online, allowed->empty() ? "[]" : join(*allowed, ", "));
   add("client.drain_timeout", ApplyBy::Online,
       std::to_string(client.drain_timeout.count() / 1000) + "s");
+  add("client.tls.names", ApplyBy::Online, join(config.client_tls.names, ", "));
 
   add("consul.image", ApplyBy::RestartConsul, config.consul.image);
   add("consul.recursors", ApplyBy::RestartConsul, join(config.consul.recursors, ", "));
@@ -129,7 +144,7 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
   add("engine.labels", ApplyBy::Online, join(engine.labels, ", "));
   add("engine.insecure_registries", ApplyBy::Online, join(engine.insecure_registries, ", "));
   add_daemon_settings(engine, all);
-
+  add_security_settings(config.security, all);
   // The upstream resolvers are also part of Docker's daemon.json.
   add("resolv.upstream", ApplyBy::RestartDocker, join(config.resolv.upstream, ", "));
   add("resolv.search", ApplyBy::Online, join(config.resolv.search, ", "));
@@ -148,6 +163,7 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
 
   for (const auto& [host, account] : config.registries)
     all["registries." + host + ".user"] = {ApplyBy::Online, account.user};
+  add_host_keys(config.host_keys, all);
   add("drift", ApplyBy::Online, config.report_drift ? "report" : "repair");
   add("recover", ApplyBy::Online, config.recover == RecoveryMode::Automatic ? "auto" : "ask");
   add("watch.metrics", ApplyBy::Online, config.watch.metrics);

@@ -2,11 +2,16 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <tuple>
 #include <utility>
 
+#include "coordinator/model/enrollment.h"
 #include "coordinator/model/roster.h"
 #include "coordinator/model/routing.h"
 #include "coordinator/model/servers.h"
+#include "coordinator/policy/certificates.h"
+#include "coordinator/policy/client_tls.h"
+#include "coordinator/policy/consul_credentials.h"
 #include "coordinator/policy/drain.h"
 #include "coordinator/policy/firewall.h"
 #include "coordinator/policy/gate_bootstrap.h"
@@ -94,7 +99,7 @@ std::vector<NodeId> donors_of_new_node(const PolicyInput& input, const NodeState
 protocol::EndpointSpec build_endpoint_spec(const PolicyInput& input,
                                            const SpecEnvironment& environment) {
   protocol::EndpointSpec endpoint = input.config.client;
-  endpoint.monitor_password = environment.monitor_password;
+  endpoint.monitor = monitor_login(input, environment.keyring);
   if (const Operation* operation = current_operation(input.state)) {
     const Step& step = operation->steps[operation->current];
     if (step.kind == StepKind::MoveWriter && step.state == StepState::Running)
@@ -116,6 +121,11 @@ protocol::ImageSources image_sources(const PolicyInput& input, std::vector<std::
   std::erase_if(sources.archives, [&](const protocol::ImageArchive& archive) {
     return std::ranges::count(images, archive.image) == 0;
   });
+  std::erase_if(sources.logins, [&](const protocol::RegistryLogin& login) {
+    return std::ranges::none_of(images, [&](const std::string& image) {
+      return !protocol::is_bundled_image(image) && protocol::registry_of(image) == login.registry;
+    });
+  });
   return sources;
 }
 
@@ -126,7 +136,9 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   if (own != nodes.end() && !own->disk.empty()) spec.disk.device = own->disk;
   spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
-  spec.engine.certificate = input.state.get(fact::kCertificate.of(node.name));
+  restrict_consul_tokens(node.name, node.server, spec.consul.acl);
+  add_certificates(input, node, spec.tls);
+  add_supplied_certificate(input.config, node, spec.tls);
   spec.galera.donors = preferred_donors(input, node.name);
   spec.galera.required_donor = required_donor(input.state, node.name);
   if (spec.galera.donors.empty()) spec.galera.donors = donors_of_new_node(input, node);
@@ -138,21 +150,29 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
 }
 
 /// Returns the swarm's manager or worker join token, or an empty one if no manager has reported it.
+/// A manager that is offline or behind may have reported one that has since been replaced.
 Secret join_token(const Fleet& fleet, bool manager) {
+  const protocol::Report* newest = nullptr;
+  const auto versions = [](const protocol::Report& report) {
+    return std::tuple(report.findings.swarm.token_version, report.findings.swarm.ca_version,
+                      report.reason == Reason::SwarmCaRotating);
+  };
   for (const NodeState& node : fleet.nodes) {
     const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kSwarm);
-    if (reconciler == nullptr) continue;
-    const Secret& token =
-        manager ? reconciler->report.join_tokens.manager : reconciler->report.join_tokens.worker;
-    if (!token.empty()) return token;
+    if (reconciler == nullptr || reconciler->report.join_tokens.manager.empty()) continue;
+    if (newest == nullptr || versions(reconciler->report) > versions(*newest))
+      newest = &reconciler->report;
   }
-  return {};
+  if (newest == nullptr) return {};
+  return manager ? newest->join_tokens.manager : newest->join_tokens.worker;
 }
 
 protocol::SwarmSpec build_swarm_spec(const PolicyInput& input, const NodeSpec& spec) {
   const ClusterState& state = input.state;
   const Intent* creation = state.intent(SwarmInitIntent{current_incarnation(state)});
   protocol::SwarmSpec swarm;
+  swarm.token_version = state.get(fact::kJoinTokenVersion);
+  swarm.ca_version = credential_state(state.facts, Credential::Swarm).version - 1;
   if (creation == nullptr) return swarm;
   if (creation->state == IntentState::Open) {
     if (creation->node == spec.node) swarm.action = SwarmAction::Init;
@@ -162,6 +182,9 @@ protocol::SwarmSpec build_swarm_spec(const PolicyInput& input, const NodeSpec& s
   swarm.cluster = state.get(fact::kSwarmId);
   const NodeState* self = input.fleet.find(spec.node);
   if (self != nullptr && self->swarm_findings().cluster_id == swarm.cluster) return swarm;
+  // A node that has served needs a token only if it has left, not whenever its Docker is down.
+  if (self != nullptr && is_member(state, spec.node) && !self->swarm_findings().inactive)
+    return swarm;
   const bool manager = std::ranges::any_of(spec.peers, [&](const protocol::Peer& peer) {
     return peer.node == spec.node && peer.swarm_manager;
   });
@@ -220,6 +243,8 @@ void add_account_task(const Config& config, const NodeState& node, NodeSpec& spe
   if (spec.task && (spec.task->kind == protocol::TaskKind::ApplyAccounts ||
                     spec.task->kind == protocol::TaskKind::RunInitScripts))
     spec.accounts = config.accounts.spec;
+  for (protocol::UserSpec& user : spec.accounts.users)
+    user.require_tls = user.require_tls && config.security.tls;
 }
 
 /// Adds what an operation currently asks of the node.
@@ -263,19 +288,20 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
   for (const auto& [system, version] : input.state.facts.all(fact::kEngineVersion))
     spec.packages.pinned_versions.push_back({system, version});
   spec.consul.bootstrap_expect = static_cast<std::uint32_t>(count_servers(input.fleet.nodes));
-  spec.consul.gossip_key = environment.gossip_key;
+  add_consul_credentials(input.state.facts, environment.keyring, config.security.consul_acls,
+                         spec.consul);
   protocol::set_server_settings(
       spec.galera, input.state.find(fact::kServerSettings).value_or(desired_settings(input)));
   spec.galera.cluster_name = galera_cluster_name(input);
-  spec.galera.root_password = environment.root_password;
   spec.endpoint = build_endpoint_spec(input, environment);
   spec.firewall = build_firewall_spec(config, spec.private_subnet);
+  spec.credential_revision = credential_revision(input.state.facts);
   spec.network.subnet = config.overlay_subnet;
   spec.network.probe_image = config.probe_image;
 
   spec.engine.images = {spec.consul.image, spec.galera.image, spec.network.probe_image,
                         spec.endpoint.image};
-  spec.engine.ca_certificate = environment.ca_certificate;
+  spec.tls = build_common_tls_spec(input, environment.keyring);
   return spec;
 }
 
@@ -368,7 +394,6 @@ bool is_equivalent_spec(const NodeSpec& sent, NodeSpec desired) {
   desired.galera.highest_seqno = sent.galera.highest_seqno;
   // The managers' addresses matter only together with a new token.
   desired.swarm.managers = sent.swarm.managers;
-  if (desired.swarm.join_token.empty()) desired.swarm.join_token = sent.swarm.join_token;
   return sent == desired;
 }
 

@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "common/secret.h"
+#include "coordinator/model/keyring.h"
 #include "coordinator/model/policy_input.h"
 #include "protocol/node_spec.h"
 
@@ -15,10 +15,7 @@ namespace skep::coordinator {
 /// The inputs of a spec that are in neither skep.yaml nor the ledger.
 struct SpecEnvironment {
   ProviderEnvironment provider;
-  std::string ca_certificate;  // PEM
-  Secret gossip_key;
-  Secret root_password;
-  Secret monitor_password{};
+  Keyring keyring{};
 };
 
 /// The highest stage that a node may reach now.

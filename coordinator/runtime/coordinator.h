@@ -39,7 +39,7 @@ struct RunHooks {
 /// Runs until `request` is fulfilled, cannot proceed without an operator, or is interrupted.
 /// Returns the final view, with View::error set in the last two cases. Fails only if the ledger or
 /// the key files cannot be used.
-Result<View> run(const Config& config, const Request& request, Dependencies dependencies,
+Result<View> run(const Config& config, const Request& request, const Dependencies& dependencies,
                  const RunHooks& hooks);
 
 }  // namespace skep::coordinator

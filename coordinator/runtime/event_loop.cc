@@ -9,14 +9,16 @@
 #include <utility>
 #include <variant>
 
-#include "common/files.h"
 #include "common/log.h"
 #include "common/random.h"
 #include "common/reason.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/pki/account_store.h"
-#include "coordinator/pki/secrets.h"
+#include "coordinator/pki/client_certificate.h"
+#include "coordinator/pki/credential_store.h"
+#include "coordinator/pki/operator_certificate.h"
+#include "coordinator/policy/client_tls.h"
 #include "coordinator/runtime/checked_install.h"
 #include "coordinator/store/identity.h"
 #include "protocol/codec.h"
@@ -27,15 +29,6 @@ namespace {
 /// Keeps a flood of messages from starving the rest of the loop.
 constexpr std::size_t kMaxMessagesPerBatch = 256;
 constexpr Duration kBindTimeout{5'000};
-
-/// `ca` is null in a read-only run.
-CertificateSigned sign_certificate(CertificateAuthority* ca, const SignCertificate& effect) {
-  Result<std::string> certificate =
-      Error{Code::Internal, "a read-only run cannot sign certificates"};
-  if (ca != nullptr) certificate = ca->sign(effect.request, {effect.node.value, effect.address});
-  const Utc expires_at = certificate ? certificate_expiry(*certificate) : Utc{};
-  return {effect.node, effect.request, std::move(certificate), expires_at};
-}
 
 /// Performs the effects that block, and therefore run on a worker thread.
 struct BlockingCall {
@@ -69,13 +62,12 @@ struct BlockingCall {
 }  // namespace
 
 EventLoop::EventLoop(Core& core, Dependencies dependencies, const RunHooks& hooks, Clock& clock,
-                     CertificateAuthority* ca, std::optional<protocol::CurveKeys> curve)
+                     bool read_only)
     : core_(core),
       dependencies_(std::move(dependencies)),
       hooks_(hooks),
       clock_(clock),
-      ca_(ca),
-      curve_(std::move(curve)) {}
+      read_only_(read_only) {}
 
 Result<View> EventLoop::run() {
   if (auto result = dispatch(Started{}); !result) return std::move(result).error();
@@ -116,6 +108,8 @@ Result<void> EventLoop::dispatch(std::span<const Event> events) {
 Result<void> EventLoop::execute(const Action& action) {
   struct Executor {
     EventLoop& loop;
+    const std::string& directory = loop.dependencies_.directory;
+    Utc now = loop.clock_.now().utc;
     Result<void> operator()(const Listen& effect) const {
       loop.pending_listen_ = effect;
       loop.listen_requested_at_ = loop.clock_.now().tick;
@@ -137,9 +131,15 @@ Result<void> EventLoop::execute(const Action& action) {
       loop.open_relay(effect.machine);
       return {};
     }
-    Result<void> operator()(const SignCertificate& effect) const {
-      loop.local_events_.push_back(sign_certificate(loop.ca_, effect));
-      return {};
+    Result<void> operator()(const SignCertificates& effect) const { return loop.sign(effect); }
+    Result<void> operator()(const CreateMaterial& effect) const {
+      return loop.report_material(effect.id, create_credential(directory, effect.id, now));
+    }
+    Result<void> operator()(const RenewAuthority& effect) const {
+      return loop.report_material(effect.id, renew_authority(directory, effect.id, now));
+    }
+    Result<void> operator()(const DeleteMaterial& effect) const {
+      return delete_credential(directory, effect.id);
     }
     Result<void> operator()(const Send& effect) const {
       loop.send(effect.node, effect.message);
@@ -166,12 +166,28 @@ Result<void> EventLoop::execute(const Action& action) {
       action);
 }
 
+Result<void> EventLoop::sign(const SignCertificates& effect) {
+  const std::string& directory = dependencies_.directory;
+  local_events_.push_back(CertificatesSigned{effect.node, sign_drafts(directory, effect.drafts)});
+  const auto engine = protocol::TrustDomain::Engine;
+  if (std::ranges::count(effect.drafts, engine, &IssuedCertificate::domain) == 0) return {};
+  // The operator's certificate follows those of the engines through renewals and rotations.
+  return ensure_operator_certificate(directory, dependencies_.ledger.facts(), clock_.now().utc);
+}
+
+Result<void> EventLoop::report_material(CredentialVersion id, Result<Material> material) {
+  if (!material) return std::move(material).error();
+  local_events_.push_back(MaterialStored{id, std::move(*material)});
+  return {};
+}
+
 void EventLoop::listen() {
   const std::string port = pending_listen_->port == 0 ? "*" : std::to_string(pending_listen_->port);
-  auto router =
-      curve_ ? protocol::bind_router("tcp://" + pending_listen_->address + ":" + port, *curve_)
-             : Result<std::unique_ptr<protocol::Router>>(
-                   Error{Code::NotFound, "the cluster has no keys yet. Run `skep up` first"});
+  router_.reset();
+  const auto own = read_credential(dependencies_.directory, pending_listen_->key);
+  auto router = own ? protocol::bind_router("tcp://" + pending_listen_->address + ":" + port,
+                                            {own->public_part, own->secret})
+                    : Result<std::unique_ptr<protocol::Router>>(own.error());
   // The previous command may still be closing its socket.
   const bool retry = !router && router.error().code == Code::Unavailable &&
                      clock_.now().tick - listen_requested_at_ < kBindTimeout;
@@ -182,11 +198,12 @@ void EventLoop::listen() {
     return;
   }
   router_ = std::move(*router);
-  for (const auto& [node, key] : agent_keys_) router_->admit(node, key);
+  for (const auto& [node, agent_key] : agent_keys_) router_->admit(node, agent_key);
   local_events_.push_back(Listening{router_->endpoint()});
 }
 
 void EventLoop::open_relay(const Machine& machine) {
+  if (!router_) return;  // The core asks again after the Listening event.
   const auto known = relays_.find(machine.node);
   if (known != relays_.end() && known->second.is_running()) return;
   auto relay = Relay::open(dependencies_.directory, machine, router_->endpoint());
@@ -229,9 +246,8 @@ Result<void> EventLoop::receive_messages() {
 
 Result<void> EventLoop::collect_results() {
   // A read-only run makes no other SSH call, so only the end of a relay tells it to stop waiting.
-  const bool read_only = ca_ == nullptr;
   for (auto& [node, relay] : relays_) {
-    if (!read_only || relay.is_running()) continue;
+    if (!read_only_ || relay.is_running()) continue;
     const SshChecked ended{node, Error{Code::Unavailable, "cannot connect to the agent"}};
     relays_.erase(ended.node);
     return dispatch(ended);
@@ -269,80 +285,56 @@ void EventLoop::publish_view(bool force) {
 
 namespace {
 
-struct KeyMaterial {
-  std::unique_ptr<CertificateAuthority> ca;
-  std::optional<Secrets> secrets;
-};
-
-/// Keys must not be regenerated once a node is enrolled. With a new gossip key, new nodes could not
-/// join Consul, and a new CA would restart Docker on every node.
-Result<void> check_key_files(const Dependencies& dependencies) {
-  if (dependencies.ledger.facts().nodes_with(fact::kAgentKey).empty()) return {};
-  for (const std::string_view name : kClusterKeyFiles) {
-    const std::string path = dependencies.directory + std::string(name);
-    const auto text = read_file(path);
-    if (!text) return text.error();
-    if (*text && !(*text)->empty()) continue;
-    return Error{Code::Refused,
-                 path +
-                     " is missing or empty. The nodes depend on it, so it cannot be regenerated. "
-                     "Restore it from a backup, or move " +
-                     dependencies.directory +
-                     "/ledger.db* elsewhere and run `skep state import FILE` or `skep adopt`",
-                 Reason::ClusterKeysMissing};
-  }
-  return {};
-}
-
 /// Loads or creates the keys. A read-only run creates nothing and tolerates missing keys.
-Result<KeyMaterial> load_key_material(const Config& config, const Request& request,
-                                      const Dependencies& dependencies) {
-  KeyMaterial material;
-  if (request.kind == RunKind::Observe) {
-    auto known = read_secrets(dependencies.directory);
-    if (known) material.secrets = std::move(*known);
-    return material;
-  }
+Result<Keyring> load_keyring(const Dependencies& dependencies, bool read_only) {
+  if (read_only) return read_keyring(dependencies.directory);
   SystemRandom random;
   if (auto identified = load_or_create_identity(dependencies.ledger, random); !identified)
     return std::move(identified).error();
-  if (auto present = check_key_files(dependencies); !present) return std::move(present).error();
-  auto secrets = load_or_create_secrets(dependencies.directory, random);
-  if (!secrets) return std::move(secrets).error();
-  auto ca = open_ca(dependencies.directory, config.cluster);
-  if (!ca) return std::move(ca).error();
-  material.ca = std::move(*ca);
-  material.secrets = std::move(*secrets);
-  return material;
+  const Facts& facts = dependencies.ledger.facts();
+  const Utc now = SystemClock().now().utc;
+  auto keyring = open_keyring(dependencies.directory, facts, now);
+  if (!keyring) return keyring;
+  if (auto issued = ensure_operator_certificate(dependencies.directory, facts, now); !issued)
+    return std::move(issued).error();
+  return keyring;
+}
+
+/// Each step of `skep rotate client-ca` is a run of its own, so the file need not change during
+/// one.
+Result<void> update_client_ca(const Config& config, const Dependencies& dependencies,
+                              bool read_only) {
+  if (read_only) return {};
+  const Keyring keyring = read_keyring(dependencies.directory);
+  return publish_client_ca(dependencies.directory,
+                           client_authorities(config, dependencies.ledger.facts(), keyring));
 }
 
 }  // namespace
 
-Result<View> run(const Config& config, const Request& request, Dependencies dependencies,
+Result<View> run(const Config& config, const Request& request, const Dependencies& dependencies,
                  const RunHooks& hooks) {
   if (dependencies.directory.empty()) return Error{Code::Internal, "no state directory was given"};
-  auto material = load_key_material(config, request, dependencies);
-  if (!material) return std::move(material).error();
-  ClusterKeys keys;
-  std::optional<protocol::CurveKeys> curve;
-  if (material->ca) keys.ca_certificate = material->ca->certificate();
-  if (material->secrets) {
-    keys.gossip_key = material->secrets->gossip_key;
-    keys.root_password = material->secrets->root_password;
-    keys.monitor_password = monitor_password(*material->secrets);
-    keys.coordinator_key = material->secrets->curve.public_key;
-    curve = material->secrets->curve;
-  }
+  const bool read_only = request.kind == RunKind::Observe;
+  auto keyring = load_keyring(dependencies, read_only);
+  if (!keyring) return std::move(keyring).error();
   Config complete = config;
   SystemRandom random;
   auto loaded = load_accounts(dependencies.directory, dependencies.ledger.facts(), request, random,
                               complete.accounts);
   if (!loaded) return std::move(loaded).error();
+  loaded = load_supplied_certificate(dependencies.directory, complete.client_tls);
+  if (!loaded && !read_only) return std::move(loaded).error();
+  if (auto published = update_client_ca(complete, dependencies, read_only); !published)
+    return std::move(published).error();
   SystemClock clock;
-  Core core(std::move(complete), request, read_cluster_state(dependencies.ledger), std::move(keys),
+  Core core(complete, request, read_cluster_state(dependencies.ledger), std::move(*keyring),
             dependencies.agent_version, clock.now());
-  EventLoop loop(core, std::move(dependencies), hooks, clock, material->ca.get(), std::move(curve));
-  return loop.run();
+  EventLoop loop(core, dependencies, hooks, clock, read_only);
+  auto view = loop.run();
+  if (auto published = update_client_ca(complete, dependencies, read_only); view && !published)
+    return std::move(published).error();
+  return view;
 }
 
 }  // namespace skep::coordinator

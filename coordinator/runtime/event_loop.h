@@ -13,7 +13,6 @@
 
 #include "common/time.h"
 #include "coordinator/core/core.h"
-#include "coordinator/pki/ca.h"
 #include "coordinator/runtime/coordinator.h"
 #include "coordinator/runtime/worker_pool.h"
 #include "coordinator/ssh/relay.h"
@@ -23,9 +22,9 @@ namespace skep::coordinator {
 
 class EventLoop {
  public:
-  /// All references must outlive the loop. `ca` may be null in a read-only run.
+  /// All references must outlive the loop.
   EventLoop(Core& core, Dependencies dependencies, const RunHooks& hooks, Clock& clock,
-            CertificateAuthority* ca, std::optional<protocol::CurveKeys> curve);
+            bool read_only);
   EventLoop(const EventLoop&) = delete;
   EventLoop& operator=(const EventLoop&) = delete;
   ~EventLoop() { dependencies_.installer.cancel(); }
@@ -37,6 +36,8 @@ class EventLoop {
   Result<void> dispatch(std::span<const Event> events);
   Result<void> dispatch(const Event& event) { return dispatch(std::span(&event, 1)); }
   Result<void> execute(const Action& action);
+  Result<void> sign(const SignCertificates& effect);
+  Result<void> report_material(CredentialVersion id, Result<Material> material);
   void listen();
   void open_relay(const Machine& machine);
   void send(const NodeId& node, const protocol::Message& message);
@@ -51,8 +52,7 @@ class EventLoop {
   Dependencies dependencies_;
   const RunHooks& hooks_;
   Clock& clock_;
-  CertificateAuthority* ca_;
-  std::optional<protocol::CurveKeys> curve_;
+  bool read_only_;
   /// The results of effects that ran on this thread, waiting to be passed to the core.
   std::deque<Event> local_events_;
   /// The public key of each authorized agent. Keys can be authorized before `router_` exists.

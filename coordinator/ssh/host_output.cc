@@ -152,7 +152,10 @@ Error ssh_error(const Machine& machine, int status, std::string_view output) {
         "the host key of " + target + " does not match the one pinned for " + machine.node.value,
         Reason::SshHostKeyMismatch,
         {.cause = "The machine or its keys changed, or the connection is being intercepted.",
-         .fix = {"If only the host keys were regenerated, restore the old ones.",
+         .fix = {machine.kind == kHostKind
+                     ? "Read /etc/ssh/ssh_host_ed25519_key.pub on the host's console. If only the "
+                       "key has changed, put it under `host_keys` in skep.yaml and run `skep up`."
+                     : "If only the host keys were regenerated, restore the old ones.",
                  "If this is meant to be a new machine, run `skep replace " + machine.node.value +
                      "`."}}};
   }

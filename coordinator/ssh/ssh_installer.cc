@@ -156,6 +156,9 @@ Result<EnrollmentResult> SshInstaller::install(const Machine& machine,
       installed->agent_state.cluster != enrollment.cluster) {
     return install::wrong_cluster_error(machine.node, installed->agent_state, enrollment.cluster);
   }
+  const auto current = check_ledger_is_current(installed->agent_state, enrollment.term,
+                                               enrollment.credential_revision);
+  if (!current) return current.error();
   const bool same_build = installed->build == *build;
   if (!same_build) {
     auto uploaded = upload(machine, installed->packaged);

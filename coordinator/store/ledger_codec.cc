@@ -32,6 +32,27 @@ static void fields(Stored<RosterEntry> auto& m, auto&& f) {
   f("key", m.key);
   f("disk", m.disk);
 }
+static void fields(Stored<CredentialState> auto& m, auto&& f) {
+  f("version", m.version);
+  f("phase", m.phase);
+}
+static void fields(Stored<CertificateProfile> auto& m, auto&& f) {
+  f("common_name", m.common_name);
+  f("names", m.names);
+  f("server", m.server);
+  f("client", m.client);
+  f("lifetime_ms", m.lifetime);
+}
+static void fields(Stored<IssuedCertificate> auto& m, auto&& f) {
+  f("domain", m.domain);
+  f("key_version", m.key_version);
+  f("request", m.request);
+  f("profile", m.profile);
+  f("issued_at_ms", m.issued_at);
+  f("authority_version", m.authority_version);
+  f("authority", m.authority);
+  f("certificate", m.certificate);
+}
 static void fields(Stored<ProvisionIntent> auto& /*m*/, auto&& /*f*/) {}
 static void fields(Stored<InstallIntent> auto& /*m*/, auto&& /*f*/) {}
 static void fields(Stored<SwarmInitIntent> auto& m, auto&& f) {

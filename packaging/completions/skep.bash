@@ -28,15 +28,16 @@ _skep() {
   case $previous in
     -c|import) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     export) [ "$command" != state ] || { mapfile -t COMPREPLY < <(compgen -f -- "$current"); return; } ;;
+    --passphrase-file) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     -o) mapfile -t COMPREPLY < <(compgen -W 'table json' -- "$current"); return ;;
     --container) mapfile -t COMPREPLY < <(compgen -W 'db consul proxy keepalived agent' -- "$current"); return ;;
-    --missing|--assume-off|--from) mapfile -t COMPREPLY < <(compgen -W "$(_skep_nodes)" -- "$current"); return ;;
+    --missing|--assume-off|--from|--trust) mapfile -t COMPREPLY < <(compgen -W "$(_skep_nodes)" -- "$current"); return ;;
     --until) mapfile -t COMPREPLY < <(compgen -W 'prepared quorate swarmed networked' -- "$current"); return ;;
     --provider) mapfile -t COMPREPLY < <(compgen -W 'local hosts softlayer' -- "$current"); return ;;
   esac
   local choices
   case $command in
-    '') choices="init check plan up status why verify events logs diagnose credentials env recover restart switchover replace resync acknowledge set-aside operation pause resume down uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
+    '') choices="init check plan up status why verify events logs diagnose credentials env recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
     import) choices="--database --dry-run $global" ;;
     credentials) choices="--rotate --password-only $global" ;;
@@ -52,9 +53,10 @@ _skep() {
     recover) choices="--missing --assume-off --lose-after --dry-run $global" ;;
     pause|resume) choices="$(_skep_nodes) --all $global" ;;
     serve) choices="--install $global" ;;
-    state) choices='export import' ;;
-    adopt) choices="--confirm $global" ;;
+    state) choices='export import --encrypt --passphrase-file' ;;
+    adopt) choices="--confirm --trust $global" ;;
     cancel) choices="$(_skep_nodes) --surplus --confirm $global" ;;
+    rotate) choices="certificates ca gossip swarm agent-keys passwords all client-ca --finish $global" ;;
     switchover) choices="$(_skep_nodes) $global" ;;
     restart) choices="$(_skep_nodes) --all --reboot --update-packages $global" ;;
     operation) choices='list show resume abort' ;;

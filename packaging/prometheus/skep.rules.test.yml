@@ -100,3 +100,16 @@ tests:
             exp_annotations:
               summary: "The coordinator at 127.0.0.1:9641 cannot monitor its cluster"
               fix: "skep status; journalctl -u 'skep-coordinator@*'"
+  - interval: 15s
+    input_series:
+      - series: 'skep_condition{cluster="vega",reason="AuthorityExpiring",severity="warning"}'
+        values: '1x28'
+    alert_rule_test:
+      - {eval_time: 4m, alertname: SkepCertificateExpiring, exp_alerts: []}
+      - eval_time: 6m
+        alertname: SkepCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega, reason: AuthorityExpiring}
+            exp_annotations:
+              summary: "A certificate or CA of vega has not been renewed in time"
+              fix: "skep status"

@@ -108,3 +108,10 @@ groups:
             The clock of {{ $labels.node }} of {{ $labels.cluster }} is off by
             {{ $value | humanizeDuration }}
           fix: "skep ssh {{ $labels.node }} -- timedatectl"
+      # Skep's thresholds depend on each certificate's lifetime, so this rule uses its conditions.
+      - alert: SkepCertificateExpiring
+        expr: skep_condition{reason=~"CertificateExpiring|AuthorityExpiring"} == 1
+        for: 5m
+        annotations:
+          summary: "A certificate or CA of {{ $labels.cluster }} has not been renewed in time"
+          fix: "skep status"

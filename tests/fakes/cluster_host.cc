@@ -1,6 +1,7 @@
 #include "tests/fakes/cluster_host.h"
 
 #include "agent/effects/results.h"
+#include "tests/fakes/fake_certificates.h"
 
 namespace skep::support {
 namespace {
@@ -25,7 +26,7 @@ ClusterHost::ClusterHost(FakeCluster& cluster, const std::string& name, const st
     : node(name),
       address(ip),
       docker(cluster.swarm, name, ip, volume()),
-      consul(cluster.quorum, ip),
+      consul(cluster.quorum, ip, volume()),
       database(cluster.galera, name, volume()),
       cluster_(cluster) {
   docker.set_program("consul", consul);
@@ -81,11 +82,11 @@ EffectResult ClusterHost::execute(const Effect& effect) {
     }
     EffectResult operator()(const Dial& dial) { return host.dial(dial); }
     EffectResult operator()(const RunSql& sql) { return host.database.handle(sql); }
-    EffectResult operator()(const GenerateKey& key) {
-      host.files[key.key_path] = "key";
-      host.files[key.request_path] = "request of " + key.common_name;
-      return Done{};
-    }
+    EffectResult operator()(const GenerateKey& key) { return host.identities.handle(key); }
+    EffectResult operator()(const ReadKey& key) { return host.identities.handle(key); }
+    EffectResult operator()(const ValidateIdentity& probe) { return host.identities.handle(probe); }
+    EffectResult operator()(const InstallIdentity& tls) { return host.identities.handle(tls); }
+    EffectResult operator()(const InspectIdentity& probe) { return host.identities.handle(probe); }
     EffectResult operator()(const RunRemoteSql& /*sql*/) {
       return Error{Code::Internal, "ClusterHost does not support this effect"};
     }
@@ -199,6 +200,7 @@ EffectResult ClusterHost::change(const ChangeUnit& unit) {
 }
 
 void ClusterHost::cut_during(const Effect& effect) {
+  if (const auto* tls = std::get_if<InstallIdentity>(&effect)) return identities.interrupt(*tls);
   if (const auto name = fakes::FakeDocker::started_container(effect))
     return docker.interrupt_start(*name);
   if (!docker.interrupt_removal(effect)) (void)execute(effect);
@@ -281,8 +283,7 @@ Context context_of(std::size_t index) {
   spec.target_stage = protocol::Stage::Serving;
   spec.resolv.upstream = {"10.77.0.1"};
   spec.engine.labels = {"dc=here"};
-  spec.engine.certificate = "certificate";
-  spec.engine.ca_certificate = "ca";
+  spec.tls.identities = {fakes::fake_identity(protocol::TrustDomain::Engine)};
   spec.engine.images = {"skep/consul:1", "skep/mariadb:1", "skep/probe:1"};
   spec.consul.image = "skep/consul:1";
   spec.consul.gossip_key = Secret("gossip");
@@ -294,7 +295,6 @@ Context context_of(std::size_t index) {
   spec.endpoint.image = "skep/proxy:1";
   spec.galera.image = "skep/mariadb:1";
   spec.galera.cluster_name = "vega";
-  spec.galera.root_password = Secret("password");
   spec.galera.run = true;
   context.host.cores = 2;
   context.host.memory = gib(4);

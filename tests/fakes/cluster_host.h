@@ -18,6 +18,7 @@
 #include "tests/fakes/fake_consul.h"
 #include "tests/fakes/fake_database.h"
 #include "tests/fakes/fake_docker.h"
+#include "tests/fakes/fake_identities.h"
 #include "tests/fakes/fake_proxy.h"
 
 namespace skep::support {
@@ -56,6 +57,7 @@ class ClusterHost {
   fakes::FakeConsul consul;
   fakes::FakeDatabase database;
   fakes::FakeProxy proxy;
+  fakes::FakeIdentities identities{volume()};
 
  private:
   fakes::FakeVolume volume();

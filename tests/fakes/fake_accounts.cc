@@ -82,16 +82,18 @@ Result<agent::Rows> FakeAccounts::run(const std::string& statement) {
 agent::Rows FakeAccounts::account_rows() const {
   agent::Rows result;
   for (const auto& [name, each] : state.databases)
-    result.rows.push_back({"database", name, each.character_set, each.collation, "", "", "", ""});
+    result.rows.push_back({"database", name, each.character_set, each.collation});
   for (const auto& [name, privileges] : state.recorded) {
     for (const auto& each : privileges)
-      result.rows.push_back({"record", name.user, name.host, each.target, each.name, "", "", ""});
+      result.rows.push_back({"record", name.user, name.host, each.target, each.name});
   }
   for (const auto& [name, each] : state.accounts) {
     result.rows.push_back({"account", name.user, name.host, each.authentication.plugin,
                            each.authentication.hash.reveal(), each.max_connections,
-                           each.locked ? "1" : "0", each.expired ? "0" : "1"});
+                           each.locked ? "1" : "0", each.expired ? "0" : "1",
+                           each.requires_tls ? "1" : "0"});
   }
+  for (auto& row : result.rows) row.resize(9);
   return result;
 }
 
@@ -120,6 +122,7 @@ Result<void> FakeAccounts::change(const std::string& statement) {
       account.authentication = {identifier, Secret(nth_literal(statement, 2))};
       account.expired = false;
     }
+    if (contains(statement, " REQUIRE ")) account.requires_tls = contains(statement, " SSL");
     if (contains(statement, " WITH ")) account.max_connections = split_fields(statement).back();
     if (contains(statement, " ACCOUNT ")) account.locked = statement.ends_with(" LOCK");
   }

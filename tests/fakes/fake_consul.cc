@@ -19,7 +19,16 @@ agent::HttpResult ok(const Json& json) {
 
 /// Handles the requests that concern gossip membership. Returns nullopt for any other.
 std::optional<agent::HttpResult> handle_gossip(FakeQuorum& quorum, const std::string& self,
-                                               const std::string& path) {
+                                               const agent::CallConsul& call) {
+  const std::string& path = call.path;
+  std::set<std::string> reachable = quorum.up;
+  std::erase_if(reachable, [&](const std::string& address) {
+    return !quorum.credentials[self].can_gossip_with(quorum.credentials[address]);
+  });
+  if (path == "/v1/operator/keyring") {
+    for (const auto& address : reachable) quorum.credentials[address].change_keys(call);
+    return ok(Json::object());
+  }
   if (path == "/v1/agent/leave") {
     quorum.up.erase(self);
     quorum.left.insert(self);
@@ -31,11 +40,11 @@ std::optional<agent::HttpResult> handle_gossip(FakeQuorum& quorum, const std::st
   }
   if (path != "/v1/agent/members") return std::nullopt;
   Json list = Json::array();
-  for (const auto& address : quorum.up) {
+  for (const auto& address : reachable) {
     list.push_back({{"Addr", address}, {"Status", kAlive}, {"Tags", {{"role", "consul"}}}});
   }
   for (const auto& address : quorum.voters) {
-    if (quorum.up.contains(address)) continue;
+    if (reachable.contains(address)) continue;
     list.push_back({{"Addr", address}, {"Status", kFailed}, {"Tags", {{"role", "consul"}}}});
   }
   for (const auto& name : quorum.failed_clients)
@@ -58,6 +67,7 @@ std::string FakeQuorum::leader() const {
 FakeProgram::RunResult FakeConsul::start(const std::string& /*name*/,
                                          const std::vector<std::string>& /*command*/) {
   quorum_.up.insert(address_);
+  quorum_.credentials[address_].start();
   if (quorum_.voters.empty() && quorum_.up.size() >= quorum_.expected) quorum_.voters = quorum_.up;
   return {.exit_code = std::nullopt, .log = {"==> Starting Consul agent..."}};
 }
@@ -80,7 +90,11 @@ agent::EffectResult FakeConsul::handle(const agent::CallConsul& call) {
     for (const auto& voter : quorum_.voters) list.push_back(voter + ":8300");
     return ok(list);
   }
-  if (auto result = handle_gossip(quorum_, address_, call.path)) return *result;
+  const std::string leader = quorum_.leader();
+  quorum_.acl.initialize(quorum_.credentials[leader.substr(0, leader.find(':'))].initial_token);
+  if (auto result = quorum_.credentials[address_].handle(call, quorum_.acl, !leader.empty()))
+    return *result;
+  if (auto result = handle_gossip(quorum_, address_, call)) return *result;
   if (call.path.starts_with("/v1/agent/service/register")) {
     services[Json::parse(call.body).at("ID")] = call.body;
     quorum_.serving.insert(address_);
@@ -98,9 +112,19 @@ agent::EffectResult FakeConsul::handle(const agent::CallConsul& call) {
     if (found == services.end()) return agent::HttpResult{.status = 404, .body = "unknown service"};
     return agent::HttpResult{.status = 200, .body = found->second};
   }
-  // The rest needs a leader.
-  if (quorum_.leader().empty()) {
-    return agent::HttpResult{.status = 500, .body = "No cluster leader"};
+  if (leader.empty()) return agent::HttpResult{.status = 500, .body = "No cluster leader"};
+  return handle_with_leader(call);
+}
+
+agent::HttpResult FakeConsul::handle_with_leader(const agent::CallConsul& call) {
+  if (call.path.starts_with("/v1/catalog/node/")) {
+    Json node = Json::object();
+    for (const auto& id : quorum_.stale_services) node["Services"][id] = Json::object();
+    return ok(node);
+  }
+  if (call.path == "/v1/catalog/deregister") {
+    quorum_.stale_services.erase(Json::parse(call.body).value("ServiceID", ""));
+    return ok(true);
   }
   if (call.method == "DELETE" && call.path.ends_with("/peer?address=" + address_ + ":8300")) {
     quorum_.voters.erase(address_);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
+#include "tests/fakes/fake_consul_credentials.h"
 #include "tests/fakes/fake_docker.h"
 
 namespace skep::fakes {
@@ -28,6 +29,9 @@ struct FakeQuorum {
   std::set<std::string> serving;          // The addresses of nodes with a registered service.
   std::set<std::string> left;             // The addresses of nodes that left gracefully.
   std::set<std::string> failed_clients;   // Node names, until they are pruned.
+  std::set<std::string> stale_services;   // IDs that the catalog lists for every node.
+  FakeConsulAcl acl;
+  std::map<std::string, FakeConsulCredentials> credentials;  // By address.
 
   /// Returns "address:8300", or an empty string if there is no leader.
   std::string leader() const;
@@ -35,8 +39,10 @@ struct FakeQuorum {
 
 class FakeConsul : public FakeProgram {
  public:
-  FakeConsul(FakeQuorum& quorum, std::string address)
-      : quorum_(quorum), address_(std::move(address)) {}
+  FakeConsul(FakeQuorum& quorum, std::string address, FakeVolume files)
+      : quorum_(quorum), address_(std::move(address)) {
+    quorum_.credentials[address_].files = std::move(files);
+  }
 
   RunResult start(const std::string& name, const std::vector<std::string>& command) override;
   int stop(const std::string& name, StopMode mode) override;
@@ -47,6 +53,8 @@ class FakeConsul : public FakeProgram {
   std::map<std::string, std::string> services;  // Registration bodies by service ID.
 
  private:
+  agent::HttpResult handle_with_leader(const agent::CallConsul& call);
+
   FakeQuorum& quorum_;
   std::string address_;
 };

@@ -265,6 +265,11 @@ agent::EffectResult FakeDatabase::handle(const agent::RunSql& sql) {
     member.transfer_method = "mariabackup";
     return agent::Rows{};
   }
+  if (statement == "FLUSH LOCAL SSL") {
+    if (fails_reload) return agent::sql_error(1105, "Failed to refresh WSREP SSL.");
+    ++reloads;
+    return agent::Rows{};
+  }
   const bool in_primary = member.primary && !member.disconnected;
   const char* other_status = member.disconnected ? "Disconnected" : "non-Primary";
   const std::string state = in_primary || member.state == "Joining" ? member.state : "Initialized";

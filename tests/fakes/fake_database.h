@@ -84,8 +84,10 @@ class FakeDatabase : public FakeProgram {
   bool interrupt_next_bootstrap = false;
   bool socket_closed = false;       // The server is running but has not opened its socket yet.
   std::vector<std::string> tokens;  // The tokens consumed, in order.
-  bool loses_result = false;        // Docker fails to log the result of position recovery.
-  agent::datadir::Space space;      // As the start program measures it. The default is enough.
+  int reloads = 0;                  // Successful FLUSH SSL statements.
+  bool fails_reload = false;
+  bool loses_result = false;    // Docker fails to log the result of position recovery.
+  agent::datadir::Space space;  // As the start program measures it. The default is enough.
 
  private:
   /// Returns the result of the start if `action` ends the start program.

@@ -58,6 +58,22 @@ bool FakeSwarm::remove_node(const std::string& id) {
   return members.erase(id) > 0;
 }
 
+void FakeSwarm::update(const std::string& json) {
+  const auto rotations = [](const std::string& text) {
+    return Json::parse(text).value("CAConfig", Json::object()).value("ForceRotate", 0);
+  };
+  rotating_ca = rotating_ca || rotations(json) != rotations(settings);
+  settings = json;
+  ++version;
+}
+
+void FakeSwarm::renew_certificates() {
+  const auto is_up = [](const auto& entry) { return entry.second.up; };
+  if (!rotating_ca || !std::ranges::all_of(members, is_up)) return;
+  rotating_ca = false;
+  ++version;
+}
+
 bool FakeSwarm::is_abandoned() const {
   return std::ranges::none_of(
       members, [](const auto& entry) { return entry.second.manager && !entry.second.gone; });
@@ -174,8 +190,11 @@ HttpResult FakeDocker::get(const Call& call) {
     return {.status = 200, .body = json.done()};
   }
   if (resource == "swarm") {
+    swarm_->renew_certificates();
     JsonText json;
-    json.object().text("ID", swarm_->cluster).object("JoinTokens");
+    json.object().text("ID", swarm_->cluster).raw("Spec", swarm_->settings);
+    json.object("Version").raw("Index", std::to_string(swarm_->version)).end();
+    json.flag("RootRotationInProgress", swarm_->rotating_ca).object("JoinTokens");
     json.text("Manager", swarm_->token()).text("Worker", swarm_->token(false));
     return {.status = 200, .body = json.done()};
   }
@@ -416,6 +435,13 @@ HttpResult FakeDocker::remove(const std::string& name) {
 }
 
 HttpResult FakeDocker::handle_swarm(const Call& call) {
+  if (call.path[1] == "update") {
+    if (!is_manager() || !has_leader()) return error_response(503, "The swarm has no leader.");
+    if (call.query.at("version") != std::to_string(swarm_->version))
+      return error_response(500, "rpc error: code = Unknown desc = update out of sequence");
+    swarm_->update(call.body);
+    return {.status = 200, .body = ""};
+  }
   if (call.path[1] == "leave") {
     if (swarm_state == "inactive") return error_response(503, "This node is not part of a swarm");
     if (is_in_foreign_swarm()) {
@@ -454,6 +480,7 @@ HttpResult FakeDocker::handle_swarm(const Call& call) {
   if (call.path[1] == "init") {
     ++swarm_->times_created;
     swarm_->cluster = "swarm" + std::to_string(swarm_->times_created);
+    swarm_->settings = body.value("Spec", Json::object()).dump();
   } else if (swarm_->cluster.empty() ||
              (!as_manager && body.at("JoinToken") != swarm_->token(false))) {
     return error_response(400, "rpc error: invalid join token");

@@ -76,6 +76,14 @@ struct FakeSwarm {
   std::set<std::string> overlay_unreachable;
   std::set<std::string> partitioned;  // Nodes that reach each other but none of the rest.
   int quorum_losses_by_demotion = 0;
+  std::string settings = "{}";  // The swarm's "Spec", in JSON.
+  int version = 0;              // Rises with each change of `settings` or of the join tokens.
+  bool rotating_ca = false;
+
+  /// Replaces the settings and the join tokens. A new ForceRotate starts a rotation of the CA.
+  void update(const std::string& json);
+  /// Ends that rotation, with new join tokens, if all nodes are up.
+  void renew_certificates();
 
   std::size_t managers() const;
   /// Removes a node and releases its addresses. Returns false if the ID is unknown.
@@ -88,7 +96,8 @@ struct FakeSwarm {
   /// Returns whether `node` can reach a majority of the managers.
   bool has_leader(const std::string& node) const;
   std::string token(bool manager = true) const {
-    return "SWMTKN-1-" + cluster + (manager ? "-manager" : "-worker");
+    return "SWMTKN-1-" + cluster + "-" + std::to_string(version) +
+           (manager ? "-manager" : "-worker");
   }
 };
 

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "common/strings.h"
+#include "tests/fakes/fake_users.h"
 
 namespace skep::fakes {
 namespace {
@@ -21,7 +22,7 @@ EffectResult forward_to(const std::function<EffectResult(const Call&)>& handler,
 }
 
 bool changes_the_machine(const RunTool& tool) {
-  static const std::set<std::string> kOwn{"hostname", "ln"};
+  static const std::set<std::string> kOwn{"hostname", "ln", "groupadd", "useradd"};
   if (kOwn.contains(tool.argv[0]) || FakePackages::is_mutating(tool)) return true;
   static const std::set<std::string> kDisk{"sfdisk",   "partx",  "wipefs",   "pvcreate",
                                            "vgcreate", "mount",  "lvcreate", "vgchange",
@@ -39,6 +40,8 @@ FakeHost::FakeHost() {
   own.partitions = {"/dev/vda1"};
   files.put("/etc/hostname", "localhost\n");
   files.put("/etc/hosts", "127.0.0.1 localhost\n127.0.1.1 localhost\n");
+  files.put("/etc/passwd", "root:x:0:0:root:/root:/bin/bash\n");
+  files.put("/etc/group", "root:x:0:\n");
   files.put("/etc/fstab", "# bare\n");
   files.put("/etc/resolv.conf", "nameserver 192.0.2.53\nsearch example.org\n");
   packages.installed = [this](const std::string& name) { package_installed(name); };
@@ -100,14 +103,15 @@ EffectResult FakeHost::execute(const agent::Effect& effect) {
           firewall.change(request);
           return agent::Done{};
         }
-        if constexpr (std::is_same_v<Kind, agent::GenerateKey>) return make_key(request);
+        if constexpr (IdentityEffect<Kind>) return identities.handle(request);
         return Error{Code::Internal, "FakeHost does not support this effect"};
       },
       effect);
 }
 
 void FakeHost::interrupt(const agent::Effect& effect) {
-  // File effects are atomic, so only tools can leave partial work.
+  // All other effects are atomic.
+  if (const auto* tls = std::get_if<agent::InstallIdentity>(&effect)) identities.interrupt(*tls);
   if (const auto* tool = std::get_if<RunTool>(&effect)) (void)run(*tool, /*interrupted=*/true);
 }
 
@@ -168,7 +172,7 @@ std::optional<ToolResult> FakeHost::run_builtin(const RunTool& tool, bool interr
   if (argv[0] == "busctl") return ToolResult{.out = "s \"" + manager_mode + "\"\n"};
   if (argv[0] == "chronyc") return ToolResult{.out = tracking};
   if (argv[0] == "timedatectl") return ToolResult{.out = timesync};
-  return std::nullopt;
+  return run_user_tool(files, tool);
 }
 
 ToolResult FakeHost::name_service(const std::vector<std::string>& argv) const {
@@ -236,15 +240,6 @@ EffectResult FakeHost::change(const agent::ChangeUnit& change) {
 void FakeHost::read_manager_mode() {
   const auto config = files.text("/etc/NetworkManager/conf.d/90-skep.conf").value_or("");
   manager_mode = config.find("dns=none") == std::string::npos ? "default" : "none";
-}
-
-EffectResult FakeHost::make_key(const agent::GenerateKey& key) {
-  if (!files.text(key.key_path)) {
-    changes_.push_back("make key " + key.key_path);
-    files.put(key.key_path, "key of " + key.common_name);
-  }
-  if (!files.text(key.request_path)) files.put(key.request_path, "request of " + key.common_name);
-  return agent::Done{};
 }
 
 void FakeHost::package_installed(const std::string& name) {

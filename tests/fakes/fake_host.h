@@ -19,6 +19,7 @@
 #include "tests/fakes/fake_disks.h"
 #include "tests/fakes/fake_files.h"
 #include "tests/fakes/fake_firewall.h"
+#include "tests/fakes/fake_identities.h"
 #include "tests/fakes/fake_packages.h"
 
 namespace skep::fakes {
@@ -52,6 +53,12 @@ class FakeHost {
   FakeDisks disks{files};
   FakePackages packages{files};
   FakeFirewall firewall{files};
+  FakeIdentities identities{{.text = [this](const std::string& path) { return files.text(path); },
+                             .put =
+                                 [this](const std::string& path, const std::string& text) {
+                                   changes_.push_back("write " + path);
+                                   files.put(path, text);
+                                 }}};
   std::map<std::string, agent::UnitStatus> units;
   std::string running_name = "localhost";
   std::string manager_mode = "default";  // NetworkManager's DNS mode.
@@ -73,7 +80,6 @@ class FakeHost {
   agent::ToolResult name_service(const std::vector<std::string>& argv) const;
   agent::EffectResult change(const agent::ChangeUnit& change);
   void read_manager_mode();
-  agent::EffectResult make_key(const agent::GenerateKey& key);
   agent::EffectResult list(const std::string& path) const;
   agent::EffectResult read(const std::string& path) const;
   void package_installed(const std::string& name);

@@ -7,6 +7,7 @@
 #include "agent/effects/results.h"
 #include "common/reason.h"
 #include "common/strings.h"
+#include "tests/fakes/fake_certificates.h"
 
 namespace skep::fakes {
 namespace {
@@ -22,8 +23,13 @@ agent::Rows client_port_status(const FakeClientPort& member, bool ready) {
            {"wsrep_incoming_addresses", member.incoming_addresses}}};
 }
 
-agent::Rows routing_rows(const FakeRoutingTables& tables) {
+agent::Rows routing_rows(const std::string& query, const FakeRoutingTables& tables) {
   agent::Rows rows;
+  for (const auto& [cluster, account] : tables.accounts) {
+    if (!query.ends_with("'" + cluster + "'")) continue;
+    rows.rows.push_back(
+        {"account", "", std::to_string(account.revision), account.requires_tls ? "1" : "0"});
+  }
   if (const auto& record = tables.record; record.version > 0) {
     rows.rows.push_back({"writer", record.writer.value, std::to_string(record.version),
                          std::to_string(record.switchover)});
@@ -56,7 +62,7 @@ Result<agent::Rows> run_routing_statement(const std::string& statement,
   if (!ready || member.rejects_queries)
     return Error{Code::Unavailable, "1047 WSREP is not ready", Reason::SqlServerError};
   if (!tables.exist) return agent::sql_error(1146, "Table 'skep.writer' doesn't exist");
-  if (statement.starts_with("SELECT ")) return routing_rows(tables);
+  if (statement.starts_with("SELECT ")) return routing_rows(statement, tables);
   if (member.read_only) return Error{Code::Unavailable, "1290 read-only", Reason::SqlServerError};
   if (member.wsrep_on) insert_routing_row(statement, tables);
   return agent::Rows{};
@@ -67,7 +73,11 @@ Result<agent::Rows> run_routing_statement(const std::string& statement,
 agent::EffectResult run_remote_sql(const agent::RunRemoteSql& sql, const FakeClientPort& member,
                                    FakeRoutingTables& tables) {
   if (member.too_many_connections) return agent::sql_error(1040, "Too many connections");
-  if (tables.password != sql.password.reveal()) return agent::sql_error(1045, "Access denied");
+  const bool plain = sql.authorities.empty();
+  if (!plain && !member.certificate.empty() && !fake_accepts(sql.authorities, member.certificate))
+    return Error{Code::Unavailable, "unknown issuer", Reason::CertificateUntrusted};
+  if (!tables.passwords.contains(sql.password.reveal()) || (plain && tables.requires_tls))
+    return agent::sql_error(1045, "Access denied");
   agent::RemoteRows result;
   result.completed.reserve(sql.statements.size());
   for (const std::string& statement : sql.statements) {
@@ -86,8 +96,16 @@ bool run_routing_setup(const agent::RunSql& sql, FakeRoutingTables& tables) {
     return statement.starts_with("ALTER USER") && contains(statement, agent::routing::kMonitorUser);
   });
   if (alter == sql.statements.end()) return false;
-  tables.password = text_between(*alter, "IDENTIFIED BY '", "'");
   tables.exist = true;
+  const auto values = split(text_between(sql.statements.back(), "(", ")"), ',');
+  agent::routing::AccountRecord& account = tables.accounts[trim(values.at(0), "'")];
+  if (account.revision > std::stoull(values.at(1))) return true;
+  tables.requires_tls = contains(*alter, "REQUIRE SSL");
+  account = {std::stoull(values.at(1)), tables.requires_tls};
+  tables.passwords.clear();
+  for (const std::string& word : split_fields(*alter)) {
+    if (word.starts_with("PASSWORD(")) tables.passwords.insert(text_between(word, "'", "'"));
+  }
   return true;
 }
 

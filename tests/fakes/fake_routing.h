@@ -5,7 +5,7 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
+#include <set>
 #include <string>
 
 #include "agent/effects/effect.h"
@@ -15,7 +15,9 @@ namespace skep::fakes {
 
 /// What the members of a cluster replicate among themselves.
 struct FakeRoutingTables {
-  std::optional<std::string> password;  // Unset if the monitor account does not exist.
+  std::set<std::string> passwords;  // Empty if the monitor account does not exist.
+  bool requires_tls = false;
+  std::map<std::string, agent::routing::AccountRecord> accounts;  // By cluster ID.
   bool exist = false;
   agent::routing::WriterRecord record;
   std::map<std::string, std::string> unreachable;  // By observer.
@@ -37,6 +39,7 @@ struct FakeClientPort {
   bool too_many_connections = false;
   std::string proxy_networks = "*";
   std::string client_address{};  // Where the member sees the connection come from.
+  std::string certificate{};     // See fake_certificates.h. If empty, every client trusts it.
 };
 
 /// Runs `sql` on `member`. Only a writable member of the Primary component changes `tables`.

@@ -8,7 +8,7 @@ target_link_libraries(skep_sim_models PUBLIC skep_host_fakes)
 
 # The cluster simulator: the product's agent and coordinator cores in a simulated environment.
 skep_library(skep_sim *.cc invariants/*.cc EXCLUDE main.cc)
-target_link_libraries(skep_sim PUBLIC skep_sim_models skep_sim_storage)
+target_link_libraries(skep_sim PUBLIC skep_sim_models skep_sim_storage skep_coordinator_fakes)
 add_executable(sim main.cc)
 target_link_libraries(sim PRIVATE skep_sim)
 # The simulator spends much of its time allocating strings. Sanitizers have their own allocator.

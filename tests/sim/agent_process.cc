@@ -51,6 +51,7 @@ bool is_mutating(const Effect& effect) {
          std::holds_alternative<RemoveFile>(effect) ||
          std::holds_alternative<MakeDirectory>(effect) ||
          std::holds_alternative<ChangeFirewalld>(effect) ||
+         std::holds_alternative<InstallIdentity>(effect) ||
          std::holds_alternative<ChangeUnit>(effect) || std::holds_alternative<GenerateKey>(effect);
 }
 
@@ -114,6 +115,7 @@ void AgentProcess::start() {
   assigned_.reset();
   paused_ = reported_running_ = false;
   build_ = machine_.agent_version();
+  key_ = machine_.agent_key();
   const NodeId& node = machine_.node();
   core_ = std::make_unique<Core>(
       Settings{.node = node, .version = build_, .registry = default_registry}, env_.rng);
@@ -122,13 +124,13 @@ void AgentProcess::start() {
                    .facts = machine_.facts(),
                    .state_file = machine_.file("/var/lib/skep/state.json"),
                    .spec_file = machine_.file(kSpecFile),
-                   .applied_spec_file = machine_.file(std::string(kAppliedSpecPath)),
-                   .certificate_request = machine_.certificate_request()});
+                   .applied_spec_file = machine_.file(std::string(kAppliedSpecPath))});
   if (!is_running()) return;
   const auto run_id = run_id_;
   network_.dial(
-      node, machine_.agent_key(),
+      node, key_,
       {.build = build_,
+       .coordinator_key = machine_.coordinator_key(),
        .on_connected =
            [this, run_id] {
              if (run_id == run_id_) dispatch(Connected{});
@@ -146,7 +148,8 @@ void AgentProcess::start() {
 }
 
 void AgentProcess::on_installed() {
-  if (is_running() && build_ != machine_.agent_version()) terminate();
+  const bool changed = build_ != machine_.agent_version() || key_ != machine_.agent_key();
+  if (is_running() && changed) terminate();
   start();
 }
 

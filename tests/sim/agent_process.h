@@ -74,6 +74,7 @@ class AgentProcess {
   std::function<void()> cut_power_;
   std::unique_ptr<agent::Core> core_;
   std::string build_;  ///< The running version.
+  std::string key_;    ///< The key that the process has loaded.
   /// Incremented on start and exit, to cancel pending callbacks.
   std::uint64_t run_id_ = 0;
   std::array<Tick, agent::kLaneCount> lane_free_{};

@@ -184,10 +184,19 @@ Command rotate_password(World& world) {
   return operate(world, RotatePasswordParams{kFirstApplication, version + 1});
 }
 
+template <RotationScope kScope>
+Command rotate_scope(World& world) {
+  return operate(world, RotateParams{kScope});
+}
+
+Command finish_client_ca(World& world) {
+  return operate(world, RotateParams{.scope = RotationScope::ClientCa, .finish = true});
+}
+
 constexpr auto kSucceeds = OperationState::Succeeded;
 constexpr auto kFails = OperationState::Failed;
 
-static_assert(std::variant_size_v<OperationParams> == 9, "add the new kind of operation below");
+static_assert(std::variant_size_v<OperationParams> == 10, "add the new kind of operation below");
 
 constexpr Change kChanges[] = {
     {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},
@@ -215,7 +224,27 @@ constexpr Change kChanges[] = {
      Impact::MovesWriter},
     {"resync", ResyncParams::kName, Fault::AdminCommand, resync_one, Impact::RestartsOne},
     {"add-accounts", "", Fault::AdminCommand, add_accounts},
-    {"rotate-password", RotatePasswordParams::kName, Fault::AdminCommand, rotate_password},
+    {"user-password", RotatePasswordParams::kName, Fault::AdminCommand, rotate_password},
+    {"rotate-certificates", RotateParams::kName, Fault::RotationAsked,
+     rotate_scope<RotationScope::Certificates>, Impact::RestartsAll},
+    {"rotate-ca", RotateParams::kName, Fault::RotationAsked, rotate_scope<RotationScope::Ca>,
+     Impact::RestartsAll},
+    {"rotate-gossip", RotateParams::kName, Fault::RotationAsked,
+     rotate_scope<RotationScope::Gossip>},
+    {"rotate-swarm", RotateParams::kName, Fault::RotationAsked, rotate_scope<RotationScope::Swarm>},
+    {"rotate-agent-keys", RotateParams::kName, Fault::RotationAsked,
+     rotate_scope<RotationScope::AgentKeys>},
+    {"rotate-passwords", RotateParams::kName, Fault::RotationAsked,
+     rotate_scope<RotationScope::Passwords>},
+    {"rotate-all", RotateParams::kName, Fault::RotationAsked, rotate_scope<RotationScope::All>,
+     Impact::RestartsAll},
+    {"rotate-client-ca", RotateParams::kName, Fault::RotationAsked,
+     rotate_scope<RotationScope::ClientCa>},
+    {.name = "finish-client-ca",
+     .kind = RotateParams::kName,
+     .fault = Fault::RotationAsked,
+     .prepare = finish_client_ca,
+     .follows = "rotate-client-ca"},
     {"give-disk", GiveDiskParams::kName, std::nullopt, give_offered_disk, Impact::None, kSucceeds,
      true},
 };

@@ -37,6 +37,7 @@ struct Change {
   coordinator::OperationState result = coordinator::OperationState::Succeeded;
   /// Whether a node can be missing afterwards, until the next `up`.
   bool needs_up = false;
+  std::string_view follows{};  ///< A change without which Skep refuses this one.
 };
 
 /// Selects every change on the command line.

@@ -11,6 +11,7 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/policy/setting_changes.h"
 #include "coordinator/store/ledger_codec.h"
+#include "tests/fakes/coordinator/fake_credentials.h"
 #include "tests/fakes/fake_archives.h"
 #include "tests/sim/accounts.h"
 
@@ -120,14 +121,8 @@ void CoordinatorProcess::run(Request request) {
   if (request.brings_up()) answer_prompts(request);
   build_ = env_.version;
   load_archives();
-  core_ = std::make_unique<coordinator::Core>(
-      loaded_config_, request, read_cluster_state(*ledger_),
-      ClusterKeys{.ca_certificate = "CA",
-                  .gossip_key = Secret("gossip-" + std::string(kSecretMark)),
-                  .root_password = Secret("root-" + std::string(kSecretMark)),
-                  .monitor_password = Secret("monitor-" + std::string(kSecretMark)),
-                  .coordinator_key = "coordinator"},
-      build_, now());
+  core_ = std::make_unique<coordinator::Core>(loaded_config_, request, read_cluster_state(*ledger_),
+                                              sample_keyring(ledger_->facts()), build_, now());
   dispatch(coordinator::Started{});
   if (!is_running()) return;
   if (run_kind_ == RunKind::Up) applied_config_ = loaded_config_;
@@ -277,12 +272,14 @@ struct CoordinatorProcess::Executor {
   void operator()(const PrepareEnvironment&) const {
     process.run_async(20ms, 2s, [api = provider] { return EnvironmentPrepared{api->prepare()}; });
   }
-  void operator()(const Listen&) const {
+  void operator()(const Listen& item) const {
     const auto receive = [&self = process, run_id = process.run_id_](
                              const NodeId& from, std::uint64_t, protocol::Message&& message) {
       if (run_id == self.run_id_) self.enqueue({from, std::move(message)});
     };
-    process.network_.listen({.build = process.build_, .on_message = receive});
+    process.network_.listen({.build = process.build_,
+                             .coordinator_key = fake_material(item.key).public_part,
+                             .on_message = receive});
     process.run_async(0ms, 0ms, [] { return Listening{"tcp://10.77.0.1:7411"}; });
   }
   void operator()(const DescribeMachines& item) const {
@@ -307,7 +304,7 @@ struct CoordinatorProcess::Executor {
   }
   void operator()(const InstallAgent& item) const {
     process.run_async(1s, 5s, [api = provider, item] {
-      return AgentInstalled{item.machine.node, api->install(item.machine)};
+      return AgentInstalled{item.machine.node, api->install(item.machine, item.enrollment)};
     });
   }
   void operator()(const DeliverImages& item) const {
@@ -320,11 +317,15 @@ struct CoordinatorProcess::Executor {
   void operator()(const ForgetMachine& item) const { process.network_.revoke(item.node); }
   // Simulated agents never need an SSH tunnel.
   void operator()(const OpenRelay&) const {}
-  void operator()(const SignCertificate& item) const {
-    process.run_async(0ms, 5ms, [item] {
-      return CertificateSigned{item.node, item.request, "certificate of " + item.request, Utc{}};
-    });
+  void operator()(const SignCertificates& item) const {
+    process.run_async(0ms, 5ms, [item] { return fake_signatures(item); });
   }
+  void operator()(const CreateMaterial& item) const {
+    process.run_async(0ms, 0ms, [item] { return MaterialStored{item.id, fake_material(item.id)}; });
+  }
+  void operator()(const RenewAuthority&) const { CHECK(false, "simulated CAs do not expire"); }
+  // Fake material is derived, not stored.
+  void operator()(const DeleteMaterial&) const {}
   void operator()(const coordinator::Send& item) const {
     process.record(item.message);
     process.network_.to_agent(item.node, item.message);

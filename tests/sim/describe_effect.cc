@@ -31,7 +31,11 @@ std::string describe_effect(const Effect& effect) {
     std::string operator()(const RunSql& e) const { return e.statements.back(); }
     std::string operator()(const RunRemoteSql& e) const { return "query " + e.address; }
     std::string operator()(const CallProxy& e) const { return e.commands.front(); }
-    std::string operator()(const GenerateKey& e) const { return "generate key " + e.key_path; }
+    std::string operator()(const GenerateKey& e) const { return "generate key " + e.path; }
+    std::string operator()(const ReadKey& e) const { return "read key " + e.path; }
+    std::string operator()(const ValidateIdentity& /*e*/) const { return "validate a certificate"; }
+    std::string operator()(const InstallIdentity& e) const { return "install " + e.directory; }
+    std::string operator()(const InspectIdentity& e) const { return "inspect " + e.directory; }
   };
   return std::visit(Visitor{}, effect);
 }

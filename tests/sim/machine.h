@@ -31,7 +31,8 @@ class Machine {
   virtual bool is_installed() const = 0;
   virtual const std::string& agent_version() const = 0;
   virtual std::string agent_key() const = 0;
-  virtual std::string certificate_request() const = 0;
+  /// The public key with which the agent was enrolled.
+  virtual const std::string& coordinator_key() const = 0;
 
   /// Whether disk writes are currently slow.
   virtual bool is_slow() const = 0;

@@ -108,6 +108,7 @@ void Network::try_to_connect(const NodeId& node) {
     if (current.session != session || current.up || !current.dialing || !listening_) return;
     if (is_blocked(current)) return try_to_connect(node);
     if (key == admitted_.end() || key->second != current.key) return;
+    if (current.agent.coordinator_key != coordinator_.coordinator_key) return;
     current.up = true;
     if (env_.trace.enabled()) env_.trace.log(node.value, "connected");
     current.agent.on_connected();

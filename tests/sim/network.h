@@ -23,6 +23,7 @@ namespace skep::sim {
 /// One end of a connection.
 struct Peer {
   std::string build;                      ///< For example "0.1.0".
+  std::string coordinator_key{};          ///< Both ends must have the same one.
   std::function<void()> on_connected;     ///< Agents only.
   std::function<void()> on_disconnected;  ///< Agents only.
   std::function<void(const NodeId& from, std::uint64_t sequence, protocol::Message&&)> on_message;

@@ -64,6 +64,8 @@ class OperationTest {
     // Without the disk, the cluster could never come up.
     if (aborted_ && change_.kind == GiveDiskParams::kName)
       command(operate(world_, request->operation));
+    if (aborted_ && change_.kind == RotateParams::kName)
+      require(command(operate(world_, request->operation)), "the second rotation failed");
     check_next_up();
     return operation_result(options_.operation, result);
   }
@@ -92,6 +94,8 @@ class OperationTest {
     world_.add_machines({.node_with_used_disk = node});
     require(command({.kind = RunKind::Up}) != needs_disk, "the first `up` has the wrong result");
     if (needs_disk) world_.datacenter.machine(node).host().offer_disk(kSpareDevice);
+    if (const Change* first = find_change(change_.follows))
+      require(command(*first->prepare(world_)), "the preceding change failed");
   }
 
   /// Returns whether the coordinator must crash now, just before or after a write.
@@ -185,7 +189,8 @@ class OperationTest {
 
   /// Returns the result of the only operation.
   OperationState check_ledger() {
-    const std::vector<Operation> finished = skep_.ledger().get(fact::kFinishedOperations);
+    std::vector<Operation> finished = skep_.ledger().get(fact::kFinishedOperations);
+    if (!change_.follows.empty() && !finished.empty()) finished.erase(finished.begin());
     require(skep_.current_operation() == nullptr, "the operation has not ended");
     require(finished.size() == (change_.kind.empty() ? 0U : 1U),
             std::to_string(finished.size()) + " operations have run");
@@ -230,8 +235,10 @@ std::vector<Options> list_operation_tests(Options options, std::uint64_t seeds) 
   for (std::uint64_t i = 0; i < seeds; ++i, ++options.seed) {
     for (const Change& change : all_changes()) {
       options.operation = change.name;
-      // This one repeats the steps of "replace", and takes as long as all other changes together.
-      const bool too_slow = selected == kAllChanges && change.name == "replace-all";
+      // These are slow, and only repeat steps of "replace" or "rotate-all".
+      const bool repeats = change.name == "replace-all" ||
+                           (change.kind == RotateParams::kName && change.name != "rotate-all");
+      const bool too_slow = selected == kAllChanges && repeats;
       options.interruption = too_slow ? Interruption::None : Interruption::Each;
       if (selected == kAllChanges || selected == change.name) runs.push_back(options);
     }

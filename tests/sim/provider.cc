@@ -96,19 +96,22 @@ Result<void> SimProvider::reachable(const MachineDescription& target) {
   return Error{Code::Unavailable, "connection timed out"};
 }
 
-Result<coordinator::EnrollmentResult> SimProvider::install(const MachineDescription& target) {
+Result<coordinator::EnrollmentResult> SimProvider::install(
+    const MachineDescription& target, const coordinator::AgentEnrollment& enrollment) {
   // Installing a host under a different name is not simulated.
   if (!exists(target.node)) return Error{Code::Unavailable, "connection refused"};
   SimMachine& machine = datacenter_.machine(target.node);
   if (!machine.is_on() || fails()) return Error{Code::Unavailable, "connection reset"};
   machine.install(env_.version);
-  datacenter_.agents().at(target.node)->on_installed();
   protocol::PersistentState state;
   if (const auto text = machine.file("/var/lib/skep/state.json")) {
     auto read = protocol::decode_state(*text);
     if (!read) return std::move(read).error();
     state = *std::move(read);
   }
+  if (state.cluster.empty() || state.cluster == enrollment.cluster)
+    machine.enroll(enrollment.coordinator_key);
+  datacenter_.agents().at(target.node)->on_installed();
   if (state.cluster.empty() && !offers_new_machines)
     return Error{Code::Unavailable, "connection reset"};
   return coordinator::EnrollmentResult{

@@ -29,7 +29,8 @@ class SimProvider {
                                      const std::string& approval);
   Result<void> destroy(const NodeId& node, const std::string& machine_id);
   Result<void> reachable(const coordinator::Machine& target);
-  Result<coordinator::EnrollmentResult> install(const coordinator::Machine& target);
+  Result<coordinator::EnrollmentResult> install(const coordinator::Machine& target,
+                                                const coordinator::AgentEnrollment& enrollment);
   /// Delivers the archives that come with `build` of Skep.
   Result<std::vector<std::string>> deliver_images(
       const NodeId& node, const std::vector<protocol::ImageArchive>& archives,

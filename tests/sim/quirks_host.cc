@@ -55,7 +55,7 @@ const std::array kHostQuirks{
     Quirk{.name = "a web server on Consul's port",
           .apply =
               [](const QuirkTarget& target) {
-                listen(target, "0.0.0.0:8500", "users:((\"nginx\",pid=812,fd=6))");
+                listen(target, "0.0.0.0:8300", "users:((\"nginx\",pid=812,fd=6))");
               },
           .reasons = {Reason::PortInUse},
           .fix = close_listeners},

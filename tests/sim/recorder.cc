@@ -3,6 +3,7 @@
 #include "agent/tasks/accounts/session.h"
 #include "common/machine_name.h"
 #include "common/strings.h"
+#include "tests/fakes/coordinator/fake_credentials.h"
 #include "tests/sim/describe_effect.h"
 
 namespace skep::sim {
@@ -31,6 +32,8 @@ std::optional<Duration> effect_deadline(const Effect& effect) {
 void Recorder::scan_for_secrets(const NodeId& node, std::string_view where, std::string_view text) {
   ++texts_scanned;
   const bool leaked = text.find(kSecretMark) != std::string_view::npos ||
+                      contains(text, coordinator::kFakeTokenPrefix) ||
+                      text.find("private-key key=") != std::string_view::npos ||  // fake_key()
                       text.find(kTokenMark) != std::string_view::npos;
   if (!leaked) return;
   leaks.push_back({node, std::string(where)});

@@ -472,6 +472,7 @@ EffectResult SimMachine::dispatch(const Effect& effect) {
   if (!on_) return Error{Code::Unavailable, "the machine is off"};
   const bool writes = std::holds_alternative<ReplaceFile>(effect) ||
                       std::holds_alternative<MakeDirectory>(effect) ||
+                      std::holds_alternative<InstallIdentity>(effect) ||
                       std::holds_alternative<GenerateKey>(effect);
   if (full_ && writes) return Error{Code::Unavailable, "no space left on device"};
   if (const auto* call = std::get_if<CallDocker>(&effect)) {
@@ -496,6 +497,7 @@ EffectResult SimMachine::dispatch(const Effect& effect) {
     spec_ = *protocol::decode_node_spec(file->text);
     ++env_.recorder.changes;
   }
+  host_.system().identities.now = env_.queue.clocks().utc + clock_offset_;
   return host_.execute(effect);
 }
 

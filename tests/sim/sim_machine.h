@@ -113,6 +113,7 @@ class SimMachine : public Machine {
   /// Moves a blank machine to another address.
   void set_address(const std::string& address);
   void install(const std::string& version);
+  void enroll(const std::string& key) { coordinator_key_ = key; }
 
   const NodeId& node() const override { return node_; }
   /// Tells apart the machines that have had this name.
@@ -130,8 +131,8 @@ class SimMachine : public Machine {
     return docker_.hangs_on(call.path);
   }
   void hang_engine();
-  std::string agent_key() const override { return "key of " + id(); }
-  std::string certificate_request() const override { return "request of " + id(); }
+  std::string agent_key() const override { return "key of " + id() + coordinator_key_; }
+  const std::string& coordinator_key() const override { return coordinator_key_; }
   std::string host_key() const { return "ssh-ed25519 " + id(); }
   std::optional<std::string> file(const std::string& path) const override;
   agent::EffectResult execute(const agent::Effect& effect) override;
@@ -206,6 +207,7 @@ class SimMachine : public Machine {
   bool on_ = false;
   bool installed_ = false;
   std::string agent_version_;
+  std::string coordinator_key_;
   bool full_ = false;
   bool slow_ = false;
   bool has_foreign_database_ = false;

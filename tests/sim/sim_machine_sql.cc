@@ -48,6 +48,10 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
     cluster_.galera.variables(node_).proxy_networks = text_between(last, "'", "'");
     return rows;
   }
+  if (last == "FLUSH LOCAL SSL") {
+    cluster_.galera.reload_certificates(node_);
+    return rows;
+  }
   if (last.starts_with("SET GLOBAL wsrep_sst_method")) {
     cluster_.galera.set_sst_method(node_, "mariabackup");
     return rows;

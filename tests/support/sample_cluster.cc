@@ -134,6 +134,10 @@ View healthy() {
   view.writer = NodeId("sw1");
   view.oldest_observation = Duration(1200);
   for (NodeView& member : view.nodes) member.spans.clear();
+  const auto domain = protocol::TrustDomain::Galera;
+  const Utc today = std::chrono::floor<std::chrono::days>(view.at);
+  view.security.certificates = {{domain, NodeId("sw1"), today + kDefaultCertificateLifetime}};
+  view.security.authorities = {{domain, {}, today + kAuthorityLifetime}};
   view.critical_path.clear();
   return view;
 }

@@ -2,7 +2,7 @@
 //
 //   skep-db-start [mariadbd] [ARGUMENT...]   Recovers the position and becomes mariadbd.
 //   skep-db-start recover                    Only prints "recovered UUID:SEQNO".
-//   wsrep_sst_mariabackup ARGUMENT...        Under this name, wraps the SST script (sst_guard.h).
+//   wsrep_sst_METHOD ARGUMENT...             Under this name, wraps the SST script (sst_guard.h).
 //
 // datadir::StartPlanner makes every decision. This program observes for it and performs its
 // actions. It is linked statically, because it runs in any MariaDB image.
@@ -17,6 +17,7 @@
 
 #include "agent/clients/sst_guard.h"
 #include "agent/cmd/db_start/mariadb.h"
+#include "agent/cmd/db_start/mysql_user.h"
 #include "agent/cmd/db_start/process.h"
 #include "agent/cmd/db_start/volume.h"
 #include "agent/datadir/start_planner.h"
@@ -66,6 +67,7 @@ struct Performer {
   if (command == "mariadbd") arguments.erase(arguments.begin());
   std::ranges::for_each(arguments, check_argument);
 
+  assign_mysql_id();
   Performer performer{.arguments = arguments};
   performer.volume.remove_false_markers();
   const std::string series = server_series();
@@ -80,14 +82,21 @@ struct Performer {
   }
 }
 
-[[noreturn]] void run_sst_script(const std::vector<std::string>& arguments) {
-  auto argv = database::guard_sst(arguments, environment_or(database::kSeriesVariable, ""));
-  if (!argv) {
-    std::fputs(("WSREP_SST: [ERROR] " + argv.error().message + "\n").c_str(), stderr);
-    std::_Exit(EINVAL);  // MariaDB reads the exit code of an SST script as an errno.
+[[noreturn]] void refuse_sst(const Error& error) {
+  std::fputs(("WSREP_SST: [ERROR] " + error.message + "\n").c_str(), stderr);
+  std::_Exit(EINVAL);  // MariaDB reads the exit code of an SST script as an errno.
+}
+
+[[noreturn]] void run_sst_script(std::string_view method, std::vector<std::string> argv) {
+  if (const auto allowed = database::check_sst_method(method, can_encrypt_rsync()); !allowed)
+    refuse_sst(allowed.error());
+  if (method == "mariabackup") {
+    const auto guarded = database::guard_sst(argv, environment_or(database::kSeriesVariable, ""));
+    if (!guarded) refuse_sst(guarded.error());
+    argv = *guarded;
   }
-  argv->emplace(argv->begin(), database::kSstScriptPath);
-  exec_program(*argv);
+  argv.insert(argv.begin(), std::string(database::kSstScriptPrefix).append(method));
+  exec_program(argv);
 }
 
 }  // namespace
@@ -97,7 +106,9 @@ int main(int argc, char** argv) {
   namespace db_start = skep::agent::db_start;
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   const std::string name = argv[0];
-  if (name.ends_with("wsrep_sst_mariabackup")) db_start::run_sst_script(arguments);
+  for (const std::string_view method : skep::agent::database::kSstMethods) {
+    if (name.ends_with(method)) db_start::run_sst_script(method, arguments);
+  }
   ::umask(027);
   db_start::run(arguments);
 }

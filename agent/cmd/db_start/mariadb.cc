@@ -11,7 +11,6 @@
 
 #include "agent/cmd/db_start/mysql_user.h"
 #include "agent/cmd/db_start/process.h"
-#include "agent/cmd/db_start/safe_files.h"
 #include "agent/cmd/db_start/time_zone.h"
 #include "common/strings.h"
 #include "protocol/server_settings.h"
@@ -77,25 +76,6 @@ std::string first_error(const ProgramResult& result) {
   return error.empty() ? "" : ": " + error;
 }
 
-std::string sql_literal(std::string_view text) {
-  std::string literal = "'";
-  for (const char c : text) literal.append(c == '\'' || c == '\\' ? 2 : 1, c);
-  return literal + "'";
-}
-
-std::string root_password_statement(const std::string& file) {
-  const std::string text = read_regular_file(file).value_or("");
-  if (text.empty()) {
-    exit_with(StartExit::MissingFile, "the root password file " + file + " is missing or empty");
-  }
-  // ALTER USER is not available with --bootstrap. This is what mariadb-secure-installation does.
-  return "UPDATE mysql.global_priv SET priv = json_set(priv, '$.plugin', 'mysql_native_password',"
-         " '$.authentication_string', PASSWORD(" +
-         sql_literal(first_line(text)) +
-         "), '$.auth_or', json_array(json_object(), json_object('plugin', 'unix_socket')))"
-         " WHERE User = 'root' AND Host = 'localhost';\n";
-}
-
 /// The other members receive the tables with their first SST.
 std::string time_zone_statements() {
   // The tool's warnings about files that are not zones would end up among the statements.
@@ -106,21 +86,23 @@ std::string time_zone_statements() {
   return "";
 }
 
-void fill_system_tables(const std::string& data) {
-  const std::string password_file = environment_or("MARIADB_ROOT_PASSWORD_FILE", "");
-  const std::string password = password_file.empty() ? "" : root_password_statement(password_file);
+void load_time_zones(const std::string& data) {
   const auto result = run_offline(
       {"mariadbd", "--datadir=" + data, "--bootstrap", "--wsrep-on=OFF",
        "--sql-mode=", "--disable-log-error", "--skip-log-bin", "--enforce-storage-engine="},
-      password + time_zone_statements());
+      time_zone_statements());
   if (result.succeeded) return;
-  exit_with(StartExit::InstallFailed, "the root password and the time zones could not be stored");
+  exit_with(StartExit::InstallFailed, "the time zones could not be stored");
 }
 
 }  // namespace
 
 std::string server_series() {
   return protocol::series_of_binary(run_as_mysql({"mariadbd", "--no-defaults", "--version"}).log);
+}
+
+bool can_encrypt_rsync() {
+  return ::access("/usr/bin/stunnel", X_OK) == 0 && ::access("/usr/bin/openssl", X_OK) == 0;
 }
 
 protocol::Position recover_position(const std::string& data) {
@@ -148,14 +130,14 @@ void install_database(const std::string& data) {
   if (!result.succeeded) {
     exit_with(StartExit::InstallFailed, "mariadb-install-db failed" + first_error(result));
   }
-  fill_system_tables(data);
+  load_time_zones(data);
 }
 
 void exec_server(const std::string& data, const datadir::Launch& launch,
                  const std::vector<std::string>& arguments) {
   std::vector<std::string> argv{"mariadbd", "--datadir=" + data};
   if (launch.new_cluster) argv.emplace_back("--wsrep-new-cluster");
-  if (launch.rsync) argv.emplace_back("--wsrep_sst_method=rsync");
+  if (launch.rsync && can_encrypt_rsync()) argv.emplace_back("--wsrep_sst_method=rsync");
   if (launch.position) argv.push_back("--wsrep_start_position=" + to_string(*launch.position));
   print_message("starting " + join(argv, " "));
   argv.insert(argv.end(), arguments.begin(), arguments.end());

@@ -12,13 +12,15 @@ namespace skep::agent::db_start {
 /// Returns the release series of mariadbd, such as "11.8", or "" if it does not print one.
 std::string server_series();
 
+/// Returns whether the image has the programs with which the SST script encrypts rsync.
+bool can_encrypt_rsync();
+
 /// Returns the position that InnoDB has stored (galera.md 2.2). Exits with RecoveryFailed or
 /// DiskFull otherwise.
 protocol::Position recover_position(const std::string& data);
 
-/// Creates the system tables and loads the image's time zones. If MARIADB_ROOT_PASSWORD_FILE is
-/// set, the first line of that file becomes root's password. Exits with InstallFailed or
-/// MissingFile on an error.
+/// Creates the system tables and loads the image's time zones. Exits with InstallFailed on an
+/// error.
 void install_database(const std::string& data);
 
 /// Replaces this process with mariadbd. `arguments` come last, as in the official image.

@@ -75,10 +75,12 @@ std::optional<std::string> read_regular_file(const std::string& path) {
   return text.substr(0, static_cast<std::size_t>(size));
 }
 
-void write_durably(const std::string& path, std::string_view text, std::optional<Owner> owner) {
+void write_durably(const std::string& path, std::string_view text, std::optional<Owner> owner,
+                   mode_t mode) {
   const std::string temporary = path + ".new";
   remove_durably(temporary);
   const Descriptor file = open_no_follow(temporary, O_WRONLY | O_CREAT | O_EXCL);
+  require(::fchmod(file.get(), mode) == 0, temporary);
   if (owner) require(::fchown(file.get(), owner->user, owner->group) == 0, temporary);
   while (!text.empty()) {
     const ssize_t written = ::write(file.get(), text.data(), text.size());

@@ -35,8 +35,9 @@ void visit_tree(const std::string& directory,
 /// Returns the first 64 KiB of a regular file, or nullopt if `path` is anything else.
 std::optional<std::string> read_regular_file(const std::string& path);
 
-/// Creates or replaces a file atomically, with mode 0640.
-void write_durably(const std::string& path, std::string_view text, std::optional<Owner> owner);
+/// Creates or replaces a file atomically.
+void write_durably(const std::string& path, std::string_view text, std::optional<Owner> owner,
+                   mode_t mode = 0640);
 
 /// Removes a file or link if it exists.
 void remove_durably(const std::string& path);

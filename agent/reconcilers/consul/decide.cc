@@ -3,84 +3,18 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "agent/reconcilers/consul/configuration.h"
+#include "agent/reconcilers/consul/credentials.h"
+#include "agent/reconcilers/consul/keyring.h"
 #include "agent/reconcilers/consul/membership.h"
 #include "agent/reconcilers/consul/versions.h"
-#include "common/ipv4.h"
 #include "common/strings.h"
 
 namespace skep::agent::consul {
 namespace {
 
-// With the default of 5, an election takes over 5 s. With 1, a busy two-core machine looks dead.
-constexpr int kRaftMultiplier = 2;
-constexpr std::uint16_t kDnsPort = 53;
-constexpr std::uint32_t kConfigMode = 0640;
 constexpr std::string_view kNoRaftStateHint =
     "; this node has no Raft state to recover from, so bring back an excluded node";
-// Containers on the default network send DNS queries to docker0. Its address is not always
-// 172.17.0.1, and Consul exits if it cannot bind an address. This go-sockaddr template resolves to
-// the actual address, or to nothing if there is no bridge.
-constexpr std::string_view kBridgeAddress = R"({{ GetInterfaceIP "^docker0$" }})";
-
-/// Containers ask only Consul, so it has to forward their queries for outside names. Another Consul
-/// or a stub resolver on this host might send a query back, which would then circle forever.
-std::vector<std::string> recursors(const Desired& desired) {
-  if (!desired.consul.recursors.empty()) return desired.consul.recursors;
-  std::vector<std::string> servers = desired.name_servers;
-  std::erase_if(servers, [&](const std::string& server) {
-    return !parse_ipv4(server) || server.starts_with("127.") || server == "0.0.0.0" ||
-           contains(desired.peers, server);
-  });
-  return servers;
-}
-
-nlohmann::json settings(const Desired& desired) {
-  nlohmann::json json{
-      {"datacenter", desired.consul.datacenter},
-      {"node_name", desired.node},
-      {"data_dir", "/consul/data"},
-      {"server", desired.server},
-      {"bind_addr", desired.address},
-      {"advertise_addr", desired.address},
-      {"client_addr", "127.0.0.1"},
-      {"addresses", {{"dns", "127.0.0.1 " + desired.address + " " + std::string(kBridgeAddress)}}},
-      {"ports", {{"dns", kDnsPort}}},
-      {"retry_join", desired.others},
-      {"retry_interval", "1s"},
-      {"rejoin_after_leave", true},
-      {"leave_on_terminate", false},
-      {"skip_leave_on_interrupt", true},
-      {"disable_update_check", true},
-      {"performance", {{"raft_multiplier", kRaftMultiplier}}},
-      {"encrypt", desired.consul.gossip_key.reveal()}};
-  if (desired.server) json["bootstrap_expect"] = desired.consul.bootstrap_expect;
-  if (const auto servers = recursors(desired); !servers.empty()) json["recursors"] = servers;
-  if (is_current_release(desired.consul.image)) {
-    // By default a server refuses to start after a week offline, and the database waits for it.
-    json["server_rejoin_age_max"] = "87600h";
-    // Skep does not use the service mesh, which is on by default since 1.14.
-    json["connect"]["enabled"] = false;
-    json["peering"]["enabled"] = false;
-    json["ports"]["grpc_tls"] = -1;
-  }
-  return json;
-}
-
-docker::ContainerSpec container_spec(const Desired& desired, const std::string& config) {
-  docker::ContainerSpec spec{
-      .image = desired.consul.image,
-      .entrypoint = {"consul"},
-      .command = {"agent", "-config-file=/consul/config/consul.json"},
-      .mounts = {{.source = std::string(kConfigDirectory),
-                  .target = "/consul/config",
-                  .read_only = true},
-                 {.source = std::string(kDataDirectory), .target = "/consul/data"}},
-      .network = "host",
-      .restart_always = true};
-  spec.labels[std::string(docker::kConfigLabel)] =
-      docker::fingerprint(desired.consul.image + config);
-  return spec;
-}
 
 std::size_t count_live_servers(const Facts& facts, const Desired& desired) {
   return static_cast<std::size_t>(
@@ -133,7 +67,7 @@ bool is_outdated(const Facts& facts, const Desired& desired) {
 
 Wait await_local_agent() {
   return {.reason = Reason::AwaitingConsul,
-          .message = "waiting for Consul to respond on 127.0.0.1:8500",
+          .message = "waiting for Consul to respond on " + std::string(kSocket),
           .recheck_after = Duration(500)};
 }
 
@@ -204,29 +138,13 @@ Result<Decision> recover_quorum(const Facts& facts, const Desired& desired) {
   }
   if (facts.container) return remove_for_restart("remove the Consul container for quorum recovery");
   if (const std::string peers = single_server_peers(facts, desired); facts.peers != peers) {
-    return Change{
-        .description = "make this node Consul's only Raft peer",
-        .effect = ReplaceFile{.path = std::string(kPeersPath), .text = peers, .mode = kConfigMode}};
+    return Change{.description = "make this node Consul's only Raft peer",
+                  .effect = ReplaceFile{.path = std::string(kPeersPath), .text = peers}};
   }
   return record_recovery(desired, QuorumRecoveryState::Forced);
 }
 
 }  // namespace
-
-Desired complete(Desired desired) {
-  nlohmann::json json = settings(desired);
-  desired.config = json.dump(2) + "\n";
-  json["encrypt"] = "";  // Keep the secret out of the label, even in hashed form.
-  // Hash a fixed bridge address, so that a change to the template does not restart Consul.
-  json["addresses"]["dns"] = "127.0.0.1 " + desired.address + " 172.17.0.1";
-  // A running Consul learns of new and removed servers by gossip.
-  json.erase("retry_join");
-  json.erase("bootstrap_expect");
-  // An edit of resolv.conf must not restart Consul. It takes effect at the next start.
-  if (desired.consul.recursors.empty()) json.erase("recursors");
-  desired.container = container_spec(desired, json.dump());
-  return desired;
-}
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (desired.down) {
@@ -236,22 +154,16 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
                   .effect = docker::remove_container(std::string(kContainer))};
   }
   // Keep the old file until the restart is permitted, or a reboot would apply the new one.
-  const bool restart_pending =
-      facts.container && facts.container->running() && is_outdated(facts, desired);
-  if (facts.config != desired.config && !restart_pending) {
-    return Change{
-        .description = "write Consul's configuration",
-        .effect = ReplaceFile{
-            .path = std::string(kConfigPath), .text = desired.config, .mode = kConfigMode}};
+  const bool running = facts.container && facts.container->running();
+  if (!running || !is_outdated(facts, desired)) {
+    if (auto change = write_configuration(facts, desired)) return *std::move(change);
   }
+  if (!running && has_outdated_keyring(facts, desired)) return write_keyrings(desired);
   if (!facts.quorum_recovery.done(desired.consul.quorum_recovery))
     return recover_quorum(facts, desired);
-  if (!facts.has_data_directory) {
-    return Change{.description = "create Consul's data directory",
-                  .effect = MakeDirectory{.path = std::string(kDataDirectory), .mode = 0700}};
-  }
   auto decision = ensure_container(facts, desired);
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
+  if (auto step = restore_contact(facts, desired)) return *std::move(step);
   if (!facts.responsive) return await_local_agent();
   if (facts.leader.empty()) {
     return Wait{.reason = Reason::AwaitingConsulLeader,
@@ -263,6 +175,15 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
                                 : ""),
                 .recheck_after = Duration(500)};
   }
+  if (auto step = update_credentials(facts, desired)) return *std::move(step);
+  if (!facts.loaded_revision) return await_local_agent();
+  if (!facts.in_catalog) {
+    return Wait{.reason = Reason::AwaitingConsulLeader,
+                .message = "waiting for Consul's leader to add this node to the catalog",
+                .recheck_after = Duration(250)};
+  }
+  if (auto change = forget_stale_service(facts, desired)) return *std::move(change);
+  if (auto valid = check_management_token(facts, desired); !valid) return std::move(valid).error();
   if (auto change = forget_removed_node(facts, desired)) return *std::move(change);
   // Once bootstrapped, do not wait for a dead server that the leader has removed from Raft.
   const bool votes = !desired.server || is_voter(facts, desired.address);

@@ -8,7 +8,7 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/consul/facts.h"
 #include "common/result.h"
-#include "protocol/consul_spec.h"
+#include "protocol/node_spec.h"
 
 namespace skep::agent::consul {
 
@@ -25,16 +25,16 @@ struct Desired {
   /// Whether `skep down` is tearing the node down.
   bool down = false;
   bool leave = false;                       // With `down`: the cluster continues without this node.
-  std::vector<std::string> peers{};         // Addresses of all nodes, each of which runs Consul.
+  std::vector<protocol::Peer> peers{};      // All nodes, each of which runs Consul.
   std::vector<std::string> name_servers{};  // The host's, which are the default recursors.
+  bool tls = false;
+  std::string tls_revision{};  // Of the installed certificate files.
+  bool assigned = false;       // The coordinator has sent this spec since the agent started.
 
   // Filled in by complete().
-  std::string config;  // The contents of consul.json, including the secret gossip key.
+  std::string config;  // The contents of consul.json, including its secrets.
   docker::ContainerSpec container;
 };
-
-/// Returns `desired` with `config` and `container` derived from the other fields.
-Desired complete(Desired desired);
 
 /// Returns the next step. Except for teardown, `desired` must come from complete().
 Result<Decision> decide(const Facts& facts, const Desired& desired);

@@ -1,9 +1,12 @@
 #include "agent/reconcilers/consul/facts.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "agent/clients/json.h"
+#include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
+#include "common/ipv4.h"
 #include "common/strings.h"
 
 namespace skep::agent::consul {
@@ -15,21 +18,78 @@ constexpr std::uint32_t kLogLines = 5;
 constexpr int kAlive = 1;
 constexpr int kFailed = 4;
 
-CallConsul get(std::string path) {
-  return {.method = "GET", .path = std::move(path)};
+// The services that the agent registers.
+constexpr std::array kServiceIds{"galera", "mariadb", "mariadb-writer"};
+
+/// Indexes into the results of probes() and follow_up_probes().
+enum ProbeIndex : std::uint8_t {
+  kConfigFile,
+  kRecoveryFile,
+  kResolvFile,
+  kRevisionFile,
+  kTokenFile,
+  kAppliedKeysFile,
+  kLanKeyringFile,
+  kWanKeyringFile,
+  kNodeIdFile,
+  kPeersFile,
+  kDataListing,
+  kInspection,
+  kLog,
+  kLeader,
+  kSelf,
+  kMembers,
+  kRaftPeers,
+  kRaftConfiguration,
+  kCatalogNode,
+  kFirstService,
+  kFirstAclProbe = kFirstService + kServiceIds.size(),
+};
+
+/// Returns a Raft address such as "10.77.0.11:8300", or "" if `value` is anything else.
+std::string raft_address(const Json& value) {
+  const std::string text = value.text();
+  return text.ends_with(":8300") && parse_ipv4(text.substr(0, text.rfind(':'))) ? text : "";
 }
 
-/// The document is empty if the request failed, as it does with status 500 without a leader.
-JsonDocument parse_body(const EffectResult& result) {
-  const auto body = http_body(result);
-  return JsonDocument(body ? body->value_or("") : "");
+Keyring parse_keyring(const std::string& text) {
+  const JsonDocument document(text);
+  Keyring keys;
+  for (const Json& key : document.root().elements()) keys.push_back(key.text());
+  return keys;
 }
 
-void read_quorum(std::span<const EffectResult> results, Facts& facts) {
-  const JsonDocument leader = parse_body(results[0]);
+Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
+  std::array<std::string, kDataListing> texts;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    auto text = file_text(results[i]);
+    if (!text) return std::move(text).error();
+    texts.at(i) = std::move(*text).value_or("");
+  }
+  facts.configured_as_server = JsonDocument(texts[kConfigFile]).root()["server"].flag() == true;
+  facts.config = std::move(texts[kConfigFile]);
+  facts.quorum_recovery = parse_recovery_marker(texts[kRecoveryFile]);
+  for (const std::string& line : split_lines(texts[kResolvFile])) {
+    const auto fields = split_fields(line);
+    if (fields.size() > 1 && fields[0] == "nameserver") facts.name_servers.push_back(fields[1]);
+  }
+  facts.tls_revision = docker::fingerprint(texts[kRevisionFile]);
+  facts.stored_token = Secret(texts[kTokenFile]);
+  facts.applied_keys = texts[kAppliedKeysFile];
+  facts.keyrings = {parse_keyring(texts[kLanKeyringFile]), parse_keyring(texts[kWanKeyringFile])};
+  facts.node_id = first_line(texts[kNodeIdFile]);
+  facts.peers = texts[kPeersFile];
+  return {};
+}
+
+void read_local_agent(std::span<const EffectResult> results, Facts& facts) {
+  const JsonDocument leader = parse_body(results[kLeader]);
   facts.responsive = leader.root().is_text();
-  facts.leader = leader.root().text();
-  const JsonDocument members = parse_body(results[1]);
+  facts.leader = raft_address(leader.root());
+  const JsonDocument self = parse_body(results[kSelf]);
+  if (self.root().is_object()) facts.loaded_revision = self.root()["Meta"][kRevisionKey].text();
+  facts.has_other_tokens = is_denied(results[kSelf]);
+  const JsonDocument members = parse_body(results[kMembers]);
   for (const Json& member : members.root().elements()) {
     const auto status = member["Status"].number();
     if (status == kAlive) facts.nodes_alive.push_back(member["Addr"].text());
@@ -38,74 +98,79 @@ void read_quorum(std::span<const EffectResult> results, Facts& facts) {
     if (status == kAlive) facts.servers_alive.push_back(member["Addr"].text());
     if (status == kFailed) facts.servers_failed.push_back(member["Addr"].text());
   }
-  const JsonDocument raft = parse_body(results[2]);
+  const JsonDocument peers = parse_body(results[kRaftPeers]);
+  for (const Json& peer : peers.root().elements()) facts.raft_peers.push_back(raft_address(peer));
+  std::erase(facts.raft_peers, "");
+}
+
+void read_cluster(std::span<const EffectResult> results, Facts& facts) {
+  const JsonDocument raft = parse_body(results[kRaftConfiguration]);
   for (const Json& server : raft.root()["Servers"].elements()) {
-    if (server["Voter"].flag().value_or(false)) facts.voters.push_back(server["Address"].text());
+    if (server["Voter"].flag() == true) facts.voters.push_back(raft_address(server["Address"]));
   }
-  const JsonDocument peers = parse_body(results[3]);
-  for (const Json& peer : peers.root().elements()) facts.raft_peers.push_back(peer.text());
+  std::erase(facts.voters, "");
+  const JsonDocument node = parse_body(results[kCatalogNode]);
+  facts.token_rejected = is_denied(results[kCatalogNode]);
+  facts.in_catalog = node.root().is_object();
+  for (std::size_t i = 0; i < kServiceIds.size(); ++i) {
+    const auto local = http_body(results[kFirstService + i]);
+    if (local && !*local && node.root()["Services"][kServiceIds.at(i)].exists())
+      facts.stale_services.emplace_back(kServiceIds.at(i));
+  }
+  facts.acl = read_acl(results.subspan(kFirstAclProbe));
 }
 
 }  // namespace
 
-std::vector<Effect> probes() {
+std::vector<Effect> probes(const protocol::ConsulSpec& spec) {
   const std::string name(kContainer);
   const std::string data(kDataDirectory);
+  const Secret recovery_token = protocol::consul_recovery_token(spec.acl.node_token);
   return {ReadFile{.path = std::string(kConfigPath)},
-          ListDirectory{.path = data},
           ReadFile{.path = std::string(kQuorumRecoveryPath)},
+          ReadFile{.path = "/etc/resolv.conf"},
+          tls::read_revision(protocol::TrustDomain::Consul),
+          ReadFile{.path = kTokenPath},
+          ReadFile{.path = kAppliedKeysPath},
+          ReadFile{.path = kKeyringPaths[0]},
+          ReadFile{.path = kKeyringPaths[1]},
+          ReadFile{.path = data + "/node-id"},
+          ReadFile{.path = std::string(kPeersPath)},
+          ListDirectory{.path = data},
           docker::inspect_container(name),
           docker::get_logs(name, kLogLines),
-          get("/v1/status/leader"),
-          get("/v1/agent/members"),
-          get("/v1/operator/raft/configuration"),
-          get("/v1/status/peers"),
-          ReadFile{.path = "/etc/resolv.conf"}};
+          get({}, "/v1/status/leader"),
+          get(recovery_token, "/v1/agent/self"),
+          get(recovery_token, "/v1/agent/members"),
+          get({}, "/v1/status/peers")};
 }
 
-std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
-                                     const protocol::QuorumRecoverySpec& recovery) {
-  const auto marker = file_text(results[2]);
-  if (!marker || parse_recovery_marker(*marker).done(recovery)) return {};
-  return {ReadFile{.path = std::string(kDataDirectory) + "/node-id"},
-          ReadFile{.path = std::string(kPeersPath)}};
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results, const std::string& node,
+                                     const protocol::ConsulSpec& spec) {
+  if (raft_address(parse_body(results[kLeader]).root()).empty()) return {};
+  std::vector<Effect> all{get({}, "/v1/operator/raft/configuration"),
+                          get(spec.acl.node_token, "/v1/catalog/node/" + node)};
+  for (const char* id : kServiceIds)
+    all.emplace_back(get(spec.acl.node_token, std::string("/v1/agent/service/") + id));
+  std::ranges::move(acl_probes(spec.acl), std::back_inserter(all));
+  return all;
 }
 
 Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  auto config = file_text(results[0]);
-  if (!config) return std::move(config).error();
-  facts.config = std::move(*config);
-  facts.configured_as_server =
-      facts.config && JsonDocument(*facts.config).root()["server"].flag().value_or(false);
-  auto directory = as<DirectoryListing>(results[1]);
+  if (auto files = read_files(results, facts); !files) return std::move(files).error();
+  auto directory = as<DirectoryListing>(results[kDataListing]);
   if (!directory) return std::move(directory).error();
-  facts.has_data_directory = directory->names.has_value();
-  const auto has_entry = [&](std::string_view name) {
-    return facts.has_data_directory &&
-           std::ranges::find(*directory->names, name) != directory->names->end();
-  };
-  facts.has_id = has_entry("node-id");
-  facts.has_raft_state = has_entry("raft");
-  facts.has_server_metadata = has_entry(kServerMetadataName);
-  auto marker = file_text(results[2]);
-  if (!marker) return std::move(marker).error();
-  facts.quorum_recovery = parse_recovery_marker(*marker);
-  auto container = docker::read_container(results[3]);
+  const auto names = directory->names.value_or(std::vector<std::string>{});
+  facts.has_id = contains(names, "node-id");
+  facts.has_raft_state = contains(names, "raft");
+  facts.has_server_metadata = contains(names, kServerMetadataName);
+  auto container = docker::read_container(results[kInspection]);
   if (!container) return std::move(container).error();
   facts.container = std::move(*container);
-  if (auto log = docker::read_log(results[4]); log) facts.log = std::move(*log);
-  read_quorum(results.subspan(5, 4), facts);
-  const auto resolvers = file_text(results[9]);
-  if (!resolvers) return resolvers.error();
-  for (const std::string& line : split_lines(resolvers->value_or(""))) {
-    const auto fields = split_fields(line);
-    if (fields.size() > 1 && fields[0] == "nameserver") facts.name_servers.push_back(fields[1]);
-  }
-  if (results.size() <= 10) return facts;
-  if (auto id = file_text(results[10]); id && *id)
-    facts.node_id = (*id)->substr(0, (*id)->find('\n'));
-  if (auto peers = file_text(results[11]); peers && *peers) facts.peers = **peers;
+  if (auto log = docker::read_log(results[kLog]); log) facts.log = std::move(*log);
+  read_local_agent(results, facts);
+  if (!facts.leader.empty()) read_cluster(results, facts);
   return facts;
 }
 

@@ -1,5 +1,7 @@
 #include "agent/reconcilers/consul/membership.h"
 
+#include <nlohmann/json.hpp>
+
 #include "common/strings.h"
 
 namespace skep::agent::consul {
@@ -17,9 +19,13 @@ std::optional<Decision> leave_raft(const Facts& facts, const Desired& desired) {
                 .message = "waiting for a Consul leader to remove this node's vote"};
   }
   if (!contains(facts.voters, self) || facts.voters.size() < 2) return std::nullopt;
+  // The spec of a future client has no management token.
+  const Secret& token = desired.server ? desired.consul.acl.management_token : facts.stored_token;
   return Change{
       .description = "remove this node from Consul's Raft peers: it is no longer a server",
-      .effect = CallConsul{.method = "DELETE", .path = "/v1/operator/raft/peer?address=" + self},
+      .effect =
+          CallConsul{
+              .method = "DELETE", .path = "/v1/operator/raft/peer?address=" + self, .token = token},
       .disruptive = true,
       .reprobe_on_failure = true};  // A leader may step down before it responds.
 }
@@ -29,23 +35,39 @@ std::optional<Decision> leave_cluster(const Facts& facts, const Desired& desired
   if (!contains(facts.nodes_alive, desired.address)) return std::nullopt;
   return Change{
       .description = "leave the Consul cluster",
-      .effect = CallConsul{.method = "PUT", .path = "/v1/agent/leave", .timeout = kLeaveTimeout},
+      .effect = CallConsul{.method = "PUT",
+                           .path = "/v1/agent/leave",
+                           .timeout = kLeaveTimeout,
+                           .token = protocol::consul_recovery_token(desired.consul.acl.node_token)},
       .reprobe_on_failure = true,  // Consul may exit before it responds.
       .retry_key = "leave"};
 }
 
 std::optional<Change> forget_removed_node(const Facts& facts, const Desired& desired) {
+  if (!desired.server) return std::nullopt;
   for (const std::string& name : facts.failed_names) {
     if (!contains(desired.removed, name)) continue;
     return Change{.description = "remove the former node " + name + " from Consul",
                   .effect = CallConsul{.method = "PUT",
                                        .path = "/v1/agent/force-leave/" + name + "?prune",
-                                       .timeout = kLeaveTimeout},
+                                       .timeout = kLeaveTimeout,
+                                       .token = desired.consul.acl.management_token},
                   .publish_only = true,
                   .reprobe_on_failure = true,  // Another node may have been faster.
                   .retry_key = name};
   }
   return std::nullopt;
+}
+
+std::optional<Change> forget_stale_service(const Facts& facts, const Desired& desired) {
+  if (facts.stale_services.empty()) return std::nullopt;
+  const std::string& id = facts.stale_services.front();
+  const nlohmann::json body{{"Node", desired.node}, {"ServiceID", id}};
+  return Change{.description = "remove the stale entry " + id + " from Consul's catalog",
+                .effect = put(desired.consul.acl.node_token, "/v1/catalog/deregister", body.dump()),
+                .publish_only = true,
+                .reprobe_on_failure = true,  // Consul may have been faster.
+                .retry_key = id};
 }
 
 }  // namespace skep::agent::consul

@@ -20,4 +20,8 @@ std::optional<Decision> leave_cluster(const Facts& facts, const Desired& desired
 /// Forgets a removed machine that did not leave by itself. Consul would keep it for three days.
 std::optional<Change> forget_removed_node(const Facts& facts, const Desired& desired);
 
+/// Removes a service from the catalog that the node no longer has. Consul 1.8 does that only with
+/// the token that registered the service, and forgets that token when it restarts.
+std::optional<Change> forget_stale_service(const Facts& facts, const Desired& desired);
+
 }  // namespace skep::agent::consul

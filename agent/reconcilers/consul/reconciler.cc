@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/reconcilers/consul/configuration.h"
+
 namespace skep::agent::consul {
 namespace {
 
@@ -13,12 +15,14 @@ Desired desired_state(const Context& context) {
                   .consul = context.spec.consul,
                   .bootstrapped = !context.spec.galera.state_uuid.empty(),
                   .down = context.spec.down,
-                  .leave = context.spec.leave};
+                  .leave = context.spec.leave,
+                  .peers = context.spec.peers,
+                  .tls = context.spec.tls.find(protocol::TrustDomain::Consul) != nullptr,
+                  .assigned = context.assigned};
   for (const auto& peer : context.spec.removed_peers) {
     if (!context.spec.has_peer(peer.node)) desired.removed.push_back(peer.node.value);
   }
   for (const auto& peer : context.spec.peers) {
-    desired.peers.push_back(peer.private_address);
     if (!peer.consul_server) continue;
     desired.servers.push_back(peer.private_address);
     // Joining itself would count as success, and Consul would stop looking for the others.
@@ -67,16 +71,25 @@ ConsulReconciler::ConsulReconciler(const Context& context) : desired_(desired_st
 Reconciler::Evaluation ConsulReconciler::evaluate(std::span<const EffectResult> results) const {
   const auto facts = read(results);
   if (!facts) return {facts.error(), Findings{}};
-  if (!desired_.down && (desired_.config.empty() || desired_.name_servers != facts->name_servers)) {
+  if (!desired_.down && (desired_.config.empty() || desired_.name_servers != facts->name_servers ||
+                         desired_.tls_revision != facts->tls_revision)) {
+    desired_.tls_revision = facts->tls_revision;
     desired_.name_servers = facts->name_servers;
     desired_ = complete(std::move(desired_));
   }
   return {consul::decide(*facts, desired_), make_findings(*facts, desired_)};
 }
 
+bool ConsulReconciler::is_tolerable(const Error& error,
+                                    std::span<const EffectResult> results) const {
+  if (error.reason != Reason::ConsulCredentialsNotApplied) return false;
+  const auto facts = read(results);
+  return facts && facts->in_catalog;
+}
+
 std::vector<Effect> ConsulReconciler::verification_probes() const {
   if (desired_.down) return {docker::inspect_container(std::string(kContainer))};
-  return {CallConsul{.method = "GET", .path = "/v1/catalog/nodes"}};
+  return {get({}, "/v1/catalog/nodes")};
 }
 
 Result<void> ConsulReconciler::verify(std::span<const EffectResult> results) const {

@@ -23,8 +23,8 @@ global
   stats socket {socket} mode 600 level admin
   nbthread {threads}
   fd-hard-limit 65536
-  uid 65534
-  gid 65534
+  uid {user}
+  gid {user}
 
 defaults
   mode tcp
@@ -129,19 +129,22 @@ docker::ContainerSpec host_container(const std::string& image, std::vector<std::
 Service haproxy_service(const protocol::NodeSpec& spec, std::uint32_t cores) {
   const std::string config =
       fmt::format(kHaproxyTemplate, fmt::arg("socket", haproxy::kAdminSocket),
+                  fmt::arg("user", kProxyUser),
                   fmt::arg("threads", std::max(1U, cores / kCoresPerThread)),
                   fmt::arg("address", spec.self().private_address)) +
       listen_section(spec, "writer", spec.endpoint.writer_port) +
       listen_section(spec, "reader", spec.endpoint.reader_port) + kTryOtherReaders;
   // With -dR, HAProxy fails instead of sharing a port with another program.
-  return {
-      .program = "HAProxy",
-      .container_name = std::string(haproxy::kContainer),
-      .enabled = !spec.down,
-      .container = host_container(
-          spec.endpoint.image, {"haproxy", "-W", "-db", "-dR", "-f", kHaproxyConfigPath}, config),
-      .config = {.path = kHaproxyConfigPath, .text = config},
-      .failure_reason = Reason::ProxyDown};
+  docker::ContainerSpec container = host_container(
+      spec.endpoint.image, {"haproxy", "-W", "-db", "-dR", "-f", kHaproxyConfigPath}, config);
+  // The master process opens the ports and stops the worker, which handles all traffic.
+  container.capabilities = {"KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"};
+  return {.program = "HAProxy",
+          .container_name = std::string(haproxy::kContainer),
+          .enabled = !spec.down,
+          .container = std::move(container),
+          .config = {.path = kHaproxyConfigPath, .text = config},
+          .failure_reason = Reason::ProxyDown};
 }
 
 Service keepalived_service(const protocol::NodeSpec& spec, const std::string& interface) {
@@ -153,7 +156,8 @@ Service keepalived_service(const protocol::NodeSpec& spec, const std::string& in
        "--pid", "/dev/shm/keepalived.pid", "--vrrp_pid", "/dev/shm/vrrp.pid"},
       virtual_ip);
   container.labels[kVirtualIpLabel] = virtual_ip;
-  container.capabilities = {"NET_ADMIN"};
+  // Without SETGID, keepalived cannot start its script, and takes that for a success.
+  container.capabilities = {"NET_ADMIN", "NET_RAW", "SETGID"};
   return {.program = "keepalived",
           .container_name = kKeepalivedContainer,
           .enabled = !spec.down && !virtual_ip.empty(),

@@ -1,49 +1,72 @@
 #include "agent/runtime/executor/files.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 
+#include "agent/runtime/executor/pinned_path.h"
 #include "common/files.h"
 
 namespace skep::agent::executor {
 
 Result<FileContents> read(const ReadFile& file) {
-  auto text = read_file(file.path, file.max_size);
+  const auto path = PinnedPath::open(file.path);
+  if (!path && path.error().code == Code::NotFound) return FileContents{};
+  if (!path) return path.error();
+  auto text = path->translate(read_file(path->get(), file.max_size));
   if (!text) return std::move(text).error();
   return FileContents{std::move(*text)};
 }
 
 Result<void> replace(const ReplaceFile& file) {
+  const auto path = PinnedPath::open_parent(file.path);
+  if (!path) return path.error();
   struct stat info {};
-  const bool exists = ::stat(file.path.c_str(), &info) == 0;
-  return replace_file(file.path, file.text, exists ? file.mode & info.st_mode : file.mode);
+  const int flags = path->is_pinned() ? AT_SYMLINK_NOFOLLOW : 0;
+  const bool exists = ::fstatat(AT_FDCWD, path->get().c_str(), &info, flags) == 0;
+  const std::uint32_t mode = exists && !file.group ? file.mode & info.st_mode : file.mode;
+  return path->translate(replace_file(path->get(), file.text, mode, file.group));
 }
 
 Result<void> remove(const RemoveFile& file) {
   if (!file.sync_first.empty()) {
     if (auto flushed = sync_file_system(file.sync_first); !flushed) return flushed;
   }
-  return remove_file(file.path);
+  const auto path = PinnedPath::open_parent(file.path);
+  if (!path && path.error().code == Code::NotFound) return {};
+  if (!path) return path.error();
+  return path->translate(remove_file(path->get()));
 }
 
 Result<void> make(const MakeDirectory& directory) {
-  auto created = make_directory(directory.path, directory.mode);
-  if (!created) return created;
-  if (directory.owner && ::chown(directory.path.c_str(), *directory.owner, *directory.owner) != 0) {
+  const auto entry = PinnedPath::open_parent(directory.path);
+  if (!entry) return entry.error();
+  if (!entry->is_pinned()) {
+    if (auto created = make_directory(directory.path, directory.mode); !created) return created;
+  } else if (::mkdir(entry->get().c_str(), directory.mode) != 0 && errno != EEXIST) {
+    return Error{Code::Unavailable, directory.path + ": mkdir: " + std::strerror(errno)};
+  }
+  const auto pinned = PinnedPath::open(directory.path);
+  if (!pinned) return pinned.error();
+  const std::string path = pinned->get() + "/.";  // Anything but a directory fails.
+  if (directory.owner && ::chown(path.c_str(), *directory.owner, *directory.owner) != 0) {
     return Error{Code::Unavailable, directory.path + ": chown: " + std::strerror(errno)};
   }
   // chown() clears the set-id bits, so the mode is set last.
-  if (::chmod(directory.path.c_str(), static_cast<mode_t>(directory.mode)) != 0) {
+  if (::chmod(path.c_str(), static_cast<mode_t>(directory.mode)) != 0) {
     return Error{Code::Unavailable, directory.path + ": chmod: " + std::strerror(errno)};
   }
   return {};
 }
 
 Result<DirectoryListing> list(const ListDirectory& directory) {
-  auto names = list_directory(directory.path);
+  const auto path = PinnedPath::open(directory.path);
+  if (!path && path.error().code == Code::NotFound) return DirectoryListing{};
+  if (!path) return path.error();
+  auto names = path->translate(list_directory(path->get()));
   if (!names) return std::move(names).error();
   return DirectoryListing{std::move(*names)};
 }

@@ -62,6 +62,8 @@ Headers request_headers(const HttpCall& call) {
   if (!call.body_file.empty()) curl_slist_append(headers.get(), "Content-Type: application/x-tar");
   if (!call.registry_auth.empty())
     curl_slist_append(headers.get(), ("X-Registry-Auth: " + call.registry_auth.reveal()).c_str());
+  if (!call.consul_token.empty())
+    curl_slist_append(headers.get(), ("X-Consul-Token: " + call.consul_token.reveal()).c_str());
   return headers;
 }
 

@@ -25,6 +25,7 @@ struct HttpCall {
   Duration idle_timeout{0};
   std::string body_file{};  // If set, the path of a tar archive to send instead of `body`.
   Secret registry_auth{};   // If set, the value of the X-Registry-Auth header.
+  Secret consul_token{};    // If set, the value of the X-Consul-Token header.
 };
 
 /// Reuses its connections. Not thread-safe.

@@ -1,13 +1,14 @@
-// Creates the node's TLS key and certificate signing request.
+// Creates and reads the node's private TLS keys and their signing requests.
 
 #pragma once
 
-#include "agent/effects/effect.h"
+#include "agent/effects/identity.h"
 
 namespace skep::agent::executor {
 
-/// Creates a P-256 key with mode 0600 unless one exists, and a signing request unless one matches
-/// the key and names. Never replaces a key: an unreadable one is an error.
-Result<void> ensure_key(const GenerateKey& key);
+Result<void> generate_key(const GenerateKey& file);
+
+/// Fails only if the file exists and cannot be read.
+Result<GeneratedKey> read_key(const ReadKey& file);
 
 }  // namespace skep::agent::executor

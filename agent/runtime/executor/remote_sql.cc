@@ -1,38 +1,32 @@
 #include "agent/runtime/executor/remote_sql.h"
 
-#include <errmsg.h>
-#include <mysql.h>
-#include <poll.h>
-#include <sys/socket.h>
-
-#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <utility>
 
-#include "agent/effects/results.h"
+#include "agent/runtime/executor/sql_packets.h"
+#include "agent/runtime/executor/tls_socket.h"
 #include "common/reason.h"
 
 namespace skep::agent::executor {
 namespace {
 
-/// The limit of one packet and of one result. The wsrep status takes about 10 KiB.
+/// The limit for all that a server sends in one session. The wsrep status takes about 10 KiB.
 constexpr std::size_t kMaxRemoteBytes = kib(256).count;
-constexpr Duration kRemoteCancelInterval{100};
+constexpr std::size_t kPacketHeaderBytes = 4;
 
-/// Uses libmariadb's nonblocking calls, because the timeouts of the others apply to each read.
 class RemoteSession {
  public:
-  RemoteSession(Tick deadline, const std::atomic<bool>& cancel)
-      : mysql_(mysql_init(nullptr)), deadline_(deadline), cancel_(cancel) {}
-  RemoteSession(const RemoteSession&) = delete;
-  RemoteSession& operator=(const RemoteSession&) = delete;
-  ~RemoteSession() { mysql_close(mysql_); }
+  RemoteSession(const RunRemoteSql& sql, const std::atomic<bool>& cancel)
+      : sql_(sql), socket_(sql.timeout, cancel) {}
 
-  Result<RemoteRows> run(const RunRemoteSql& sql) {
-    if (!connect(sql)) return last_error();
+  Result<RemoteRows> run() {
+    const auto challenge = connect();
+    if (!challenge) return challenge.error();
+    if (auto accepted = log_in(*challenge); !accepted) return accepted.error();
     RemoteRows result;
-    for (const std::string& statement : sql.statements) {
+    for (const std::string& statement : sql_.statements) {
       auto rows = query(statement);
       if (!rows) {
         result.failure = std::move(rows).error();
@@ -40,102 +34,100 @@ class RemoteSession {
       }
       result.completed.push_back(*std::move(rows));
     }
+    sequence_ = 0;
+    (void)send({packets::kQuit});  // The server would otherwise log an aborted connection.
     return result;
   }
 
  private:
-  bool connect(const RunRemoteSql& sql) {
-    const unsigned local_files = 0;
-    const my_bool use_tls = 0;
-    mysql_options(mysql_, MYSQL_OPT_NONBLOCK, nullptr);
-    mysql_options(mysql_, MYSQL_OPT_BIND, sql.source_address.c_str());
-    mysql_options(mysql_, MYSQL_OPT_LOCAL_INFILE, &local_files);
-    mysql_options(mysql_, MYSQL_OPT_MAX_ALLOWED_PACKET, &kMaxRemoteBytes);
-    mysql_options(mysql_, MARIADB_OPT_RESTRICTED_AUTH, "mysql_native_password");
-    mysql_options(mysql_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &use_tls);
-    mysql_options(mysql_, MYSQL_OPT_SSL_ENFORCE, &use_tls);
-    MYSQL* connected = nullptr;
-    int wanted =
-        mysql_real_connect_start(&connected, mysql_, sql.address.c_str(), sql.user.c_str(),
-                                 sql.password.reveal().c_str(), nullptr, sql.port, nullptr, 0);
-    while (wanted != 0) wanted = mysql_real_connect_cont(&connected, mysql_, wait(wanted));
-    return connected != nullptr;
+  bool uses_tls() const { return !sql_.authorities.empty(); }
+
+  /// Returns the server's challenge, once the server is verified.
+  Result<std::string> connect() {
+    if (auto connected = socket_.connect(sql_.source_address, sql_.address, sql_.port); !connected)
+      return connected.error();
+    const auto packet = receive();
+    if (!packet) return packet.error();
+    const auto greeting = packets::parse_greeting(*packet);
+    if (!greeting) return Error{Code::Corrupt, "the server is not MariaDB"};
+    if (!uses_tls()) return greeting->challenge;
+    if (!greeting->offers_tls)
+      return Error{Code::Unavailable, "the server offers no TLS", Reason::CertificateUntrusted};
+    if (auto sent = send(packets::tls_request()); !sent) return sent.error();
+    if (auto started = socket_.start_tls(sql_.authorities, sql_.server_name); !started)
+      return started.error();
+    return greeting->challenge;
+  }
+
+  Result<void> log_in(const std::string& challenge) {
+    const std::string proof = packets::password_proof(sql_.password, challenge);
+    auto reply = exchange(packets::login_request(sql_.user, proof, uses_tls()));
+    // The server asks again for each further password of the account.
+    while (reply && !reply->starts_with(packets::kOk)) {
+      const auto retry = packets::parse_login_retry(*reply);
+      if (!retry) {
+        return Error{Code::Unavailable, "the account uses another authentication plugin",
+                     Reason::SqlAccessDenied};
+      }
+      reply = exchange(packets::password_proof(sql_.password, *retry));
+    }
+    if (!reply) return reply.error();
+    return {};
   }
 
   Result<Rows> query(const std::string& statement) {
-    int failed = 0;
-    int wanted = mysql_real_query_start(&failed, mysql_, statement.data(), statement.size());
-    while (wanted != 0) wanted = mysql_real_query_cont(&failed, mysql_, wait(wanted));
-    if (failed != 0) return last_error();
-    if (mysql_field_count(mysql_) == 0) return Rows{};
-    MYSQL_RES* result = mysql_use_result(mysql_);
-    if (result == nullptr) return last_error();
-    auto rows = fetch(result);
-    // Freeing a result would wait for its remaining rows.
-    if (!rows) disconnect();
-    mysql_free_result(result);
-    return rows;
-  }
-
-  Result<Rows> fetch(MYSQL_RES* result) {
+    sequence_ = 0;
+    auto packet = exchange(packets::kQuery + statement);
+    if (packet && packet->starts_with(packets::kOk)) return Rows{};
+    while (packet && !packets::is_end_of_list(*packet)) packet = receive();  // Skip the columns.
+    if (!packet) return packet.error();
     Rows rows;
-    for (std::size_t bytes = 0; bytes <= kMaxRemoteBytes;) {
-      MYSQL_ROW row = nullptr;
-      int wanted = mysql_fetch_row_start(&row, result);
-      while (wanted != 0) wanted = mysql_fetch_row_cont(&row, result, wait(wanted));
-      if (row == nullptr && mysql_errno(mysql_) != 0) return last_error();
-      if (row == nullptr) return rows;
-      const unsigned long* lengths = mysql_fetch_lengths(result);
-      auto& cells = rows.rows.emplace_back();
-      for (unsigned i = 0; i < mysql_num_fields(result); ++i) {
-        cells.emplace_back(row[i] == nullptr ? "" : std::string(row[i], lengths[i]));
-        bytes += sizeof(std::string) + lengths[i];
-      }
+    for (packet = receive(); packet; packet = receive()) {
+      if (packets::is_end_of_list(*packet)) return rows;
+      auto cells = packets::parse_row(*packet);
+      if (!cells) return Error{Code::Corrupt, "the server sent a malformed row"};
+      rows.rows.push_back(*std::move(cells));
     }
-    return Error{Code::Corrupt, "the result is too large"};
+    return packet.error();
   }
 
-  /// Waits for the MYSQL_WAIT_* events in `wanted`, and returns those to continue with.
-  int wait(int wanted) {
-    pollfd socket{mysql_get_socket(mysql_), POLLIN, 0};
-    if ((wanted & MYSQL_WAIT_WRITE) != 0) socket.events = POLLOUT;
-    while (!cancel_) {
-      const Duration left = std::min(deadline_ - clock_.now().tick, kRemoteCancelInterval);
-      if (left <= Duration{0}) break;
-      if (::poll(&socket, 1, static_cast<int>(left.count())) > 0)
-        return wanted & (MYSQL_WAIT_READ | MYSQL_WAIT_WRITE);
-    }
-    timed_out_ = true;
-    disconnect();
-    return MYSQL_WAIT_TIMEOUT;
+  Result<std::string> exchange(const std::string& request) {
+    if (auto sent = send(request); !sent) return sent.error();
+    return receive();
   }
 
-  void disconnect() const { ::shutdown(mysql_get_socket(mysql_), SHUT_RDWR); }
-
-  Error last_error() const {
-    if (timed_out_) return {Code::TimedOut, "the connection timed out"};
-    const unsigned number = mysql_errno(mysql_);
-    Error error = sql_error(number, mysql_error(mysql_));
-    const bool from_library = IS_MYSQL_ERROR(number) || IS_MARIADB_ERROR(number);
-    // The account was switched to another authentication plugin.
-    if (number == CR_PLUGIN_NOT_ALLOWED || number == CR_AUTH_PLUGIN_CANNOT_LOAD)
-      error.reason = Reason::SqlAccessDenied;
-    if (!from_library && error.reason == Reason::None) error.reason = Reason::SqlServerError;
-    return error;
+  Result<void> send(const std::string& packet) {
+    const std::size_t size = packet.size();
+    const std::string header{static_cast<char>(size), static_cast<char>(size >> 8U),
+                             static_cast<char>(size >> 16U), static_cast<char>(sequence_++)};
+    return socket_.write(header + packet);
   }
 
-  MYSQL* mysql_;
-  SystemClock clock_;
-  Tick deadline_;
-  const std::atomic<bool>& cancel_;
-  bool timed_out_ = false;
+  /// Returns an error packet as an error.
+  Result<std::string> receive() {
+    const auto header = socket_.read(kPacketHeaderBytes);
+    if (!header) return header.error();
+    std::size_t size = 0;
+    for (std::size_t i = 0; i < 3; ++i)
+      size |= std::size_t{static_cast<unsigned char>((*header)[i])} << (8 * i);
+    ++sequence_;
+    received_ += kPacketHeaderBytes + size;
+    if (received_ > kMaxRemoteBytes) return Error{Code::Corrupt, "the result is too large"};
+    auto packet = socket_.read(size);
+    if (packet && packet->starts_with(packets::kError)) return packets::parse_error(*packet);
+    return packet;
+  }
+
+  const RunRemoteSql& sql_;
+  TlsSocket socket_;
+  std::uint8_t sequence_ = 0;
+  std::size_t received_ = 0;
 };
 
 }  // namespace
 
 Result<RemoteRows> run_remote_sql(const RunRemoteSql& sql, const std::atomic<bool>& cancel) {
-  const Tick deadline = SystemClock().now().tick + sql.timeout;
-  return RemoteSession(deadline, cancel).run(sql);
+  return RemoteSession(sql, cancel).run();
 }
 
 }  // namespace skep::agent::executor

@@ -1,4 +1,7 @@
 // Runs SQL statements on any member over TCP, as a client would.
+//
+// This does not use libmariadb, which verifies a certificate only for the address that it connects
+// to. The operator's own certificate need not list the members' addresses.
 
 #pragma once
 
@@ -10,7 +13,10 @@ namespace skep::agent::executor {
 
 /// Returns within `sql.timeout`, or soon after `cancel` is set, whatever the server does. The
 /// server is not trusted: it cannot request local files or the plain password, and its results are
-/// limited in size. The connection does not use TLS. NULL becomes "".
+/// limited in size. NULL becomes "".
+///
+/// Fails with Reason::CertificateUntrusted, before it logs in, if it cannot verify the server. An
+/// expired certificate is accepted, because failover would otherwise stop on all nodes at once.
 ///
 /// An error from the server has the reason that sql_error() gives it, or Reason::SqlServerError.
 /// Network errors have no reason, and an expired timeout is Code::TimedOut.

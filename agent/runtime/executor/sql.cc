@@ -2,18 +2,22 @@
 
 #include <errmsg.h>
 #include <mysql.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <cstddef>
 #include <string_view>
 
 #include "agent/effects/results.h"
+#include "agent/runtime/executor/pinned_path.h"
 
 namespace skep::agent::executor {
 namespace {
 
 /// The largest expected result, that of `SHOW STATUS`, has about 600 rows.
 constexpr std::size_t kMaxSqlRows = 4'096;
+/// The limit of one packet and of one result.
+constexpr std::size_t kMaxSqlBytes = mib(32).count;
 
 /// libmariadb's timeouts have a resolution of one second.
 unsigned whole_seconds(Duration duration) {
@@ -42,6 +46,11 @@ class Sql::Connection {
   ~Connection() { mysql_close(mysql_); }
 
   Result<void> open(const std::string& socket, Duration timeout) {
+    // The agent is root, so the server must not make it read a file or load a plugin.
+    const unsigned local_files = 0;
+    mysql_options(mysql_, MYSQL_OPT_LOCAL_INFILE, &local_files);
+    mysql_options(mysql_, MARIADB_OPT_RESTRICTED_AUTH, "mysql_native_password");
+    mysql_options(mysql_, MYSQL_OPT_MAX_ALLOWED_PACKET, &kMaxSqlBytes);
     const unsigned wait = whole_seconds(timeout);
     mysql_options(mysql_, MYSQL_OPT_CONNECT_TIMEOUT, &wait);
     mysql_options(mysql_, MYSQL_OPT_READ_TIMEOUT, &wait);
@@ -54,6 +63,10 @@ class Sql::Connection {
         nullptr) {
       Error error = last_error();
       if (is_not_listening(mysql_)) error.code = Code::NotFound;
+      // The account was switched to another authentication plugin.
+      const unsigned number = mysql_errno(mysql_);
+      if (number == CR_PLUGIN_NOT_ALLOWED || number == CR_AUTH_PLUGIN_CANNOT_LOAD)
+        error.reason = Reason::SqlAccessDenied;
       return error;
     }
     return {};
@@ -63,24 +76,28 @@ class Sql::Connection {
 
   Result<Rows> query(const std::string& statement) {
     if (mysql_real_query(mysql_, statement.data(), statement.size()) != 0) return last_error();
-    const std::unique_ptr<MYSQL_RES, ResultFree> result(mysql_store_result(mysql_));
+    const std::unique_ptr<MYSQL_RES, ResultFree> result(mysql_use_result(mysql_));
     if (result == nullptr) {
       if (mysql_errno(mysql_) != 0) return last_error();
       return Rows{};
     }
     Rows rows;
+    std::size_t bytes = 0;
     const unsigned columns = mysql_num_fields(result.get());
     while (const MYSQL_ROW row = mysql_fetch_row(result.get())) {
-      if (rows.rows.size() == kMaxSqlRows) {
-        return Error{Code::Invalid,
-                     "the result has more than " + std::to_string(kMaxSqlRows) + " rows"};
+      if (rows.rows.size() == kMaxSqlRows || bytes > kMaxSqlBytes) {
+        ::shutdown(socket(), SHUT_RDWR);  // Freeing the result would read its remaining rows.
+        return Error{Code::Invalid, "the result has more than " + std::to_string(kMaxSqlRows) +
+                                        " rows or " + format_bytes(Bytes{kMaxSqlBytes})};
       }
       const unsigned long* lengths = mysql_fetch_lengths(result.get());
       auto& cells = rows.rows.emplace_back();
       for (unsigned i = 0; i < columns; ++i) {
         cells.emplace_back(row[i] == nullptr ? "" : std::string(row[i], lengths[i]));
+        bytes += sizeof(std::string) + lengths[i];
       }
     }
+    if (mysql_errno(mysql_) != 0) return last_error();
     return rows;
   }
 
@@ -96,8 +113,10 @@ Sql::~Sql() = default;
 Result<Rows> Sql::run(const RunSql& sql) {
   auto& connection = connections_[sql.socket];
   if (connection == nullptr) {
+    const auto socket = PinnedPath::open(sql.socket);
+    if (!socket) return socket.error();
     auto created = std::make_unique<Connection>();
-    auto opened = created->open(sql.socket, sql.timeout);
+    auto opened = socket->translate(created->open(socket->get(), sql.timeout));
     if (!opened) return std::move(opened).error().within(sql.socket);
     if (hangups_ != nullptr) hangups_->watch(created->socket());
     connection = std::move(created);

@@ -115,14 +115,20 @@ class Planner {
     const std::string password = " IDENTIFIED VIA " + quote_identifier(wanted.plugin) + " USING " +
                                  quote_string(wanted.hash.reveal());
     const std::string limit = " WITH MAX_USER_CONNECTIONS " + std::to_string(user.max_connections);
+    const std::string transport = user.require_tls ? " REQUIRE SSL" : " REQUIRE NONE";
     auto grants = regrant(name, user.grants);
     const Account* account = find(name);
     if (account == nullptr) {
-      grants.insert(grants.begin(), "CREATE USER " + sql + password + limit);
+      grants.insert(grants.begin(), "CREATE USER " + sql + password + transport + limit);
       return add("Created user " + sql, grants);
     }
     if (account->authentication != wanted || account->expired)
       add("Set the password of " + sql, {"ALTER USER " + sql + password});
+    // A stricter requirement, such as that of a client certificate, is kept.
+    if (account->requires_tls != user.require_tls) {
+      add((user.require_tls ? "Required TLS for " : "Stopped requiring TLS for ") + sql,
+          {"ALTER USER " + sql + transport});
+    }
     if (account->max_connections != std::to_string(user.max_connections))
       add("Set the connection limit of " + sql, {"ALTER USER " + sql + limit});
     add("Changed the grants of " + sql, grants);

@@ -8,22 +8,24 @@
 namespace skep::agent::tasks::accounts {
 namespace {
 
-constexpr std::size_t kAccountColumns = 8;
+constexpr std::size_t kAccountColumns = 9;
 
 /// The first column names the kind of row. The binary values of the first row keep the collations
 /// of the tables from conflicting.
 constexpr const char* kAccountQuery = R"(
-SELECT 'server', BINARY @@lower_case_table_names, BINARY '', BINARY '', BINARY '', '', '', ''
+SELECT 'server', BINARY @@lower_case_table_names, BINARY '', BINARY '', BINARY '', '', '', '', ''
 UNION ALL
-SELECT 'database', schema_name, default_character_set_name, default_collation_name, '', '', '', ''
+SELECT 'database', schema_name, default_character_set_name, default_collation_name,
+  '', '', '', '', ''
 FROM information_schema.SCHEMATA WHERE schema_name COLLATE utf8mb3_general_ci IN ({})
 UNION ALL
-SELECT 'record', user, host, target, privilege, '', '', '' FROM skep.grants
+SELECT 'record', user, host, target, privilege, '', '', '', '' FROM skep.grants
 UNION ALL
 SELECT 'account', user, host, JSON_VALUE(priv, '$.plugin'),
   JSON_VALUE(priv, '$.authentication_string'),
   IFNULL(JSON_VALUE(priv, '$.max_user_connections'), 0),
-  JSON_CONTAINS(priv, 'true', '$.account_locked'), JSON_VALUE(priv, '$.password_last_changed')
+  JSON_CONTAINS(priv, 'true', '$.account_locked'), JSON_VALUE(priv, '$.password_last_changed'),
+  JSON_VALUE(priv, '$.ssl_type') > 0
 FROM mysql.global_priv
 WHERE host <> '' AND (user IN ({}) OR user IN (SELECT user FROM skep.grants)))";
 
@@ -56,7 +58,8 @@ Observed parse_accounts(const Rows& rows) {
     observed.accounts[{row[1], row[2]}] = {.authentication = {row[3], Secret(row[4])},
                                            .max_connections = row[5],
                                            .locked = row[6] == "1",
-                                           .expired = row[7] == "0"};
+                                           .expired = row[7] == "0",
+                                           .requires_tls = row[8] == "1"};
   }
   return observed;
 }

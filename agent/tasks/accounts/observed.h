@@ -21,6 +21,7 @@ struct Account {
   std::string max_connections = "0";
   bool locked = false;
   bool expired = false;
+  bool requires_tls = false;
   Privileges held{};  // From parse_grants().
 };
 

@@ -195,6 +195,19 @@ void add_transfer_gauges(GaugeWriter& gauges, const View& view) {
                   });
 }
 
+void add_expiry_gauges(GaugeWriter& gauges, const SecurityView& security) {
+  const auto add = [&gauges](const CertificateView& certificate) {
+    Labels labels{{"domain", std::string(to_string(certificate.domain))}};
+    if (!certificate.node.empty()) labels.push_back({"node", certificate.node.value});
+    gauges.value(as_seconds(certificate.expires_at.time_since_epoch()), std::move(labels));
+  };
+  gauges.declare("skep_certificate_expiry_timestamp_seconds",
+                 "When the node's latest certificate expires, as a Unix time.");
+  for (const CertificateView& certificate : security.certificates) add(certificate);
+  gauges.declare("skep_ca_expiry_timestamp_seconds", "When the active CA expires, as a Unix time.");
+  for (const CertificateView& authority : security.authorities) add(authority);
+}
+
 }  // namespace
 
 std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service,
@@ -214,6 +227,7 @@ std::string render_metrics(const std::optional<View>& view, const ServiceMetrics
   add_writer_gauges(gauges, *view);
   add_operation_gauges(gauges, *view);
   add_transfer_gauges(gauges, *view);
+  add_expiry_gauges(gauges, view->security);
   add_condition_gauges(gauges, *view);
   return gauges.serialize();
 }

@@ -14,6 +14,7 @@
 #include "common/reason.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/remote.h"
 #include "coordinator/cli/render/status.h"
@@ -21,7 +22,8 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
-#include "coordinator/pki/secrets.h"
+#include "coordinator/pki/credential_store.h"
+#include "coordinator/runtime/state/adopted_credentials.h"
 #include "coordinator/runtime/state/rebuild.h"
 #include "coordinator/runtime/state/transfer.h"
 
@@ -76,9 +78,9 @@ Result<std::vector<NodeSnapshot>> fetch_snapshots(const ClusterContext& context,
   return snapshots;
 }
 
-/// The old secrets may have leaked when the ledger was lost, so none of them is reused.
+/// Whatever is left of the old secrets may be out of date.
 Result<void> set_old_keys_aside(const ClusterContext& context) {
-  for (const char* name : {"secrets", "ca", "operator", "applied.yaml"}) {
+  for (const char* name : {"secrets", "operator", "applied.yaml"}) {
     std::error_code ec;
     const std::string path = context.state_dir + "/" + name;
     if (!fs::exists(path, ec)) continue;
@@ -91,6 +93,7 @@ Result<void> set_old_keys_aside(const ClusterContext& context) {
 
 Result<Term> create_adopted_ledger(const ClusterContext& context, StateFile state) {
   state.facts.apply({{fact::kAdoptionPending, true}});
+  keep_client_authority(context.state_dir, state);
   if (auto aside = set_old_keys_aside(context); !aside) return std::move(aside).error();
   SystemRandom random;
   return import_state(context.state_dir, state, random);
@@ -112,11 +115,12 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
         {"Bring the node back. If it is permanently off, remove it from " + context.file + ".",
          "skep adopt"});
   }
-  auto state = rebuild_state(context.config, *snapshots, SystemClock().now().utc);
+  auto state =
+      rebuild_state(context.config, *snapshots, SystemClock().now().utc, NodeId(options.trust));
   if (!state) return fail(invocation, cluster, state.error());
   state->facts.apply(inventory->facts);
   state->intents.insert(state->intents.end(), inventory->intents.begin(), inventory->intents.end());
-  print_stderr(adopt_text(cluster, *snapshots, unlisted_peers(context.config, *snapshots),
+  print_stderr(adopt_text(cluster, *snapshots, state->facts.nodes_with(fact::kNotAdopted),
                           progress_style(invocation)));
   const std::string phrase = "adopt " + cluster;
   if (options.confirm != cluster &&
@@ -130,39 +134,55 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
   return std::nullopt;
 }
 
-/// Returns a shell script that sets the root password through stdin, to keep it out of `ps`.
-std::string password_script(const std::string& node, const std::string& password) {
-  // The root accounts differ between images.
-  return "docker exec -i " + member_container(node) +
-         " mariadb --user=root --batch <<'SQL'\n"
-         "ALTER USER IF EXISTS root@localhost IDENTIFIED VIA unix_socket OR mysql_native_password "
-         "USING PASSWORD('" +
-         password +
-         "');\n"
-         "ALTER USER IF EXISTS root@'%' IDENTIFIED BY '" +
-         password + "';\nSQL\n";
+/// The gossip key and the swarm's CA cannot be replaced while a node is left out.
+RotationScope adoption_scope(const Facts& facts) {
+  return facts.nodes_with(fact::kNotAdopted).empty() ? RotationScope::All : RotationScope::Ca;
 }
 
-/// Changes the root password on one serving member, which replicates it to the others. Root can
-/// still log in through the Unix socket.
-Result<void> set_password(const ClusterContext& context, const View& view) {
-  const auto secrets = read_secrets(context.state_dir);
-  if (!secrets) return secrets.error();
-  if (!*secrets)
-    return Error{Code::Corrupt, "the new root password is missing from " + context.state_dir};
-  const auto member = std::ranges::find_if(view.nodes, [](const NodeView& node) {
-    return node.stage == protocol::Stage::Serving && !node.arbitrator;
+/// The CAs have lost their keys, and the other secrets may have leaked with the old state. On
+/// failure, returns the exit status.
+std::optional<int> rotate_adopted_credentials(const Invocation& invocation,
+                                              const ClusterContext& context, const View& view) {
+  Request request;
+  {
+    const auto ledger = open_ledger(context);
+    if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
+    request.operation = RotateParams{adoption_scope((*ledger)->facts())};
+  }
+  const bool done = std::ranges::any_of(view.operations, [&](const OperationView& operation) {
+    return operation.params == *request.operation && operation.state == OperationState::Succeeded;
   });
-  if (member == view.nodes.end())
-    return Error{Code::Unavailable, "cannot change the root password: no member is serving"};
-  const auto machine = find_machine(context, member->name.value);
-  if (!machine) return machine.error();
-  const auto result = run_script(
-      context, *machine, password_script(member->name.value, (*secrets)->root_password.reveal()));
-  if (!result) return result.error();
-  if (result->status == 0) return {};
-  return Error{Code::Unavailable,
-               member->name.value + ": cannot change the root password: " + result->err};
+  if (done) return std::nullopt;
+  const auto followed = follow_operation(invocation, context, request);
+  if (const int* status = std::get_if<int>(&followed)) return *status;
+  const View& rotated = std::get<ChangeResult>(followed).view;
+  if (!rotated.error) return std::nullopt;
+  fail(invocation, context.config.cluster, *rotated.error,
+       {"skep adopt  # completes the adoption"});
+  return exit_status(rotated, false);
+}
+
+void print_adoption(const Invocation& invocation, const ClusterContext& context, const Facts& facts,
+                    Utc now) {
+  std::string message = "Adopted cluster " + context.config.cluster + " (coordinator term " +
+                        std::to_string(facts.get(fact::kTerm)) + ") and replaced its ";
+  std::vector<std::string> next;
+  const bool complete = adoption_scope(facts) == RotationScope::All;
+  message += complete ? "credentials." : "CAs.";
+  if (!read_keyring(context.state_dir).active(facts, Credential::ClientCa).can_sign) {
+    message +=
+        " Applications keep working, but the key of the CA that they trust is lost. Replace that "
+        "CA before you add or replace a node.";
+    next.emplace_back("skep rotate client-ca");
+  }
+  if (!complete)
+    next.emplace_back("skep rotate all  # once the missing nodes are back or replaced");
+  next.insert(next.end(), {"skep verify", "skep state export FILE"});
+  if (invocation.json) {
+    print_json(json_envelope("adopt", context.config.cluster, now, {{"message", message}}));
+  } else {
+    print(hanging_text("", message, result_style(invocation)) + next_steps(next));
+  }
 }
 
 int finish_adoption(const Invocation& invocation, const ClusterContext& context) {
@@ -180,21 +200,13 @@ int finish_adoption(const Invocation& invocation, const ClusterContext& context)
     }
     return exit_code;
   }
-  if (auto set = set_password(context, view); !set)
-    return fail(invocation, cluster, set.error(), retry);
+  if (const auto status = rotate_adopted_credentials(invocation, context, view)) return *status;
   auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, cluster, ledger.error(), retry);
   if (auto written = (*ledger)->put({{fact::kAdoptionPending, kUnset}}); !written) {
     return fail(invocation, cluster, written.error(), retry);
   }
-  const std::string message = "Adopted cluster " + cluster + " (coordinator term " +
-                              std::to_string((*ledger)->get(fact::kTerm)) +
-                              "). The CA, the certificates and the root password are new.";
-  if (invocation.json) {
-    print_json(json_envelope("adopt", cluster, view.at, {{"message", message}}));
-  } else {
-    print(message + "\n" + next_steps({"skep verify", "skep state export FILE"}));
-  }
+  print_adoption(invocation, context, (*ledger)->facts(), view.at);
   return 0;
 }
 

@@ -8,6 +8,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/certificate_inputs.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/host_checks.h"
 #include "coordinator/cli/image_inputs.h"
@@ -25,6 +26,8 @@ using protocol::CheckResults;
 
 /// Also compares skep.yaml with the existing cluster, if this user may read its ledger.
 CheckResult check_configuration(const ClusterContext& context) {
+  if (const auto valid = check_certificate_inputs(context); !valid)
+    return CheckResult::fail(Check::Config, valid.error());
   if (has_ledger(context)) {
     const auto ledger = open_ledger(context);
     const auto allowed = ledger ? check_config_change(context, **ledger) : Result<void>{};

@@ -27,6 +27,7 @@ int run_command(const Invocation& invocation, const AcknowledgeOptions& options)
 
 struct AdoptOptions {
   std::string confirm;  // The cluster name, which replaces the prompt.
+  std::string trust{};  // The node whose state counts if the nodes disagree.
 };
 int run_command(const Invocation& invocation, const AdoptOptions& options);
 
@@ -179,6 +180,11 @@ struct ResyncOptions {
 };
 int run_command(const Invocation& invocation, const ResyncOptions& options);
 
+struct RotateOptions {
+  RotateParams params;
+};
+int run_command(const Invocation& invocation, const RotateOptions& options);
+
 struct ServeOptions {
   bool install = false;
 };
@@ -231,11 +237,14 @@ int run_command(const Invocation& invocation, const StartOperationOptions& optio
 
 struct StateExportOptions {
   std::string file;
+  bool encrypt = false;
+  std::string passphrase_file{};  // Implies `encrypt`.
 };
 int run_command(const Invocation& invocation, const StateExportOptions& options);
 
 struct StateImportOptions {
   std::string file;
+  std::string passphrase_file{};
 };
 int run_command(const Invocation& invocation, const StateImportOptions& options);
 
@@ -274,16 +283,15 @@ struct WhyOptions {
 int run_command(const Invocation& invocation, const WhyOptions& options);
 
 /// Selects a command and holds its options.
-using CommandOptions =
-    std::variant<AcknowledgeOptions, AdoptOptions, CancelOptions, CheckOptions, CredentialsOptions,
-                 DiagnoseOptions, DiskGiveOptions, DownOptions, EnvOptions, EventsOptions,
-                 ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions,
-                 LocalDestroyOptions, LocalListOptions, LocalStartOptions, LogsOptions,
-                 OperationAbortOptions, OperationListOptions, OperationResumeOptions,
-                 OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions, RecoverOptions,
-                 ReplaceOptions, ResumeOptions, ResyncOptions, ServeOptions, SetAsideDeleteOptions,
-                 SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions, SshOptions,
-                 StartOperationOptions, StateExportOptions, StateImportOptions, StatusOptions,
-                 UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
+using CommandOptions = std::variant<
+    AcknowledgeOptions, AdoptOptions, CancelOptions, CheckOptions, CredentialsOptions,
+    DiagnoseOptions, DiskGiveOptions, DownOptions, EnvOptions, EventsOptions, ImportOptions,
+    InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions, LocalListOptions,
+    LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
+    OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
+    RecoverOptions, ReplaceOptions, ResumeOptions, ResyncOptions, RotateOptions, ServeOptions,
+    SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions,
+    SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions, StatusOptions,
+    UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 }  // namespace skep::coordinator

@@ -14,6 +14,9 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/pki/account_store.h"
+#include "coordinator/pki/client_certificate.h"
+#include "coordinator/pki/credential_store.h"
+#include "coordinator/policy/client_tls.h"
 
 namespace skep::coordinator {
 namespace {
@@ -79,6 +82,17 @@ Result<Secret> working_password(const ClusterContext& context, const std::string
                  explanation);
 }
 
+/// The file is missing after `skep state import`, until a coordinator has run.
+Result<void> refresh_client_ca(const ClusterContext& context) {
+  const auto ledger = open_ledger_or_empty(context);
+  if (!ledger) return ledger.error();
+  const std::string& directory = context.state_dir;
+  Config config = context.config;
+  if (auto loaded = load_supplied_certificate(directory, config.client_tls); !loaded) return loaded;
+  return publish_client_ca(directory,
+                           client_authorities(config, (*ledger)->facts(), read_keyring(directory)));
+}
+
 }  // namespace
 
 int run_command(const Invocation& invocation, const CredentialsOptions& options) {
@@ -101,7 +115,10 @@ int run_command(const Invocation& invocation, const CredentialsOptions& options)
 
   if (!options.rotate) view = read_view(context);
   if (!view) return fail(invocation, cluster, view.error());
-  const auto login = client_login(context.config, sanitize_view(*view), *user);
+  if (const auto written = refresh_client_ca(context); !written)
+    return fail(invocation, cluster, written.error());
+  const auto login =
+      client_login(context.config, sanitize_view(*view), *user, client_ca_path(context.state_dir));
   if (!login) return fail(invocation, cluster, login.error());
   if (!invocation.json) return print_or_fail(credentials_text(*login, *password));
   print_json(credentials_json(*view, *login, *password));

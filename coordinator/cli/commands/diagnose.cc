@@ -11,10 +11,10 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/limits.h"
 #include "coordinator/cli/embedded_coordinator.h"
+#include "coordinator/cli/known_secrets.h"
 #include "coordinator/cli/remote.h"
 #include "coordinator/cli/render/diagnosis.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/pki/secrets.h"
 #include "coordinator/version.h"
 
 namespace skep::coordinator {
@@ -36,17 +36,6 @@ void read_logs(const ClusterContext& context, const std::vector<Machine>& machin
       lines = output_or_error_lines(run_script(context, machine, script));
     });
   }
-}
-
-/// Secrets should never reach an event or a log. Redaction is a second line of defense.
-std::vector<Secret> secrets_to_redact(const ClusterContext& context) {
-  std::vector<Secret> secrets{Secret(context.config.watch.webhook)};
-  if (const auto known = read_secrets(context.state_dir); known && *known) {
-    const Secrets& stored = **known;
-    secrets.insert(secrets.end(), {stored.gossip_key, stored.root_password,
-                                   monitor_password(stored), stored.curve.secret_key});
-  }
-  return secrets;
 }
 
 }  // namespace
@@ -77,8 +66,8 @@ int run_command(const Invocation& invocation, const DiagnoseOptions& /*options*/
   } else {
     note_missing("agents", machines.error());
   }
-  return print_or_fail(redact(dump_json(diagnosis_json(diagnosis), 2), secrets_to_redact(context)) +
-                       "\n");
+  const Json document = redact(diagnosis_json(diagnosis), known_secrets(context));
+  return print_or_fail(dump_json(document, 2) + "\n");
 }
 
 }  // namespace skep::coordinator

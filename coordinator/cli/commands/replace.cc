@@ -45,6 +45,18 @@ Result<View> read_complete_view(const ClusterContext& context) {
   return watched ? latest : watched.error();
 }
 
+/// An operator who pins host keys does not want a new host to be trusted on first use.
+Result<void> check_new_host_is_pinned(const ClusterContext& context, const NodeId& machine,
+                                      const std::string& host) {
+  const HostKeys& keys = context.config.host_keys;
+  const std::string address = host.substr(0, host.find('='));
+  const auto node = context.node(machine.value);
+  if (!node) return node.error();
+  if (keys.empty() || !find_host_key(keys, address, node->port).empty()) return {};
+  return refusal(Reason::SshHostKeyNotPinned, "no host key is pinned for " + address,
+                 {.fix = {"Add it to `host_keys` in " + context.file + ", then try again."}});
+}
+
 Result<ReplaceParams> replace_params(const ClusterContext& context, const ReplaceOptions& options) {
   std::vector<std::string> names = options.nodes.names;
   if (options.nodes.all) {
@@ -58,6 +70,10 @@ Result<ReplaceParams> replace_params(const ClusterContext& context, const Replac
   }
   if (!options.addresses.empty() && options.addresses.size() != machines->size())
     return Error{Code::Invalid, "give --with once for each node, in the same order"};
+  for (std::size_t i = 0; i < options.addresses.size(); ++i) {
+    const auto pinned = check_new_host_is_pinned(context, (*machines)[i], options.addresses[i]);
+    if (!pinned) return pinned.error();
+  }
   return ReplaceParams{.nodes = std::move(*machines),
                        .addresses = options.addresses,
                        .lose_after = options.lose_after};

@@ -8,9 +8,11 @@
 #include "common/reason.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/passphrase.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/runtime/state/encryption.h"
 #include "coordinator/runtime/state/state_file.h"
 #include "coordinator/runtime/state/transfer.h"
 
@@ -34,10 +36,24 @@ bool path_exists(const std::string& path) {
   return std::filesystem::exists(path, ec);
 }
 
-Result<StateFile> read_state(const std::string& file) {
+Result<StateFile> read_state(const StateImportOptions& options) {
+  const std::string& file = options.file;
   auto text = read_file(file, kMaxStateExportSize);
   if (!text) return std::move(text).error();
   if (!*text) return Error{Code::NotFound, file + ": no such file"};
+  if (is_encrypted_export(**text)) {
+    const auto passphrase = read_passphrase(options.passphrase_file);
+    if (!passphrase) return passphrase.error();
+    auto plain = decrypt_export(**text, *passphrase);
+    if (!plain) return std::move(plain).error().within(file);
+    **text = std::move(*plain);
+  } else if (!options.passphrase_file.empty()) {
+    // Anyone can forge a plain export, and the operator expects an authenticated one.
+    return Error{Code::Refused,
+                 file + " is not an encrypted export; nothing was changed",
+                 Reason::DecryptionFailed,
+                 {.fix = {"If it was never encrypted, import it without --passphrase-file."}}};
+  }
   auto state = decode_state(**text);
   if (!state) return std::move(state).error().within(file);
   return state;
@@ -58,17 +74,24 @@ int run_command(const Invocation& invocation, const StateExportOptions& options)
     return refuse(invocation, cluster, Reason::FileExists, options.file + " already exists",
                   {"Choose another file name."});
   }
+  const bool encrypt = options.encrypt || !options.passphrase_file.empty();
+  const auto passphrase = encrypt ? read_new_passphrase(options.passphrase_file) : Secret{};
+  if (!passphrase) return fail(invocation, cluster, passphrase.error());
   auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, cluster, ledger.error());
   const auto state = export_state(context.state_dir, cluster, **ledger, SystemClock().now().utc);
   if (!state) return fail(invocation, cluster, state.error());
-  if (auto written = replace_file(options.file, encode(*state), 0600); !written) {
+  const auto bytes = encrypt ? encrypt_export(encode(*state), *passphrase) : encode(*state);
+  if (!bytes) return fail(invocation, cluster, bytes.error());
+  if (auto written = replace_file(options.file, *bytes, 0600); !written) {
     return fail(invocation, cluster, written.error());
   }
   return print_state_result(
       invocation, options.file, cluster,
       "Exported the state of " + cluster + " to " + options.file +
-          ". Anyone who can read this file has full control of the cluster.",
+          (encrypt ? ". It is encrypted, and cannot be restored without the passphrase."
+                   : ". Anyone who can read this file has full control of the cluster. To "
+                     "protect an export with a passphrase, add --encrypt."),
       "skep state import FILE  # to restore it, next to a copy of " + context.file);
 }
 
@@ -85,7 +108,7 @@ int run_command(const Invocation& invocation, const StateImportOptions& options)
                   {"If it is damaged or outdated, move " + context.state_dir + "/ledger.db* away.",
                    retry_command(invocation)});
   }
-  const auto state = read_state(options.file);
+  const auto state = read_state(options);
   if (!state) return fail(invocation, cluster, state.error());
   if (state->cluster != cluster) {
     return refuse(invocation, cluster, Reason::ClusterMismatch,

@@ -8,6 +8,7 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/cancellation.h"
+#include "coordinator/cli/certificate_inputs.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
@@ -16,6 +17,7 @@
 #include "coordinator/cli/render/credentials.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/pki/client_certificate.h"
 
 namespace skep::coordinator {
 namespace {
@@ -75,11 +77,14 @@ std::optional<Error> find_rejected_engine_settings(const View& view) {
   return std::nullopt;
 }
 
-/// Returns how the operator's shell can run this program with access to the cluster's secrets.
-std::string own_command(const Invocation& invocation, const ClusterContext& context) {
+/// The password and the CA are in the state directory, which the operator may need sudo to read.
+std::string connect_hint(const Invocation& invocation, const ClusterContext& context,
+                         const View& view) {
   const bool sudo = std::getenv("SUDO_USER") != nullptr || !check_state_access(context);
-  return (sudo ? "sudo " : "") + shell_word(program_invocation_name) +
-         (invocation.config.empty() ? "" : " -c " + shell_word(invocation.config));
+  const std::string skep =
+      shell_word(program_invocation_name) +
+      (invocation.config.empty() ? "" : " -c " + shell_word(invocation.config));
+  return connect_hint_text(context.config, view, client_ca_path(context.state_dir), skep, sudo);
 }
 
 /// Checks what exists or is known before the run. Returns the exit status if a check fails.
@@ -101,6 +106,8 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
                   "`skep up` requires --yes when there is no terminal; nothing was changed",
                   {"skep plan", retry_command(invocation) + " --yes"});
   }
+  if (const auto valid = check_certificate_inputs(context); !valid)
+    return fail(invocation, context.config.cluster, valid.error());
   // The coordinator checks the machines that it creates, and hosts whose keys this user cannot
   // read.
   const bool checks_here = !options.skip_checks && check_state_access(context);
@@ -135,7 +142,7 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
     } else {
       const int status = print_up_result(invocation, std::get<ChangeResult>(result));
       if (status == 0 && !invocation.json && view.serving && view.changes > 0)
-        print(connect_hint_text(context.config, view, own_command(invocation, context)));
+        print(connect_hint(invocation, context, view));
       return status;
     }
   }

@@ -1,5 +1,6 @@
 // The commands for planned changes to a running cluster.
 
+#include "common/strings.h"
 #include "coordinator/cli/parser/command_table.h"
 
 namespace skep::coordinator {
@@ -54,6 +55,30 @@ void add_rolling_commands(const CommandGroup& group) {
                        "Do not check new hosts first");
   add_lose_after(replace.app, replace.options.lose_after);
   add_confirm(replace.app, replace.options.confirm);
+}
+
+void add_rotate_command(const CommandGroup& group) {
+  auto rotate = group.add<RotateOptions>(
+      {.name = "rotate",
+       .summary = "Replace certificates, keys and Skep's own passwords",
+       .details = "The cluster keeps serving. certificates, ca and all end with a rolling restart. "
+                  "client-ca, the CA that applications trust, is not part of all and takes two "
+                  "steps. For the password of a user, see `skep credentials --rotate`.",
+       .examples = {"rotate all", "rotate client-ca", "rotate client-ca --finish"}});
+  RotateParams& params = rotate.options.params;
+  const auto& names = protocol::kEnumNames<RotationScope>;
+  const std::vector<std::string> scopes(names.begin(), names.end());
+  rotate.app
+      .add_option_function<std::string>(
+          "WHAT",
+          [&params](const std::string& name) {
+            params.scope = *protocol::parse_enum<RotationScope>(name);
+          },
+          "One of " + join(scopes, ", "))
+      ->required()
+      ->check(CLI::IsMember(scopes).description(""));
+  rotate.app.add_flag("--finish", params.finish,
+                      "For client-ca: switch to the new CA, which all applications now trust");
 }
 
 void add_operation_commands(const CommandGroup& group) {
@@ -118,6 +143,7 @@ void add_node_commands(const CommandGroup& group) {
 
 void add_maintain_commands(const CommandGroup& group) {
   add_rolling_commands(group);
+  add_rotate_command(group);
   add_operation_commands(group);
   add_node_commands(group);
 }

@@ -83,18 +83,23 @@ void add_outage_commands(const CommandGroup& group) {
   add_lose_after(recover.app, recover.options.lose_after);
   recover.app.add_flag("--dry-run", recover.options.dry_run,
                        "Show each node's seqno and change nothing");
+}
 
+void add_lost_state_commands(const CommandGroup& group) {
   auto adopt = group.add<AdoptOptions>(
       {.name = "adopt",
        .summary = "Take over a cluster whose .skep directory was lost",
-       .details = "Rebuilds Skep's state from the nodes, which must all be reachable over SSH. "
-                  "Replaces all certificates and the database root password. The nodes stop "
-                  "accepting the previous coordinator.",
+       .details = "Rebuilds Skep's state from the nodes, which must all be reachable over SSH and "
+                  "agree with each other. Then replaces the credentials like `skep rotate all`. "
+                  "The nodes stop accepting the previous coordinator.",
        .examples = {"adopt", "adopt --confirm vega"}});
   adopt.app
       .add_option("--confirm", adopt.options.confirm,
                   "Confirm with the cluster name instead of at the prompt")
       ->option_text("CLUSTER");
+  adopt.app
+      .add_option("--trust", adopt.options.trust, "If the nodes disagree, use this node's state")
+      ->option_text("NODE");
 
   const CommandGroup state =
       group.add_parent("state", "Back up or restore Skep's records and secrets (not table data)");
@@ -102,9 +107,15 @@ void add_outage_commands(const CommandGroup& group) {
       {.name = "export",
        .summary = "Write Skep's state and secrets to a file",
        .details = "The file contains no table data, but anyone who can read it has full control of "
-                  "the cluster. It is created with mode 0600.",
-       .examples = {"state export vega.state"}});
+                  "the cluster, unless it is encrypted. It is created with mode 0600.",
+       .examples = {"state export vega.state", "state export vega.state --encrypt"}});
   save.app.add_option("FILE", save.options.file, "File to create")->required();
+  save.app.add_flag("--encrypt", save.options.encrypt, "Prompt for a passphrase and encrypt");
+  save.app
+      .add_option("--passphrase-file", save.options.passphrase_file,
+                  "Encrypt with the passphrase on the first line of this file")
+      ->option_text("FILE")
+      ->check(CLI::ExistingPath);
 
   auto load = state.add<StateImportOptions>(
       {.name = "import",
@@ -114,6 +125,11 @@ void add_outage_commands(const CommandGroup& group) {
            "`skep up`. The nodes then stop accepting the coordinator that exported the file.",
        .examples = {"state import vega.state"}});
   load.app.add_option("FILE", load.options.file, "File from `skep state export`")->required();
+  load.app
+      .add_option("--passphrase-file", load.options.passphrase_file,
+                  "Read the passphrase of an encrypted export from this file, not the prompt")
+      ->option_text("FILE")
+      ->check(CLI::ExistingPath);
 }
 
 }  // namespace
@@ -122,6 +138,7 @@ void add_recover_commands(const CommandGroup& group) {
   add_consistency_commands(group);
   add_set_aside_commands(group);
   add_outage_commands(group);
+  add_lost_state_commands(group);
 }
 
 }  // namespace skep::coordinator

@@ -23,14 +23,14 @@ std::string adopt_text(const std::string& cluster, const std::vector<NodeSnapsho
   std::string text =
       "State of cluster " + cluster + ", as stored on its nodes:\n\n" + table_text(rows) + "\n";
   text += hanging_text("",
-                       "Adoption creates a new ledger, CA and keys. It restarts Docker with a new "
-                       "certificate on one node at a time, and changes the database root password.",
+                       "Adoption creates a new ledger and replaces the cluster's credentials. That "
+                       "ends with a restart of one node at a time.",
                        style);
   for (const NodeId& node : unlisted) {
     text += hanging_text("Warning: ",
                          node.value +
-                             " belongs to the cluster but is not in skep.yaml. Skep will leave it "
-                             "unchanged and will not manage it.",
+                             " belongs to the cluster but is not in skep.yaml. Skep will not "
+                             "manage it, and the other nodes will stop accepting its certificates.",
                          style);
   }
   return text + "\n";

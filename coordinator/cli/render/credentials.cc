@@ -8,6 +8,7 @@
 #include "common/explanation.h"
 #include "common/strings.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/policy/client_tls.h"
 
 namespace skep::coordinator {
 namespace {
@@ -34,8 +35,11 @@ std::string login_url(const ClientLogin& login, const Secret& password) {
 }
 
 std::string mariadb_command(const ClientLogin& login, const std::string& password_word) {
-  return trim_right(fmt::format("mariadb -h {} -P {} -u {} -p{} {}", login.hosts.front(),
-                                login.port, login.user, password_word, shell_word(login.database)));
+  std::string command = fmt::format("mariadb -h {} -P {} -u {} -p{}", login.hosts.front(),
+                                    login.port, login.user, password_word);
+  if (!login.ca_file.empty())
+    command += " --ssl-ca=" + shell_word(login.ca_file) + " --ssl-verify-server-cert";
+  return trim_right(command + " " + shell_word(login.database));
 }
 
 /// Only a declared database is known to exist, and a login to a missing one would fail.
@@ -55,11 +59,16 @@ std::string default_database(const Config& config, const protocol::UserSpec& use
 }  // namespace
 
 Result<ClientLogin> client_login(const Config& config, const View& view,
-                                 const protocol::UserSpec& user) {
+                                 const protocol::UserSpec& user, const std::string& ca_file) {
   ClientLogin login{.user = user.name,
                     .port = config.client.writer_port,
                     .reader_port = config.client.reader_port,
-                    .database = default_database(config, user)};
+                    .database = default_database(config, user),
+                    .ca_file = config.security.tls ? ca_file : ""};
+  if (has_supplied_certificate(config)) {
+    login.hosts = config.client_tls.names;
+    return login;
+  }
   if (!config.client.virtual_ip.empty()) login.hosts.push_back(config.client.virtual_ip);
   for (const bool wanted : {true, false}) {
     for (const NodeView& node : view.nodes) {
@@ -76,9 +85,10 @@ Result<ClientLogin> client_login(const Config& config, const View& view,
 std::string credentials_text(const ClientLogin& login, const Secret& password) {
   return fmt::format(
       "User      {}\nPassword  {}\nHosts     {}\nPort      {} (reader port: {})\nDatabase  {}\n"
-      "URL       {}\n\nConnect with:\n  {}\n",
+      "CA file   {}\nURL       {}\n\nConnect with:\n  {}\n",
       login.user, password.reveal(), join(login.hosts, ", "), login.port, login.reader_port,
-      login.database.empty() ? "-" : login.database, login_url(login, password),
+      login.database.empty() ? "-" : login.database,
+      login.ca_file.empty() ? "- (TLS is off)" : login.ca_file, login_url(login, password),
       mariadb_command(login, shell_word(password.reveal())));
 }
 
@@ -90,16 +100,21 @@ Json credentials_json(const View& view, const ClientLogin& login, const Secret& 
                         {"port", login.port},
                         {"reader_port", login.reader_port},
                         {"database", login.database},
+                        {"ca_file", login.ca_file},
                         {"url", login_url(login, password)}});
 }
 
-std::string connect_hint_text(const Config& config, const View& view, const std::string& skep) {
+std::string connect_hint_text(const Config& config, const View& view, const std::string& ca_file,
+                              const std::string& skep, bool needs_sudo) {
   if (config.accounts.spec.users.empty()) return "";
-  const auto login = client_login(config, view, config.accounts.spec.users.front());
+  const auto login = client_login(config, view, config.accounts.spec.users.front(), ca_file);
   if (!login) return "";
   const std::string password =
       fmt::format("\"$({} credentials {} --password-only)\"", skep, login->user);
-  return "\nConnect with:\n  " + mariadb_command(*login, password) + "\n";
+  const std::string command = mariadb_command(*login, password);
+  // sudo logs its arguments, so the password must be fetched inside it.
+  return "\nConnect with:\n  " + (needs_sudo ? "sudo sh -c " + shell_word(command) : command) +
+         "\n";
 }
 
 std::string shell_word(const std::string& text) {

@@ -1,11 +1,11 @@
 #include "coordinator/cli/render/diagnosis.h"
 
-#include <array>
 #include <nlohmann/json.hpp>
 #include <string_view>
 
 #include "common/json.h"
 #include "coordinator/cli/render/lists.h"
+#include "coordinator/cli/render/redactor.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/model/event_json.h"
 #include "coordinator/model/json_output.h"
@@ -13,20 +13,19 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::string_view kRedacted = "[secret]";
-
-/// Reconcilers quote MariaDB's log, which can contain a client's statement or row data. Redacts
-/// from each marker to the end of its JSON string.
-void redact_statements(std::string& json) {
-  constexpr std::array<std::string_view, 3> kMarkers{"SQL: ", "sql: ", "Query: "};
-  for (const std::string_view mark : kMarkers) {
-    for (auto at = json.find(mark); at != std::string::npos; at = json.find(mark, at)) {
-      at += mark.size();
-      auto end = at;
-      while (end < json.size() && json[end] != '"') end += json[end] == '\\' ? 2U : 1U;
-      json.replace(at, end - at, kRedacted);
-    }
+/// Reconcilers quote MariaDB's log, which can contain a client's statement or row data.
+std::string redact_statements(std::string text) {
+  for (const std::string_view marker : {"SQL: ", "sql: ", "Query: "}) {
+    if (const auto at = text.find(marker); at != std::string::npos)
+      text.replace(at + marker.size(), std::string::npos, kRedacted);
   }
+  return text;
+}
+
+void redact_strings(Json& value, Redactor& redactor) {
+  if (value.is_string()) value = redact_statements(redactor.redact(value.get<std::string>()));
+  if (!value.is_structured()) return;
+  for (Json& element : value) redact_strings(element, redactor);
 }
 
 }  // namespace
@@ -44,17 +43,10 @@ Json diagnosis_json(const Diagnosis& diagnosis) {
   return document;
 }
 
-std::string redact(std::string json, const std::vector<Secret>& secrets) {
-  redact_statements(json);
-  for (const Secret& secret : secrets) {
-    const std::string& value = secret.reveal();
-    if (value.empty()) continue;
-    for (auto at = json.find(value); at != std::string::npos; at = json.find(value, at)) {
-      json.replace(at, value.size(), kRedacted);
-      at += kRedacted.size();
-    }
-  }
-  return json;
+Json redact(Json document, const std::vector<Secret>& secrets) {
+  Redactor redactor(secrets);
+  redact_strings(document, redactor);
+  return document;
 }
 
 }  // namespace skep::coordinator

@@ -26,7 +26,7 @@ struct Diagnosis {
 
 Json diagnosis_json(const Diagnosis& diagnosis);
 
-/// Replaces `secrets` and quoted SQL statements in serialized JSON with "[secret]".
-std::string redact(std::string json, const std::vector<Secret>& secrets);
+/// Passes all strings in `document` through a Redactor, and also removes quoted SQL statements.
+Json redact(Json document, const std::vector<Secret>& secrets);
 
 }  // namespace skep::coordinator

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "common/json.h"
 #include "common/strings.h"
@@ -71,6 +72,9 @@ std::string cluster_status_text(const View& view, const Style& style) {
   if (view.verdict.severity < Severity::Warning) {
     if (paused == view.nodes.size()) return paint(style, Color::Warning, "PAUSED") + counts;
     if (is_fully_serving(view)) return paint(style, Color::Good, "HEALTHY") + counts;
+    // During an operation, agents may still be verifying members that serve without interruption.
+    if (current_operation(view) != nullptr && std::cmp_equal(serving, view.nodes.size()))
+      return paint(style, Color::Warning, "MAINTENANCE") + counts;
   }
   return paint(style, Color::Warning, "DEGRADED") + counts;
 }

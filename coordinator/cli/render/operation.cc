@@ -105,6 +105,18 @@ std::string operation_headline(const OperationView& operation, const Style& styl
                      operation.steps.size(), step_title(operation.steps[current].kind));
 }
 
+std::string removal_advice(const OperationView& operation, const Style& style) {
+  const bool removed = std::ranges::any_of(operation.steps, [](const Step& step) {
+    return step.state == StepState::Done &&
+           (step.kind == StepKind::Destroy || step.kind == StepKind::ReleaseHost);
+  });
+  if (!removed) return "";
+  return hanging_text("Note: ",
+                      "The removed machine's certificates are still valid, and it knew the gossip "
+                      "key. Run `skep rotate all`, then renew any `skep state export`.",
+                      style);
+}
+
 std::string operation_text(const View& view, const OperationView& operation, const Style& style) {
   std::string text = join(operation_lines(view, operation, operation.steps.size(), style), "\n") +
                      "\n\n" + operation_headline(operation, style);

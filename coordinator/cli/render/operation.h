@@ -27,6 +27,9 @@ std::vector<std::string> operation_lines(const View& view, const OperationView& 
 /// Returns one line: "Operation 14 (Restart sw2) is running: step 3 of 4, Stop the member".
 std::string operation_headline(const OperationView& operation, const Style& style);
 
+/// Recommends a rotation if the operation has removed a machine. Otherwise returns "".
+std::string removal_advice(const OperationView& operation, const Style& style);
+
 /// Returns the output of `skep operation show` and of `skep operation list`.
 std::string operation_text(const View& view, const OperationView& operation, const Style& style);
 std::string operations_text(const View& view, const Style& style);

@@ -45,8 +45,19 @@ std::string address_changes_text(const std::vector<AddressChange>& changes) {
   return rows.empty() ? "" : "\nUpdate the clients that connect by address:\n" + table_text(rows);
 }
 
+std::vector<std::string> steps_after_rotation(const RotateParams& params) {
+  const std::string renew_export = "skep state export FILE  # earlier exports no longer work";
+  if (params.scope != RotationScope::ClientCa) return {renew_export};
+  if (params.finish)
+    return {"Give the applications the CA file again: it no longer has the old CA.", renew_export};
+  return {"Give every application the CA file of `skep credentials`, which now has both CAs.",
+          "skep rotate client-ca --finish  # once all of them have it", renew_export};
+}
+
 /// Returns what a successful operation leaves for the operator to do.
 std::vector<std::string> remaining_steps(const View& view, const OperationView& operation) {
+  if (const auto* rotate = std::get_if<RotateParams>(&operation.params))
+    return steps_after_rotation(*rotate);
   if (std::holds_alternative<GiveDiskParams>(operation.params))
     return {"skep up  # waits until the node is serving"};
   if (std::holds_alternative<ResyncParams>(operation.params))
@@ -84,7 +95,7 @@ std::string operation_result_text(const View& before, const View& view, bool via
   if (operation->state == OperationState::Aborted) steps = {"skep status"};
   if (const OperationView* suspended = current_operation(view))
     steps.push_back("skep operation resume  # " + suspended->title);
-  return operation_headline(*operation, style) + addresses +
+  return operation_headline(*operation, style) + removal_advice(*operation, style) + addresses +
          (steps.empty() ? "" : next_steps(steps));
 }
 

@@ -8,6 +8,7 @@
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_json.h"
 #include "coordinator/cli/render/operation.h"
+#include "coordinator/cli/render/security.h"
 #include "coordinator/cli/render/transfer.h"
 #include "coordinator/model/json_output.h"
 
@@ -86,6 +87,7 @@ std::string status_text(const View& view, const Style& style) {
              "updated " + short_age(data_age(view)) + " ago (" + clock_time(view.at) + " UTC)",
              right_edge(style)) +
          "\n" + (view.writer.empty() ? "" : "Writer " + view.writer.value + "\n") +
+         security_text(view.security, view.at) +
          (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
          table_text(rows) + transfers_text(view) + conditions_text(view, style);
 }
@@ -100,6 +102,7 @@ Json status_json(const View& view) {
   document["verdict"] = verdict_json(view.verdict);
   document["provider"] = view.provider;
   document["nodes"] = nodes_json(view);
+  document["security"] = security_json(view.security);
   const OperationView* operation = current_operation(view);
   document["operation"] = operation == nullptr ? Json() : operation_json(*operation);
   return document;

@@ -46,7 +46,7 @@ std::string account_changes_text(const View& view, const Style& style) {
 std::string serving_summary(const View& view, bool via_service, const Style& style) {
   std::string operations;
   for (const OperationView& operation : operations_ended_in_run(view))
-    operations += operation_headline(operation, style);
+    operations += operation_headline(operation, style) + removal_advice(operation, style);
   if (!operations.empty())
     return operations + summary_headline(describe_cluster(view), view, style);
   if (view.changes == 0)

@@ -11,6 +11,8 @@
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/node_number.h"
 #include "coordinator/policy/positions.h"
+#include "coordinator/runtime/state/adopted_credentials.h"
+#include "coordinator/runtime/state/agreement.h"
 #include "protocol/server_settings.h"
 
 namespace skep::coordinator {
@@ -22,21 +24,6 @@ using protocol::Stage;
 /// A rebuilt ledger counts incarnations from the start.
 constexpr Incarnation kAdoptedIncarnation = 1;
 
-template <typename Value>
-Value highest(const std::vector<NodeSnapshot>& snapshots, Value protocol::PersistentState::*field) {
-  Value result = protocol::PersistentState{}.*field;
-  for (const NodeSnapshot& snapshot : snapshots) result = std::max(result, snapshot.state.*field);
-  return result;
-}
-
-/// A node that knows of a more recent lowering of the mark overrides higher, older values.
-std::int64_t highest_seqno(const std::vector<NodeSnapshot>& snapshots) {
-  const auto last = std::ranges::max_element(snapshots, {}, [](const NodeSnapshot& snapshot) {
-    return std::pair(snapshot.state.seqno_reset_epoch, snapshot.state.highest_seqno);
-  });
-  return last == snapshots.end() ? -1 : last->state.highest_seqno;
-}
-
 /// Returns the value that all non-empty `values` share, or nullopt if they differ.
 std::optional<std::string> common_value(const std::vector<std::string>& values) {
   std::string value;
@@ -46,20 +33,6 @@ std::optional<std::string> common_value(const std::vector<std::string>& values) 
     value = candidate;
   }
   return value;
-}
-
-/// Generations are cluster-wide, so they can be compared between nodes.
-const NodeSpec* newest_spec(const std::vector<NodeSnapshot>& snapshots) {
-  const NodeSnapshot* newest = nullptr;
-  for (const NodeSnapshot& snapshot : snapshots) {
-    // The teardown in the spec of a machine that has left does not apply to the cluster.
-    if (!snapshot.spec || snapshot.spec->leave) continue;
-    const bool newer =
-        newest == nullptr || std::pair(snapshot.state.term, snapshot.state.generation) >
-                                 std::pair(newest->state.term, newest->state.generation);
-    if (newer) newest = &snapshot;
-  }
-  return newest == nullptr ? nullptr : &*newest->spec;
 }
 
 Stage furthest_stage(const std::vector<NodeSnapshot>& snapshots) {
@@ -118,11 +91,11 @@ bool has_peer(const NodeSpec& spec, const NodeId& machine) {
 
 /// After `skep replace --with`, skep.yaml may still lead to a node's previous host.
 Result<void> check_newest_machines(const Config& config, const std::vector<NodeSnapshot>& snapshots,
-                                   const NodeSpec& newest) {
-  for (const protocol::Peer& peer : newest.peers) {
+                                   const NodeSpec& agreed) {
+  for (const protocol::Peer& peer : agreed.peers) {
     const NodeId name = configured_name(peer.node);
     if (name == peer.node || find_in_roster(config.nodes, name) == nullptr ||
-        has_peer(newest, successor_name(peer.node)) ||
+        has_peer(agreed, successor_name(peer.node)) ||
         std::ranges::count(snapshots, peer.node, &NodeSnapshot::node) > 0) {
       continue;
     }
@@ -136,9 +109,9 @@ Result<void> check_newest_machines(const Config& config, const std::vector<NodeS
 }
 
 /// The new ledger takes each node's role from skep.yaml, which must therefore be right.
-Result<void> check_roles(Config config, const NodeSpec& newest) {
+Result<void> check_roles(Config config, const NodeSpec& agreed) {
   for (NodeConfig& node : config.nodes) {
-    node.role_edited = std::ranges::any_of(newest.peers, [&](const protocol::Peer& peer) {
+    node.role_edited = std::ranges::any_of(agreed.peers, [&](const protocol::Peer& peer) {
       return configured_name(peer.node) == configured_name(node.name) &&
              peer.arbitrator != (node.role == NodeRole::Arbitrator);
     });
@@ -148,8 +121,9 @@ Result<void> check_roles(Config config, const NodeSpec& newest) {
 
 class StateBuilder {
  public:
-  StateBuilder(const Config& config, const std::vector<NodeSnapshot>& snapshots, Utc now)
-      : config_(config), snapshots_(snapshots), newest_(*newest_spec(snapshots)) {
+  StateBuilder(const Config& config, const std::vector<NodeSnapshot>& snapshots,
+               const NodeSnapshot& agreed, Utc now)
+      : config_(config), snapshots_(snapshots), agreed_(*agreed.spec), history_(agreed.state) {
     state_.cluster = config.cluster;
     state_.at = now;
   }
@@ -161,9 +135,8 @@ class StateBuilder {
     add_server_settings();
     add_infrastructure();
     add_quorum_recovery();
-    if (newest_.down) add_teardown();
+    if (agreed_.down) add_teardown();
     add_bootstrap();
-    state_.files["secrets/gossip_key"] = newest_.consul.gossip_key.reveal() + "\n";
     return std::move(state_);
   }
 
@@ -179,19 +152,16 @@ class StateBuilder {
   }
 
   void add_identity() {
-    for (const NodeSnapshot& snapshot : snapshots_) {
-      if (!snapshot.state.cluster.empty()) set(fact::kClusterId, snapshot.state.cluster);
-    }
+    set(fact::kClusterId, history_.cluster);
     set(fact::kClusterName, state_.cluster);
-    set(fact::kTerm, highest(snapshots_, &protocol::PersistentState::term));
-    set(fact::kGeneration, highest(snapshots_, &protocol::PersistentState::generation));
-    set(fact::kEpoch, highest(snapshots_, &protocol::PersistentState::epoch));
+    set(fact::kTerm, history_.term);
+    set(fact::kGeneration, history_.generation);
+    set(fact::kEpoch, history_.epoch);
+    set(fact::kAdoptedRevision, history_.credential_revision);
     set(fact::kIncarnation, kAdoptedIncarnation);
-    for (const NodeSnapshot& snapshot : snapshots_) {
-      if (!snapshot.state.state_uuid.empty()) set(fact::kStateUuid, snapshot.state.state_uuid);
-    }
+    if (!history_.state_uuid.empty()) set(fact::kStateUuid, history_.state_uuid);
     // A recovery that excludes a node appends its epoch to the Galera cluster name: "vega.4".
-    const std::string& galera_name = newest_.galera.cluster_name;
+    const std::string& galera_name = agreed_.galera.cluster_name;
     const std::string& base_name =
         config_.galera.cluster_name.empty() ? config_.cluster : config_.galera.cluster_name;
     const auto dot = galera_name.rfind('.');
@@ -199,21 +169,20 @@ class StateBuilder {
       set(fact::kGroupEpoch, parse_integer<Epoch>(galera_name.substr(dot + 1)));
     }
     if (!state_.facts.has(fact::kStateUuid)) return;
-    set(fact::kHighestSeqno, highest_seqno(snapshots_));
-    set(fact::kSeqnoLoweredEpoch,
-        highest(snapshots_, &protocol::PersistentState::seqno_reset_epoch));
+    set(fact::kHighestSeqno, history_.highest_seqno);
+    set(fact::kSeqnoLoweredEpoch, history_.seqno_reset_epoch);
   }
 
   /// Returns the node number of an overlay address, or nullopt if it is in another subnet.
   std::optional<std::uint64_t> node_number(const std::string& address) const {
     for (std::uint32_t candidate = 0; candidate < kNodeNumberLimit; ++candidate) {
-      if (overlay_address(newest_.network.subnet, candidate) == address) return candidate;
+      if (overlay_address(agreed_.network.subnet, candidate) == address) return candidate;
     }
     return {};
   }
 
   void add_nodes() {
-    for (const protocol::Peer& peer : newest_.peers) {
+    for (const protocol::Peer& peer : agreed_.peers) {
       set(fact::kPrivateAddress.of(peer.node), peer.private_address);
       if (state_.facts.has(fact::kStateUuid)) set(fact::kServer.of(peer.node), peer.consul_server);
       set(fact::kNodeNumber.of(peer.node), node_number(peer.overlay_address));
@@ -223,8 +192,10 @@ class StateBuilder {
       if (peer.excluded && uuid) set(fact::kExcluded.of(peer.node), Exclusion{Position{*uuid, 0}});
     }
     // An unlisted node may still be serving, and may have rows that no other node has.
-    for (const NodeId& node : unlisted_peers(config_, snapshots_))
-      set(fact::kNotAdopted.of(node), true);
+    for (const protocol::Peer& peer : agreed_.peers) {
+      if (find_in_roster(config_.nodes, configured_name(peer.node)) == nullptr)
+        set(fact::kNotAdopted.of(peer.node), true);
+    }
     for (const NodeSnapshot& snapshot : snapshots_) {
       if (snapshot.spec && !snapshot.state.state_uuid.empty())
         add_member(snapshot.node, *snapshot.spec);
@@ -234,11 +205,11 @@ class StateBuilder {
   /// If a replacement was under way, the new machine becomes the node's own, and `skep up` asks to
   /// remove the old one.
   void add_roster() {
-    set(fact::kRemovedPeers, newest_.removed_peers);
-    for (const protocol::Peer& peer : newest_.peers) {
+    set(fact::kRemovedPeers, agreed_.removed_peers);
+    for (const protocol::Peer& peer : agreed_.peers) {
       const NodeId name = configured_name(peer.node);
       const NodeConfig* listed = find_in_roster(config_.nodes, name);
-      if (!has_peer(newest_, successor_name(peer.node))) {
+      if (!has_peer(agreed_, successor_name(peer.node))) {
         if (name != peer.node) set(fact::kCurrentMachine.of(name.value), peer.node);
       } else if (listed != nullptr) {
         NodeConfig old = *listed;
@@ -263,16 +234,10 @@ class StateBuilder {
 
   /// Each node keeps its own settings. If they differ, the next `skep up` finishes the rollout.
   void add_server_settings() {
-    const NodeSpec* base = &newest_;
-    for (const NodeSnapshot& snapshot : snapshots_) {
-      if (snapshot.spec &&
-          protocol::is_older_series(snapshot.spec->galera.series, base->galera.series))
-        base = &*snapshot.spec;
-    }
-    set(fact::kServerSettings, protocol::server_settings(base->galera));
+    set(fact::kServerSettings, protocol::server_settings(agreed_.galera));
     for (const NodeSnapshot& snapshot : snapshots_) {
       if (snapshot.spec && protocol::server_settings(snapshot.spec->galera) !=
-                               protocol::server_settings(base->galera))
+                               protocol::server_settings(agreed_.galera))
         set(fact::kNodeSettings.of(snapshot.node),
             protocol::server_settings(snapshot.spec->galera));
     }
@@ -280,11 +245,12 @@ class StateBuilder {
 
   void add_infrastructure() {
     const Stage stage = furthest_stage(snapshots_);
-    const NodeId creator = newest_.peers.front().node;
+    const NodeId creator = agreed_.peers.front().node;
     if (stage >= Stage::Quorate) set(fact::kQuorateGate, kAdoptedIncarnation);
-    const std::string& swarm = newest_.swarm.cluster;
+    const std::string& swarm = agreed_.swarm.cluster;
     if (swarm.empty()) return;
     set(fact::kSwarmId, swarm);
+    set(fact::kJoinTokenVersion, agreed_.swarm.token_version);
     add_completed_intent(creator, SwarmInitIntent{kAdoptedIncarnation});
     if (stage >= Stage::Networked)
       add_completed_intent(creator, NetworkCreateIntent{kAdoptedIncarnation});
@@ -299,7 +265,8 @@ class StateBuilder {
       if (!snapshot.spec) continue;
       const protocol::QuorumRecoverySpec& request = snapshot.spec->swarm.quorum_recovery;
       std::uint64_t& highest = request.rejoin ? forced : requested;
-      if (request.number <= highest) continue;
+      const auto limit = request.rejoin ? agreed_.swarm.quorum_recovery.number : history_.epoch;
+      if (request.number <= highest || request.number > limit) continue;
       highest = request.number;
       if (request.rejoin) {
         set(fact::kSwarmForcedEpoch, highest);
@@ -312,12 +279,12 @@ class StateBuilder {
   /// The next `skep up` finishes the teardown and starts a new incarnation.
   void add_teardown() {
     set(fact::kDown, DownState::InProgress);
-    if (newest_.purge) set(fact::kDownPurges, true);
-    if (newest_.wipe_data) set(fact::kDownWipesData, true);
+    if (agreed_.purge) set(fact::kDownPurges, true);
+    if (agreed_.wipe_data) set(fact::kDownWipesData, true);
   }
 
   void add_bootstrap() {
-    const Epoch epoch = highest(snapshots_, &protocol::PersistentState::epoch);
+    const Epoch epoch = history_.epoch;
     const auto bootstrapper = std::ranges::find_if(snapshots_, [&](const NodeSnapshot& snapshot) {
       return epoch > 0 && snapshot.state.bootstrap_epoch == epoch;
     });
@@ -333,39 +300,25 @@ class StateBuilder {
 
   const Config& config_;
   const std::vector<NodeSnapshot>& snapshots_;
-  const NodeSpec& newest_;
+  const NodeSpec& agreed_;
+  const protocol::PersistentState& history_;
   StateFile state_;
 };
 
 }  // namespace
 
 Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots,
-                                Utc now) {
+                                Utc now, const NodeId& trusted) {
   if (auto checked = check_same_cluster(config, snapshots); !checked)
     return std::move(checked).error();
-  const NodeSpec* newest = newest_spec(snapshots);
-  if (newest == nullptr || newest->peers.empty()) {
-    return Error{Code::Refused,
-                 "no node has a readable spec (its stored configuration), so Skep's record of the "
-                 "cluster cannot be rebuilt",
-                 Reason::NoStoredSpec};
-  }
-  if (auto checked = check_newest_machines(config, snapshots, *newest); !checked)
+  const auto agreed = agreed_snapshot(snapshots, trusted);
+  if (!agreed) return agreed.error();
+  if (auto checked = check_newest_machines(config, snapshots, *agreed->spec); !checked)
     return std::move(checked).error();
-  if (auto checked = check_roles(config, *newest); !checked) return std::move(checked).error();
-  return StateBuilder(config, snapshots, now).build();
-}
-
-std::vector<NodeId> unlisted_peers(const Config& config,
-                                   const std::vector<NodeSnapshot>& snapshots) {
-  std::vector<NodeId> unlisted;
-  const NodeSpec* newest = newest_spec(snapshots);
-  if (newest == nullptr) return unlisted;
-  for (const protocol::Peer& peer : newest->peers) {
-    if (find_in_roster(config.nodes, configured_name(peer.node)) == nullptr)
-      unlisted.push_back(peer.node);
-  }
-  return unlisted;
+  if (auto checked = check_roles(config, *agreed->spec); !checked) return checked.error();
+  StateFile state = StateBuilder(config, snapshots, *agreed, now).build();
+  if (auto added = adopt_credentials(*agreed->spec, snapshots, state); !added) return added.error();
+  return state;
 }
 
 }  // namespace skep::coordinator

@@ -15,14 +15,12 @@
 
 namespace skep::coordinator {
 
-/// Returns the rebuilt state, with the highest term in `snapshots`. Fails with Code::NotFound if no
-/// node belongs to a cluster. Fails with Code::Refused if the nodes disagree about the cluster ID
-/// or Galera's state UUID, if `config` names another cluster, or if no node has a spec.
+/// Returns the rebuilt state. Nodes of the cluster that `config` omits get fact::kNotAdopted.
+///
+/// Fails with Code::NotFound if no node belongs to a cluster, and with Code::Refused if `config`
+/// describes another one. Also fails like agreed_snapshot(), which explains `trusted`, and like
+/// adopt_credentials().
 Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots,
-                                Utc now);
-
-/// Returns the nodes that the newest spec lists but `config` does not.
-std::vector<NodeId> unlisted_peers(const Config& config,
-                                   const std::vector<NodeSnapshot>& snapshots);
+                                Utc now, const NodeId& trusted = {});
 
 }  // namespace skep::coordinator

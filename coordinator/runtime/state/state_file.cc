@@ -17,8 +17,7 @@ namespace {
 
 constexpr std::string_view kExportHeader = "skep state ";
 constexpr std::string_view kChecksumPrefix = "sha256 ";
-constexpr std::array<std::string_view, 5> kExportedDirectories{"secrets/", "ca/", "operator/",
-                                                               "keys/", "node-keys/"};
+constexpr std::array<std::string_view, 3> kExportedDirectories{"secrets/", "keys/", "node-keys/"};
 
 Json to_document(const std::map<std::string, std::string>& texts) {
   Json document = Json::object();

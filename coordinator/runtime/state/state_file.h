@@ -1,5 +1,5 @@
 // The file format of `skep state export` and `import`. It holds the ledger (the coordinator's
-// database), the cluster's secrets and its certificate authority.
+// database), the cluster's secrets and its certificate authorities.
 //
 //   skep state 2 LENGTH        2 is kLedgerFormat
 //   {...}                      LENGTH bytes of JSON
@@ -30,7 +30,7 @@ struct StateFile {
   Facts facts;                  // The ledger's key-value entries.
   std::vector<Intent> intents;  // The ledger's records of irreversible actions.
   std::vector<LedgerEvent> events;
-  /// File contents by path within the state directory, such as "secrets/curve".
+  /// File contents by path within the state directory, such as "secrets/gossip_key.1".
   std::map<std::string, std::string> files;
 
   bool operator==(const StateFile&) const = default;
@@ -43,7 +43,7 @@ std::string encode(const StateFile& state);
 /// it has another format version.
 Result<StateFile> decode_state(std::string_view text);
 
-/// Returns true if an export may contain `path`, such as "secrets/curve" or "known_hosts.sw1".
+/// Returns true if an export may contain `path`, such as "known_hosts.sw1".
 bool is_exportable_path(std::string_view path);
 
 }  // namespace skep::coordinator

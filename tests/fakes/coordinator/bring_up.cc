@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "coordinator/pki/ca.h"
+#include "tests/fakes/coordinator/fake_credentials.h"
 
 namespace skep::coordinator {
 namespace {
@@ -59,10 +59,8 @@ Result<void> BringUp::destroy(const DestroyMachine& call) {
 }
 
 void BringUp::start_core(const Request& request) {
-  ClusterKeys keys{.ca_certificate = "ca", .coordinator_key = "coordinator key"};
-  keys.gossip_key = Secret("gossip");
-  keys.root_password = Secret("root");
-  core_.emplace(config_, request, read_cluster_state(*ledger_), keys, "1", now_);
+  core_.emplace(config_, request, read_cluster_state(*ledger_), sample_keyring(ledger_->facts()),
+                "1", now_);
   scheduled_.clear();
   admitted_.clear();
   listening_ = false;
@@ -139,10 +137,10 @@ bool BringUp::dispatch(const Event& event) {
     const Event next = queue.front();
     queue.erase(queue.begin());
     for (const Action& action : core_->handle(next, now_)) {
-      if (const auto* sign = std::get_if<SignCertificate>(&action)) {
-        queue.push_back(CertificateSigned{sign->node, sign->request,
-                                          "certificate of " + sign->node.value,
-                                          now_.utc + std::chrono::hours(24 * kCertificateDays)});
+      if (const auto* sign = std::get_if<SignCertificates>(&action)) {
+        queue.push_back(fake_signatures(*sign));
+      } else if (const auto* create = std::get_if<CreateMaterial>(&action)) {
+        queue.push_back(MaterialStored{create->id, fake_material(create->id)});
       } else if (const auto* listen = std::get_if<Listen>(&action)) {
         listening_ = true;
         queue.push_back(Listening{"tcp://" + listen->address + ":7411"});

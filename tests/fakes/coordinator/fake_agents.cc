@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "tests/fakes/fake_certificates.h"
+
 namespace skep::fakes {
 namespace {
 
@@ -23,6 +25,7 @@ struct Script {
 constexpr std::array kBringUpScript{
     Script{"identity", Stage::Prepared,  200ms  },
     Script{"packages", Stage::Prepared,  5000ms },
+    Script{"certificates", Stage::Prepared, 0ms },
     Script{"engine",   Stage::Prepared,  2000ms },
     Script{"position",   Stage::Prepared,  300ms  },
     Script{"consul",   Stage::Quorate,   1000ms },
@@ -147,8 +150,7 @@ void FakeAgent::step(Tick now, const std::vector<FakeAgent*>& all) {
     send(protocol::Hello{.node = node_,
                          .agent_version = version,
                          .boot_id = node_.value + " boot " + std::to_string(boots_),
-                         .persistent_state = state_,
-                         .certificate_request = "request of " + node_.value});
+                         .persistent_state = state_});
     for (const ScriptedReconciler& reconciler : reconcilers_) {
       if (!is_behind_gate(reconciler)) send(report(reconciler, now));
     }
@@ -208,6 +210,15 @@ std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now,
     tear_down(reconciler.name);
     return {};
   }
+  if (reconciler.name == "certificates") {
+    auto& requests = reconciler.findings.certificates.requests;
+    requests.clear();
+    for (const protocol::IdentitySpec& identity : spec_->tls.identities) {
+      const std::string key = fake_key(node_.value + "-" + std::to_string(identity.key_version));
+      requests.push_back({identity.domain, identity.key_version,
+                          signing_request ? signing_request() : fake_request(key)});
+    }
+  }
   if (reconciler.name == "position") {
     reconciler.findings.position = {.data = database.data,
                                     .running = database.running,
@@ -231,10 +242,13 @@ std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now,
                !spec_->swarm.join_token.empty() && !spec_->swarm.managers.empty()) {
       swarm_ = spec_->swarm.cluster;
     }
+    reconciler.findings.swarm.inactive = swarm_.empty();
     if (swarm_.empty()) return "waiting for the swarm";
     const auto others = std::ranges::count_if(
         all, [&](const FakeAgent* entry) { return entry->consul_ && entry->swarm_ == swarm_; });
     reconciler.findings.swarm.cluster_id = swarm_;
+    reconciler.findings.swarm.token_version = spec_->swarm.token_version;
+    reconciler.findings.swarm.ca_version = spec_->swarm.ca_version;
     recover_quorum(reconciler.findings.swarm.quorum_recovery, spec_->swarm.quorum_recovery,
                    others > static_cast<long>(spec_->consul.bootstrap_expect / 2));
     reconciler.secrets.manager = reconciler.secrets.worker = Secret("token of " + swarm_);
@@ -413,11 +427,13 @@ protocol::Report FakeAgent::report(const ScriptedReconciler& reconciler, Tick no
           .observations = 4,
           .age = reconciler.observed_at == Tick{} ? Duration{0} : now - reconciler.observed_at,
           .findings = reconciler.findings,
-          .join_tokens = reconciler.secrets};
+          .join_tokens = reconciler.secrets,
+          .outdated = reconciler.due};
 }
 
 protocol::RoutingStatus FakeAgent::route(const std::vector<FakeAgent*>& all) {
   protocol::RoutingStatus status{.proxy_up = true, .proxy_listening = !spec_->self().drained};
+  status.account_revision = spec_->endpoint.monitor.revision;
   std::vector<NodeId>& usable = status.proxy_readers;
   for (const FakeAgent* other : all) {
     const auto peer = std::ranges::find(spec_->peers, other->node_, &protocol::Peer::node);

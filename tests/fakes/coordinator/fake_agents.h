@@ -110,6 +110,8 @@ class FakeAgent {
   bool transfer_fails = false;
   /// Makes MariaDB crash in a loop with the specs for which it returns true.
   std::function<bool(const protocol::GaleraSpec&)> fails_to_start;
+  /// If set, it supplies the text of every signing request.
+  std::function<std::string()> signing_request;
   bool stops_cleanly = true;
   protocol::Usability usability = protocol::Usability::Usable;  // While MariaDB is Primary.
   /// If set, receiving a permit ends the wait that request_permit() has started.

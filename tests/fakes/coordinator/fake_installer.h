@@ -25,6 +25,9 @@ class FakeInstaller : public coordinator::Installer {
   void set_owner(const NodeId& node, const std::string& cluster) { foreign_[node] = cluster; }
   void forget(const NodeId& node) { enrollments_.erase(node); }
   bool installed(const NodeId& node) const { return enrollments_.contains(node); }
+  const coordinator::AgentEnrollment& enrollment(const NodeId& node) const {
+    return enrollments_.at(node);
+  }
 
   std::map<NodeId, int> deliveries;  // The number of calls of deliver_images().
 

@@ -1,6 +1,7 @@
 #include "tests/sim/models/consul_model.h"
 
 #include <algorithm>
+#include <functional>
 #include <nlohmann/json.hpp>
 
 #include "tests/fakes/json_text.h"
@@ -25,17 +26,17 @@ EffectResult no_leader() {
 }
 
 /// Handles the requests that register, remove, read or renew one of an agent's own services.
-EffectResult call_local_services(std::set<std::string>& ids, std::string_view path,
+EffectResult call_local_services(std::map<std::string, std::string>& ids, std::string_view path,
                                  const std::string& body) {
   const std::string id(path.substr(path.find_last_of("/:") + 1));
   if (path == "/v1/agent/service/register") {
-    ids.insert(Json::parse(body).value("ID", ""));
+    ids[Json::parse(body).value("ID", "")] = body;
   } else if (path.starts_with("/v1/agent/service/deregister/")) {
     ids.erase(id);
   } else if (!ids.contains(id)) {
     return HttpResult{404, "unknown service ID"};
   } else if (path.starts_with("/v1/agent/service/")) {
-    return ok(fakes::JsonText().object().text("ID", id).text("Service", id));
+    return HttpResult{200, ids.at(id)};
   }
   return HttpResult{200, ""};
 }
@@ -44,6 +45,22 @@ EffectResult call_local_services(std::set<std::string>& ids, std::string_view pa
 
 void ConsulModel::add(const NodeId& node, const std::string& address, Files& files, bool server) {
   servers_[node] = {.address = address, .files = &files, .is_server = server};
+  servers_[node].credentials.files = {.text = std::bind_front(&Files::read, &files),
+                                      .put = std::bind_front(&Files::write, &files)};
+}
+
+bool ConsulModel::connected(const NodeId& from, const NodeId& to) const {
+  return links_.connected(from, to) &&
+         servers_.at(from).credentials.can_gossip_with(servers_.at(to).credentials);
+}
+
+EffectResult ConsulModel::change_keys(const NodeId& node, const agent::CallConsul& call) {
+  for (auto& [name, other] : servers_) {
+    if (name != node && other.running && connected(node, name)) other.credentials.change_keys(call);
+  }
+  servers_.at(node).credentials.change_keys(call);
+  update_leader();
+  return HttpResult{200, ""};
 }
 
 void ConsulModel::set_address(const NodeId& node, const std::string& address) {
@@ -59,6 +76,7 @@ void ConsulModel::start(const NodeId& node) {
     if (server.run_id != run_id) return;
     server.running = true;
     server.services.clear();
+    server.credentials.start();
     if (const auto config = server.files->read("/etc/skep/consul/consul.json")) {
       const Json json = Json::parse(*config);
       server.is_server = json.value("server", server.is_server);
@@ -125,7 +143,7 @@ bool ConsulModel::can_lead(const NodeId& node) const {
   if (self == servers_.end() || !can_vote(self->second)) return false;
   const auto reachable =
       static_cast<std::size_t>(std::ranges::count_if(servers_, [&](const auto& entry) {
-        return can_vote(entry.second) && links_.connected(node, entry.first);
+        return can_vote(entry.second) && connected(node, entry.first);
       }));
   return voters_.empty() ? reachable >= bootstrap_expect_ : reachable * 2 > voters_.size();
 }
@@ -143,8 +161,9 @@ void ConsulModel::update_leader() {
     const NodeId* elected = leader_.empty() ? candidate() : &leader_;
     if (elected == nullptr) return;
     leader_ = *elected;
+    acl_.initialize(servers_.at(leader_).credentials.initial_token);
     for (const auto& [node, instance] : servers_) {
-      if (instance.running && instance.is_server && links_.connected(leader_, node))
+      if (instance.running && instance.is_server && connected(leader_, node))
         voters_.insert(instance.address);
       // Autopilot removes a voter that has come back as a client.
       if (instance.running && !instance.is_server && node != leader_)
@@ -155,7 +174,7 @@ void ConsulModel::update_leader() {
 
 bool ConsulModel::reaches_leader(const NodeId& node) const {
   const Server& instance = servers_.at(node);
-  return !leader_.empty() && links_.connected(leader_, node) &&
+  return !leader_.empty() && connected(leader_, node) &&
          (!instance.is_server || voters_.contains(instance.address));
 }
 
@@ -181,7 +200,7 @@ std::optional<EffectResult> ConsulModel::call_membership(const NodeId& node,
   json.list();
   for (const auto& [name, other] : servers_) {
     // Unreachable voters stay listed, with the status "failed".
-    const bool alive = other.running && links_.connected(node, name);
+    const bool alive = other.running && connected(node, name);
     if (!alive && !voters_.contains(other.address)) continue;
     json.object().text("Name", name.value).text("Addr", other.address);
     json.raw("Status", alive ? "1" : "4");
@@ -198,6 +217,9 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
   const std::string leader = has_leader ? servers_.at(leader_).address : "";
   fakes::JsonText json;
   if (path == "/v1/status/leader") return ok(json.text({}, has_leader ? leader + ":8300" : ""));
+  if (auto result = instance.credentials.handle(call, acl_, has_leader)) return *std::move(result);
+  if (path == "/v1/operator/keyring") return change_keys(node, call);
+  if (path.starts_with("/v1/catalog/node/")) return has_leader ? ok(json.object()) : no_leader();
   if (auto result = call_membership(node, path)) return *std::move(result);
   if (path.starts_with("/v1/agent/service/") || path.starts_with("/v1/agent/check/"))
     return call_local_services(instance.services, path, call.body);
@@ -228,7 +250,7 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
     if (!has_leader) return no_leader();
     json.list();
     for (const auto& [name, other] : servers_) {
-      if (other.running && links_.connected(leader_, name))
+      if (other.running && connected(leader_, name))
         json.object().text("Node", name.value).text("Address", other.address).end();
     }
     return ok(json);
@@ -239,7 +261,7 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
     const std::string name(path.substr(kService.size()));
     json.list();
     for (const auto& [host, other] : servers_) {
-      const bool reachable = other.running && links_.connected(leader_, host);
+      const bool reachable = other.running && connected(leader_, host);
       if (reachable && other.services.contains(name)) json.object().text("Node", host.value).end();
     }
     return ok(json);

@@ -2,7 +2,8 @@
 //
 // The first election needs bootstrap_expect servers at the same time, and later ones need a
 // majority of the voters. An election takes seconds. In a partition, only the majority side has a
-// leader. A server with a new data directory rejoins under its old address.
+// leader. A server with a new data directory rejoins under its old address. ACLs and gossip keys
+// are enforced; certificates are not.
 
 #pragma once
 
@@ -12,6 +13,7 @@
 
 #include "agent/effects/effect.h"
 #include "common/ids.h"
+#include "tests/fakes/fake_consul_credentials.h"
 #include "tests/sim/environment.h"
 #include "tests/sim/files.h"
 #include "tests/sim/links.h"
@@ -57,9 +59,13 @@ class ConsulModel {
     Tick stopped_at{};
     Tick created_at{};  ///< When the data directory was created.
     std::uint64_t run_id = 0;
-    std::set<std::string> services;
+    std::map<std::string, std::string> services;  ///< Registrations by ID.
+    fakes::FakeConsulCredentials credentials;
   };
 
+  /// Whether the network and the gossip keys let the two nodes communicate.
+  bool connected(const NodeId& from, const NodeId& to) const;
+  agent::EffectResult change_keys(const NodeId& node, const agent::CallConsul& call);
   /// Whether the node is a running server that can reach a quorum.
   bool can_lead(const NodeId& node) const;
   const NodeId* candidate() const;
@@ -76,6 +82,7 @@ class ConsulModel {
   std::map<NodeId, Server> servers_;
   std::set<std::string> voters_;  ///< Addresses. Empty before the first election.
   NodeId leader_;
+  fakes::FakeConsulAcl acl_;
   std::map<std::string, std::string> kv_store_;  ///< Keyed by request path.
 };
 

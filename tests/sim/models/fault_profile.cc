@@ -76,6 +76,7 @@ constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::ServerUpgraded,       "server-upgraded",              1,       4},
     {Fault::AdminCommand,         "admin-command",                1,       4},
     {Fault::OperationAborted,     "operation-aborted",            8,      30},
+    {Fault::RotationAsked,        "rotation-asked",               1,       4},
 }};
 // clang-format on
 
@@ -93,9 +94,9 @@ bool is_listed(const std::vector<std::string>& kinds, Fault fault) {
 
 /// Operations make a run long, so few runs keep them. Their faults start after the bring-up.
 void adjust_for_operations(FaultProfile& profile, Rng& rng, const FaultOptions& options) {
-  for (const Fault fault :
-       {Fault::MachineReplaced, Fault::RestartAsked, Fault::ClusterScaled,
-        Fault::ServerReconfigured, Fault::ServerUpgraded, Fault::AdminCommand}) {
+  for (const Fault fault : {Fault::MachineReplaced, Fault::RestartAsked, Fault::ClusterScaled,
+                            Fault::ServerReconfigured, Fault::ServerUpgraded, Fault::AdminCommand,
+                            Fault::RotationAsked}) {
     std::uint64_t& rate = profile.rates[static_cast<std::size_t>(fault)];
     const Duration duration = rng.between(30s, 200s);
     if (rng.percent(85) && !is_listed(options.boosted, fault)) rate = 0;

@@ -12,6 +12,7 @@ void GaleraModel::start_arbitrator(const NodeId& node, const std::string& cluste
   ++db.run_id;
   db.arbitrator = true;
   db.position = {.uuid = std::string(protocol::kZeroUuid)};
+  db.certificates = installed_certificates(node);
   db.cluster_name = cluster_name;
   set_phase(node, Phase::Connecting);
   schedule(node, 20ms, 500ms, [this, node] { find_primary(node); });

@@ -207,7 +207,7 @@ void GaleraModel::find_primary(const NodeId& node) {
     if (!component->primary || component->view.contains(node)) continue;
     if (component->cluster_name != db.cluster_name) continue;
     // A component must agree on a lost member before it accepts a new one.
-    const bool accepts = is_view_intact(*component) && reaches_all(node, *component);
+    const bool accepts = is_view_intact(*component) && can_connect_to_all(node, *component);
     if (accepts && !component->view.empty()) return enter(node, *component);
   }
   if (restore_primary(node)) return;
@@ -266,7 +266,7 @@ bool GaleraModel::restore_primary(const NodeId& node) {
   std::set<NodeId> present;
   std::set<NodeId> cut_off;  // Joiners that lost their donor. They block the restore.
   for (auto& [name, other] : members_) {
-    if (!all.contains(name) || !links_.members_connected(node, name)) continue;
+    if (!all.contains(name) || !can_connect(node, name)) continue;
     if (other.cluster_name != member(node).cluster_name || other.stuck_run == other.run_id)
       continue;
     const bool joining =
@@ -343,7 +343,7 @@ const NodeId* GaleraModel::reachable_outsider(const NodeId& node,
   const NodeId* outsider = nullptr;
   for (const auto& [name, other] : members_) {
     if (present.contains(name) || other.cluster_name != members_.at(node).cluster_name) continue;
-    if (!links_.members_connected(node, name)) continue;
+    if (!can_connect(node, name)) continue;
     if (other.phase == Phase::NotPrimary) return &name;
     if (other.phase == Phase::Connecting) outsider = &name;
   }
@@ -657,7 +657,7 @@ void GaleraModel::reconnect(const NodeId& node) {
   if (member(node).phase != Phase::NotPrimary) return;
   for (const auto& component : components_) {
     if (!component->primary || component->view.empty() || !is_view_intact(*component)) continue;
-    if (reaches_all(node, *component)) return enter(node, *component);
+    if (can_connect_to_all(node, *component)) return enter(node, *component);
   }
   if (restore_primary(node)) return;
   schedule(node, 200ms, 400ms, [this, node] { reconnect(node); });

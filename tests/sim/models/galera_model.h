@@ -13,6 +13,7 @@
 //   members were restarted and an evicted member is reachable, history reverts to that member.
 // - A view's number exceeds all that its members remember. A bootstrap restarts the count.
 // - An arbitrator votes and keeps a component Primary, but neither commits nor donates.
+// - A new connection needs certificates that both ends trust. Established ones are not checked.
 //
 // State transfer:
 // - A joiner gets an IST if it has the cluster's UUID and the gcache covers the gap. Otherwise it
@@ -121,6 +122,12 @@ class GaleraModel {
     std::function<std::string()> series = [] { return kOldSeries; };
   };
 
+  /// Empty without TLS.
+  struct Certificates {
+    std::string authorities;
+    std::string own;
+  };
+
   GaleraModel(Environment& env, const Links& links) : env_(env), links_(links) {}
 
   void add(const NodeId& node, Host host);
@@ -157,6 +164,8 @@ class GaleraModel {
   void set_provider_option(const NodeId& node, const std::string& option);
   /// Returns the timeouts in @@wsrep_provider_options.
   std::string provider_options(const NodeId& node) const;
+  /// `FLUSH SSL`. The member forgets no authority until it restarts.
+  void reload_certificates(const NodeId& node);
   /// `SET GLOBAL wsrep_sst_method`.
   void set_sst_method(const NodeId& node, const std::string& method) {
     member(node).sst_method = method;
@@ -213,6 +222,9 @@ class GaleraModel {
   }
   std::vector<const Component*> primaries() const;
   bool is_synced(const NodeId& node) const;
+  const Certificates& loaded_certificates(const NodeId& node) const {
+    return members_.at(node).certificates;
+  }
   bool is_donor(const NodeId& node) const { return members_.at(node).is_donor; }
   /// Whether the node runs garbd in a Primary Component. It is never Synced.
   bool is_arbitrating(const NodeId& node) const;
@@ -241,6 +253,7 @@ class GaleraModel {
 
   struct Member {
     Host host;
+    Certificates certificates;  ///< As loaded by the process.
     Phase phase = Phase::Down;
     /// Incremented to cancel the member's scheduled steps.
     std::uint64_t run_id = 0;
@@ -319,6 +332,11 @@ class GaleraModel {
   /// Whether all members of the view are alive and can reach each other.
   bool is_view_intact(const Component& component) const;
   bool reaches_all(const NodeId& node, const Component& component) const;
+  Certificates installed_certificates(const NodeId& node) const;
+  bool trust_each_other(const Certificates& a, const Certificates& b) const;
+  /// Whether the members can open a new connection.
+  bool can_connect(const NodeId& a, const NodeId& b) const;
+  bool can_connect_to_all(const NodeId& node, const Component& component) const;
   void detect_failures(Component& component);
   /// Returns the equivalent of wsrep_gcomm_uuid: "NODE-N", where N changes with every exit.
   std::string process_id(const NodeId& node) const;

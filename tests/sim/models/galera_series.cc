@@ -34,6 +34,8 @@ bool GaleraModel::supports_protocol(const NodeId& node, const Component& compone
 
 /// Runs the product's guard on the arguments that MariaDB gives to both SST scripts.
 bool GaleraModel::passes_handshake(const NodeId& node, const NodeId& donor, bool needs_sst) const {
+  // The scripts read the certificate files for each transfer.
+  if (!trust_each_other(installed_certificates(node), installed_certificates(donor))) return false;
   const std::string to = members_.at(node).host.series();
   const std::string from = members_.at(donor).host.series();
   if (!needs_sst && from == kNewSeries && to == kOldSeries) return false;

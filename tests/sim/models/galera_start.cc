@@ -83,6 +83,7 @@ std::string GaleraModel::configured(const NodeId& node, const std::string& optio
 void GaleraModel::launch_server(const NodeId& node, const datadir::Launch& launch, Epoch epoch) {
   Member& db = member(node);
   db.variables = {.proxy_networks = configured(node, "proxy_protocol_networks")};
+  db.certificates = installed_certificates(node);
   db.sst_method = launch.rsync ? "rsync" : "mariabackup";
   db.position = launch.position.value_or(Position{.uuid = std::string(kZeroUuid)});
   if (launch.new_cluster) {

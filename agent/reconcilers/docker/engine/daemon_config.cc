@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "agent/clients/tls_files.h"
 #include "agent/reconcilers/docker/engine/drop_in.h"
 #include "common/json.h"
 #include "protocol/daemon_keys.h"
@@ -41,7 +42,6 @@ json host_options(const Facts& facts) {
 }
 
 void add_owned_keys(const Facts& facts, const Desired& desired, json& config) {
-  const Paths paths;
   std::vector<std::string> dns{desired.address};
   dns.insert(dns.end(), desired.resolvers.begin(), desired.resolvers.end());
   for (const std::string& server : json_strings(config, "dns")) dns.push_back(server);
@@ -53,19 +53,20 @@ void add_owned_keys(const Facts& facts, const Desired& desired, json& config) {
     config["features"]["containerd-snapshotter"] = false;
   config["data-root"] = desired.docker_path;
   config["tls"] = config["tlsverify"] = true;
-  config["tlscacert"] = paths.ca;
-  config["tlscert"] = paths.certificate;
-  config["tlskey"] = paths.key;
+  config["tlscacert"] = tls::ca_path(protocol::TrustDomain::Engine);
+  config["tlscert"] = tls::certificate_path(protocol::TrustDomain::Engine);
+  config["tlskey"] = tls::key_path(protocol::TrustDomain::Engine);
   if (desired.in_container) add_items(config, "exec-opts", {"native.cgroupdriver=cgroupfs"});
 }
 
 std::string start_fingerprint(const Facts& facts, const Desired& desired, const json& config) {
-  std::string inputs =
-      drop_in(facts.program, desired) + desired.engine.certificate + desired.engine.ca_certificate;
+  std::string inputs = drop_in(facts.program, desired) + facts.tls_revision.value_or("");
   for (const auto& [key, value] : config.items()) {
     if (!protocol::is_reloadable_daemon_key(key)) inputs += key + dump_json(value);
   }
-  if (!desired.environment.empty()) inputs += desired.environment.reveal() + desired.salt.reveal();
+  // The key serves as a salt, so that the label gives no hint of the proxy's password.
+  if (!desired.environment.empty())
+    inputs += desired.environment.reveal() + facts.tls_key.value_or("");
   return docker::fingerprint(inputs);
 }
 

@@ -48,14 +48,6 @@ Change update_config(const Facts& facts, const DaemonConfig& config) {
 std::optional<Change> ensure_files(const Facts& facts, const Desired& desired,
                                    const DaemonConfig& config) {
   const Paths paths;
-  if (facts.certificate != desired.engine.certificate) {
-    return write_file("write Docker's TLS certificate", paths.certificate,
-                      desired.engine.certificate);
-  }
-  if (facts.ca != desired.engine.ca_certificate) {
-    return write_file("write the cluster's CA certificate", paths.ca,
-                      desired.engine.ca_certificate);
-  }
   if (facts.environment.value_or("") != desired.environment.reveal()) {
     return Change{.description = "write Docker's proxy settings",
                   .effect = ReplaceFile{paths.environment, desired.environment.reveal(), 0600}};
@@ -206,19 +198,6 @@ Result<Decision> converge(const Facts& facts, const Desired& desired) {
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (desired.down) return tear_down(facts);
-  const Paths paths;
-  if (!facts.request) {
-    return Change{.description = "generate Docker's TLS key",
-                  .effect = GenerateKey{
-                      .key_path = paths.key,
-                      .request_path = paths.request,
-                      .common_name = desired.node,
-                      .names = {"DNS:" + desired.node, "IP:" + desired.address, "IP:127.0.0.1"}}};
-  }
-  if (desired.engine.certificate.empty()) {
-    return Wait{.reason = Reason::AwaitingCertificate,
-                .message = "waiting for the coordinator to sign this node's certificate"};
-  }
   if (facts.program.empty() || facts.service.load == "not-found") {
     return Error{Code::NotFound, "Docker is not installed: docker.service does not exist",
                  Reason::DockerNotInstalled};

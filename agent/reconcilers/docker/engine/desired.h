@@ -22,8 +22,6 @@ struct Desired {
   std::optional<DockerRestart> restart{};
   /// The contents of Paths::environment. Empty unless Docker pulls images through a proxy.
   Secret environment{};
-  /// Hashed together with `environment`, so that a label gives no hint of the proxy's password.
-  Secret salt{};
 };
 
 }  // namespace skep::agent::engine

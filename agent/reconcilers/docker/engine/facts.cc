@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
 #include "common/strings.h"
 
@@ -11,9 +12,8 @@ namespace skep::agent::engine {
 std::vector<Effect> probes(const std::string& docker_path) {
   const Paths paths;
   std::vector<Effect> all{
-      ReadFile{.path = paths.request},
-      ReadFile{.path = paths.certificate},
-      ReadFile{.path = paths.ca},
+      tls::read_revision(protocol::TrustDomain::Engine),
+      ReadFile{.path = tls::key_path(protocol::TrustDomain::Engine)},
       ReadFile{.path = paths.config},
       ReadFile{.path = paths.drop_in},
       ReadFile{.path = paths.undo},
@@ -36,7 +36,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
   std::size_t next = 0;
   for (auto* field :
-       {&facts.request, &facts.certificate, &facts.ca, &facts.config, &facts.drop_in, &facts.undo,
+       {&facts.tls_revision, &facts.tls_key, &facts.config, &facts.drop_in, &facts.undo,
         &facts.environment, &facts.working, &facts.rejected, &facts.reloaded}) {
     auto text = file_text(results[next++]);
     if (!text) return std::move(text).error();

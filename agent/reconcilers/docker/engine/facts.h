@@ -17,11 +17,6 @@ namespace skep::agent::engine {
 
 /// The files that the reconciler manages.
 struct Paths {
-  std::string key = "/etc/skep/tls/key.pem";
-  /// The certificate signing request for `key`.
-  std::string request = "/etc/skep/tls/request.pem";
-  std::string certificate = "/etc/skep/tls/cert.pem";
-  std::string ca = "/etc/skep/tls/ca.pem";
   std::string config = "/etc/docker/daemon.json";
   /// The systemd drop-in that adds the TLS listener. The packages reconciler writes another one,
   /// which only makes Docker depend on its volume.
@@ -39,10 +34,9 @@ struct Paths {
 };
 
 struct Facts {
+  std::optional<std::string> tls_revision;  // See agent/clients/tls_files.h.
+  std::optional<std::string> tls_key;
   /// The contents of the files in Paths, or nullopt if they do not exist.
-  std::optional<std::string> request;
-  std::optional<std::string> certificate;
-  std::optional<std::string> ca;
   std::optional<std::string> config;
   std::optional<std::string> drop_in;
   std::optional<std::string> undo;

@@ -22,8 +22,7 @@ EngineReconciler::EngineReconciler(const Context& context)
                .down = context.spec.down,
                .hung = context.docker_hung,
                .restart = context.docker_restart,
-               .environment = environment_file(context.spec),
-               .salt = context.spec.consul.gossip_key} {}
+               .environment = environment_file(context.spec)} {}
 
 std::vector<Effect> EngineReconciler::follow_up_probes(
     std::span<const EffectResult> results) const {

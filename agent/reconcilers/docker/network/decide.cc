@@ -53,7 +53,8 @@ docker::ContainerSpec probe_container(const Desired& desired) {
                       " >/tmp/www/index.html && exec httpd -f -p " + port + " -h /tmp/www"},
       .network = desired.network.name,
       .address = desired.probe_address,
-      .stop_signal = "SIGKILL"};
+      .stop_signal = "SIGKILL",
+      .user = kProbeUser};
   spec.labels[std::string(docker::kConfigLabel)] = docker::fingerprint(
       spec.image + spec.address + desired.network.name + desired.network.subnet);
   return spec;

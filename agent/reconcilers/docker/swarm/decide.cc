@@ -53,7 +53,7 @@ Change init(std::string description, const Desired& desired, nlohmann::json body
   body["ListenAddr"] = desired.address + std::string(kPort);
   body["AdvertiseAddr"] = desired.address;
   body["DataPathAddr"] = desired.address;
-  body["Spec"] = nlohmann::json::object();
+  body["Spec"] = initial_settings(desired.swarm, /*is_new=*/!body.contains("ForceNewCluster"));
   return post(std::move(description), "/swarm/init", body, kInitTimeout);
 }
 
@@ -411,6 +411,22 @@ Wait await_ready_manager(const Facts& facts) {
   return wait;
 }
 
+Result<Decision> reconcile_credentials(const Facts& facts, const Desired& desired) {
+  if (auto change = rotate_credentials(facts.credentials, desired.swarm)) return *std::move(change);
+  if (!facts.credentials.rotating) return Satisfied{};
+  const std::string message = "waiting for the swarm to renew its nodes' certificates";
+  // The join tokens change at the end, so other nodes must not be sent the current ones.
+  if (desired.swarm.action == protocol::SwarmAction::Init)
+    return Wait{.reason = Reason::SwarmCaRotating, .message = message, .recheck_after = 250ms};
+  return Error{
+      Code::Unavailable,
+      message,
+      Reason::SwarmCaRotating,
+      {.cause = "The swarm accepts its previous CA until every node has been renewed.",
+       .fix = {"Look for a node that is down: skep ssh " + desired.node + " -- docker node ls",
+               "Start it. If it is gone for good, remove it with `docker node rm`."}}};
+}
+
 Result<Decision> reconcile_active(const Facts& facts, const Desired& desired) {
   if (auto ours = check_membership(facts, desired); !ours) return std::move(ours).error();
   if (!facts.info.swarm_manager) return reconcile_worker(facts, desired);
@@ -439,7 +455,7 @@ Result<Decision> reconcile_active(const Facts& facts, const Desired& desired) {
   }
   if (facts.member_of != facts.cluster) return record_membership(facts.cluster);
   if (auto change = demote_departed_manager(facts, desired)) return *std::move(change);
-  return Satisfied{};
+  return reconcile_credentials(facts, desired);
 }
 
 /// A manager that left would still count toward quorum, unless a quorum recovery has dropped it.

@@ -33,6 +33,16 @@ bool is_stale_entry(const Json& node, const std::vector<Json>& nodes,
   });
 }
 
+/// A join that Docker had to retry leaves an entry that no node ever uses. It is harmless until a
+/// rotation of the CA waits for it.
+bool blocks_rotation(const Json& node, const Facts& facts) {
+  constexpr std::int64_t kMaxJoinSeconds = 60;
+  return facts.credentials.rotating && node_hostname(node).empty() &&
+         !node["ManagerStatus"].is_object() &&
+         docker::seconds_between(node["CreatedAt"].text(), facts.info.system_time) >
+             kMaxJoinSeconds;
+}
+
 std::uint64_t node_version(const Json& node) {
   return static_cast<std::uint64_t>(node["Version"]["Index"].number().value_or(0));
 }
@@ -81,7 +91,7 @@ void read_nodes(const std::vector<Json>& nodes, const std::vector<std::string>& 
     facts.reachability = node["ManagerStatus"]["Reachability"].text();
   }
   for (const Json& node : nodes) {
-    if (!is_stale_entry(node, nodes, removed)) continue;
+    if (!is_stale_entry(node, nodes, removed) && !blocks_rotation(node, facts)) continue;
     StaleEntry entry{.id = node["ID"].text(),
                      .version = node_version(node),
                      .own = node_hostname(node) == own,
@@ -171,6 +181,7 @@ Result<Facts> read(std::span<const EffectResult> results,
   if (worker) facts.cluster = facts.member_of.value_or("");
   facts.join_manager = Secret(swarm["JoinTokens"]["Manager"].text());
   facts.join_worker = Secret(swarm["JoinTokens"]["Worker"].text());
+  if (swarm.is_object()) facts.credentials = read_credentials(swarm, **http_body(results[2]));
 
   const JsonDocument nodes = parse_body(results[3]);
   facts.has_leader = nodes.root().is_array();

@@ -11,6 +11,7 @@
 
 #include "agent/clients/docker.h"
 #include "agent/effects/effect.h"
+#include "agent/reconcilers/docker/swarm/credentials.h"
 #include "agent/reconcilers/shared/quorum_recovery.h"
 #include "agent/reconcilers/shared/routes.h"
 #include "common/result.h"
@@ -68,6 +69,7 @@ struct Facts {
   /// This node's MariaDB container. It is inspected only if the next step might stop it.
   std::optional<docker::Container> member;
   std::vector<HostRoute> routes;
+  Credentials credentials{};
 
   bool is_member() const { return member_of && !member_of->empty(); }
 };

@@ -14,6 +14,9 @@ Findings make_findings(const Facts& facts) {
   if (!ours || facts.cluster.empty()) return found;
   found.swarm.cluster_id = facts.cluster;
   found.swarm.node_id = facts.info.swarm_node;
+  found.swarm.token_version = facts.credentials.token_version;
+  found.swarm.ca_version = facts.credentials.ca_version;
+  if (facts.credentials.rotating && found.swarm.ca_version > 0) --found.swarm.ca_version;
   return found;
 }
 

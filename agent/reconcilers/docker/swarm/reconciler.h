@@ -14,6 +14,10 @@ class SwarmReconciler : public Reconciler {
 
   std::string_view name() const override { return protocol::reconciler::kSwarm; }
   protocol::Stage stage() const override { return protocol::Stage::Swarmed; }
+  bool is_tolerable(const Error& error, std::span<const EffectResult> /*results*/) const override {
+    return error.reason == Reason::SwarmCaRotating || error.reason == Reason::SwarmRotationFailed;
+  }
+  std::optional<Duration> retry_interval() const override { return 2s; }
   std::vector<Effect> probes() const override { return swarm::probes(); }
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
     return swarm::follow_up_probes(results, desired_.swarm.quorum_recovery, desired_.member,

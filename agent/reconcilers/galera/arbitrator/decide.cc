@@ -32,6 +32,10 @@ bool has_wrong_address(const docker::Container& container, const NodeSpec& spec)
   return !container.unexpected_address(spec.network.name, spec.self().overlay_address).empty();
 }
 
+bool is_up_to_date(const Facts& facts, const NodeSpec& spec) {
+  return facts.container->config() == garbd::config_fingerprint(spec, facts.revision);
+}
+
 /// A container is used for one run only, so that each start has the current peers.
 std::optional<Decision> discard_used_container(const Facts& facts, const NodeSpec& spec) {
   const docker::Container& container = *facts.container;
@@ -49,7 +53,7 @@ std::optional<Decision> discard_used_container(const Facts& facts, const NodeSpe
     if (change) return *std::move(change);
   }
   const bool unused = container.status == "created" && !docker::has_network_error(container);
-  if (unused && container.config() == garbd::config_fingerprint(spec)) return std::nullopt;
+  if (unused && is_up_to_date(facts, spec)) return std::nullopt;
   return remove_garbd(spec, "remove the previous garbd container");
 }
 
@@ -61,9 +65,10 @@ Decision start(const Facts& facts, const NodeSpec& spec) {
         .message = "waiting for swarm to become active (it is " + facts.info.swarm_state + ")"};
   }
   if (!facts.has_work_directory) {
-    return Change{.description = "create garbd's working directory",
-                  .effect = MakeDirectory{.path = std::string(garbd::kWorkDirectory),
-                                          .owner = database::kMysqlUser}};
+    return Change{
+        .description = "create garbd's working directory",
+        .effect = MakeDirectory{
+            .path = std::string(garbd::kWorkDirectory), .mode = 0700, .owner = kDatabaseUser}};
   }
   if (facts.has_view_file) {
     return Change{.description = "discard the view of garbd's previous run",
@@ -75,7 +80,7 @@ Decision start(const Facts& facts, const NodeSpec& spec) {
   }
   if (!facts.container) {
     return Change{.description = "create the container " + name,
-                  .effect = docker::create_container(name, garbd::container(spec))};
+                  .effect = docker::create_container(name, garbd::container(spec, facts.revision))};
   }
   if (auto step = discard_used_container(facts, spec)) return *std::move(step);
   Change change{.description = "start garbd", .effect = docker::start_container(name)};
@@ -126,9 +131,8 @@ Decision supervise(const Facts& facts, const NodeSpec& spec) {
                 .on_timeout = TimeoutAction{galera::kIsolatedPeerTimeout,
                                             stop_garbd(spec, "stop garbd: it did not reconnect")}};
   }
-  if (!misaddressed && facts.container->config() == garbd::config_fingerprint(spec))
-    return Satisfied{};
-  Change change = stop_garbd(spec, "stop garbd to apply its configuration");
+  if (!misaddressed && is_up_to_date(facts, spec)) return Satisfied{};
+  Change change = stop_garbd(spec, "stop garbd to apply its configuration or certificates");
   change.disruptive = true;
   change.restores_service = misaddressed;
   return change;

@@ -3,8 +3,10 @@
 #include <cstdint>
 #include <utility>
 
+#include "agent/clients/consul.h"
 #include "agent/clients/database.h"
 #include "agent/clients/garbd.h"
+#include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
 #include "common/strings.h"
 
@@ -23,16 +25,17 @@ enum ProbeIndex : std::uint8_t {
   kDockerUnit,
   kDirectory,
   kView,
+  kRevision,
   kServing,
   kPublished,
 };
 
 void read_consul(std::span<const EffectResult> results, Facts& facts) {
-  const auto serving = http_body(results[kServing]);
+  const auto serving = consul::has_instances(results[kServing]);
   const auto published = http_body(results[kPublished]);
-  facts.consul_available = serving && *serving && published;
+  facts.consul_available = serving && published;
   if (!facts.consul_available) return;
-  facts.members_serve = !(*serving)->starts_with("[]");
+  facts.members_serve = *serving;
   facts.published = galera::parse_view(published->value_or(""));
 }
 
@@ -48,8 +51,9 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
           InspectUnit{.unit = "docker.service"},
           ListDirectory{.path = std::string(garbd::kWorkDirectory)},
           ReadFile{.path = std::string(garbd::kViewPath)},
-          CallConsul{.method = "GET", .path = std::string(galera::kServingPath)},
-          CallConsul{.method = "GET", .path = std::string(galera::kViewKey) + "?raw"}};
+          tls::read_revision(protocol::TrustDomain::Galera),
+          consul::get(spec.consul.acl.node_token, std::string(galera::kServingPath)),
+          consul::get(spec.consul.acl.node_token, std::string(galera::kViewKey) + "?raw")};
 }
 
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
@@ -63,13 +67,16 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   if (!directory) return std::move(directory).error();
   auto view = file_text(results[kView]);
   if (!view) return std::move(view).error();
+  auto revision = file_text(results[kRevision]);
+  if (!revision) return std::move(revision).error();
 
   Facts facts{.info = std::move(*info),
               .container = std::move(*container),
               .start_attempts = std::move(*attempts),
               .has_work_directory = directory->names.has_value(),
               .has_view_file = view->has_value(),
-              .view = galera::parse_saved_view(view->value_or(""))};
+              .view = galera::parse_saved_view(view->value_or("")),
+              .revision = revision->value_or("")};
   // The network reconciler reports problems with the network.
   if (const auto network = docker::read_network(results[kNetwork]); network && *network)
     facts.has_endpoint = contains((*network)->endpoints, database::container_name(spec));

@@ -30,6 +30,7 @@ struct Facts {
   bool has_view_file = false;
   /// The last Primary view (membership) that garbd was in. It remains when quorum is lost.
   std::optional<protocol::SavedView> view;
+  std::string revision;  // Of the installed Galera identity (tls_files.h). Empty without TLS.
 
   bool consul_available = false;          // If false, the next two fields are unknown.
   bool members_serve = false;             // Consul lists a serving data member.

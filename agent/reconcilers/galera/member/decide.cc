@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/clients/consul.h"
 #include "agent/clients/option_file.h"
 #include "agent/reconcilers/galera/member/inconsistency.h"
 
@@ -13,7 +14,6 @@ constexpr std::uint32_t kStopGraceSeconds = 300;
 // For a member that ignores SIGTERM or cannot finish its shutdown. It would use up the full grace
 // period, possibly while the cluster waits for a bootstrap.
 constexpr std::uint32_t kShortGraceSeconds = 10;
-constexpr std::uint32_t kSecretMode = 0600;
 constexpr int kAbortExitCode = 134;
 // PID 1 is immune to its own SIGABRT, so abort() ends with SIGSEGV instead.
 constexpr int kAbortAsInitExitCode = 139;
@@ -48,13 +48,6 @@ std::optional<Change> ensure_files(const Facts& facts, const Desired& desired) {
     return Change{.description = "write MariaDB's configuration",
                   .effect = ReplaceFile{.path = std::string(database::kConfigPath), .text = text}};
   }
-  if (const std::string text = desired.spec.galera.root_password.reveal() + "\n";
-      facts.password != text) {
-    return Change{
-        .description = "write MariaDB's root password file",
-        .effect = ReplaceFile{
-            .path = std::string(database::kPasswordPath), .text = text, .mode = kSecretMode}};
-  }
   if (!facts.has_control_directory) {
     return Change{
         .description = "create MariaDB's control directory",
@@ -69,10 +62,10 @@ std::optional<Change> ensure_files(const Facts& facts, const Desired& desired) {
                       .text = pinned + "\n"}};
   }
   if (!facts.has_socket_directory) {
-    return Change{.description = "create MariaDB's socket directory",
-                  .effect = MakeDirectory{.path = std::string(database::kSocketDirectory),
-                                          .mode = 0700,
-                                          .owner = database::kMysqlUser}};
+    return Change{
+        .description = "create MariaDB's socket directory",
+        .effect = MakeDirectory{
+            .path = std::string(database::kSocketDirectory), .mode = 0700, .owner = kDatabaseUser}};
   }
   return std::nullopt;
 }
@@ -92,7 +85,7 @@ Change remove_file(std::string description, std::string path) {
 
 /// Returns the next step in taking the member out of service, if any.
 std::optional<Change> ensure_stopped(const Facts& facts, const Desired& desired) {
-  if (facts.registered.value_or(false)) return deregister();
+  if (facts.registered.value_or(false)) return deregister(desired);
   if (facts.token) {
     return remove_file("remove an unused start token",
                        database::control_file(desired.spec, database::kTokenName));
@@ -137,10 +130,10 @@ std::string gcache_path(const protocol::NodeSpec& spec) {
   return database::data_directory(spec) + "/" + std::string(database::kGcacheName);
 }
 
-Change deregister() {
+Change deregister(const Desired& desired) {
   return {.description = "remove this member from Consul's list of serving members",
-          .effect = CallConsul{.method = "PUT",
-                               .path = "/v1/agent/service/deregister/" + std::string(kService)}};
+          .effect = consul::put(desired.spec.consul.acl.node_token,
+                                "/v1/agent/service/deregister/" + std::string(kService))};
 }
 
 Change stop(const Facts& facts, const Desired& desired, std::string description) {
@@ -164,7 +157,7 @@ Change remove_member(const Desired& desired, std::string description) {
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   // Deregister first, so that a marker that cannot be written does not keep the member listed.
   const auto mark = mark_inconsistent(facts, desired);
-  if ((mark || facts.reversal) && facts.registered.value_or(false)) return deregister();
+  if ((mark || facts.reversal) && facts.registered.value_or(false)) return deregister(desired);
   if (mark) return *mark;
   if (facts.reversal) {
     return Change{
@@ -179,7 +172,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
     return Satisfied{};
   }
   // Publish first, because the later steps can wait for a permit or for `skep resume`.
-  if (auto change = publish_view(facts)) return *change;
+  if (auto change = publish_view(facts, desired)) return *change;
   if (auto change = ensure_files(facts, desired)) return *change;
   // Every restart would fail on the same write set (galera.md 2.8).
   if (facts.data.has_cache && cache_is_suspect(facts)) {

@@ -53,7 +53,7 @@ bool may_bootstrap(const Facts& facts, const Desired& desired);
 /// Returns the change that records in Consul the view (Galera membership) in which this member now
 /// serves, so that evicted members learn of it (last_view.h). While Consul has no leader, the view
 /// is saved locally instead.
-std::optional<Change> publish_view(const Facts& facts);
+std::optional<Change> publish_view(const Facts& facts, const Desired& desired);
 
 /// Returns whether the member may restore its saved view after a full outage.
 bool may_restore_view(const Facts& facts, const Desired& desired);
@@ -65,7 +65,7 @@ std::string stop_command(const protocol::NodeSpec& spec);
 std::string gcache_path(const protocol::NodeSpec& spec);
 
 /// Removes the member from the `mariadb` service in Consul.
-Change deregister();
+Change deregister(const Desired& desired);
 /// Stops MariaDB with a grace period of 300 s, or 10 s if it cannot shut down cleanly.
 Change stop(const Facts& facts, const Desired& desired, std::string description);
 /// Returns the container's overlay address if it is wrong, else "". Requires `facts.member`.

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <span>
 
+#include "agent/clients/consul.h"
 #include "agent/datadir/start_exit.h"
 #include "agent/effects/results.h"
 #include "common/strings.h"
@@ -16,20 +17,21 @@ constexpr std::uint32_t kLogLines = 400;
 constexpr Duration kStatusTimeout{3'000};
 constexpr Duration kDialTimeout{500};
 // Indexes into the results of probes().
-constexpr std::size_t kStartedEpoch = 3;
-constexpr std::size_t kGrastate = 4;
-constexpr std::size_t kData = 7;
-constexpr std::size_t kControl = 8;
-constexpr std::size_t kMember = 12;
-constexpr std::size_t kRegistered = 14;
-constexpr std::size_t kView = 17;
-constexpr std::size_t kPublishedView = 18;
-constexpr std::size_t kPendingView = 19;
-constexpr std::size_t kPinnedUuid = 20;
-constexpr std::size_t kVolume = 21;
-constexpr std::size_t kServerState = 22;
-constexpr std::size_t kReversal = 23;  // Two results.
-constexpr std::size_t kFirstFollowUp = 25;
+constexpr std::size_t kStartedEpoch = 2;
+constexpr std::size_t kGrastate = 3;
+constexpr std::size_t kData = 6;
+constexpr std::size_t kControl = 7;
+constexpr std::size_t kMember = 11;
+constexpr std::size_t kRegistered = 13;
+constexpr std::size_t kView = 16;
+constexpr std::size_t kPublishedView = 17;
+constexpr std::size_t kPendingView = 18;
+constexpr std::size_t kPinnedUuid = 19;
+constexpr std::size_t kVolume = 20;
+constexpr std::size_t kServerState = 21;
+constexpr std::size_t kReversal = 22;  // Two results.
+constexpr std::size_t kRevisions = kReversal + 2;
+constexpr std::size_t kFirstFollowUp = kRevisions + 3;
 // The number of results of set_aside_probes(), which come last.
 constexpr std::size_t kSetAsideProbes = 3;
 
@@ -62,13 +64,12 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
     texts.push_back(std::move(*text));
   }
   facts.config = std::move(texts[0]);
-  facts.password = texts[1];
-  facts.token = texts[2];
-  if (texts[3] && !parse(*texts[3], facts.started_epoch)) {
-    return Error{Code::Corrupt, "control/epoch is not a number: " + *texts[3]};
+  facts.token = texts[1];
+  if (texts[2] && !parse(*texts[2], facts.started_epoch)) {
+    return Error{Code::Corrupt, "control/epoch is not a number: " + *texts[2]};
   }
-  facts.has_saved_position = texts[5].has_value();
-  if (texts[6]) facts.crashes = parse_crashes(*texts[6]);
+  facts.has_saved_position = texts[4].has_value();
+  if (texts[5]) facts.crashes = parse_crashes(*texts[5]);
   return {};
 }
 
@@ -230,8 +231,7 @@ Ports read_ports(const std::vector<protocol::Peer>& peers, std::span<const Effec
 
 void read_peer_probes(const PeerProbes& plan, std::span<const EffectResult> results, Facts& facts) {
   if (plan.service) {
-    const auto serving = http_body(results[0]);
-    facts.others_serve = !serving || !*serving || !(*serving)->starts_with("[]");
+    facts.others_serve = consul::has_instances(results[0]).value_or(true);
     results = results.subspan(1);
   }
   facts.evicted_peers = read_ports(plan.evicted_peers, results);
@@ -270,7 +270,7 @@ bool must_set_aside(std::span<const EffectResult> results) {
 std::vector<Effect> set_aside_probes(const protocol::NodeSpec& spec) {
   return {RunTool{.argv = {"du", "-s", "-B1", database::data_directory(spec)}},
           RunTool{.argv = {"df", "-B1", "--output=size,avail", spec.disk.mysql_path}},
-          CallConsul{.method = "GET", .path = std::string(kServingPath)}};
+          consul::get(spec.consul.acl.node_token, std::string(kServingPath))};
 }
 
 /// Returns the number in a column of a tool's last line of output.
@@ -305,8 +305,7 @@ Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const Eff
                  "cannot measure the space on " + spec.disk.mysql_path + " to set the data aside"};
   }
   facts.space = {.data = *data, .volume = *size, .available = *available};
-  const auto serving = http_body(space[2]);
-  facts.donor_available = serving && *serving && !(*serving)->starts_with("[]");
+  facts.donor_available = consul::has_instances(space[2]).value_or(false);
   return {};
 }
 
@@ -317,8 +316,8 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
   const std::string data = database::data_directory(spec);
   const std::string member = database::container_name(spec);
   const auto reversal = datadir::reversal_sources(spec);
+  const auto revisions = revision_probes();
   return {file(std::string(database::kConfigPath)),
-          file(std::string(database::kPasswordPath)),
           file(database::control_file(spec, database::kTokenName)),
           file(database::control_file(spec, database::kEpochName)),
           file(data + "/grastate.dat"),
@@ -331,17 +330,20 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
           docker::inspect_network(spec.network.name),
           docker::inspect_container(member),
           docker::inspect_container(std::string(database::kRecoverContainer)),
-          CallConsul{.method = "GET", .path = "/v1/agent/service/" + std::string(kService)},
+          consul::get(spec.consul.acl.node_token, "/v1/agent/service/" + std::string(kService)),
           file(std::string(kStartAttemptsPath)),
           InspectUnit{.unit = "docker.service"},
           file(data + "/" + std::string(database::kSavedViewName)),
-          CallConsul{.method = "GET", .path = std::string(kViewKey) + "?raw"},
+          consul::get(spec.consul.acl.node_token, std::string(kViewKey) + "?raw"),
           file(std::string(kPendingViewPath)),
           file(database::control_file(spec, database::kClusterUuidName)),
           ListDirectory{.path = spec.disk.mysql_path},
           file(std::string(database::kServerStatePath)),
           reversal[0],
-          reversal[1]};
+          reversal[1],
+          revisions[0],
+          revisions[1],
+          revisions[2]};
 }
 
 std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
@@ -358,7 +360,7 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
   effects.push_back(running ? Effect(status_query()) : dial(spec.self()));
   const PeerProbes plan = plan_peer_probes(spec, last_view(spec, results), running, results);
   if (plan.service) {
-    effects.emplace_back(CallConsul{.method = "GET", .path = std::string(kServingPath)});
+    effects.emplace_back(consul::get(spec.consul.acl.node_token, std::string(kServingPath)));
   }
   std::ranges::transform(plan.evicted_peers, std::back_inserter(effects), dial);
   std::ranges::transform(plan.view_peers, std::back_inserter(effects), dial);
@@ -373,12 +375,14 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
     return std::move(directories).error();
   }
   facts.data = read_contents(results);
-  if (auto engine = read_docker(results.subspan(10, 4), facts); !engine) {
+  if (auto engine = read_docker(results.subspan(kData + 3, 4), facts); !engine) {
     return std::move(engine).error();
   }
   if (auto service = http_body(results[kRegistered]); service)
     facts.registered = service->has_value();
-  auto start_attempts = read_attempts(results[15], results[16]);
+  facts.registered_token_version =
+      consul::parse_body(results[kRegistered]).root()["Meta"]["token_version"].text();
+  auto start_attempts = read_attempts(results[14], results[15]);
   if (!start_attempts) return std::move(start_attempts).error();
   facts.start_attempts = std::move(*start_attempts);
   // An unreadable saved view must not be mistaken for a missing one.
@@ -389,6 +393,9 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   if (*pinned_uuid) facts.pinned_uuid = (*pinned_uuid)->substr(0, (*pinned_uuid)->find('\n'));
   if (auto checked = read_divergence(spec, results, facts); !checked)
     return std::move(checked).error();
+  auto revisions = read_revisions(results.subspan(kRevisions, kFirstFollowUp - kRevisions));
+  if (!revisions) return std::move(revisions).error();
+  facts.certificates = std::move(*revisions);
   if (!facts.member) return facts;
   if (const auto state = file_text(results[kServerState])) {
     facts.server_state = database::parse_server_state(state->value_or(""));

@@ -20,6 +20,7 @@
 #include "agent/datadir/reversal.h"
 #include "agent/datadir/space.h"
 #include "agent/effects/effect.h"
+#include "agent/reconcilers/galera/member/reload.h"
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/ids.h"
 #include "common/result.h"
@@ -90,11 +91,11 @@ struct Ports {
 
 struct Facts {
   std::optional<std::string> config;
-  std::optional<std::string> password;
   /// control/token: a single-use order to the start program, such as to bootstrap or force an SST.
   std::optional<std::string> token;
   std::string pinned_uuid;  // The only UUID that the start program accepts.
   std::optional<Crashes> crashes;
+  CertificateRevisions certificates;
   datadir::Contents data;
   /// control/epoch: the number of the last bootstrap attempt that this member performed or joined.
   Epoch started_epoch = 0;
@@ -138,6 +139,8 @@ struct Facts {
   bool locked_out = false;
   /// Whether the member is registered in Consul as kService. Nullopt if Consul did not respond.
   std::optional<bool> registered;
+  /// Consul maintains a service with the token that registered it, even after a rotation.
+  std::string registered_token_version;
   StartAttempts start_attempts;  // From kStartAttemptsPath.
   bool port_open = false;        // Something listens on the client port of the stopped member.
 

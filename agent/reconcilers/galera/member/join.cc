@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "agent/clients/consul.h"
 #include "agent/clients/haproxy.h"
 #include "agent/reconcilers/galera/member/decide.h"
 
@@ -63,13 +64,14 @@ Wait await_unpause(const protocol::NodeSpec& spec) {
 }
 
 Change register_service(const Desired& desired) {
+  const protocol::ConsulAclSpec& acl = desired.spec.consul.acl;
   const nlohmann::json body{{"ID", kService},
                             {"Name", kService},
                             {"Address", desired.spec.self().private_address},
-                            {"Port", desired.spec.galera.client_port}};
+                            {"Port", desired.spec.galera.client_port},
+                            {"Meta", {{"token_version", std::to_string(acl.version)}}}};
   return {.description = "add this member to Consul's list of serving members",
-          .effect = CallConsul{
-              .method = "PUT", .path = "/v1/agent/service/register", .body = body.dump()}};
+          .effect = consul::put(acl.node_token, "/v1/agent/service/register", body.dump())};
 }
 
 Result<void> check_state_uuid(const Status& status, const Desired& desired) {
@@ -181,8 +183,12 @@ Result<Decision> supervise_serving(const Facts& facts, const Desired& desired) {
                                    .statements = {"SET GLOBAL wsrep_sst_donor=''"}}};
   }
   // The member stays ready while Consul is unavailable.
-  const bool unregistered = facts.registered && !*facts.registered;
+  const bool unregistered =
+      facts.registered.has_value() &&
+      facts.registered_token_version != std::to_string(desired.spec.consul.acl.version);
   if (unregistered && status.state == "Synced") return register_service(desired);
+  if (facts.certificates.differ())
+    return reload_certificates(facts.certificates, desired.spec.node);
   return Satisfied{};
 }
 
@@ -244,9 +250,19 @@ Change kill_survivor(const Desired& desired) {
           .effect = docker::kill_container(database::container_name(desired.spec))};
 }
 
+/// Outdated certificates may be what keeps a member from connecting to the others. Without a saved
+/// view it exits by itself, and without Consul nothing may delay kill_when_isolated().
+std::optional<Change> reconnect_with_new_certificates(const Facts& facts, const Desired& desired) {
+  if (!facts.certificates.differ() || !facts.view.consul_available) return std::nullopt;
+  if (facts.status && facts.status->lacks_quorum())
+    return reload_certificates(facts.certificates, desired.spec.node);
+  if (!facts.view.saved || !is_connecting(facts)) return std::nullopt;
+  return stop(facts, desired, "stop MariaDB: it is connecting with outdated certificates");
+}
+
 }  // namespace
 
-std::optional<Change> publish_view(const Facts& facts) {
+std::optional<Change> publish_view(const Facts& facts, const Desired& desired) {
   const LastView& last = facts.view;
   std::optional<View> view = last.pending;
   if (last.saved && facts.status && facts.status->is_serving()) {
@@ -256,7 +272,7 @@ std::optional<Change> publish_view(const Facts& facts) {
                       .uuid = last.saved->uuid,
                       .addresses = members.addresses};
     // During a view change, the file and the SQL status can describe different views.
-    const bool complete = served.has(last.self) &&
+    const bool complete = served.has(last.self) && served.is_well_formed() &&
                           members.addresses.size() + members.arbitrators == last.saved->members;
     if (complete && (!view || served.is_after(*view))) view = served;
   }
@@ -268,14 +284,16 @@ std::optional<Change> publish_view(const Facts& facts) {
         .effect = ReplaceFile{.path = std::string(kPendingViewPath), .text = serialize(*view)},
         .publish_only = true};
   }
-  if (last.published && !view->is_after(*last.published)) return std::nullopt;
+  // An impossible epoch would otherwise keep every later view from being published.
+  const bool forged = last.published && last.published->epoch > last.epoch + kMaxEpochLead &&
+                      desired.assigned && facts.status && facts.status->is_serving();
+  if (last.published && !forged && !view->is_after(*last.published)) return std::nullopt;
   view->evicted = last.evicted_by(*view);
-  return Change{
-      .description = "publish the cluster view in Consul",
-      .effect =
-          CallConsul{.method = "PUT", .path = std::string(kViewKey), .body = serialize(*view)},
-      .publish_only = true,
-      .reprobe_on_failure = true};
+  return Change{.description = "publish the cluster view in Consul",
+                .effect = consul::put(desired.spec.consul.acl.node_token, std::string(kViewKey),
+                                      serialize(*view)),
+                .publish_only = true,
+                .reprobe_on_failure = true};
 }
 
 Result<Decision> supervise(const Facts& facts, const Desired& desired) {
@@ -284,7 +302,7 @@ Result<Decision> supervise(const Facts& facts, const Desired& desired) {
     return recheck_soon(Reason::SqlTooManyConnections, "MariaDB has reached max_connections");
   if (facts.locked_out) return await_agent_login(desired);
   const bool serving = facts.status && facts.status->is_serving();
-  if (!serving && facts.registered.value_or(false)) return deregister();
+  if (!serving && facts.registered.value_or(false)) return deregister(desired);
   if (auto change = fix_overlay_address(facts, desired)) return *std::move(change);
   const bool primary = facts.status && facts.status->cluster_status == "Primary";
   if (!primary && may_bootstrap(facts, desired)) {
@@ -309,6 +327,7 @@ Result<Decision> supervise(const Facts& facts, const Desired& desired) {
                   .effect = docker::stop_container(database::container_name(desired.spec), 0)};
   }
   if (facts.is_defunct()) return stop_defunct_member(facts, desired);
+  if (auto change = reconnect_with_new_certificates(facts, desired)) return *std::move(change);
   if (lacks_quorum(facts) && !facts.ist_without_quorum) return await_quorum(facts, desired);
   if (!facts.status) {
     return await_join(facts, Reason::MemberStarting, "MariaDB is " + describe_phase(facts.log));

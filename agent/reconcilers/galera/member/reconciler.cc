@@ -32,6 +32,13 @@ Reconciler::Evaluation GaleraReconciler::evaluate(std::span<const EffectResult> 
   return {galera::decide(*facts, desired_), Findings{.galera = make_findings(*facts)}};
 }
 
+bool GaleraReconciler::is_tolerable(const Error& error,
+                                    std::span<const EffectResult> results) const {
+  if (error.reason != Reason::CertificateReloadFailed) return false;
+  const auto facts = read(desired_.spec, results);
+  return facts && facts->status && facts->status->is_serving();
+}
+
 std::vector<Effect> GaleraReconciler::verification_probes() const {
   std::vector<Effect> effects{Dial{.address = desired_.spec.self().private_address,
                                    .port = desired_.spec.galera.client_port}};

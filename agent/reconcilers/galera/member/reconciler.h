@@ -26,6 +26,10 @@ class GaleraReconciler : public Reconciler {
     return evaluate(results).decision;
   }
 
+  /// A serving member that could not reload its certificates still works with the previous ones.
+  bool is_tolerable(const Error& error, std::span<const EffectResult> results) const override;
+  std::optional<Duration> retry_interval() const override { return 10s; }
+
   /// Verifies that the client port is open and the member serves with the cluster UUID that the
   /// coordinator recorded. If the member should not run, verifies that the port is closed.
   std::vector<Effect> verification_probes() const override;

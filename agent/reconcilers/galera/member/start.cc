@@ -454,7 +454,7 @@ bool may_bootstrap(const Facts& facts, const Desired& desired) {
 }
 
 Result<Decision> start(const Facts& facts, const Desired& desired) {
-  if (facts.registered.value_or(false)) return deregister();
+  if (facts.registered.value_or(false)) return deregister(desired);
   if (auto wait = await_bootstrap_order(facts, desired)) {
     // A manual start during the wait must not find a token.
     if (facts.token) {
@@ -502,6 +502,7 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
   if (facts.member) {
     if (auto wait = await_restorable_view(facts, desired)) return *std::move(wait);
   }
+  if (facts.certificates.differ()) return record_certificates(facts.certificates);
   if (auto step = ensure_token(facts, desired)) return *step;
   if (auto step = clean_up_recovery(facts)) return *step;
   if (!facts.member) return create_member(facts, desired);

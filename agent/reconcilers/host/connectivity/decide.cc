@@ -51,11 +51,13 @@ bool has_reachable_peer(const std::vector<PeerPort>& peer_ports) {
 }  // namespace
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
-  const RequiredPort ports[] = {
-      {"consul", 53, true},     {"consul", 8300, false},
-      {"consul", 8301, false},  {"consul", 8500, true},
-      {"dockerd", 2376, false}, {"dockerd", 2377, false},
-      {"dockerd", 7946, false}, {"docker-proxy", desired.client_port, false}};
+  const RequiredPort ports[] = {{"consul", 53, true},
+                                {"consul", 8300, false},
+                                {"consul", 8301, false},
+                                {"dockerd", 2376, false},
+                                {"dockerd", 2377, false},
+                                {"dockerd", 7946, false},
+                                {"docker-proxy", desired.client_port, false}};
   for (const Listener& listener : facts.listeners) {
     const auto taken =
         std::find_if(std::begin(ports), std::end(ports), [&](const RequiredPort& required) {

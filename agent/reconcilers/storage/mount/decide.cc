@@ -9,7 +9,10 @@ namespace skep::agent::mount {
 namespace {
 
 constexpr const char* kFstab = "/etc/fstab";
-constexpr const char* kMountOptions = "noatime";
+constexpr const char* kDataOptions = "noatime,nosuid,nodev";
+/// Only root can enter Docker's directory. With btrfs, nosuid would apply inside the operator's own
+/// containers too.
+constexpr const char* kDockerOptions = "noatime,nodev";
 /// A missing disk must not prevent the machine from booting, so that the agent can report it.
 constexpr const char* kBootOptions = ",nofail,x-systemd.device-timeout=30s";
 
@@ -24,14 +27,15 @@ std::vector<MountPoint> lvm_mount_points(const Facts& facts, const Paths& paths)
   for (const auto& volume : planned_volumes(*facts.claim, facts.device)) {
     const bool docker = volume.step == "docker";
     const std::string& target = docker ? paths.docker : paths.mysql;
+    const char* options = docker ? kDockerOptions : kDataOptions;
     out.push_back({.name = volume.step,
                    .device = volume.device,
                    .target = target,
                    .type = volume.type,
                    .uuid = volume.uuid,
                    .root = "/",
-                   .options = kMountOptions,
-                   .fstab = fstab_line(volume, target, kMountOptions),
+                   .options = options,
+                   .fstab = fstab_line(volume, target, options),
                    .contents = docker ? &facts.docker : &facts.mysql});
   }
   return out;
@@ -41,7 +45,7 @@ std::vector<MountPoint> lvm_mount_points(const Facts& facts, const Paths& paths)
 std::vector<MountPoint> plain_mount_points(const Facts& facts, const Paths& paths) {
   const auto volume = planned_volumes(*facts.claim, facts.device).front();
   const bool btrfs = volume.type == "btrfs";
-  const std::string whole_options = btrfs ? "noatime,subvolid=5" : kMountOptions;
+  const std::string whole_options = std::string(kDataOptions) + (btrfs ? ",subvolid=5" : "");
   std::vector<MountPoint> out{{.name = volume.step,
                                .device = volume.device,
                                .target = kWholeDiskPath,
@@ -61,11 +65,11 @@ std::vector<MountPoint> plain_mount_points(const Facts& facts, const Paths& path
     if (btrfs) {
       point.device = volume.device;
       point.type = volume.type;
-      point.options = "noatime,subvol=" + name;
+      point.options = (docker ? kDockerOptions : kDataOptions) + (",subvol=" + name);
       point.fstab = fstab_line(volume, point.target, point.options);
     } else {
       // Bind mounts get no fstab line. In a container, systemd ignores the disk's line and would
-      // bind the empty directory underneath.
+      // bind the empty directory underneath. They inherit the options of the whole disk.
       point.device = std::string(kWholeDiskPath) + "/" + name;
       point.type = "none";
       point.options = "bind";

@@ -31,23 +31,32 @@ elif fits "$volume"; then scratch=$volume/skep-export
 else fail "neither /var/tmp nor $volume has $((size >> 20)) MiB to spare. Use --tar"
 fi
 mkdir -m 700 "$scratch" "$scratch/data"
-find "$copy" -mindepth 1 -maxdepth 1 ! -name galera.cache \
-  -exec cp -a --reflink=auto -t "$scratch/data" {} +
 # Only the settings that are needed to open the files.
 {
   echo '[mariadbd]'
   grep -iE '^(loose.)?(innodb.(page.size|data.file|undo|log.file.size)|lower.case|plugin|aria.b)' \
     /etc/skep/galera/skep.cnf
-} >"$scratch/data/export.cnf"
-docker run --rm --name skep-export --network none --log-driver none --user 0:0 --entrypoint sh \
-  -v "$scratch/data:/var/lib/mysql:Z" "$(docker inspect -f '{{.Image}}' "$member")" \
-  -c "$server_script" sh "$@"
+} >"$scratch/export.cnf"
+chmod 644 "$scratch/export.cnf"
+image=$(docker inspect -f '{{.Image}}' "$member")
+owner=$(id -u skep-db):$(id -g skep-db)
+container() {
+  docker run --rm --name skep-export --network none --log-driver none --entrypoint sh \
+    --cap-drop ALL --security-opt no-new-privileges --security-opt label=disable \
+    -v "$scratch/data:/var/lib/mysql" -v "$scratch/export.cnf:/export.cnf:ro" "$@"
+}
+# MariaDB's user controls the copy. Inside a container, no link in it can lead to the host's files.
+container --user 0:0 --cap-add CHOWN --cap-add DAC_OVERRIDE -v "$copy:/copy:ro" "$image" -ec "
+  find /copy -mindepth 1 -maxdepth 1 ! -name galera.cache \
+    -exec cp -RP --reflink=auto -t /var/lib/mysql {} +
+  chown -hR $owner /var/lib/mysql"
+container --user "$owner" "$image" -c "$server_script" sh "$@"
 )sh";
 
 constexpr const char* kServerScript = R"sh(
-cd /var/lib/mysql && chown -R mysql . || exit
+cd /var/lib/mysql || exit
 server() {
-  mariadbd --defaults-file="$PWD/export.cnf" --user=mysql --datadir="$PWD" --skip-networking \
+  mariadbd --defaults-file=/export.cnf --datadir="$PWD" --skip-networking \
     --socket=/tmp/export.sock --skip-grant-tables --skip-slave-start --max-allowed-packet=1G \
     --net-write-timeout=3600 "$@" >/tmp/export.log 2>&1
 }

@@ -116,6 +116,7 @@ Result<Machine> find_former_host(const ClusterContext& context, const ClusterSta
       host->ssh_address = peer.private_address;
   }
   host->node = NodeId(host->ssh_address);
+  host->host_key = find_host_key(context.config.host_keys, host->ssh_address, host->ssh_port);
 
   const auto output = survey(context, *host, "Or give its login: USER@ADDRESS:PORT --key FILE");
   for (const NodeConfig& node : context.roster) {

@@ -114,7 +114,7 @@ RaftPeers parse_raft_peers(const Observation& node) {
   return peers;
 }
 
-VerifyCheck check_consul(const Observations& observations) {
+VerifyCheck check_consul(const Config& config, const Observations& observations) {
   std::set<std::string> addresses;
   std::vector<std::string> names;
   for (const Observation& node : observations) {
@@ -135,6 +135,10 @@ VerifyCheck check_consul(const Observations& observations) {
       return failure("Consul", "two leaders: " + leader + " and " + peers.leader);
     }
     leader = peers.leader;
+    if (config.security.consul_acls && !contains(node.section("anonymous"), "code: 403")) {
+      return failure("Consul", "a request without a token was not denied on " +
+                                   describe_unexpected(node, "anonymous"));
+    }
     std::set<std::string> resolved;
     for (const std::string& line : split_crlf_lines(node.section("dns"))) {
       const auto fields = split_fields(line);
@@ -311,7 +315,7 @@ std::vector<VerifyCheck> run_checks(const Config& config,
           check_state_uuid(members),
           check_seqnos(members),
           check_replication(members),
-          check_consul(observations),
+          check_consul(config, observations),
           check_swarm(observations),
           check_overlay(config, observations),
           check_hosts(config, observations),

@@ -31,6 +31,12 @@ constexpr const char* kStatusQuery =
     "VARIABLE_NAME IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', "
     "'wsrep_cluster_state_uuid', 'wsrep_last_committed', 'wsrep_ready');";
 
+/// ping needs a capability that the probe container itself does not have.
+constexpr const char* kOverlayShell =
+    "docker run --rm --network container:skep-probe --log-driver none --user 0:0 --cap-drop ALL "
+    "--cap-add NET_RAW --security-opt no-new-privileges "
+    "\"$(docker inspect -f '{{.Image}}' skep-probe)\" sh -c ";
+
 std::string table_name(const std::string& run_id) {
   return "skep_verify.run_" + run_id;
 }
@@ -45,6 +51,7 @@ std::string observe_script(const Config& config, const NodeId& node) {
   script += section("clock", "for i in 1 2 3 4 5; do date +clock%s%N; done");
   script += section("galera", sql_command(node, kStatusQuery));
   script += section("raft", "docker exec consul consul operator raft list-peers </dev/null");
+  script += section("anonymous", "docker exec consul consul kv get skep/galera/view </dev/null");
   script += section("dns", "getent ahostsv4 mariadb.service.consul </dev/null");
   script +=
       section("swarm", "docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'");
@@ -84,8 +91,8 @@ std::string count_script(const NodeId& node, const std::string& run_id,
       "[^/]*/\\([^/]*\\)/.*|\\1|p')\"; "
       "else echo \"unreachable $peer\"; fi; done";
   if (!probes.empty()) {
-    script += section("pairs", "docker exec skep-probe sh -c " + install::shell_quote(loop) +
-                                   " </dev/null 2>/dev/null");
+    script +=
+        section("pairs", kOverlayShell + install::shell_quote(loop) + " </dev/null 2>/dev/null");
   }
   return script;
 }

@@ -56,7 +56,7 @@ TEST(DatabaseTest, FindsPositionInRecoveryLog) {
 
 TEST(DatabaseTest, WritesEverySettingIntoTheFile) {
   auto context = support::context_of(0);
-  context.spec.galera.root_password = Secret("hunter2");
+  context.spec.endpoint.monitor.password = Secret("hunter2");
   const std::string text = config_text(context.spec, context.host);
   for (const char* line :
        {"wsrep_cluster_address=gcomm://10.78.0.11,10.78.0.12,10.78.0.13\n",
@@ -65,15 +65,35 @@ TEST(DatabaseTest, WritesEverySettingIntoTheFile) {
         "innodb_flush_log_at_trx_commit=1\n", "innodb_buffer_pool_size=2048M\n",
         "[sst]\nsst-syslog=-1\n", "datadir=/var/lib/mysql\n",
         "wsrep_provider=/usr/lib/libgalera_smm.so\n",
-        "[client]\nsocket=/run/mysqld/mysqld.sock\n"}) {
+        "[client]\nsocket=/run/mysqld/mysqld.sock\nskip-ssl\n"}) {
     EXPECT_THAT(text, HasSubstr(line));
   }
   EXPECT_THAT(text, Not(HasSubstr("password=")));
   EXPECT_THAT(text, Not(HasSubstr("hunter2")));
 }
 
+TEST(DatabaseTest, KeepsItsIdentitiesApartAndOutOfTheFingerprint) {
+  auto context = support::context_of(0);
+  protocol::NodeSpec& spec = context.spec;
+  spec.tls = {};
+  EXPECT_THAT(config_text(spec, context.host), Not(HasSubstr("/tls/")));
+  spec.tls.identities = {{.domain = protocol::TrustDomain::Galera},
+                         {.domain = protocol::TrustDomain::Client}};
+  for (const char* text : {";socket.ssl=yes;socket.ssl_ca=/etc/skep/tls/galera/ca.pem;",
+                           "\nencrypt=4\ntca=/etc/skep/tls/galera/ca.pem\n",
+                           "\nssl_key=/etc/skep/tls/client/key.pem\n"})
+    EXPECT_THAT(config_text(spec, context.host), HasSubstr(text));
+  EXPECT_THAT(docker::create_body(member_container(spec, context.host)), HasSubstr("/tls/galera"));
+  EXPECT_THAT(docker::create_body(recovery_container(spec, 1)), Not(HasSubstr("/tls/")));
+
+  const std::string before = config_fingerprint(spec, context.host);
+  spec.tls.identities[0].certificate = "renewed";
+  EXPECT_EQ(config_fingerprint(spec, context.host), before);
+}
+
 TEST(DatabaseTest, MergesOptionsWithItsDefaults) {
   auto context = support::context_of(0);
+  context.spec.tls = {};
   const auto value = [&](const char* name) {
     return configured_value(context.spec, context.host, name).value_or("unset");
   };

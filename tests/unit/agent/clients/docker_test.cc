@@ -28,10 +28,11 @@ TEST(DockerTest, BuildsCreateRequestWithAddressMountsAndPorts) {
       .labels = {{"skep.config", "abc"}}};
   EXPECT_EQ(create_body(spec),
             R"({"Entrypoint":["/skep/start"],"ExposedPorts":{"3306/tcp":{}},"HostConfig":)"
-            R"({"Mounts":[{"ReadOnly":false,"Source":"/opt/mysql","Target":"/var/lib/mysql",)"
+            R"({"CapDrop":["ALL"],)"
+            R"("Mounts":[{"ReadOnly":false,"Source":"/opt/mysql","Target":"/var/lib/mysql",)"
             R"("Type":"bind"}],"NetworkMode":"mariadb","PortBindings":{"3306/tcp":[{"HostIp":)"
             R"("10.77.0.11","HostPort":"3306"}]},"RestartPolicy":{"Name":"no"},)"
-            R"("SecurityOpt":["label=disable"]},"Image":)"
+            R"("SecurityOpt":["no-new-privileges","label=disable"]},"Image":)"
             R"("skep/mariadb:1","Labels":{"skep.config":"abc"},"NetworkingConfig":)"
             R"({"EndpointsConfig":{"mariadb":{"IPAMConfig":{"IPv4Address":"10.78.0.11"}}}},)"
             R"("StopTimeout":600,"User":"0:0"})");

@@ -20,5 +20,12 @@ TEST(SstGuardTest, RefusesAJoinerOfUnknownSeries) {
   EXPECT_FALSE(guard_sst({"--role", "donor", "--address"}, "11.8"));
 }
 
+TEST(SstGuardTest, AllowsOnlyMethodsThatTheImageCanEncrypt) {
+  EXPECT_TRUE(check_sst_method("mariabackup", /*can_encrypt_rsync=*/false));
+  EXPECT_TRUE(check_sst_method("rsync", /*can_encrypt_rsync=*/true));
+  EXPECT_FALSE(check_sst_method("rsync", /*can_encrypt_rsync=*/false));
+  EXPECT_FALSE(check_sst_method("mysqldump", /*can_encrypt_rsync=*/true));
+}
+
 }  // namespace sst_guard_test
 }  // namespace skep::agent::database

@@ -44,7 +44,6 @@ TEST_F(CoreTest, SendsHelloWithPersistentStateOnEveryConnection) {
   const auto hello = node.all<Hello>().at(0);
   EXPECT_EQ(hello.node, NodeId("sw1"));
   EXPECT_EQ(hello.boot_id, "boot-1");
-  EXPECT_EQ(hello.certificate_request, "CSR");
   EXPECT_TRUE(hello.persistent_state.cluster.empty());
 
   node.assign(node.make_assign(1, Stage::Enrolled));

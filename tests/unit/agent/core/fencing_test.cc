@@ -21,7 +21,7 @@ TEST(Fencing, AffectsOnlyReconcilersWhoseInputChanged) {
   EXPECT_THAT(*affected_reconcilers(before, after), ElementsAre("galera"));
   after.galera.epoch = 1;
   EXPECT_THAT(*affected_reconcilers(before, after), ElementsAre("galera", "position"));
-  after.engine.certificate = "PEM";
+  after.engine.log_max_size = "20m";
   EXPECT_THAT(*affected_reconcilers(before, after),
               ElementsAre("engine", "galera", "images", "position"));
   after.disk.approved_disk = "SK-0007";

@@ -101,8 +101,7 @@ void ScriptedNode::start() {
              .facts = {.os_id = "debian"},
              .state_file = file("state"),
              .spec_file = file("spec"),
-             .applied_spec_file = file(std::string(kAppliedSpecPath)),
-             .certificate_request = "CSR"});
+             .applied_spec_file = file(std::string(kAppliedSpecPath))});
 }
 
 void ScriptedNode::restart() {

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "agent/clients/tls_identity.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/monitor.h"
 #include "common/strings.h"
@@ -24,6 +25,7 @@ std::string text_of(const Effect& effect) {
   if (const auto* unit = std::get_if<InspectUnit>(&effect)) return "unit " + unit->unit;
   if (const auto* file = std::get_if<ReadFile>(&effect)) return "read " + file->path;
   if (const auto* sql = std::get_if<RunRemoteSql>(&effect)) return "log in " + sql->address;
+  if (const auto* files = std::get_if<InspectIdentity>(&effect)) return "tls " + files->directory;
   return "dial " + std::get<Dial>(effect).address;
 }
 
@@ -57,6 +59,8 @@ class PreconditionsTest : public testing::Test {
     if (std::holds_alternative<InspectUnit>(effect)) return unit;
     if (std::holds_alternative<RunRemoteSql>(effect)) return RemoteRows{};
     if (std::holds_alternative<Dial>(effect)) return DialResult{DialOutcome::Connected};
+    if (std::holds_alternative<InspectIdentity>(effect))
+      return InstalledIdentity{.revision = tls::revision_of("", "")};
     return FileContents{"0x1\n"};
   }
 
@@ -92,6 +96,7 @@ class PreconditionsTest : public testing::Test {
 TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
   using enum Reason;
   const std::tuple<Reason, std::string, EffectResult, std::string> cases[]{
+      {BadCertificateFile, "tls /etc/skep/tls/engine", InstalledIdentity{.revision = "other"}, ""},
       {AgentLockedOut, "User = 'root'", Rows{}, "INSERT IGNORE INTO mysql.global_priv"},
       {SstAccountBroken, "User = 'mysql'", one_row({"is locked"}), "TO mysql@localhost"},
       {VariableChanged, "ORIGIN", one_row({"wsrep_sst_method", "skip", "rsync"}), "'mariabackup'"},

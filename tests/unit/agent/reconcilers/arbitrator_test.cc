@@ -14,7 +14,7 @@ class GarbdTest : public testing::Test {
   GarbdTest() {
     spec.peers[2].arbitrator = true;
     facts.info.swarm_state = "active";
-    facts.container = {.status = "running", .labels = garbd::container(spec).labels};
+    facts.container = {.status = "running", .labels = garbd::container(spec, "").labels};
     facts.has_work_directory = facts.has_view_file = true;
     facts.consul_available = facts.members_serve = true;
     facts.view = {7, "view", 3};
@@ -44,6 +44,17 @@ TEST_F(GarbdTest, RestartsForAnImageButNotForPeersOrSettings) {
   EXPECT_TRUE(satisfied());
   spec.galera.image = "skep/mariadb:2";
   EXPECT_TRUE(change().disruptive);
+}
+
+TEST_F(GarbdTest, RestartsUnderAPermitForNewCertificates) {
+  spec.tls.identities = {{.domain = protocol::TrustDomain::Galera}};
+  facts.revision = "2";
+  EXPECT_TRUE(change().disruptive);
+  const docker::ContainerSpec next = garbd::container(spec, "2");
+  EXPECT_THAT(next.command.back(), testing::HasSubstr("socket.ssl=yes;"));
+  EXPECT_EQ(next.mounts.back().source, "/etc/skep/tls/galera");
+  facts.container->labels = next.labels;
+  EXPECT_TRUE(satisfied());
 }
 
 TEST_F(GarbdTest, LeavesWhenItIsAlone) {

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/reconcilers/consul/configuration.h"
 #include "agent/reconcilers/consul/reconciler.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
@@ -202,7 +203,7 @@ TEST(ConsulDecideTest, UsesNewSettingsOnlyForReleasesThatKnowThem) {
 
 TEST(ConsulDecideTest, LetsAServerRejoinAfterALongDowntime) {
   const Desired desired = complete({});
-  Facts facts{.config = desired.config, .has_data_directory = true, .has_server_metadata = true};
+  Facts facts{.config = desired.config, .has_server_metadata = true};
   facts.container = docker::Container{.status = "running", .labels = desired.container.labels};
   EXPECT_TRUE(std::holds_alternative<Wait>(decide(facts, desired).value()));
   facts.log = {R"([ERROR] agent: startup error: error="refusing to rejoin cluster because")"};
@@ -224,7 +225,8 @@ TEST(ConsulDecideTest, SetsDataAsideIfNodeIdIsCorrupt) {
   desired = complete(std::move(desired));
   Facts facts;
   facts.config = desired.config;
-  facts.has_data_directory = facts.has_id = true;
+  facts.has_id = true;
+  facts.keyrings.fill({""});
   facts.container = docker::Container{.status = "restarting", .labels = desired.container.labels};
   facts.log = {"==> failed to setup node ID: NodeID in /consul/data/node-id is invalid: length"};
   const auto message = [&] {
@@ -389,16 +391,13 @@ TEST(ConsulPowerCutTest, RecoversQuorumAfterPowerCutAtAnyStep) {
 TEST(ConsulFactsTest, ToleratesMalformedResponses) {
   const EffectResult garbage =
       HttpResult{.status = 200, .body = "[{\"Tags\":7},3,{\"Servers\":{}}]"};
-  const std::vector<EffectResult> results{FileContents{},
-                                          DirectoryListing{},
-                                          FileContents{"many forced"},
-                                          HttpResult{.status = 404, .body = ""},
-                                          HttpResult{.status = 404, .body = ""},
-                                          garbage,
-                                          garbage,
-                                          garbage,
-                                          garbage,
-                                          FileContents{}};
+  std::vector<EffectResult> results;
+  for (const Effect& probe : probes({})) {
+    results.push_back(garbage);
+    if (std::holds_alternative<ReadFile>(probe)) results.back() = FileContents{"many forced"};
+    if (std::holds_alternative<ListDirectory>(probe)) results.back() = DirectoryListing{};
+    if (std::holds_alternative<CallDocker>(probe)) results.back() = HttpResult{.status = 404};
+  }
   const auto facts = read(results);
   ASSERT_TRUE(facts);
   EXPECT_FALSE(facts->responsive);

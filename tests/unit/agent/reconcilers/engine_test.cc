@@ -56,10 +56,7 @@ TEST_F(EngineTest, ConfiguresDockerAndDisablesStartAtBoot) {
 
 TEST(EngineDecide, ConfigBackupIsReadableOnlyByRoot) {
   Desired desired;
-  desired.engine.certificate = "ours";
   Facts facts;
-  facts.request = facts.certificate = "ours";
-  facts.ca = "";
   facts.config = R"({"proxies": {"http-proxy": "http://user:password@proxy"}})";
   facts.program = "/usr/sbin/dockerd";
   facts.file_system = "xfs";
@@ -125,11 +122,18 @@ TEST_F(EngineTest, ReportsSlowStartWithoutRestarting) {
   EXPECT_EQ(host.service.invocation, before);
 }
 
-TEST_F(EngineTest, GeneratesKeyAndWaitsForCertificate) {
-  context.spec.engine.certificate = "";
-  EXPECT_THAT(outcome(), WaitsWith(Reason::AwaitingCertificate));
-  EXPECT_TRUE(host.has("/etc/skep/tls/request.pem"));
-  EXPECT_FALSE(host.docker.is_running());
+TEST_F(EngineTest, RestartsOnlyForANewIdentityOfItsOwn) {
+  context.spec.http_proxy.url = Secret("http://proxy:3128");
+  ASSERT_EQ(outcome(), "");
+  const std::string before = host.service.invocation;
+  context.spec.consul.gossip_key = Secret("new");
+  host.files["/etc/skep/tls/galera/revision"] = "new";
+  host.files["/etc/skep/tls/engine/cert.pem"] = "damaged";
+  ASSERT_EQ(outcome(), "");
+  EXPECT_EQ(host.service.invocation, before);
+  host.files["/etc/skep/tls/engine/revision"] = "new";
+  ASSERT_EQ(outcome(), "");
+  EXPECT_NE(host.service.invocation, before);
 }
 
 TEST_F(EngineTest, DoesNotStartWithoutMountedVolume) {

@@ -151,6 +151,49 @@ TEST_F(GaleraTest, OneNodeBootstrapsAndOthersJoin) {
   EXPECT_FALSE(cluster.galera.two_primaries);
 }
 
+TEST_F(GaleraTest, ReloadsOnceForEachChangeOfCertificates) {
+  world.host(1).files["/etc/skep/tls/galera/revision"] = "first";
+  bring_up();
+  EXPECT_EQ(world.host(1).database.reloads, 0);
+  posted.clear();
+  for (const std::string domain : {"galera", "client"}) {
+    world.host(1).files["/etc/skep/tls/" + domain + "/revision"] = "second";
+    EXPECT_EQ(pass(1), "");
+    EXPECT_EQ(pass(1), "");
+  }
+  EXPECT_EQ(world.host(1).database.reloads, 2);
+  EXPECT_THAT(posted, IsEmpty());
+}
+
+TEST_F(GaleraTest, ToleratesAndRetriesAFailedReload) {
+  bring_up();
+  world.host(1).files["/etc/skep/tls/galera/revision"] = "second";
+  world.host(1).database.fails_reload = true;
+  const GaleraReconciler reconciler(contexts[1]);
+  Runner runner(reconciler, WaitHistory{});
+  while (auto effect = runner.next()) runner.on_result(world.host(1).execute(*effect));
+  EXPECT_TRUE(runner.failed_tolerably());
+  world.host(1).database.fails_reload = false;
+  EXPECT_EQ(pass(1), "");
+  EXPECT_EQ(world.host(1).database.reloads, 1);
+}
+
+TEST_F(GaleraTest, MemberThatCannotConnectGetsItsNewCertificates) {
+  const Desired desired{.spec = contexts[1].spec};
+  Facts facts;
+  facts.member = {.status = "running"};
+  facts.certificates = {.installed = "renewed", .loaded = "expired"};
+  facts.view.consul_available = true;
+  facts.view.saved = {7, "view", 3};
+  facts.server_state = ServerState::Connecting;
+  EXPECT_THAT(std::get<Change>(*supervise(facts, desired)).description,
+              HasSubstr("outdated certificates"));
+  facts.status = Status{.state = "Initialized", .cluster_status = "non-Primary"};
+  EXPECT_THAT(std::get<Change>(*supervise(facts, desired)).description, HasSubstr("reload"));
+  facts.view.consul_available = false;
+  EXPECT_TRUE(std::get<Wait>(*supervise(facts, desired)).on_timeout);
+}
+
 /// A start program that stalls before it reads its token.
 struct StalledProgram : fakes::FakeProgram {
   RunResult start(const std::string&, const std::vector<std::string>&) override { return {}; }
@@ -917,33 +960,41 @@ TEST_F(PublishViewTest, PublishesBeforeChangesThatCanBlock) {
 
   // During a view change, the file and the SQL status disagree.
   facts.view.saved->members = 3;
-  EXPECT_FALSE(publish_view(facts));
+  EXPECT_FALSE(publish_view(facts, {}));
 }
 
 TEST_F(PublishViewTest, ListsEvictedMembersUntilTheyRejoin) {
   facts.view.published = parse_view("1 6 5e11 10.77.0.11:3306 10.77.0.13:3306 -10.77.0.14:3306");
-  EXPECT_EQ(std::get<CallConsul>(publish_view(facts)->effect).body,
+  EXPECT_EQ(std::get<CallConsul>(publish_view(facts, {})->effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306 -10.77.0.13:3306 -10.77.0.14:3306");
   facts.status->members.addresses.emplace_back("10.77.0.13:3306");
   facts.view.saved->members = 3;
-  EXPECT_EQ(std::get<CallConsul>(publish_view(facts)->effect).body,
+  EXPECT_EQ(std::get<CallConsul>(publish_view(facts, {})->effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 -10.77.0.14:3306");
+}
+
+TEST_F(PublishViewTest, OverwritesOnlyAnImpossibleEpoch) {
+  facts.view.published = parse_view("2 1 5e11 10.77.0.13:3306");
+  EXPECT_FALSE(publish_view(facts, {.assigned = true}));
+  facts.view.published->epoch = 999;
+  EXPECT_FALSE(publish_view(facts, {.assigned = false}));
+  EXPECT_TRUE(publish_view(facts, {.assigned = true}));
 }
 
 TEST_F(PublishViewTest, SavesViewLocallyUntilConsulHasLeader) {
   facts.view.consul_available = false;
-  const auto local_write = publish_view(facts);
+  const auto local_write = publish_view(facts, {});
   ASSERT_TRUE(local_write);
   facts.view.pending = parse_view(std::get<ReplaceFile>(local_write->effect).text);
-  EXPECT_FALSE(publish_view(facts));
+  EXPECT_FALSE(publish_view(facts, {}));
 
   facts.view.consul_available = true;
   facts.status.reset();
-  const auto publication = publish_view(facts);
+  const auto publication = publish_view(facts, {});
   ASSERT_TRUE(publication);
   EXPECT_EQ(std::get<CallConsul>(publication->effect).body, serialize(*facts.view.pending));
   facts.view.published = facts.view.pending;
-  EXPECT_FALSE(publish_view(facts));
+  EXPECT_FALSE(publish_view(facts, {}));
 }
 
 // The member with the highest seqno died before another had its rows.
@@ -988,16 +1039,17 @@ TEST_F(GaleraTest, MemberWithUnservedViewJoinsOnceNewerViewIsPublished) {
 }
 
 TEST(LastViewTest, ViewOfEarlierEpochIsOutdatedDespiteHigherNumber) {
-  LastView view{.self = "a:1", .epoch = 3, .started_epoch = 1, .saved = SavedView{13, "5e11", 2}};
-  view.published = parse_view("3 2 77aa b:1 c:1");
+  LastView view{
+      .self = "10.0.0.1:1", .epoch = 3, .started_epoch = 1, .saved = SavedView{13, "5e11", 2}};
+  view.published = parse_view("3 2 77aa 10.0.0.2:1 10.0.0.3:1");
   EXPECT_TRUE(view.is_evicted());
   // If the saved view is known to be from this epoch, the published one is older.
-  view.pending = parse_view("3 13 5e11 a:1 b:1");
+  view.pending = parse_view("3 13 5e11 10.0.0.1:1 10.0.0.2:1");
   EXPECT_FALSE(view.is_evicted());
   view.pending.reset();
   view.started_epoch = 3;
   EXPECT_FALSE(view.is_evicted());
-  view.published = parse_view("3 14 5e11 b:1 c:1");
+  view.published = parse_view("3 14 5e11 10.0.0.2:1 10.0.0.3:1");
   EXPECT_TRUE(view.is_evicted());
 }
 
@@ -1010,10 +1062,16 @@ TEST(LastViewTest, SerializationRoundTrips) {
   EXPECT_EQ(parse_view(serialize(view)), view);
   EXPECT_TRUE((View{.epoch = 4, .number = 1}.is_after(view)));
   EXPECT_FALSE(view.is_after(view));
-  for (const char* text :
-       {"", "3", "3 12", "3 12 5e11", "x 12 5e11 a:1", "3 12 5e11 -a:1", "[{\"Key\": 1}]"}) {
+  for (const char* text : {"", "3", "3 12", "3 12 5e11", "x 12 5e11 10.0.0.1:1",
+                           "3 12 5e11 -10.0.0.1:1", "[{\"Key\": 1}]"}) {
     EXPECT_FALSE(parse_view(text)) << text;
   }
+}
+
+TEST(LastViewTest, RejectsAddressesThatNoMemberCanHave) {
+  for (const std::string address : {"example.com:3306", "169.254.169.254:80", "127.0.0.1:3306",
+                                    "10.0.0.2", "10.0.0.2:70000", "-$(id):1"})
+    EXPECT_FALSE(parse_view("3 12 5e11 10.0.0.1:3306 " + address)) << address;
 }
 
 TEST(LastViewTest, RejectsTruncatedSavedView) {

@@ -45,18 +45,19 @@ class MountTest : public support::HostFixture {
 TEST_F(MountTest, MountsBothVolumesAndAddsThemToFstab) {
   prepare();
   ASSERT_EQ(error_text(run<MountReconciler>()), "");
-  EXPECT_THAT(changes(),
-              ElementsAre("write /etc/fstab", "make /var/lib/docker",
-                          "mount --types btrfs --options noatime /dev/skep/docker /var/lib/docker",
-                          "make /opt/mysql",
-                          "mount --types btrfs --options noatime /dev/skep/mysql /opt/mysql",
-                          "write /var/lib/skep/disk-claim.json", "make /opt/mysql/data",
-                          "make /opt/mysql/control"));
+  EXPECT_THAT(changes(), ElementsAre("write /etc/fstab", "make /var/lib/docker",
+                                     "mount --types btrfs --options noatime,nodev "
+                                     "/dev/skep/docker /var/lib/docker",
+                                     "make /opt/mysql",
+                                     "mount --types btrfs --options noatime,nosuid,nodev "
+                                     "/dev/skep/mysql /opt/mysql",
+                                     "write /var/lib/skep/disk-claim.json", "make /opt/mysql/data",
+                                     "make /opt/mysql/control"));
   const std::string outcome = ",nofail,x-systemd.device-timeout=30s 0 0\n";
   EXPECT_EQ(host->files.text("/etc/fstab"),
-            "# bare\n# skep: begin\nUUID=" + uuid("docker") + " /var/lib/docker btrfs noatime" +
-                outcome + "UUID=" + uuid("mysql") + " /opt/mysql btrfs noatime" + outcome +
-                "# skep: end\n");
+            "# bare\n# skep: begin\nUUID=" + uuid("docker") +
+                " /var/lib/docker btrfs noatime,nodev" + outcome + "UUID=" + uuid("mysql") +
+                " /opt/mysql btrfs noatime,nosuid,nodev" + outcome + "# skep: end\n");
 }
 
 TEST_F(MountTest, ExplainsAVolumeThatNoLongerMounts) {
@@ -75,11 +76,11 @@ TEST_F(MountTest, MountsSubvolumesInLayoutPlain) {
   ASSERT_EQ(error_text(run<MountReconciler>()), "");
   const auto applied = changes();
   EXPECT_EQ(applied[2],
-            "mount --types btrfs --options noatime,subvolid=5 /dev/vdb "
+            "mount --types btrfs --options noatime,nosuid,nodev,subvolid=5 /dev/vdb "
             "/var/lib/skep/disk");
   EXPECT_EQ(applied[3], "btrfs subvolume create /var/lib/skep/disk/docker");
   EXPECT_EQ(applied[5],
-            "mount --types btrfs --options noatime,subvol=docker /dev/vdb "
+            "mount --types btrfs --options noatime,nodev,subvol=docker /dev/vdb "
             "/var/lib/docker");
 }
 

@@ -59,6 +59,35 @@ TEST_F(SwarmTest, ReportsIdsAsFindingsAndTokenAsSecret) {
   EXPECT_EQ(runner.secrets().manager.reveal(), cluster.swarm.token());
 }
 
+TEST_F(SwarmTest, RotatesJoinTokensOncePerVersion) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  const Context before = joiner(cluster, 2);
+  Context context = joiner(cluster, 0);
+  context.spec.swarm.token_version = 1;
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_EQ(run(0, joiner(cluster, 0)), "") << "an older spec changes nothing";
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_EQ(cluster.swarm.version, 1);
+  EXPECT_THAT(cluster.swarm.settings, HasSubstr("NodeCertExpiry"));
+  EXPECT_THAT(run(2, before), HasSubstr("invalid join token"));
+}
+
+TEST_F(SwarmTest, ReportsANewCaOnlyOnceAllNodesHaveIt) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  Context context = joiner(cluster, 1);
+  context.spec.swarm.ca_version = 1;
+  const SwarmReconciler reconciler(context);
+  for (const bool up : {false, true}) {
+    cluster.swarm.members.at("node-sw3").up = up;
+    Runner runner(reconciler);
+    while (auto effect = runner.next()) runner.on_result(cluster.hosts[1]->execute(*effect));
+    EXPECT_EQ(runner.failed_tolerably(), !up);
+    EXPECT_EQ(runner.findings().swarm.ca_version, up ? 1U : 0U);
+  }
+}
+
 TEST_F(SwarmTest, PausedManagerStillAssignsRoles) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
@@ -545,6 +574,19 @@ TEST_F(SwarmQuorumRecoveryTest, DemotesOtherStaleEntryBeforeRemovingOwn) {
                                    "POST /nodes/node-sw2/update?version=1",
                                    "DELETE /nodes/former-node-sw1?force=true",
                                    "DELETE /nodes/former-node-sw2?force=true"));
+}
+
+TEST_F(SwarmQuorumRecoveryTest, UnusedEntryIsRemovedOnlyIfItBlocksRotation) {
+  const auto is_stale = [&](const std::string& rotating, const std::string& created) {
+    std::vector<EffectResult> results;
+    for (const Effect& probe : probes()) results.push_back(cluster.hosts[0]->execute(probe));
+    results[2] = HttpResult{200, R"({"Spec":{},"RootRotationInProgress":)" + rotating + "}"};
+    results[3] = HttpResult{200, R"([{"ID":"unused","CreatedAt":")" + created + R"("}])"};
+    return read(results, {}, {}).value().stale_entry.has_value();
+  };
+  EXPECT_TRUE(is_stale("true", "1969-01-01T00:00:00Z"));
+  EXPECT_FALSE(is_stale("false", "1969-01-01T00:00:00Z"));
+  EXPECT_FALSE(is_stale("true", "2200-01-01T00:00:00Z")) << "it may still be joining";
 }
 
 // A worker cannot remove its own.

@@ -4,6 +4,7 @@
 #include "agent/reconcilers/host/packages/reconciler.h"
 #include "agent/reconcilers/host/packages/software.h"
 #include "agent/reconcilers/host/resolv/reconciler.h"
+#include "agent/reconcilers/host/users/reconciler.h"
 #include "agent/reconcilers/storage/filesystem/reconciler.h"
 #include "agent/reconcilers/storage/mount/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
@@ -73,9 +74,10 @@ class UninstallTest : public support::HostFixture {
     host->files.put(protocol::kStatePath,
                     protocol::encode_state({.cluster = context.spec.cluster, .term = 2}));
     host->files.put(protocol::kSpecPath, protocol::encode(context.spec));
-    return converge_all<identity::IdentityReconciler, packages::PackagesReconciler,
-                        partition::PartitionReconciler, filesystem::FilesystemReconciler,
-                        mount::MountReconciler, resolv::ResolvReconciler>();
+    return converge_all<identity::IdentityReconciler, users::UsersReconciler,
+                        packages::PackagesReconciler, partition::PartitionReconciler,
+                        filesystem::FilesystemReconciler, mount::MountReconciler,
+                        resolv::ResolvReconciler>();
   }
 
   Result<protocol::UninstallReport> uninstall(bool wipe_data = false) {
@@ -94,7 +96,7 @@ class UninstallTest : public support::HostFixture {
     std::string text =
         host->running_name + host->packages.durable_state() + host->files.mountinfo();
     for (const char* path : {"/etc/hosts", "/etc/hostname", "/etc/fstab", "/etc/resolv.conf",
-                             "/opt/skep/bin/skep-agent"}) {
+                             "/etc/passwd", "/etc/group", "/opt/skep/bin/skep-agent"}) {
       text += host->files.text(path).value_or("none\n");
     }
     return text;

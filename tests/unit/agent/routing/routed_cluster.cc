@@ -2,6 +2,7 @@
 
 #include "agent/effects/results.h"
 #include "common/strings.h"
+#include "tests/fakes/fake_certificates.h"
 
 namespace skep::agent::routing {
 namespace {
@@ -22,7 +23,8 @@ std::string describe_port(const haproxy::Port& port) {
 
 RoutedCluster::RoutedCluster() {
   spec.galera.state_uuid = "uuid";
-  spec.endpoint.monitor_password = Secret("secret");
+  spec.endpoint.monitor.password = Secret("secret");
+  spec.endpoint.monitor.authorities = fakes::fake_authority("client");
   for (Node& node : nodes) {
     const std::string number = std::to_string(spec.peers.size() + 1);
     spec.peers.push_back({.node = NodeId("sw" + number), .private_address = "10.0.0." + number});
@@ -60,7 +62,9 @@ EffectResult RoutedCluster::execute(Node& node, const Effect& effect) {
     if (node.cannot_reach.contains(target)) return Error{Code::TimedOut, "timed out"};
     if (!nodes[target].running) return Error{Code::Unavailable, "refused"};
     if (nodes[target].denies_logins) return sql_error(1045, "Access denied");
-    return fakes::run_remote_sql(*sql, nodes[target].member, tables);
+    EffectResult result = fakes::run_remote_sql(*sql, nodes[target].member, tables);
+    if (!result) ++failed_logins;
+    return result;
   }
   if (const auto* call = std::get_if<CallProxy>(&effect)) {
     if (call->commands != haproxy::show_state().commands) ++node.proxy_changes;
@@ -78,8 +82,8 @@ EffectResult RoutedCluster::execute(Node& node, const Effect& effect) {
   return Rows{};
 }
 
-void RoutedCluster::send_spec() {
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
+void RoutedCluster::send_spec(const std::set<std::size_t>& recipients) {
+  for (const std::size_t i : recipients) {
     spec.node = spec.peers[i].node;
     nodes[i].router.set_spec(spec, now_);
   }

@@ -34,7 +34,7 @@ class RoutedCluster : public testing::Test {
   RoutedCluster();
 
   void run(Duration time);
-  void send_spec();
+  void send_spec(const std::set<std::size_t>& recipients = {0, 1, 2});
   /// Makes `members` the Primary component, and notifies all nodes.
   void install_view(const std::set<std::size_t>& members);
 
@@ -47,6 +47,7 @@ class RoutedCluster : public testing::Test {
   protocol::NodeSpec spec;
   std::array<Node, 3> nodes;
   fakes::FakeRoutingTables tables;
+  int failed_logins = 0;
 
  private:
   EffectResult execute(Node& node, const Effect& effect);

@@ -62,7 +62,6 @@ TEST_F(RouterTest, ReadOnlyMemberOnlyServesTheReaderPort) {
   EXPECT_EQ(resolve(), "sw2 sw3");
 }
 
-// MariaDB 10.11 does this under require_secure_transport.
 TEST_F(RouterTest, RemovesTheOnlyMemberThatDeniesLogins) {
   for (Node& node : nodes) node.denies_logins = true;
   run(60s);

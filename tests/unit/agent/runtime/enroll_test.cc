@@ -41,13 +41,11 @@ TEST_F(EnrollTest, WritesTheAgentsFilesAndReportsItsIdentity) {
   const auto output = run_enroll();
 
   EXPECT_EQ(output["agent_key"].get<std::string>().size(), 40U);
-  EXPECT_THAT(output["request"].get<std::string>(), HasSubstr("BEGIN CERTIFICATE REQUEST"));
   EXPECT_EQ(output["state"]["cluster"], "");
   EXPECT_EQ(output["state"]["term"], 0);
   EXPECT_EQ(*parse_config(text(paths.config())), config);
   EXPECT_EQ(text(paths.unit()), "[Unit]\n");
   EXPECT_EQ(mode(paths.secret_key()), 0600U);
-  EXPECT_EQ(mode(paths.tls_key()), 0600U);
   EXPECT_THAT(output.dump(), testing::Not(HasSubstr(text(paths.secret_key()).substr(0, 40))));
 }
 
@@ -80,6 +78,16 @@ TEST_F(EnrollTest, ClonedHostGetsANewKey) {
   EXPECT_NE(output["agent_key"], image["agent_key"]);
   EXPECT_EQ(text(paths.public_key()), output["agent_key"].get<std::string>() + "\n");
   EXPECT_EQ(run_enroll(), output);
+}
+
+TEST_F(EnrollTest, NewCoordinatorKeyReplacesTheAgentsKeyOnce) {
+  const auto before = run_enroll();
+  config.coordinator_key = std::string(40, 'n');
+
+  const auto after = run_enroll();
+
+  EXPECT_NE(after["agent_key"], before["agent_key"]);
+  EXPECT_EQ(run_enroll(), after);
 }
 
 TEST_F(EnrollTest, RefusesAHostOfAnotherClusterWithoutChangingIt) {

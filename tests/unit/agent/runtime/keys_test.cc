@@ -2,79 +2,68 @@
 
 #include <gmock/gmock.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include "agent/runtime/executor/identities.h"
 #include "common/files.h"
 #include "tests/support/temp_directory.h"
+#include "tests/support/test_certificates.h"
 
 namespace skep::agent::executor {
 namespace keys_test {
 
 using testing::HasSubstr;
+using testing::StartsWith;
 
 class KeysTest : public testing::Test {
  protected:
   test::TempDirectory directory;
-  GenerateKey desired{directory / "tls/key.pem",
-                      directory / "tls/request.pem",
-                      "sw1",
-                      {"DNS:sw1", "IP:10.77.0.11"}};
+  std::string path = directory / "keys/galera.pem";
 
-  std::string text(const std::string& path) { return read_file(path)->value_or(""); }
+  GeneratedKey stored(const std::string& label) { return read_key({path, label}).value(); }
+  static unsigned mode(const std::string& file) {
+    struct stat info {};
+    return ::stat(file.c_str(), &info) == 0 ? info.st_mode & 0777U : 0;
+  }
 };
 
-TEST_F(KeysTest, CreatesAPrivateKeyAndARequest) {
-  ASSERT_TRUE(ensure_key(desired));
-
-  EXPECT_THAT(text(desired.key_path), HasSubstr("BEGIN PRIVATE KEY"));
-  EXPECT_THAT(text(desired.request_path), HasSubstr("BEGIN CERTIFICATE REQUEST"));
-  struct stat info {};
-  ASSERT_EQ(::stat(desired.key_path.c_str(), &info), 0);
-  EXPECT_EQ(info.st_mode & 0777U, 0600U);
+TEST_F(KeysTest, CreatesAPrivateKeyAndAStableRequest) {
+  ASSERT_TRUE(generate_key({path, "sw1/1"}));
+  EXPECT_EQ(mode(path), 0600U);
+  EXPECT_THAT(stored("sw1/1").key.reveal(), HasSubstr("BEGIN PRIVATE KEY"));
+  const std::string request = stored("sw1/1").request;
+  EXPECT_THAT(request, StartsWith("-----BEGIN CERTIFICATE REQUEST"));
+  EXPECT_EQ(stored("sw1/1").request, request);
 }
 
-TEST_F(KeysTest, SecondRunChangesNothing) {
-  ASSERT_TRUE(ensure_key(desired));
-  const std::string key = text(desired.key_path);
-  const std::string request = text(desired.request_path);
-
-  ASSERT_TRUE(ensure_key(desired));
-
-  EXPECT_EQ(text(desired.key_path), key);
-  EXPECT_EQ(text(desired.request_path), request);
+TEST_F(KeysTest, IgnoresAKeyThatIsMissingDamagedOrLabeledDifferently) {
+  EXPECT_TRUE(stored("sw1/10").key.empty());
+  ASSERT_TRUE(generate_key({path, "sw1/10"}));
+  EXPECT_TRUE(stored("sw1/1").key.empty());
+  const Secret first = stored("sw1/10").key;
+  ASSERT_TRUE(generate_key({path, "sw1/10"}));
+  ASSERT_TRUE(replace_file(path, "sw1/10\n" + first.reveal() + stored("sw1/10").request));
+  EXPECT_TRUE(stored("sw1/10").key.empty()) << "the request belongs to another key";
 }
 
-TEST_F(KeysTest, NewNamesReplaceTheRequestButNotTheKey) {
-  ASSERT_TRUE(ensure_key(desired));
-  const std::string key = text(desired.key_path);
-  const std::string request = text(desired.request_path);
-  desired.names = {"DNS:sw1", "IP:10.77.0.12"};
-
-  ASSERT_TRUE(ensure_key(desired));
-
-  EXPECT_EQ(text(desired.key_path), key);
-  EXPECT_NE(text(desired.request_path), request);
-}
-
-TEST_F(KeysTest, RegeneratesATruncatedRequest) {
-  ASSERT_TRUE(ensure_key(desired));
-  ASSERT_TRUE(replace_file(desired.request_path, "-----BEGIN CERT"));
-
-  ASSERT_TRUE(ensure_key(desired));
-
-  EXPECT_THAT(text(desired.request_path), HasSubstr("END CERTIFICATE REQUEST"));
-}
-
-TEST_F(KeysTest, NeverReplacesAKeyItCannotRead) {
-  ASSERT_TRUE(replace_file(desired.key_path, "what is this"));
-
-  EXPECT_FALSE(ensure_key(desired));
-  EXPECT_EQ(text(desired.key_path), "what is this");
-}
-
-TEST_F(KeysTest, RejectsAnInvalidName) {
-  desired.names = {"IP:not-an-address"};
-
-  EXPECT_FALSE(ensure_key(desired));
+TEST_F(KeysTest, InspectsTheFilesAndModesOfAnInstalledIdentity) {
+  const InstallIdentity install{directory / "galera", ::getegid(), test::self_signed(), "r1"};
+  const std::string key = install.directory + "/key.pem";
+  const auto problem = [&] {
+    const auto found =
+        inspect_identity({install.directory, install.group}, SystemClock().now().utc);
+    return found.defect ? found.defect->predicate : "";
+  };
+  EXPECT_EQ(problem(), "is missing");
+  ASSERT_TRUE(install_identity(install));
+  EXPECT_EQ(problem(), "");
+  EXPECT_EQ(mode(key), 0640U);
+  for (const mode_t wrong : {0600U, 0644U}) {
+    ASSERT_EQ(::chmod(key.c_str(), wrong), 0);
+    EXPECT_EQ(problem(), "has the wrong owner or mode");
+    ASSERT_TRUE(install_identity(install));
+    EXPECT_EQ(problem(), "");
+  }
 }
 
 }  // namespace keys_test

@@ -4,6 +4,9 @@
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 
+#include <future>
+
+#include "agent/runtime/executor/sql_packets.h"
 #include "agent/runtime/worker.h"
 #include "common/descriptor.h"
 #include "common/reason.h"
@@ -20,6 +23,23 @@ class RemoteSqlTest : public testing::Test {
     ASSERT_EQ(::bind(server.get(), reinterpret_cast<sockaddr*>(&address), size), 0);
     ASSERT_EQ(::getsockname(server.get(), reinterpret_cast<sockaddr*>(&address), &size), 0);
     sql.port = ntohs(address.sin_port);
+  }
+
+  /// Sends a greeting and `reply`, and returns all that the client sends until it disconnects.
+  std::future<std::string> greet(bool offers_tls, const std::string& reply = "") {
+    EXPECT_EQ(::listen(server.get(), 1), 0);
+    return std::async(std::launch::async, [this, offers_tls, reply] {
+      std::string greeting(4 + 45, '\0');
+      greeting[0] = 45;
+      greeting[4] = 10;
+      greeting[20] = offers_tls ? 8 : 0;
+      greeting += reply;
+      const Descriptor client(::accept(server.get(), nullptr, nullptr));
+      ::send(client.get(), greeting.data(), greeting.size(), MSG_NOSIGNAL);
+      std::string received;
+      for (char byte = 0; ::recv(client.get(), &byte, 1, 0) == 1;) received += byte;
+      return received;
+    });
   }
 
   Descriptor server{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
@@ -40,6 +60,48 @@ TEST_F(RemoteSqlTest, SilentServerTimesOut) {
   const auto result = run_remote_sql(sql, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::TimedOut);
+}
+
+TEST_F(RemoteSqlTest, NeverFallsBackToPlainText) {
+  auto received = greet(false);
+  sql.authorities = "a CA";
+  const auto result = run_remote_sql(sql, cancel);
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().reason, Reason::CertificateUntrusted);
+  EXPECT_EQ(received.get(), "");
+}
+
+TEST_F(RemoteSqlTest, RefusedHandshakeIsNotANetworkError) {
+  const std::string handshake_failure_alert{21, 3, 3, 0, 2, 2, 40};
+  const auto received = greet(true, handshake_failure_alert);
+  sql.authorities = "a CA";
+  const auto result = run_remote_sql(sql, cancel);
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().reason, Reason::CertificateUntrusted);
+}
+
+TEST_F(RemoteSqlTest, StalledHandshakeTimesOutBeforeTheLogin) {
+  auto received = greet(true);
+  sql.authorities = "a CA";
+  sql.timeout = 200ms;
+  const auto result = run_remote_sql(sql, cancel);
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::TimedOut);
+  EXPECT_EQ(received.get().find(sql.user), std::string::npos);
+}
+
+TEST(SqlPacketsTest, ParsesRowsAndRejectsTruncatedOnes) {
+  const std::string long_cell(257, 'y');
+  const std::string row = "\x01x\xfb\xfc\x01\x01" + long_cell;
+  EXPECT_EQ(packets::parse_row(row), (std::vector<std::string>{"x", "", long_cell}));
+  for (std::size_t size = 4; size < row.size(); ++size)
+    EXPECT_FALSE(packets::parse_row(row.substr(0, size))) << size;
+}
+
+TEST(SqlPacketsTest, AnswersOnlyTheNativePlugin) {
+  const std::string challenge = '\0' + std::string(20, 'c');
+  EXPECT_TRUE(packets::parse_login_retry("\xfemysql_native_password" + challenge));
+  EXPECT_FALSE(packets::parse_login_retry("\xfemysql_clear_password" + challenge));
 }
 
 TEST_F(RemoteSqlTest, SilentServerDelaysNoOtherRoutingEffect) {

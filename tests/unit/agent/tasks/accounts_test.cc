@@ -61,6 +61,16 @@ TEST_F(AccountsTest, RestoresADroppedOrAlteredUser) {
   EXPECT_EQ(app().held, all);
 }
 
+TEST_F(AccountsTest, RequiresTlsUnlessTheUserOptsOut) {
+  converge();
+  EXPECT_TRUE(app().requires_tls);
+  app().requires_tls = false;
+  EXPECT_THAT(run().value().changes, ElementsAre("Required TLS for 'app'@'%'"));
+  spec.users[0].require_tls = false;
+  converge();
+  EXPECT_FALSE(app().requires_tls);
+}
+
 TEST_F(AccountsTest, RevokesOnlyItsOwnGrantsWhereverItIsInterrupted) {
   converge();
   app().held.insert({"*.*", "PROCESS"});

@@ -619,6 +619,9 @@ sw1   aaaa  10.77.0.11:8300  follower  true   3
 sw2   bbbb  10.77.0.12:8300  follower  true   3
 sw3   cccc  10.77.0.13:8300  leader    true   3
 
+--skep:anonymous--
+Error querying Consul agent: Unexpected response code: 403
+
 --skep:dns--
 10.77.0.11      STREAM mariadb.service.consul
 10.77.0.11      DGRAM

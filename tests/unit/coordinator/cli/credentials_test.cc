@@ -72,10 +72,11 @@ TEST(ClientLoginTest, PrefersAServingNodeAndQuotesThePassword) {
   const View view{.nodes = {{.condition = NodeCondition::Lost, .address = "10.0.0.1"},
                             {.stage = protocol::Stage::Serving, .address = "10.0.0.2"}}};
   const auto login =
-      client_login(config, view, {.name = "app", .grants = {{{"SELECT"}, "shop", "*"}}});
+      client_login(config, view, {.name = "app", .grants = {{{"SELECT"}, "shop", "*"}}}, "/ca");
   const std::string text = credentials_text(login.value(), Secret("a@'/ é"));
   EXPECT_THAT(text, HasSubstr("mysql://app:a%40%27%2F%20%C3%A9@10.0.0.2:3307/shop\n"));
-  EXPECT_THAT(text, HasSubstr("mariadb -h 10.0.0.2 -P 3307 -u app -p'a@'\\''/ é' shop\n"));
+  EXPECT_THAT(text, HasSubstr("mariadb -h 10.0.0.2 -P 3307 -u app -p'a@'\\''/ é' "
+                              "--ssl-ca=/ca --ssl-verify-server-cert shop\n"));
 }
 
 }  // namespace credentials_test

@@ -176,7 +176,7 @@ TEST(DiagnosisTest, RedactsStatementsQuotedFromTheMariaDbLog) {
       "db-sw1 exited: Ignoring error 'x' on query. Default database: ''. Query: ";
   const Json lines =
       Json::array({output + "'CREATE USER \"a\" IDENTIFIED BY 'pw''", "sw1 is serving"});
-  EXPECT_EQ(redact(dump_json(lines), {}),
+  EXPECT_EQ(dump_json(redact(lines, {})),
             dump_json(Json::array({output + "[secret]", "sw1 is serving"})));
 }
 

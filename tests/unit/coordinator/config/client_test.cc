@@ -29,10 +29,21 @@ TEST(ClientConfigTest, NormalizesTheAllowedClients) {
 
 TEST(ClientConfigTest, RejectsInvalidValues) {
   for (const std::string entry :
-       {"writer_port: 3306", "writer_port: 3308", "reader_port: 8500", "drain_timeout: 30",
+       {"writer_port: 3306", "writer_port: 3308", "reader_port: 8300", "drain_timeout: 30",
         "drain_timeout: 11m", "virtual_ip: 10.1.1.9/24", "virtual_ip: 127.0.0.2",
-        "allow: 10.1.0.0/16", "allow: [10.1.1.9/24]", "allow: [app.example.com]"}) {
+        "allow: 10.1.0.0/16", "allow: [10.1.1.9/24]", "allow: [app.example.com]",
+        "tls: {names: ['a,DNS:b']}", "tls: {names: [10.1.1]}", "tls: {names: [db], key: k}",
+        "tls: {certificate: c, key: k, ca: a}"}) {
     EXPECT_EQ(parse_with("client: {" + entry + "}").errors.size(), 1U) << entry;
+  }
+}
+
+TEST(ClientConfigTest, TlsSettingsNeedTls) {
+  for (const std::string line : {"client: {tls: {names: [DB.1.example.com, 192.0.2.7]}}",
+                                 "users: {app: {require_tls: true}}",
+                                 "galera: {settings: {require_secure_transport: ON}}"}) {
+    EXPECT_THAT(parse_with(line).errors, testing::IsEmpty()) << line;
+    EXPECT_EQ(parse_with(line + "\nsecurity: {tls: false}").errors.size(), 1U) << line;
   }
 }
 

@@ -63,6 +63,18 @@ TEST_F(OptionsTest, RefusesEverySpellingOfAnUnsafeOption) {
   }
 }
 
+TEST_F(OptionsTest, SettingsCannotWeakenTls) {
+  for (const char* setting :
+       {"skip-ssl: ~", "ssl_cert: /a", "ssl_cipher: eNULL", "loose-tls-version: 'TLSv1.1,TLSv1.2'",
+        "tls_ver: TLSv1.0", "loose-encrypt: 0", "loose-ssl-mode: REQUIRED",
+        "loose-ssl-server-ca: /a", "wsrep_provider_options: socket.ssl=no",
+        "wsrep_provider_options: socket.dynamic=yes"}) {
+    parse(setting);
+    EXPECT_EQ(split_lines(errors).size(), 1U) << setting;
+  }
+  EXPECT_THAT(parse("tls_version: TLSv1.3"), ElementsAre("tls_version=TLSv1.3"));
+}
+
 TEST_F(OptionsTest, ValuesEqualToSkepsChangeNothing) {
   EXPECT_THAT(parse("binlog-format: row, wsrep_on: true, skip-name-resolve: ~, read_only: OFF, "
                     "innodb_page_size: 16384, wsrep_provider_options: gcache.recover=yes"),

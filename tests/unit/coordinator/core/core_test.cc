@@ -22,7 +22,7 @@ using testing::SizeIs;
 
 TEST(ClonedNodeTest, RefusesNodeWhoseKeyIsUsedByTwoMachines) {
   Now now{.tick = Tick(Duration(1'000'000)), .utc = Utc(Duration(1'000'000))};
-  Core core(three_nodes(), {.kind = RunKind::Watch}, ClusterState{}, ClusterKeys{}, "1", now);
+  Core core(three_nodes(), {.kind = RunKind::Watch}, ClusterState{}, Keyring{}, "1", now);
   core.handle(MessageReceived{node(2), protocol::Hello{.node = node(2), .boot_id = "one"}}, now);
   for (std::uint64_t beat = 1; beat < 10; ++beat) {
     now.tick += kHeartbeatInterval;
@@ -614,17 +614,6 @@ TEST_F(CoreTest, RestartedAgentIsServingImmediately) {
   harness.advance(Duration(1'000));
 
   expect_serving(harness.observe());
-}
-
-TEST_F(CoreTest, RenewsCertificateWhenAddressChanges) {
-  harness.up();
-  ASSERT_TRUE(harness.ledger().put({{fact::kCertificateAddress.of(NodeId("sw2")), "10.77.0.99"}}));
-  const std::size_t before = events(EventKind::CertificateSigned).size();
-
-  expect_serving(harness.up());
-
-  EXPECT_EQ(events(EventKind::CertificateSigned).size(), before + 1);
-  EXPECT_EQ(harness.ledger().get(fact::kCertificateAddress.of(NodeId("sw2"))), "10.77.0.12");
 }
 
 TEST_F(CoreTest, UpgradesAgentOfAnotherBuild) {

@@ -586,7 +586,9 @@ TEST_F(HealthMonitorTest, ToleratesOneMissedDockerProbe) {
 
 TEST_F(HealthMonitorTest, CertificateWarnsAMonthAndIsCriticalAWeekBeforeExpiry) {
   const auto expires_at = now.utc + hours(24 * 31);
-  state.apply(Put{{{fact::kCertificateExpiry.of(NodeId("sw1")), expires_at}}});
+  const IssuedCertificate issued{.profile = {.lifetime = kDefaultCertificateLifetime},
+                                 .issued_at = expires_at - kDefaultCertificateLifetime};
+  state.apply(Put{{{fact::kCertificates.of(NodeId("sw1")), std::vector{issued}}}});
   report_all();
   EXPECT_EQ(node_health(1).severity, Severity::Ok);
   now.utc += hours(48);

@@ -79,6 +79,13 @@ TEST_F(EngineTest, DoesNotStopAMemberThatCouldNotComeBack) {
   EXPECT_EQ(primary_members(), 3);
 }
 
+TEST_F(EngineTest, DoesNotStopAMemberWhileAPeerHasABadCertificate) {
+  harness.agent(1).preconditions.unmet = {
+      {.reason = Reason::BadCertificateFile, .prevents = protocol::Prevents::Restart}};
+  EXPECT_EQ(reason(operate(RestartParams{.nodes = {node(2)}})), Reason::BadCertificateFile);
+  EXPECT_EQ(primary_members(), 3);
+}
+
 TEST_F(EngineTest, DoesNotStopAMemberThatWouldHaveNoDonor) {
   harness.agent(1).preconditions.unmet = {
       {.reason = Reason::SstAccountBroken, .prevents = protocol::Prevents::Donation}};

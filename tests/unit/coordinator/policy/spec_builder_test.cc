@@ -95,6 +95,17 @@ TEST_F(PolicyTest, ListsOnlyTheArchivesThatTheNodeNeeds) {
   EXPECT_EQ(spec.image_sources.archives, std::vector{config.image_sources.archives[0]});
 }
 
+TEST_F(PolicyTest, SendsOnlyTheLoginsOfRegistriesInUse) {
+  config.consul.image = "skep/consul:1.8.7";
+  config.probe_image = "r.example/probe:1";
+  config.image_sources.logins = {{"r.example", Secret("a")}, {"docker.io", Secret("b")}};
+
+  const auto logins = spec_for(fleet.nodes[0]).image_sources.logins;
+
+  ASSERT_EQ(logins.size(), 1U);
+  EXPECT_EQ(logins[0].registry, "r.example");
+}
+
 TEST_F(PolicyTest, StartsANewIncarnationIfTheSwarmIsGone) {
   state.apply(Put{{{fact::kSwarmId, "s"}}});
   dissolve_swarm();

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "common/files.h"
+#include "coordinator/providers/registry.h"
 #include "coordinator/ssh/ssh_installer.h"
 #include "tests/support/temp_directory.h"
 
@@ -40,6 +41,25 @@ TEST(Hosts, DescribesConfiguredMachines) {
   EXPECT_EQ(all->at(0).private_address, "10.0.8.11");
   EXPECT_TRUE(all->at(1).running);
   EXPECT_TRUE(all->at(1).host_key.empty()) << "the key is pinned on first use";
+}
+
+TEST(Hosts, PinsTheHostKeysOfTheConfiguration) {
+  const std::string key =
+      "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+  const auto parse = [](const std::string& entry) {
+    return parse_config("skep.yaml",
+                        "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
+                        "nodes: [{name: sw1, address: 10.0.8.11}]\nhost_keys:\n  " +
+                            entry);
+  };
+  for (const std::string address : {"10.0.8.11", "10.0.8.11:22"}) {
+    const ParsedConfig parsed = parse(address + ": " + key + " root@sw1");
+    ASSERT_TRUE(parsed.errors.empty());
+    EXPECT_EQ(HostsProvider(parsed.config, "").discover()->machines.at(0).host_key, key);
+  }
+  EXPECT_EQ(parse("10.0.8.12: " + key).errors.size(), 1U) << "sw1 would not be pinned";
+  EXPECT_EQ(parse("10.0.8.11: " + key.substr(0, 40)).errors.size(), 1U) << "truncated";
+  EXPECT_EQ(parse("10.0.8.11: SHA256:fingerprint").errors.size(), 1U);
 }
 
 TEST(Hosts, UsesRelay) {

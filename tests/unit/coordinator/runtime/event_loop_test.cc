@@ -73,9 +73,9 @@ class ThreadInstaller : public fakes::FakeInstaller {
       }
       agent_->step(clock.now().tick, {&*agent_});
       for (auto& message : agent_->take_messages()) {
-        // The real CA would reject the fake's certificate request.
-        if (auto* hello = std::get_if<protocol::Hello>(&message))
-          hello->certificate_request.clear();
+        // The real CA would reject the fake's signing requests.
+        if (auto* report = std::get_if<protocol::Report>(&message))
+          report->findings.certificates.requests.clear();
         const auto sent = (*dealer)->send(protocol::encode({++sequence, std::move(message)}));
         (void)sent;
       }
@@ -212,7 +212,7 @@ TEST(EventLoopTest, DoesNotRegenerateKeysOnceNodesAreEnrolled) {
   ASSERT_TRUE((*ledger)->put({{fact::kAgentKey.of(NodeId("sw1")), "k"}}));
   ASSERT_TRUE(command());
 
-  for (const char* name : {"/secrets/gossip_key", "/ca/cert.pem", "/ca/key.pem"}) {
+  for (const char* name : {"/secrets/gossip_key.1", "/secrets/galera_ca.1"}) {
     const std::string path = directory.path() + name;
     const std::string text = read_file(path)->value_or("");
     ASSERT_TRUE(remove_file(path));

@@ -8,11 +8,15 @@
 #include "common/reason.h"
 #include "coordinator/cli/render/adopt.h"
 #include "coordinator/model/cluster_state.h"
+#include "coordinator/pki/authority.h"
+#include "coordinator/pki/credential_store.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/stop_order.h"
+#include "coordinator/runtime/state/adopted_credentials.h"
 #include "protocol/codec.h"
 #include "tests/fakes/coordinator/bring_up.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {
 namespace rebuild_test {
@@ -60,25 +64,42 @@ class RebuildTest : public testing::Test {
   static ClusterState cluster_state(const StateFile& state) {
     return {.facts = state.facts, .intents = state.intents};
   }
-  Result<StateFile> rebuild() const { return rebuild_state(config, nodes, Utc(Duration(5))); }
+  Result<StateFile> rebuild(const NodeId& trusted = {}) const {
+    return rebuild_state(config, nodes, now, trusted);
+  }
+  std::vector<NodeId> unlisted() const { return rebuild()->facts.nodes_with(fact::kNotAdopted); }
 
+  /// Gives each node a certificate of `ca` that lasts a day.
+  void certify(const Authority& ca, protocol::TrustDomain domain) {
+    const CertificateProfile profile{"node", {"node"}, true, false, std::chrono::hours(24)};
+    for (NodeSnapshot& snapshot : nodes) {
+      snapshot.spec->tls.identities.push_back(
+          {domain, ca.certificate(), 4, ca.issue_identity(profile, now)->certificate});
+    }
+  }
+
+  Utc now{Duration(1'790'000'000'000)};
   Config config = vega_config(3);
   std::vector<NodeSnapshot> nodes{member(1), member(2), member(3, 19)};
 };
 
 TEST_F(RebuildTest, RestoresReplacedMachinesAndServerRoles) {
   const NodeId machine("sw2-gen3");
+  const NodeSnapshot old_host = nodes[1];
   for (NodeSnapshot& snapshot : nodes) {
     snapshot.spec->peers[0].consul_server = false;
     snapshot.spec->peers[1].node = machine;
   }
+  const NodeSnapshot new_host = std::exchange(nodes[1], old_host);
+  nodes[1].spec->leave = true;
   EXPECT_EQ(rebuild().error().reason, Reason::MachineNotFound) << "the old host answered";
+  nodes[1] = new_host;
   nodes[1].node = nodes[1].spec->node = machine;
   const auto state = rebuild();
   ASSERT_TRUE(state);
   EXPECT_EQ(state->facts.get(fact::kCurrentMachine.of("sw2")), machine);
   EXPECT_EQ(join_names(state->facts.nodes_with(fact::kServer)), "sw2-gen3 sw3");
-  EXPECT_TRUE(unlisted_peers(config, nodes).empty());
+  EXPECT_TRUE(unlisted().empty());
 }
 
 // Only the lost ledger knew the real divergence point.
@@ -95,7 +116,7 @@ TEST_F(RebuildTest, RestoresExclusionAtSeqnoZero) {
 TEST_F(RebuildTest, ExcludedNodeIsNotAMember) {
   nodes[2] = member(3, 16);
   for (const std::size_t i : {0U, 1U}) nodes[i].spec->peers[2].excluded = true;
-  ClusterState rebuilt = cluster_state(*rebuild());
+  ClusterState rebuilt = cluster_state(*rebuild(node(1)));
   EXPECT_FALSE(rebuilt.has(fact::kMember.of(node(3))));
   EXPECT_FALSE(rebuilt.has(fact::kJoinAllowed.of(node(3))));
   EXPECT_EQ(rebuilt.get(fact::kMember.of(NodeId("sw1"))), 1U);
@@ -122,7 +143,7 @@ TEST_F(RebuildTest, RestoresSwarmQuorumRecovery) {
   EXPECT_EQ(quorum_recovery_spec(rebuilt, node(1), protocol::RaftGroup::Swarm),
             (protocol::QuorumRecoverySpec{.number = 2}));
   nodes[1].spec->swarm.quorum_recovery = {.number = 2, .rejoin = true};
-  rebuilt = cluster_state(*rebuild());
+  rebuilt = cluster_state(*rebuild(node(2)));
   EXPECT_EQ(quorum_recovery_spec(rebuilt, node(1), protocol::RaftGroup::Swarm),
             (protocol::QuorumRecoverySpec{.number = 2}));
   EXPECT_EQ(quorum_recovery_spec(rebuilt, node(3), protocol::RaftGroup::Swarm),
@@ -153,12 +174,13 @@ TEST_F(RebuildTest, RestoresStateOfServingCluster) {
   EXPECT_EQ(bootstrap->node, node(2));
   EXPECT_EQ(bootstrap->state, IntentState::Done);
   EXPECT_TRUE(bootstrap->as<BootstrapIntent>().from);
-  EXPECT_EQ(state->files.at("secrets/gossip_key"), "gossip\n");
+  EXPECT_EQ(state->files.at("secrets/gossip_key.1"), "gossip\n");
 }
 
 TEST_F(RebuildTest, PrefersMostRecentlyLoweredHighWaterMark) {
   for (const std::size_t i : {0U, 1U}) nodes[i].state.seqno_reset_epoch = 2;
-  const ClusterState rebuilt = cluster_state(*rebuild());
+  EXPECT_FALSE(rebuild(node(3)));
+  const ClusterState rebuilt = cluster_state(*rebuild(node(2)));
   EXPECT_EQ(rebuilt.get(fact::kHighestSeqno), 102);
   EXPECT_EQ(rebuilt.get(fact::kSeqnoLoweredEpoch), 2U);
 }
@@ -184,6 +206,88 @@ TEST_F(RebuildTest, RefusesContradictorySnapshots) {
   EXPECT_THAT(rebuild().error().message, HasSubstr("belongs to cluster vega"));
 }
 
+TEST_F(RebuildTest, NewestNodeDecidesNothingAlone) {
+  const std::map<std::string, void (*)(NodeSnapshot&)> lies{
+      {"nodes", [](NodeSnapshot& s) { s.spec->peers[0].private_address = "192.0.2.1"; }},
+      {"role of sw1", [](NodeSnapshot& s) { s.spec->peers[0].excluded = true; }},
+      {"removed nodes", [](NodeSnapshot& s) { s.spec->removed_peers = s.spec->peers; }},
+      {"teardown", [](NodeSnapshot& s) { s.spec->down = s.spec->wipe_data = true; }},
+      {"MariaDB image", [](NodeSnapshot& s) { s.spec->galera.image = "forged"; }},
+      {"MariaDB settings", [](NodeSnapshot& s) { s.spec->galera.settings = {"a=hidden"}; }},
+      {"gossip key", [](NodeSnapshot& s) { s.spec->consul.gossip_key = Secret("hidden"); }},
+      {"engine CA", [](NodeSnapshot& s) { s.spec->tls.identities = {{.authorities = "forged"}}; }},
+      {"swarm recovery",
+       [](NodeSnapshot& s) {
+         s.spec->swarm.quorum_recovery = {2, true};
+       }},
+      {"seqno", [](NodeSnapshot& s) { s.state.highest_seqno = 1'000'000'000; }}};
+  const StateFile honest = *rebuild(node(1));
+  for (const auto& [subject, lie] : lies) {
+    SCOPED_TRACE(subject);
+    nodes[2] = member(3, 19);
+    lie(nodes[2]);
+    const auto refused = rebuild();
+    ASSERT_FALSE(refused);
+    EXPECT_EQ(refused.error().reason, Reason::NodesDisagree);
+    const auto& evidence = refused.error().explanation.evidence;
+    EXPECT_THAT(evidence, testing::Contains(HasSubstr(subject + " on sw3: ")));
+    EXPECT_THAT(evidence, testing::Not(testing::Contains(HasSubstr("hidden"))));
+    StateFile trusting = *rebuild(node(1));
+    trusting.facts.apply({{fact::kNodeSettings.of(node(3)), kUnset}});
+    EXPECT_EQ(trusting, honest);
+  }
+}
+
+TEST_F(RebuildTest, StaleMajorityCannotOverrideARecovery) {
+  ++nodes[2].state.epoch;
+  EXPECT_FALSE(rebuild());
+  EXPECT_FALSE(rebuild(node(1)));
+  EXPECT_TRUE(rebuild(node(3)));
+}
+
+TEST_F(RebuildTest, TakesSecretsFromTheNodesThatHaveThem) {
+  for (NodeSnapshot& snapshot : nodes) {
+    snapshot.spec->peers[0].consul_server = false;
+    snapshot.spec->consul.acl.version = 3;
+    snapshot.spec->endpoint.monitor = {.password = Secret("monitor"), .revision = 4};
+    if (snapshot.node != node(1)) snapshot.spec->consul.acl.management_token = Secret("token");
+  }
+  const auto state = rebuild();
+  ASSERT_TRUE(state) << state.error().message;
+  EXPECT_EQ(state->files.at("secrets/consul_tokens.3"), "token\n");
+  EXPECT_EQ(state->files.at("secrets/passwords.2"), "monitor\n");
+  EXPECT_EQ(credential_state(state->facts, Credential::ConsulTokens).version, 3U);
+}
+
+TEST_F(RebuildTest, KeepsAnAuthorityOnlyWhileItIsInUse) {
+  const auto ca = Authority::create("old", now);
+  certify(*ca, protocol::TrustDomain::Galera);
+  const auto state = rebuild();
+  ASSERT_TRUE(state) << state.error().message;
+  EXPECT_EQ(state->files.at("secrets/galera_ca.1"), ca->certificate());
+  EXPECT_EQ(state->facts.get(fact::kCertificates.of(node(2))).at(0).certificate,
+            nodes[1].spec->tls.identities[0].certificate);
+  EXPECT_EQ(credential_state(state->facts, Credential::NodeKeys).version, 4U);
+  nodes[2] = {.node = node(3)};
+  EXPECT_FALSE(rebuild()) << "nothing could sign a certificate for sw3";
+  now += std::chrono::hours(25);
+  EXPECT_FALSE(rebuild()->files.contains("secrets/galera_ca.1"));
+}
+
+TEST_F(RebuildTest, KeepsASurvivingClientCaKeyOnlyIfTheNodesUseIt) {
+  const test::TempDirectory current;
+  const test::TempDirectory outdated;
+  const CredentialVersion id{Credential::ClientCa, 2};
+  ASSERT_TRUE(create_credential(current.path(), id, now));
+  ASSERT_TRUE(create_credential(outdated.path(), id, now));
+  certify(*read_authority(current.path(), id), protocol::TrustDomain::Client);
+  StateFile state = *rebuild();
+  keep_client_authority(outdated.path(), state);
+  EXPECT_THAT(state.files.at("secrets/client_ca.1"), testing::Not(HasSubstr("PRIVATE KEY")));
+  keep_client_authority(current.path(), state);
+  EXPECT_THAT(state.files.at("secrets/client_ca.1"), HasSubstr("PRIVATE KEY"));
+}
+
 TEST_F(RebuildTest, FailsIfNoNodeIsEnrolled) {
   nodes = {{.node = node(1)}, {.node = node(2)}, {.node = node(3)}};
   EXPECT_EQ(rebuild().error().code, Code::NotFound);
@@ -200,9 +304,8 @@ TEST_F(RebuildTest, NewNodeIsNotAMember) {
 TEST_F(RebuildTest, ReportsUnlistedPeer) {
   config = vega_config(2);
   nodes.pop_back();
-  EXPECT_EQ(unlisted_peers(config, nodes), std::vector{node(3)});
-  EXPECT_THAT(adopt_text("vega", nodes, unlisted_peers(config, nodes), {}),
-              HasSubstr("sw3 belongs to the cluster"));
+  EXPECT_EQ(unlisted(), std::vector{node(3)});
+  EXPECT_THAT(adopt_text("vega", nodes, unlisted(), {}), HasSubstr("sw3 belongs to the cluster"));
 }
 
 // The unlisted node could keep serving after a teardown, or have the newest rows.

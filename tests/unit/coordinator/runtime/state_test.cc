@@ -39,7 +39,7 @@ StateFile sample_state() {
                    .kind = EventKind::ReconcilerReady,
                    .message = "\"quoted\", and\nmore",
                    .duration = Duration(1'500)}};
-  state.files = {{"secrets/curve", "public\nsecret\n"}, {"ca/key.pem", "key\n"}};
+  state.files = {{"secrets/curve", "public\nsecret\n"}, {"secrets/engine_ca.1", "key\n"}};
   return state;
 }
 
@@ -89,7 +89,7 @@ TEST(StateFileTest, RefusesAMalformedValueDespiteAValidChecksum) {
 
 TEST(StateFileTest, RejectsForbiddenPaths) {
   for (const char* good :
-       {"secrets/curve", "ca/cert.pem", "known_hosts.sw1", "node-keys/sw-1", "keys/ssh_key.pub"}) {
+       {"secrets/curve", "known_hosts.sw1", "node-keys/sw-1", "keys/ssh_key.pub"}) {
     EXPECT_TRUE(is_exportable_path(good)) << good;
   }
   for (const char* bad : {"", "ledger.db", "../skep.yaml", "secrets/../../x", "secrets/", "/etc/x",

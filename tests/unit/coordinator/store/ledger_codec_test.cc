@@ -30,7 +30,7 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
       {{fact::kDownPurges, true}, "true"},
       {{fact::kNodeNumber.of(kNode), 0U}, "0"},
       {{fact::kHighestSeqno, -1}, "-1"},
-      {{fact::kCertificate.of(kNode), "a\nb"}, R"("a\nb")"},
+      {{fact::kHostKey.of(kNode), "a\nb"}, R"("a\nb")"},
       {{fact::kClusterId, ClusterId("00ff")}, R"("00ff")"},
       {{fact::kInstanceId, InstanceId("12")}, R"("12")"},
       {{fact::kLastMember, kNode}, R"("sw1")"},
@@ -64,6 +64,12 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
       {{fact::kTask.of(kNode), protocol::TaskSpec{9, protocol::TaskKind::Reboot, server, server}},
        R"({"id":9,"kind":"reboot","previous":)" + server_json + R"(,"server":)" + server_json +
            "}"},
+      {{fact::kCredential.of("gossip_key"), CredentialState{2, RotationPhase::Retire}},
+       R"({"phase":"retire","version":2})"},
+      {{fact::kCertificates.of(kNode), std::vector{IssuedCertificate{}}},
+       R"([{"authority":"","authority_version":1,"certificate":"","domain":"engine",)"
+       R"("issued_at_ms":0,"key_version":0,"profile":{"client":false,"common_name":"",)"
+       R"("lifetime_ms":0,"names":[],"server":true},"request":""}])"},
       {{fact::kServerSettings, server}, server_json},
       {{fact::kLastStage.of(kNode), protocol::Stage::Serving}, R"("serving")"}};
   ASSERT_EQ(cases.size(), std::variant_size_v<FactValue>);

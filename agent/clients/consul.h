@@ -1,0 +1,31 @@
+// Requests to the local Consul, and parsers for the responses that several callers need.
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "agent/clients/json.h"
+#include "agent/effects/effect.h"
+
+namespace skep::agent::consul {
+
+/// The only address of the HTTP API. Any user could listen on a TCP port while Consul is down, and
+/// so collect tokens. It is not under /run, because Docker starts Consul before the agent runs.
+constexpr const char* kSocket = "/var/lib/skep/consul/api.sock";
+
+/// `token` is empty for an anonymous request.
+CallConsul get(const Secret& token, std::string path);
+CallConsul put(const Secret& token, std::string path, std::string body = {});
+
+/// The document is empty if the request failed, as it does with status 500 without a leader.
+JsonDocument parse_body(const EffectResult& result);
+
+/// Returns whether Consul rejected the request's token.
+bool is_denied(const EffectResult& result);
+
+/// Returns whether GET /v1/health/service/NAME lists an instance. Returns nullopt if the request
+/// failed or the response is malformed.
+std::optional<bool> has_instances(const EffectResult& result);
+
+}  // namespace skep::agent::consul

@@ -1,0 +1,35 @@
+// The host accounts under which the containers run.
+//
+// Containers share the host's user IDs, and the ID 999 of MariaDB's images usually belongs to one
+// of the host's daemons. Neither useradd nor systemd assigns IDs between 60706 and 61183.
+// Source: systemd, "Users, Groups, UIDs and GIDs on systemd Systems".
+
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace skep::agent {
+
+// Each number is both a uid and a gid.
+
+constexpr std::uint32_t kDatabaseUser = 60901;  // MariaDB and garbd.
+constexpr std::uint32_t kConsulUser = 60902;
+constexpr std::uint32_t kProxyUser = 60903;
+constexpr std::uint32_t kProbeUser = 60904;
+
+/// Tells the start program which ID to give to the user `mysql` of its container.
+constexpr const char* kDatabaseUserVariable = "SKEP_MYSQL_ID";
+
+struct ServiceUser {
+  std::string_view name;  // Of both the user and its group.
+  std::uint32_t id = 0;
+};
+
+constexpr std::array<ServiceUser, 4> kServiceUsers{{{"skep-db", kDatabaseUser},
+                                                    {"skep-consul", kConsulUser},
+                                                    {"skep-proxy", kProxyUser},
+                                                    {"skep-probe", kProbeUser}}};
+
+}  // namespace skep::agent

@@ -1,0 +1,75 @@
+// The formats that spec_validation.cc requires of text fields.
+
+#pragma once
+
+#include <algorithm>
+#include <string_view>
+
+#include "common/ipv4.h"
+#include "common/strings.h"
+
+namespace skep::agent::spec_formats {
+
+inline bool is_alphanumeric_or(std::string_view punctuation, std::string_view text) {
+  return std::ranges::all_of(text, [&](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           punctuation.find(c) != std::string_view::npos;
+  });
+}
+
+inline bool is_line(std::string_view text) {
+  return std::ranges::none_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
+}
+
+/// One argument of a command, which cannot be taken for an option.
+inline bool is_word(std::string_view text) {
+  return is_line(text) && !text.starts_with('-') &&
+         text.find_first_of(" '\"\\$") == std::string_view::npos;
+}
+
+/// Also safe in a shell script, in a URL and as a file name.
+inline bool is_name(std::string_view text) {
+  return is_alphanumeric_or("._-", text) && !text.starts_with('-') && !text.starts_with('.');
+}
+
+inline bool is_directory(std::string_view text) {
+  return is_word(text) && text.starts_with('/') && !text.ends_with('/') && !contains(text, "..") &&
+         !contains(text, ":");
+}
+
+inline bool is_device(std::string_view text) {
+  return is_line(text) && text.starts_with("/dev/") && !contains(text, "..");
+}
+
+inline bool is_address(std::string_view text) {
+  return parse_ipv4(text).has_value();
+}
+
+inline bool is_subnet(std::string_view text) {
+  return parse_cidr(text).has_value();
+}
+
+inline bool is_url(std::string_view text) {
+  return is_alphanumeric_or("/:@%+=&?!,._~-", text) && !text.starts_with('-');
+}
+
+inline bool is_host_pattern(std::string_view text) {
+  return is_alphanumeric_or("./:_-%", text);
+}
+
+/// apt takes a trailing hyphen for a removal.
+inline bool is_package(std::string_view text) {
+  return is_alphanumeric_or("+._-", text) && !text.starts_with('-') && !text.ends_with('-');
+}
+
+/// A line of my.cnf that is neither a section nor an !include. Its value may contain tabs.
+inline bool is_option(std::string_view text) {
+  return is_alphanumeric_or("_-.", text.substr(0, 1)) && !contains(text, "\n");
+}
+
+/// A name or keyword of SQL.
+inline bool is_sql_name(std::string_view text) {
+  return is_alphanumeric_or(" _$.-%*", text);
+}
+
+}  // namespace skep::agent::spec_formats

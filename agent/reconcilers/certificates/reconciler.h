@@ -1,0 +1,38 @@
+// The reconciler that keeps a valid TLS identity installed for each trust domain in the spec.
+
+#pragma once
+
+#include "agent/reconcile/context.h"
+#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/certificates/decide.h"
+
+namespace skep::agent::certificates {
+
+class CertificatesReconciler : public Reconciler {
+ public:
+  explicit CertificatesReconciler(const Context& context)
+      : targets_(targets(context.spec)), member_{context.serving, context.spec.peers.size() > 1} {}
+
+  std::string_view name() const override { return protocol::reconciler::kCertificates; }
+  protocol::Stage stage() const override { return protocol::Stage::Prepared; }
+  /// A renewal that is pending or has failed blocks nothing while the old files are usable.
+  bool is_tolerable(const Error& error, std::span<const EffectResult> results) const override;
+  std::optional<Duration> retry_interval() const override { return 3s; }
+
+  std::vector<Effect> probes() const override { return certificates::probes(targets_); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return certificates::follow_up_probes(targets_, results);
+  }
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
+  Findings findings(std::span<const EffectResult> results) const override;
+
+  /// The probes already validate the installed files.
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
+
+ private:
+  std::vector<Target> targets_;
+  Member member_;
+};
+
+}  // namespace skep::agent::certificates

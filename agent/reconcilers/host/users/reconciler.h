@@ -1,0 +1,37 @@
+// Reserves the IDs under which the containers run, by creating a locked account for each.
+
+#pragma once
+
+#include "agent/effects/results.h"
+#include "agent/reconcile/context.h"
+#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/host/users/decide.h"
+
+namespace skep::agent::users {
+
+class UsersReconciler : public Reconciler {
+ public:
+  explicit UsersReconciler(const Context& context) : node_(context.spec.node) {}
+
+  std::string_view name() const override { return protocol::reconciler::kUsers; }
+  protocol::Stage stage() const override { return protocol::Stage::Prepared; }
+  std::vector<Effect> probes() const override { return users::probes(); }
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    const auto facts = read(results);
+    if (!facts) return facts.error();
+    return users::decide(*facts, node_);
+  }
+
+  /// Keeping an existing member down would not protect the files that it already has.
+  bool is_tolerable(const Error& /*error*/, std::span<const EffectResult> results) const override {
+    return !results.empty() && has_joined_quorum(results.back());
+  }
+
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
+
+ private:
+  NodeId node_;
+};
+
+}  // namespace skep::agent::users

@@ -1,0 +1,48 @@
+// A TCP connection that can switch to TLS, with one deadline for its whole life.
+
+#pragma once
+
+#include <openssl/ssl.h>
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "common/descriptor.h"
+#include "common/openssl.h"
+#include "common/result.h"
+#include "common/time.h"
+
+namespace skep::agent::executor {
+
+/// Every call fails with Code::TimedOut after `timeout`, or soon after `cancel` is set. Network
+/// errors have no reason code. The process must ignore SIGPIPE.
+class TlsSocket {
+ public:
+  TlsSocket(Duration timeout, const std::atomic<bool>& cancel);
+
+  /// Both addresses are IPv4.
+  Result<void> connect(const std::string& source, const std::string& address, std::uint16_t port);
+
+  /// Fails with Reason::CertificateUntrusted unless the server's certificate comes from one of the
+  /// PEM `authorities`, and is valid for `name` if that is not empty. It may have expired.
+  Result<void> start_tls(const std::string& authorities, const std::string& name);
+
+  /// Returns exactly `size` bytes.
+  Result<std::string> read(std::size_t size);
+  Result<void> write(std::string_view bytes);
+
+ private:
+  Result<void> wait(short events);
+  /// Waits until a call that has returned `status` can be repeated, or returns its error.
+  Result<void> wait_to_retry(long status, short plain_events);
+
+  Descriptor socket_;
+  openssl::Owned<SSL, SSL_free> tls_;
+  Tick deadline_;
+  const std::atomic<bool>& cancel_;
+};
+
+}  // namespace skep::agent::executor

@@ -1,0 +1,70 @@
+// skep rotate: confirms a rotation if it can affect applications, and runs it.
+
+#include <optional>
+#include <string>
+
+#include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/operation_client.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/model/keyring.h"
+#include "coordinator/policy/rotation.h"
+
+namespace skep::coordinator {
+namespace {
+
+struct RotationPrompt {
+  std::string action;       // Printed even with --yes.
+  std::string consequence;  // Part of the prompt.
+  std::string phrase;
+};
+
+std::optional<RotationPrompt> rotation_prompt(const ClusterContext& context,
+                                              const RotateParams& params) {
+  const std::string& cluster = context.config.cluster;
+  if (params.finish) {
+    return RotationPrompt{"The members will present certificates of the new client CA.",
+                          "An application that trusts only the old CA will fail to connect.",
+                          "all applications trust the new CA"};
+  }
+  if (params.scope == RotationScope::ClientCa) {
+    return RotationPrompt{"A new client CA will be added. The members keep using the old one.",
+                          "You will then have to give every application the new CA file.", cluster};
+  }
+  if (!needs_rolling_restart(params.scope) || context.roster.size() > 1) return std::nullopt;
+  return RotationPrompt{
+      "Cluster " + cluster + " has only one member, and this rotation ends with its restart.",
+      "All clients will be disconnected.", cluster};
+}
+
+/// Spares the operator a pointless prompt. If only the service can read the ledger, it refuses.
+bool lacks_new_client_ca(const ClusterContext& context) {
+  const auto ledger = open_ledger_or_empty(context);
+  return ledger && (*ledger)->has(fact::kClusterId) &&
+         credential_state((*ledger)->facts(), Credential::ClientCa).phase == RotationPhase::Settled;
+}
+
+}  // namespace
+
+int run_command(const Invocation& invocation, const RotateOptions& options) {
+  auto loaded = load_applied_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const std::string& cluster = context.config.cluster;
+  const RotateParams& params = options.params;
+  if (params.finish && params.scope != RotationScope::ClientCa)
+    return fail(invocation, cluster, {Code::Invalid, "--finish applies only to client-ca"});
+  if (params.finish && lacks_new_client_ca(context)) {
+    return refuse(invocation, cluster, Reason::NothingToRotate,
+                  "there is no new client CA to switch to", {"skep rotate client-ca"});
+  }
+  if (const auto prompt = rotation_prompt(context, params)) {
+    print_stderr(prompt->action + "\n");
+    if (!invocation.yes && !prompt_for_phrase(prompt->consequence, prompt->phrase))
+      return refuse_unconfirmed(invocation, cluster, "--yes");
+  }
+  return run_operation(invocation, context, {.operation = params});
+}
+
+}  // namespace skep::coordinator

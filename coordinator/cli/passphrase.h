@@ -1,0 +1,20 @@
+// Obtains the passphrase of an encrypted state export. It is never an argument or an environment
+// variable, which other processes could read.
+
+#pragma once
+
+#include <string>
+
+#include "common/result.h"
+#include "common/secret.h"
+
+namespace skep::coordinator {
+
+/// Returns the first line of `file`, which may be a pipe. If `file` is empty, prompts without echo.
+/// Fails with Reason::PassphraseRequired if that yields nothing.
+Result<Secret> read_passphrase(const std::string& file);
+
+/// Like read_passphrase(), but a prompt asks twice.
+Result<Secret> read_new_passphrase(const std::string& file);
+
+}  // namespace skep::coordinator

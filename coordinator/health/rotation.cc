@@ -1,0 +1,62 @@
+#include "coordinator/health/rotation.h"
+
+#include <algorithm>
+#include <string>
+
+#include "coordinator/model/keyring.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/policy/revocation.h"
+#include "coordinator/policy/rotation.h"
+
+namespace skep::coordinator {
+namespace {
+
+bool is_unsettled(const ClusterState& state, Credential kind) {
+  if (kind == Credential::ConsulTokens && has_exposed_tokens(state)) return false;
+  return credential_state(state.facts, kind).phase != RotationPhase::Settled;
+}
+
+/// Returns the smallest scope that covers all credentials that a rotation has left unsettled.
+std::optional<RotationScope> unfinished_scope(const ClusterState& state) {
+  using enum RotationScope;
+  const auto count_unsettled = [&](RotationScope scope) {
+    return std::ranges::count_if(phased_credentials(scope),
+                                 [&](Credential kind) { return is_unsettled(state, kind); });
+  };
+  const auto total = count_unsettled(All);
+  if (total == 0) return std::nullopt;
+  for (const RotationScope scope : {Gossip, Passwords, Certificates, Ca}) {
+    if (count_unsettled(scope) == total) return scope;
+  }
+  return All;
+}
+
+}  // namespace
+
+void check_rotations(const ClusterState& state, Conditions& conditions) {
+  if (current_operation(state) != nullptr) return;
+  // Updating the applications may take weeks, so this raises no alert.
+  if (is_unsettled(state, Credential::ClientCa)) {
+    conditions.info(Reason::RotationUnfinished,
+                    "there is a new client CA. Once all applications trust it, run "
+                    "`skep rotate client-ca --finish`");
+  }
+  if (const auto scope = unfinished_scope(state)) {
+    const std::string command = "skep rotate " + std::string(protocol::to_string(*scope));
+    Condition& condition = conditions.warn(
+        Reason::RotationUnfinished,
+        "a rotation is unfinished, so old credentials may still work. Run `" + command + "`");
+    condition.subject = protocol::to_string(*scope);
+    condition.explanation = {.cause = "The rotation failed or was aborted.", .fix = {command}};
+  }
+  if (has_exposed_tokens(state) && !state.has(fact::kConsulAclsDisabled)) {
+    Condition& condition = conditions.warn(
+        Reason::TokensNotRevoked,
+        "a removed machine knows Consul tokens that still work. `skep up` or the service replaces "
+        "them once all nodes are serving",
+        kFailureTimeout);
+    condition.explanation = {.cause = "All nodes must have new tokens first.", .fix = {"skep up"}};
+  }
+}
+
+}  // namespace skep::coordinator
