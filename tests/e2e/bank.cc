@@ -1,6 +1,6 @@
 // A workload whose clients transfer money between accounts through all members of a cluster.
 //
-//   bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED HOST...
+//   bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED CA_FILE HOST...
 //
 // Appends the ID of every acknowledged commit to the file ACKNOWLEDGED. A commit whose reply is
 // lost may or may not exist, and is not listed. Uses the tables bank.account(id, amount) and
@@ -32,6 +32,7 @@ using Connection = std::unique_ptr<MYSQL, Close>;
 struct Bank {
   std::vector<std::string> hosts;
   std::string password;
+  std::string ca_file;
   std::chrono::steady_clock::time_point deadline;
   std::mutex mutex;
   std::ofstream acknowledged;
@@ -51,6 +52,9 @@ Connection connect_to(const Bank& bank, const std::string& host) {
   mysql_options(connection.get(), MYSQL_OPT_CONNECT_TIMEOUT, &kTimeoutSeconds);
   mysql_options(connection.get(), MYSQL_OPT_READ_TIMEOUT, &kTimeoutSeconds);
   mysql_options(connection.get(), MYSQL_OPT_WRITE_TIMEOUT, &kTimeoutSeconds);
+  const my_bool verify = 1;
+  mysql_options(connection.get(), MYSQL_OPT_SSL_CA, bank.ca_file.c_str());
+  mysql_options(connection.get(), MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
   const bool connected =
       mysql_real_connect(connection.get(), host.c_str(), "bank", bank.password.c_str(), "bank",
                          3306, nullptr, 0) != nullptr;
@@ -100,15 +104,17 @@ void run_client(Bank& bank, int number, unsigned seed) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (argc < 7) {
-    std::fputs("usage: bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED HOST...\n", stderr);
+  if (argc < 8) {
+    std::fputs("usage: bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED CA_FILE HOST...\n",
+               stderr);
     return 2;
   }
   Bank bank;
   bank.deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::stoi(argv[1]));
   std::ifstream(argv[4]) >> bank.password;
   bank.acknowledged.open(argv[5], std::ios::app);
-  for (int i = 6; i < argc; ++i) bank.hosts.emplace_back(argv[i]);
+  bank.ca_file = argv[6];
+  for (int i = 7; i < argc; ++i) bank.hosts.emplace_back(argv[i]);
   mysql_library_init(0, nullptr, nullptr);
   std::vector<std::jthread> clients;
   for (int i = 0; i < std::stoi(argv[2]); ++i) {

@@ -1,12 +1,15 @@
-skep_test(mutation_test *_test.cc LIBRARIES skep_coordinator_runtime skep_samples)
+set(libraries skep_agent_runtime skep_dump skep_host_fakes skep_store OpenSSL::Crypto)
+skep_test(mutation_test *_test.cc targets/*.cc
+  LIBRARIES ${libraries} skep_coordinator_runtime skep_samples)
 
-# The libFuzzer programs need clang and instrumented libraries: use the `fuzz` preset.
+# libFuzzer needs clang and instrumented libraries, which the `fuzz` preset provides.
 if(SKEP_SANITIZE MATCHES fuzzer)
-  file(GLOB fuzzers CONFIGURE_DEPENDS *_fuzz.cc)
-  foreach(source ${fuzzers})
-    cmake_path(GET source STEM name)
-    add_executable(${name} ${source})
-    target_link_libraries(${name} PRIVATE skep_coordinator_runtime)
-    target_link_options(${name} PRIVATE -fsanitize=fuzzer)
-  endforeach()
+  skep_test_program(fuzzer fuzzer.cc targets/*.cc LIBRARIES ${libraries})
+  # Instrumented code compiles slowly, so these files are taken without their libraries.
+  target_sources(fuzzer PRIVATE
+    ../support/sample_messages.cc
+    ../../coordinator/api/control/control_request.cc
+    ../../coordinator/pki/authority.cc
+    ../../coordinator/runtime/state/state_file.cc)
+  target_link_options(fuzzer PRIVATE -fsanitize=fuzzer)
 endif()

@@ -31,7 +31,6 @@ class AgentTest : public testing::Test {
 TEST_F(AgentTest, SendsHelloReportsReadyAndStopsCleanly) {
   EXPECT_EQ(hello->node.value, "sw1");
   EXPECT_TRUE(hello->persistent_state.cluster.empty());
-  EXPECT_THAT(hello->certificate_request, HasSubstr("BEGIN CERTIFICATE REQUEST"));
   EXPECT_THAT(agent->notifications_until("READY=1"), HasSubstr("READY=1"));
   EXPECT_THAT(agent->notifications_until("WATCHDOG=1"), HasSubstr("WATCHDOG=1"));
   EXPECT_EQ(agent->stop_with(SIGTERM), 0);

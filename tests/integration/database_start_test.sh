@@ -141,9 +141,7 @@ refused 1 69 "refused: mariadb-install-db failed: .*no_such_setting"
 sed -i "/^no_such_setting/d" "$work/1/root/etc/mysql/conf.d/skep.cnf"
 
 echo "-- a new cluster is bootstrapped in an empty directory"
-printf "it's a \\\\ 'secret'\n" >"$work/1/root/run/password"
 token 1 bootstrap-empty 3
-export MARIADB_ROOT_PASSWORD_FILE=/run/password
 start 1
 synced 1
 expect "the token is consumed" "" "$(ls "$control/token" 2>/dev/null || true)"
@@ -151,9 +149,9 @@ expect "epoch is recorded" 3 "$(cat "$control/epoch")"
 expect "the bootstrap is marked" "epoch 3" "$(cat "$control/bootstrapping")"
 expect "mysql has its account" "mysql@localhost" "$(chroot --userspec=mysql:mysql "$work/1/root" \
     mariadb -NBe 'SELECT current_user()' 2>/dev/null)"
-expect "the root password is known" "root@localhost" \
-    "$(chroot --userspec=nobody:nogroup "$work/1/root" \
-    env MYSQL_PWD="it's a \\ 'secret'" mariadb -u root -NBe 'SELECT current_user()' 2>&1)"
+expect "another user cannot log in as root" 1 \
+    "$(chroot --userspec=nobody:nogroup "$work/1/root" mariadb -u root -e 'DO 1' 2>&1 |
+        grep -c 'Access denied')"
 expect "the server replaced the start program" mariadbd "$(cat "/proc/$(cat "$work/1/pid")/comm")"
 sql 1 "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY); INSERT INTO d.t VALUES (1)"
 state=$(wsrep 1 cluster_state_uuid)
