@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <cstring>
 
 namespace skep {
@@ -103,6 +104,11 @@ Result<std::string> find_program(const std::string& program, const std::string& 
     pos = end + 1;
   }
   return Error{Code::NotFound, program + ": no such program in " + path};
+}
+
+Result<std::string> find_program(const std::string& program) {
+  const char* path = std::getenv("PATH");
+  return find_program(program, path == nullptr ? "/usr/bin:/bin" : path);
 }
 
 }  // namespace skep

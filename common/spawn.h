@@ -39,4 +39,7 @@ Result<pid_t> spawn(const SpawnOptions& options);
 /// contains a slash is returned unchanged.
 Result<std::string> find_program(const std::string& program, const std::string& path);
 
+/// Like the above, but searches the PATH of this process.
+Result<std::string> find_program(const std::string& program);
+
 }  // namespace skep

@@ -4,7 +4,7 @@ target_link_libraries(skep_server_options PUBLIC skep_messages)
 
 # Pure code: every cluster-wide decision. The simulator links this library.
 skep_library(skep_coordinator_core core/*.cc health/*.cc model/*.cc operations/*.cc
-  operations/*/*.cc policy/*.cc checks/*.cc)
+  operations/*/*.cc policy/*.cc policy/*/*.cc checks/*.cc)
 target_link_libraries(skep_coordinator_core PUBLIC skep_messages skep_server_options)
 
 skep_library(skep_store store/*.cc)

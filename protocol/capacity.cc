@@ -1,5 +1,7 @@
 #include "protocol/capacity.h"
 
+#include <algorithm>
+
 #include "common/reason.h"
 #include "protocol/server_sizes.h"
 
@@ -16,22 +18,8 @@ constexpr Bytes kImageSpace = mib(640);
 constexpr Bytes kEmptyDatabaseSpace = mib(128);
 /// Partition alignment and LVM's metadata.
 constexpr Bytes kLvmOverhead = mib(8);
-
-struct VolumeSizes {
-  Bytes docker;
-  Bytes mysql;
-};
-
-/// Mirrors the LVM reconciler. The sizes that `disk` fixes must not exceed `usable`.
-VolumeSizes divide_disk(const DiskSpec& disk, Bytes usable) {
-  VolumeSizes sizes{disk.docker, disk.mysql};
-  if (disk.docker.count == 0) {
-    sizes.docker.count = disk.mysql.count == 0 ? usable.count / 100 * disk.docker_percent
-                                               : usable.count - disk.mysql.count;
-  }
-  if (disk.mysql.count == 0) sizes.mysql.count = usable.count - sizes.docker.count;
-  return sizes;
-}
+/// A thin pool also holds a base file system, and cannot share its free space with Docker's logs.
+constexpr Bytes kMinDeviceMapperSpace = gib(2);
 
 CheckResult too_small(const std::string& what, Bytes has, Bytes needs, Explanation explanation) {
   return CheckResult::fail(
@@ -41,6 +29,17 @@ CheckResult too_small(const std::string& what, Bytes has, Bytes needs, Explanati
 }
 
 }  // namespace
+
+VolumeSizes divide_disk(const DiskSpec& disk, Bytes usable) {
+  const auto rest = [&](Bytes taken) { return usable.count - std::min(usable, taken).count; };
+  VolumeSizes sizes{disk.docker, disk.mysql};
+  if (disk.docker.count == 0) {
+    sizes.docker.count =
+        disk.mysql.count == 0 ? usable.count / 100 * disk.docker_percent : rest(disk.mysql);
+  }
+  if (disk.mysql.count == 0) sizes.mysql.count = rest(sizes.docker);
+  return sizes;
+}
 
 CheckResult check_memory(const NodeSpec& spec, const HostFacts& host) {
   const Bytes pool = spec.is_arbitrator() ? Bytes{} : buffer_pool_size(spec, host);
@@ -84,8 +83,9 @@ CheckResult check_disk_size(const NodeSpec& spec, const HostFacts& host, Bytes s
                      {.cause = "The volumes in skep.yaml do not fit.", .fix = {resize}});
   }
   const VolumeSizes volumes = divide_disk(spec.disk, {size.count - kLvmOverhead.count});
-  if (volumes.docker < kImageSpace) {
-    return too_small("the docker volume", volumes.docker, kImageSpace,
+  const bool thin = spec.disk.storage_driver == StorageDriver::DeviceMapper;
+  if (const Bytes needed = thin ? kMinDeviceMapperSpace : kImageSpace; volumes.docker < needed) {
+    return too_small("Docker's share of the disk", volumes.docker, needed,
                      {.cause = "The images do not fit.", .fix = {resize}});
   }
   contents.fix = {resize, "Or lower galera.gcache or innodb_log_file_size."};

@@ -10,6 +10,14 @@
 
 namespace skep::protocol {
 
+struct VolumeSizes {
+  Bytes docker;  // Includes the thin pool, if there is one.
+  Bytes mysql;
+};
+
+/// Divides a volume group of `usable` size. Fixed sizes are returned even if they do not fit.
+VolumeSizes divide_disk(const DiskSpec& disk, Bytes usable);
+
 /// Fails with Reason::MemoryTooSmall unless the memory holds the buffer pool and the other
 /// services. Warns if little is left for connections.
 CheckResult check_memory(const NodeSpec& spec, const HostFacts& host);

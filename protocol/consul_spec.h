@@ -8,6 +8,7 @@
 
 #include "common/secret.h"
 #include "protocol/quorum_recovery.h"
+#include "protocol/store_spec.h"
 
 namespace skep::protocol {
 
@@ -32,6 +33,8 @@ struct ConsulSpec {
   QuorumRecoverySpec quorum_recovery;
   Secret other_gossip_key{};  // During a rotation, a key that is accepted but not used.
   ConsulAclSpec acl{};
+  StoreSpec store{};
+  bool register_containers = false;  // Register the published ports of other containers.
   bool operator==(const ConsulSpec&) const = default;
 };
 

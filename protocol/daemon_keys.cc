@@ -85,11 +85,12 @@ bool is_reloadable_daemon_key(std::string_view name) {
 
 std::string_view describe_reserved_daemon_key(std::string_view name) {
   static constexpr std::pair<std::string_view, std::string_view> kReserved[]{
-      {"live-restore cluster-store cluster-store-opts cluster-advertise firewall-backend",
-       "Docker does not support it in swarm mode"},
+      {"live-restore firewall-backend", "Docker does not support it in swarm mode"},
+      {"cluster-store cluster-store-opts cluster-advertise", "it follows from the key `swarm`"},
       {"hosts containerd tls tlsverify tlscacert tlscert tlskey",
        "Skep configures Docker's sockets and certificates"},
-      {"data-root graph storage-driver", "it follows from the section `disks`"},
+      {"data-root graph", "it follows from the section `disks`"},
+      {"storage-driver", "it follows from engine.storage_driver"},
       {"log-driver", "Skep reads the containers' logs through the json-file driver"},
       {"bridge iptables ip-forward ip-masq userland-proxy",
        "MariaDB's published port depends on Docker's default"},

@@ -24,6 +24,13 @@ struct EngineSpec {
   bool operator==(const EngineSpec&) const = default;
 };
 
+/// Native is Docker's swarm mode. In a classic swarm, the engines share their state through Consul.
+enum class SwarmKind : std::uint8_t { Native, Classic };
+
+constexpr EnumNames<2> enum_names(SwarmKind) {
+  return {"native", "classic"};
+}
+
 enum class SwarmAction : std::uint8_t { Wait, Init, Join };
 
 constexpr EnumNames<3> enum_names(SwarmAction) {
@@ -31,6 +38,7 @@ constexpr EnumNames<3> enum_names(SwarmAction) {
 }
 
 struct SwarmSpec {
+  SwarmKind kind = SwarmKind::Native;  // A classic swarm has no action, tokens or Raft group.
   /// Whether the node creates the swarm, joins it or waits. Exactly one node gets Init, and only
   /// after the coordinator has recorded that choice.
   SwarmAction action = SwarmAction::Wait;

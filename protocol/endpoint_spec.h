@@ -12,6 +12,10 @@
 
 namespace skep::protocol {
 
+/// The DNS names that lead to the members themselves, without a proxy.
+inline constexpr const char* kWriterName = "writer.mariadb.service.consul";
+inline constexpr const char* kReaderName = "reader.mariadb.service.consul";
+
 /// Asks the agents to make `node` the writer. They record the number together with the new writer
 /// and ignore a request whose number is not higher, so a request never causes a failback.
 struct Switchover {
@@ -33,6 +37,8 @@ struct MonitorLogin {
   bool operator==(const MonitorLogin&) const = default;
 };
 
+inline constexpr std::uint16_t kBridgePort = 3306;
+
 struct EndpointSpec {
   std::string image;  // Contains HAProxy and keepalived.
   std::uint16_t writer_port = 3307;
@@ -42,6 +48,8 @@ struct EndpointSpec {
   std::string virtual_ip;  // An IPv4 address that one working proxy holds. Empty for none.
   MonitorLogin monitor;
   Switchover switchover;
+  /// The address of Docker's default bridge, if kBridgePort there also leads to the writer.
+  std::string bridge_address{};
   bool operator==(const EndpointSpec&) const = default;
 };
 

@@ -162,6 +162,7 @@ void fields(M& m, F&& f) {
 template <Is<NetworkFindings> M, typename F>
 void fields(M& m, F&& f) {
   f("network_id", m.network_id);
+  f("absent", m.absent);
 }
 
 template <Is<FailedTransfer> M, typename F>
@@ -315,6 +316,8 @@ void fields(M& m, F&& f) {
   f("members", m.members);
   f("store_error", m.store_error);
   f("account_revision", m.account_revision);
+  f("dns_only", m.dns_only);
+  f("dns_writer", m.dns_writer);
 }
 
 template <Is<UnmetPrecondition> M, typename F>
@@ -368,6 +371,21 @@ void fields(M& m, F&& f) {
   f("age_ms", m.age);
 }
 
+template <Is<ManagedEngine> M, typename F>
+void fields(M& m, F&& f) {
+  f("node", m.node);
+  f("health", m.health);
+  f("error", m.error);
+}
+
+template <Is<ManagerStatus> M, typename F>
+void fields(M& m, F&& f) {
+  f("role", m.role);
+  f("error", m.error);
+  f("engines", m.engines);
+  f("unchanged_for_ms", m.unchanged_for);
+}
+
 template <Is<Health> M, typename F>
 void fields(M& m, F&& f) {
   f("boot_id", m.boot_id);
@@ -390,8 +408,10 @@ void fields(M& m, F&& f) {
   f("set_aside", m.set_aside);
   f("preconditions", m.preconditions);
   f("catalog", m.catalog);
+  f("manager", m.manager);
   f("routing", m.routing);
   f("task", m.task);
+  f("registration_problems", m.registration_problems);
 }
 
 template <Is<LogLines> M, typename F>
@@ -432,6 +452,7 @@ void fields(M& m, F&& f) {
   f("arbitrator", m.arbitrator);
   f("client_port", m.client_port);
   f("drained", m.drained);
+  f("published", m.published);
 }
 
 template <Is<EngineVersion> M, typename F>
@@ -468,6 +489,8 @@ void fields(M& m, F&& f) {
   f("docker_path", m.docker_path);
   f("mysql_path", m.mysql_path);
   f("approved_disk", m.approved_disk);
+  f("autodefrag", m.autodefrag);
+  f("storage_driver", m.storage_driver);
 }
 
 template <Is<ResolvSpec> M, typename F>
@@ -533,6 +556,16 @@ void fields(M& m, F&& f) {
   f("other_management_token", m.other_management_token);
 }
 
+template <Is<StoreSpec> M, typename F>
+void fields(M& m, F&& f) {
+  f("enabled", m.enabled);
+  f("token", m.token);
+  f("version", m.version);
+  f("secret", m.secret);
+  f("previous_secret", m.previous_secret);
+  f("oldest_version", m.oldest_version);
+}
+
 template <Is<ConsulSpec> M, typename F>
 void fields(M& m, F&& f) {
   f("image", m.image);
@@ -543,10 +576,13 @@ void fields(M& m, F&& f) {
   f("quorum_recovery", m.quorum_recovery);
   f("other_gossip_key", m.other_gossip_key);
   f("acl", m.acl);
+  f("store", m.store);
+  f("register_containers", m.register_containers);
 }
 
 template <Is<SwarmSpec> M, typename F>
 void fields(M& m, F&& f) {
+  f("kind", m.kind);
   f("action", m.action);
   f("cluster", m.cluster);
   f("join_token", m.join_token);
@@ -554,6 +590,12 @@ void fields(M& m, F&& f) {
   f("quorum_recovery", m.quorum_recovery);
   f("token_version", m.token_version);
   f("ca_version", m.ca_version);
+}
+
+template <Is<ManagerSpec> M, typename F>
+void fields(M& m, F&& f) {
+  f("enabled", m.enabled);
+  f("image", m.image);
 }
 
 template <Is<NetworkSpec> M, typename F>
@@ -573,6 +615,7 @@ void fields(M& m, F&& f) {
   f("buffer_pool", m.buffer_pool);
   f("gcache", m.gcache);
   f("settings", m.settings);
+  f("publish", m.publish);
 }
 
 template <Is<DatabaseSpec> M, typename F>
@@ -664,6 +707,7 @@ void fields(M& m, F&& f) {
   f("recovery_generation", m.recovery_generation);
   f("force_sst", m.force_sst);
   f("seqno_reset_epoch", m.seqno_reset_epoch);
+  f("publish", m.publish);
 }
 
 template <Is<Switchover> M, typename F>
@@ -688,6 +732,7 @@ void fields(M& m, F&& f) {
   f("reader_port", m.reader_port);
   f("drain_timeout_ms", m.drain_timeout);
   f("virtual_ip", m.virtual_ip);
+  f("bridge_address", m.bridge_address);
   f("monitor", m.monitor);
   f("switchover", m.switchover);
 }
@@ -709,6 +754,7 @@ void fields(M& m, F&& f) {
   f("down", m.down);
   f("purge", m.purge);
   f("wipe_data", m.wipe_data);
+  f("rebuild", m.rebuild);
   f("peers", m.peers);
   f("removed_peers", m.removed_peers);
   f("private_subnet", m.private_subnet);
@@ -729,6 +775,8 @@ void fields(M& m, F&& f) {
   f("task", m.task);
   f("accounts", m.accounts);
   f("image_sources", m.image_sources);
+  f("manager", m.manager);
+  f("motd", m.motd);
   f("credential_revision", m.credential_revision);
   f("tls", m.tls);
 }

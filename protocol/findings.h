@@ -109,6 +109,7 @@ struct SwarmFindings {
 
 struct NetworkFindings {
   std::string network_id;  // Empty unless the overlay network exists and matches the spec.
+  bool absent = false;     // A classic swarm's store confirms that it does not have the network.
   bool operator==(const NetworkFindings&) const = default;
 };
 

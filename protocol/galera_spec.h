@@ -16,6 +16,9 @@
 
 namespace skep::protocol {
 
+/// MariaDB's port inside its container, and so on the overlay network.
+inline constexpr std::uint16_t kOverlayClientPort = 3306;
+
 /// Whether a bootstrap creates an empty database or continues from a recovered position.
 enum class BootstrapMode : std::uint8_t { None, Empty, FromPosition };
 
@@ -31,6 +34,7 @@ struct ServerSettings {
   Bytes buffer_pool;
   Bytes gcache;
   std::vector<std::string> settings;
+  bool publish = true;
   bool operator==(const ServerSettings&) const = default;
 };
 
@@ -69,6 +73,7 @@ struct GaleraSpec {
   /// A request counter. When it increases, the agent determines the UUID and seqno of its data
   /// again. It is unrelated to the spec's Generation.
   std::uint64_t recovery_generation = 0;
+  bool publish = true;  // If false, clients can connect only on the overlay network.
   bool operator==(const GaleraSpec&) const = default;
 };
 

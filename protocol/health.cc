@@ -2,6 +2,10 @@
 
 namespace skep::protocol {
 
+std::string describe_group(RaftGroup group) {
+  return group == RaftGroup::Consul ? "Consul" : "the swarm";
+}
+
 bool is_voter(const Health& health, RaftGroup group) {
   return group == RaftGroup::Consul ? health.consul_role == ConsulRole::Voter
                                     : health.swarm_role == SwarmRole::Manager;

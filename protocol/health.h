@@ -13,6 +13,7 @@
 #include "common/units.h"
 #include "protocol/catalog.h"
 #include "protocol/enum_names.h"
+#include "protocol/manager.h"
 #include "protocol/precondition_status.h"
 #include "protocol/routing_status.h"
 #include "protocol/stage.h"
@@ -149,11 +150,17 @@ struct Health {
   RoutingStatus routing;
   PreconditionStatus preconditions{};
   std::optional<Catalog> catalog{};  // Unset until the running server has been scanned.
+  ManagerStatus manager{};
+  /// For display: why containers are not registered in Consul.
+  std::vector<std::string> registration_problems{};
   bool operator==(const Health&) const = default;
 };
 
-/// The two Raft groups of a cluster.
+/// The Raft groups of a cluster. Only swarm mode has the second one.
 enum class RaftGroup : std::uint8_t { Consul, Swarm };
+
+/// Returns "Consul" or "the swarm", for messages.
+std::string describe_group(RaftGroup group);
 
 /// Returns true if the node votes in `group`: as a Consul voter or as a swarm manager.
 bool is_voter(const Health& health, RaftGroup group);

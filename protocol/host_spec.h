@@ -26,6 +26,17 @@ constexpr EnumNames<3> enum_names(FileSystem) {
   return {"automatic", "xfs", "btrfs"};
 }
 
+/// How Docker stores images and containers. Automatic keeps the driver of an existing disk. On a
+/// new one it selects btrfs if that is the file system, and overlay2 otherwise.
+enum class StorageDriver : std::uint8_t { Automatic, Btrfs, Overlay2, DeviceMapper };
+
+constexpr EnumNames<4> enum_names(StorageDriver) {
+  return {"automatic", "btrfs", "overlay2", "devicemapper"};
+}
+
+/// The last major version of Docker that has StorageDriver::DeviceMapper.
+inline constexpr int kLastDeviceMapperVersion = 24;
+
 struct DiskSpec {
   std::string device;  // If empty, the host must have exactly one empty disk.
   Layout layout = Layout::Automatic;
@@ -38,6 +49,9 @@ struct DiskSpec {
   /// The serial number, or else bus address, of a disk that the operator approved with `skep disk
   /// give`.
   std::optional<std::string> approved_disk;
+  bool autodefrag = false;  // A mount option for Docker's logical volume, if that has btrfs.
+  /// Btrfs requires FileSystem::Btrfs, and DeviceMapper requires Layout::Lvm.
+  StorageDriver storage_driver = StorageDriver::Automatic;
   bool operator==(const DiskSpec&) const = default;
 };
 

@@ -2,7 +2,7 @@
 //
 // An image whose name starts with "skep/" is bundled: it comes with Skep as an archive, which the
 // coordinator copies to each node. It is never pulled, because that name on Docker Hub is not ours.
-// Every other image is pulled from its registry.
+// The operator's archive of the swarm manager is copied too. Every other image is pulled.
 
 #pragma once
 

@@ -38,13 +38,11 @@ struct ProbeRequest {
 };
 
 /// Returns the ports of `peer` that all other nodes must be able to reach.
-inline std::vector<std::uint16_t> probed_ports(IpProtocol protocol, const Peer& peer) {
-  constexpr std::uint16_t kConsulWanPort = 8302;  // One datacenter works without it.
-  std::vector<std::uint16_t> ports;
-  for (const Port& port : kClusterPorts) {
-    if (port.protocol == protocol && port.number != kConsulWanPort) ports.push_back(port.number);
-  }
-  if (protocol == IpProtocol::Tcp && !peer.arbitrator) ports.push_back(peer.client_port);
+inline std::vector<std::uint16_t> probed_ports(IpProtocol protocol, const Peer& peer,
+                                               SwarmKind swarm) {
+  std::vector<std::uint16_t> ports = required_ports(swarm, protocol);
+  if (protocol == IpProtocol::Tcp && !peer.arbitrator && peer.published)
+    ports.push_back(peer.client_port);
   return ports;
 }
 

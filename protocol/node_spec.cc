@@ -18,6 +18,10 @@ bool NodeSpec::is_arbitrator() const {
       peers, [&](const Peer& peer) { return peer.arbitrator && peer.node == node; });
 }
 
+bool NodeSpec::is_published() const {
+  return std::ranges::all_of(peers, &Peer::published);
+}
+
 bool NodeSpec::has_peer(const NodeId& name) const {
   return std::ranges::find(peers, name, &Peer::node) != peers.end();
 }

@@ -19,6 +19,7 @@
 #include "protocol/galera_spec.h"
 #include "protocol/host_spec.h"
 #include "protocol/image_sources.h"
+#include "protocol/manager.h"
 #include "protocol/packages_spec.h"
 #include "protocol/stage.h"
 #include "protocol/task.h"
@@ -40,6 +41,7 @@ struct Peer {
   std::uint16_t client_port = 3306;  // The member's port, which differs during a rollout.
   /// Planned work is under way. The member gets no new clients, and the node's proxy accepts none.
   bool drained = false;
+  bool published = true;  // The member's GaleraSpec::publish, which differs during a rollout.
   bool operator==(const Peer&) const = default;
 };
 
@@ -55,6 +57,9 @@ struct NodeSpec {
   bool purge = false;
   /// With `down`: also delete the database's files.
   bool wipe_data = false;
+  /// The number of a `skep rebuild`, or 0. With `down`: also erase all state of Docker and Consul.
+  /// In an inspection: check that the host could be set up again afterwards.
+  std::uint64_t rebuild = 0;
   /// With `down`: the cluster continues without this node, so leave Consul and the swarm for good.
   bool leave = false;
   std::vector<Peer> peers;  // All nodes, including this one, in the order of skep.yaml.
@@ -81,11 +86,16 @@ struct NodeSpec {
   TlsSpec tls{};
   /// Rises with each phase of a rotation, so that a ledger can tell that it has missed one.
   std::uint64_t credential_revision = 0;
+  ManagerSpec manager{};
+  std::vector<std::string> motd{};  // The lines of the banner that a login shows.
 
   /// Returns this node's entry in `peers`, which must exist.
   const Peer& self() const;
   /// Returns whether this node runs garbd instead of MariaDB.
   bool is_arbitrator() const;
+  /// Returns whether all members publish their port. The proxies run only then, because they are
+  /// on the hosts' network.
+  bool is_published() const;
   bool has_peer(const NodeId& name) const;
   bool operator==(const NodeSpec&) const = default;
 };

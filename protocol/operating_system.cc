@@ -24,7 +24,7 @@ std::string system_name(const HostFacts& host) {
 bool is_supported_release(const HostFacts& host) {
   const int major = major_version(host);
   if (is_el(host)) return major >= 7 && major <= 10;
-  return (host.os_id == "debian" && major >= 12) || (host.os_id == "ubuntu" && major >= 22);
+  return (host.os_id == "debian" && major >= 11) || (host.os_id == "ubuntu" && major >= 22);
 }
 
 bool is_container(const HostFacts& host) {

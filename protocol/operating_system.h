@@ -17,7 +17,7 @@ int major_version(const HostFacts& host);
 /// Returns a name that hosts with the same Docker packages share: "el9", "debian12", "ubuntu24.04".
 std::string system_name(const HostFacts& host);
 
-/// Returns whether Skep is written for this release: Enterprise Linux 7 to 10, Debian 12 or later,
+/// Returns whether Skep is written for this release: Enterprise Linux 7 to 10, Debian 11 or later,
 /// or Ubuntu 22.04 or later. The agent also tries other releases of these distributions.
 bool is_supported_release(const HostFacts& host);
 

@@ -11,6 +11,10 @@ std::string version_for(const std::vector<EngineVersion>& versions, const std::s
   return "";
 }
 
+bool is_too_new_for_classic(const std::string& version) {
+  return parse_leading_integer<int>(version) > parse_leading_integer<int>(kLastClassicEngine);
+}
+
 std::map<std::string, std::string> proxy_environment(const HttpProxySpec& proxy,
                                                      std::vector<std::string> direct) {
   if (proxy.url.empty()) return {};

@@ -19,6 +19,12 @@ struct EngineVersion {
 /// Returns the version that applies to `system`, or "" if none does.
 std::string version_for(const std::vector<EngineVersion>& versions, const std::string& system);
 
+/// The last series of Docker with the `cluster-store` option, which a classic swarm needs.
+inline constexpr const char* kLastClassicEngine = "20.10";
+
+/// Returns whether `version`, such as "23.0.1" or "27", is later than that series. "" is not.
+bool is_too_new_for_classic(const std::string& version);
+
 struct PackagesSpec {
   bool update = false;             // Update a new host's packages before installing any.
   std::vector<std::string> extra;  // Package names of the node's distribution.

@@ -3,10 +3,11 @@
 
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
+#include "protocol/docker_spec.h"
 #include "protocol/enum_names.h"
 
 namespace skep::protocol {
@@ -25,24 +26,13 @@ struct Port {
 
 inline constexpr std::uint16_t kVxlanPort = 4789;
 
-/// The ports that only the other nodes need.
-inline constexpr std::array kClusterPorts{
-    Port{IpProtocol::Tcp, 2377, "swarm management"},
-    Port{IpProtocol::Tcp, 7946, "swarm gossip"},
-    Port{IpProtocol::Tcp, 8300, "Consul RPC"},
-    Port{IpProtocol::Tcp, 8301, "Consul gossip"},
-    Port{IpProtocol::Tcp, 8302, "Consul WAN gossip"},
-    Port{IpProtocol::Udp, kVxlanPort, "overlay network (VXLAN)"},
-    Port{IpProtocol::Udp, 7946, "swarm gossip"},
-    Port{IpProtocol::Udp, 8301, "Consul gossip"},
-    Port{IpProtocol::Udp, 8302, "Consul WAN gossip"},
-};
+/// Returns the ports that only the other nodes need.
+std::vector<Port> cluster_ports(SwarmKind swarm);
 
-/// The ports for applications and operators.
-inline constexpr std::array kClientPorts{
-    Port{IpProtocol::Tcp, 53, "Consul DNS"},
-    Port{IpProtocol::Tcp, 2376, "Docker API"},
-    Port{IpProtocol::Udp, 53, "Consul DNS"},
-};
+/// Returns those of cluster_ports() without which a node cannot join, in ascending order.
+std::vector<std::uint16_t> required_ports(SwarmKind swarm, IpProtocol protocol);
+
+/// Returns the ports for applications and operators. The other nodes may use them too.
+std::vector<Port> client_ports(SwarmKind swarm);
 
 }  // namespace skep::protocol

@@ -56,6 +56,8 @@ struct RoutingStatus {
   std::string store_error;  // For display: why the routing tables cannot be used. Usually empty.
   /// The MonitorLogin::revision that all responding members have reached. 0 if it is unknown.
   std::uint64_t account_revision = 0;
+  bool dns_only = false;  // The node is not meant to run a proxy (NodeSpec::is_published()).
+  NodeId dns_writer{};    // If so, the writer that it has registered in Consul. May be empty.
   bool operator==(const RoutingStatus&) const = default;
 };
 

@@ -69,7 +69,8 @@ ServerSettings server_settings(const GaleraSpec& galera) {
           .client_port = galera.client_port,
           .buffer_pool = galera.buffer_pool,
           .gcache = galera.gcache,
-          .settings = galera.settings};
+          .settings = galera.settings,
+          .publish = galera.publish};
 }
 
 void set_server_settings(GaleraSpec& galera, const ServerSettings& server) {
@@ -79,6 +80,7 @@ void set_server_settings(GaleraSpec& galera, const ServerSettings& server) {
   galera.buffer_pool = server.buffer_pool;
   galera.gcache = server.gcache;
   galera.settings = server.settings;
+  galera.publish = server.publish;
 }
 
 std::optional<Assignment> online_assignment(std::string_view option) {

@@ -17,7 +17,7 @@ namespace skep::protocol {
 /// Each domain has its own certificate authority, and each node has its own key in each domain. A
 /// key that is stolen from one service therefore opens no other.
 enum class TrustDomain : std::uint8_t {
-  Engine,  // Docker's API. Only the operator has a client certificate.
+  Engine,  // Docker's API. Its only clients are the operator and a classic swarm's managers.
   Consul,  // RPC between Consul agents.
   Galera,  // Replication, IST and SST.
   Client,  // The certificate that MariaDB presents to applications.

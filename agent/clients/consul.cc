@@ -7,6 +7,10 @@
 
 namespace skep::agent::consul {
 
+bool is_cluster_service(std::string_view name) {
+  return name == "consul" || name == "galera" || name == "mariadb";
+}
+
 CallConsul get(const Secret& token, std::string path) {
   return {.method = "GET", .path = std::move(path), .token = token};
 }

@@ -4,15 +4,19 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "agent/clients/json.h"
 #include "agent/effects/effect.h"
 
 namespace skep::agent::consul {
 
-/// The only address of the HTTP API. Any user could listen on a TCP port while Consul is down, and
+/// Where the agent calls the HTTP API. Any user could listen on port 8500 while Consul is down, and
 /// so collect tokens. It is not under /run, because Docker starts Consul before the agent runs.
 constexpr const char* kSocket = "/var/lib/skep/consul/api.sock";
+
+/// Returns whether `name`, in lower case, is one of the services of Consul and Skep themselves.
+bool is_cluster_service(std::string_view name);
 
 /// `token` is empty for an anonymous request.
 CallConsul get(const Secret& token, std::string path);

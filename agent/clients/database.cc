@@ -50,6 +50,13 @@ std::vector<docker::Mount> member_mounts(const NodeSpec& spec) {
   return with_tls_mounts(spec.tls, std::move(mounts));
 }
 
+std::vector<docker::PublishedPort> published_ports(const NodeSpec& spec) {
+  if (!spec.galera.publish) return {};
+  return {{.container_port = protocol::kOverlayClientPort,
+           .address = spec.self().private_address,
+           .port = spec.galera.client_port}};
+}
+
 }  // namespace
 
 std::string container_name(const NodeSpec& spec) {
@@ -76,7 +83,7 @@ ReplaceFile write_ahead_marker(const NodeSpec& spec, const Ahead& ahead) {
 std::string config_fingerprint(const NodeSpec& spec, const HostFacts& host) {
   return docker::fingerprint(static_config_text(spec, host) + spec.galera.image + "\n" +
                              spec.galera.series + "\n" + spec.disk.mysql_path + "\n" +
-                             spec.network.name + "\n");
+                             spec.network.name + (spec.galera.publish ? "\n" : " only\n"));
 }
 
 docker::ContainerSpec member_container(const NodeSpec& spec, const HostFacts& host) {
@@ -88,13 +95,12 @@ docker::ContainerSpec member_container(const NodeSpec& spec, const HostFacts& ho
           .mounts = member_mounts(spec),
           .network = spec.network.name,
           .address = self.overlay_address,
-          .published = {{.container_port = 3306,
-                         .address = self.private_address,
-                         .port = spec.galera.client_port}},
+          .published = published_ports(spec),
           .stop_seconds = kStopSeconds,
           .sysctls = {{"net.ipv4.tcp_retries2", std::string(kTcpRetries)}},
           .labels = {{std::string(docker::kConfigLabel), config_fingerprint(spec, host)}},
-          .capabilities = start_capabilities()};
+          .capabilities = start_capabilities(),
+          .hostname = container_name(spec)};
 }
 
 docker::ContainerSpec recovery_container(const NodeSpec& spec, std::uint64_t generation) {

@@ -100,6 +100,7 @@ std::string create_body(const ContainerSpec& spec) {
   if (!spec.entrypoint.empty()) body["Entrypoint"] = spec.entrypoint;
   if (!spec.command.empty()) body["Cmd"] = spec.command;
   if (!spec.environment.empty()) body["Env"] = spec.environment;
+  if (!spec.hostname.empty()) body["Hostname"] = spec.hostname;
   if (!spec.stop_signal.empty()) body["StopSignal"] = spec.stop_signal;
   for (const PublishedPort& entry : spec.published) {
     body["ExposedPorts"][std::to_string(entry.container_port) + "/tcp"] = nlohmann::json::object();

@@ -50,6 +50,7 @@ struct ContainerSpec {
   std::uint32_t user = 0;  // Both uid and gid. It overrides the image's.
   /// All others are dropped: "NET_ADMIN". They take effect only for root.
   std::vector<std::string> capabilities{};
+  std::string hostname{};  // Empty for Docker's default, the container's ID.
 };
 
 /// The label that holds the fingerprint of a container's configuration.
@@ -94,6 +95,7 @@ struct Info {
   bool swarm_manager = false;
   std::vector<std::string> swarm_managers;  // The managers that this node knows: "10.0.0.1:2377".
   std::vector<std::string> mirrors{};       // Registry mirrors, each with a trailing slash.
+  std::string cluster_store{};              // Its URL. Empty unless this is a classic swarm.
 };
 
 struct Network {
@@ -102,7 +104,9 @@ struct Network {
   std::string driver;
   std::string subnet;  // The first, if there are several.
   bool attachable = false;
-  std::vector<std::string> endpoints;  // Names of the endpoints on this host.
+  std::vector<std::string> endpoints;  // Their names: on this host or, if `global`, on all hosts.
+  bool global = false;                 // It is in a cluster store.
+  std::string config{};                // The value of kConfigLabel, or empty.
 };
 
 /// Returns the JSON body for POST /containers/create.
@@ -142,8 +146,9 @@ constexpr std::string_view kPullMarkerPath = "/var/lib/skep/pulling";
 constexpr Bytes kMaxPullMarkerSize = mib(8);  // Each layer takes 65 bytes.
 
 /// Docker's image metadata directories, for each storage driver that Skep uses.
-constexpr std::array<std::string_view, 2> kImageStores{"/var/lib/docker/image/btrfs",
-                                                       "/var/lib/docker/image/overlay2"};
+constexpr std::array<std::string_view, 3> kImageStores{"/var/lib/docker/image/btrfs",
+                                                       "/var/lib/docker/image/overlay2",
+                                                       "/var/lib/docker/image/devicemapper"};
 /// Relative to an image store. It has a subdirectory for each registered layer.
 constexpr std::string_view kLayers = "/layerdb/sha256";
 

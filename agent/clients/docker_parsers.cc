@@ -27,6 +27,8 @@ Network parse_network(const Json& json) {
                   .name = json["Name"].text(),
                   .driver = json["Driver"].text(),
                   .attachable = json["Attachable"].flag().value_or(false)};
+  network.global = json["Scope"].text() == "global";
+  network.config = json["Labels"][kConfigLabel].text();
   const auto config = json["IPAM"]["Config"].elements();
   if (!config.empty()) network.subnet = config.front()["Subnet"].text();
   for (const auto& [id, endpoint] : json["Containers"].members()) {
@@ -118,6 +120,7 @@ Result<Info> read_info(const EffectResult& result) {
   }
   for (const Json& mirror : json["RegistryConfig"]["Mirrors"].elements())
     info.mirrors.push_back(mirror.text());
+  info.cluster_store = json["ClusterStore"].text();
   return info;
 }
 

@@ -46,6 +46,9 @@ constexpr Duration kIsolationTimeout{30'000};
 /// How long to wait for an unreachable peer to be killed by its own agent. Doubling leaves a margin
 /// for the time that either side takes to notice.
 constexpr Duration kIsolatedPeerTimeout{2 * kIsolationTimeout};
+/// How much later an agent may notice its isolation if Docker has a cluster store. Requests to
+/// Docker block until the local Consul gives up on the servers, which took a client 40 s.
+constexpr Duration kClusterStoreDelay{60'000};
 
 /// The number of evicted members that a view records.
 constexpr std::size_t kMaxEvicted = 16;

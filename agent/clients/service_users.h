@@ -18,18 +18,23 @@ constexpr std::uint32_t kDatabaseUser = 60901;  // MariaDB and garbd.
 constexpr std::uint32_t kConsulUser = 60902;
 constexpr std::uint32_t kProxyUser = 60903;
 constexpr std::uint32_t kProbeUser = 60904;
+constexpr std::uint32_t kManagerUser = 60905;  // The manager of a classic swarm.
 
 /// Tells the start program which ID to give to the user `mysql` of its container.
 constexpr const char* kDatabaseUserVariable = "SKEP_MYSQL_ID";
+
+/// The path of agent/cmd/run_as.cc, on the host and in the containers that use it.
+constexpr const char* kLauncher = "/opt/skep/share/skep-run-as";
 
 struct ServiceUser {
   std::string_view name;  // Of both the user and its group.
   std::uint32_t id = 0;
 };
 
-constexpr std::array<ServiceUser, 4> kServiceUsers{{{"skep-db", kDatabaseUser},
+constexpr std::array<ServiceUser, 5> kServiceUsers{{{"skep-db", kDatabaseUser},
                                                     {"skep-consul", kConsulUser},
                                                     {"skep-proxy", kProxyUser},
-                                                    {"skep-probe", kProbeUser}}};
+                                                    {"skep-probe", kProbeUser},
+                                                    {"skep-swarm", kManagerUser}}};
 
 }  // namespace skep::agent

@@ -12,6 +12,7 @@ using protocol::TrustDomain;
 InspectIdentity inspect(const protocol::NodeSpec& spec, TrustDomain domain) {
   InspectIdentity probe{.directory = directory(domain)};
   if (domain == TrustDomain::Engine) {
+    probe.group = kManagerUser;
     probe.usage.names = {"IP:" + spec.self().private_address};
   } else {
     probe.group = domain == TrustDomain::Consul ? kConsulUser : kDatabaseUser;

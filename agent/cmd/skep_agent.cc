@@ -63,7 +63,6 @@ constexpr const char* kUsage =
     "Commands (the coordinator runs these over SSH):\n"
     "  enroll     Write the agent's configuration, keys and systemd unit. Requires\n"
     "             --node NAME --cluster ID --endpoint URL --coordinator-key KEY\n"
-    "             --private-address ADDRESS\n"
     "  relay      Connect the agent's socket to stdin and stdout\n"
     "  disks      List this host's disks for `skep disk give`\n"
     "  uninstall  Remove Skep from this host. Requires CLUSTER_ID TERM [--wipe-data]\n"

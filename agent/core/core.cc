@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/clients/haproxy.h"
+#include "agent/clients/probe_container.h"
 #include "agent/core/core_state.h"
 #include "agent/core/fencing.h"
 #include "agent/effects/results.h"
@@ -41,6 +42,8 @@ constexpr std::array kDockerTriggers{
     Trigger{"docker.service",            protocol::reconciler::kSwarm  },
     Trigger{"docker.service",            protocol::reconciler::kNetwork},
     Trigger{"docker.service",            protocol::reconciler::kProxy  },
+    Trigger{"docker.service",            protocol::reconciler::kManager},
+    Trigger{"docker.service",            protocol::reconciler::kManagerImage},
 };
 constexpr std::array kUnitTriggers{
     Trigger{"chrony.service",            protocol::reconciler::kTime   },
@@ -51,9 +54,9 @@ constexpr std::array kUnitTriggers{
 };
 constexpr std::array kContainerTriggers{
     Trigger{"consul",          protocol::reconciler::kConsul },
-    Trigger{"skep-probe",      protocol::reconciler::kNetwork},
     Trigger{"skep-proxy",      protocol::reconciler::kProxy  },
     Trigger{"skep-keepalived", protocol::reconciler::kProxy  },
+    Trigger{protocol::kManagerContainer, protocol::reconciler::kManager},
 };
 // clang-format on
 
@@ -108,6 +111,7 @@ std::optional<Tick> Core::due() const {
   auto due = s.monitor.due();
   if (s.spec) due = earliest(due, earliest(s.exit_detector.due(), s.timeout_override.due()));
   due = earliest(due, s.router.due());
+  due = earliest(due, s.registrar.due());
   if (s.may_reconcile()) due = earliest(due, s.loop.due());
   if (!s.pending_assign) due = earliest(due, s.task_runner.due());
   if (!s.pending_assign) due = earliest(due, s.precondition_monitor.due());
@@ -223,6 +227,8 @@ void Core::State::on(EffectsCompleted& event, Now now) {
     status_dirty = false;  // run_router() sets it if the routes change.
   } else if (const auto* check = std::get_if<ForCheck>(&purpose)) {
     on_check_results(*check, event.results, now.tick);
+  } else if (std::holds_alternative<ForRegistrar>(purpose)) {
+    registrar.on_result(result, now.tick);
   } else if (std::holds_alternative<ForTask>(purpose)) {
     task_runner.on_result(std::move(event.results.front()), now.tick);
   } else {
@@ -251,6 +257,9 @@ void Core::State::on(const ContainerEvent& event, Now now) {
     trigger_member_pass(now.tick);
   }
   if (event.container == haproxy::kContainer) router.on_proxy_event();
+  registrar.on_docker_event(now.tick);
+  if (event.container == network::probe_container_name(spec->node))
+    loop.trigger(protocol::reconciler::kNetwork, now.tick);
   apply_triggers(kContainerTriggers, event.container, now);
 }
 
@@ -264,7 +273,10 @@ void Core::State::on(const UnitEvent& event, Now now) {
   apply_triggers(kUnitTriggers, event.unit, now);
   if (!spec) return;
   // Container events are lost while Docker's event stream is down.
-  if (event.unit == "docker.service") trigger_member_pass(now.tick);
+  if (event.unit == "docker.service") {
+    trigger_member_pass(now.tick);
+    registrar.on_docker_event(now.tick);
+  }
   if (!event.unit.ends_with(".mount")) return;
   for (const std::string& path : {spec->disk.docker_path, spec->disk.mysql_path}) {
     if (event.unit == mount_unit(path)) loop.trigger(protocol::reconciler::kMount, now.tick);

@@ -37,6 +37,7 @@ void Core::State::advance(Now now) {
   if (spec) {
     run_failover(now.tick);
     run_router(now.tick);
+    if (auto effect = registrar.next(now.tick)) execute(*std::move(effect), ForRegistrar{});
     const bool docker_hung = hang_detector.is_hung(now.tick);
     loop.set_permit(permit.expiry(), monitor.serving(now.tick, docker_hung), now.tick);
     loop.set_docker_hung(docker_hung, now.tick);
@@ -165,6 +166,7 @@ void Core::State::send_health(Now now) {
   health.catalog = catalog_scanner.catalog(now.tick);
   health.task = reported_task();
   health.routing = router.status();
+  health.registration_problems = registrar.problems();
   if (retry_due) {
     hello_retry_pending = false;
     if (hellos_sent < kMaxHellos) send_hello(now.tick);
@@ -233,6 +235,10 @@ void Core::State::execute(std::vector<Effect> effects, Purpose purpose) {
   if (std::holds_alternative<ForTask>(purpose)) lane = Lane::Task;
   if (std::holds_alternative<ForFailover>(purpose)) lane = Lane::Member;
   if (std::holds_alternative<routing::RequestId>(purpose)) lane = Lane::Routing;
+  if (std::holds_alternative<ForRegistrar>(purpose)) {
+    lane = Lane::Routing;
+    is_info_request.clear();  // An application's stuck container must not get Docker restarted.
+  }
   in_flight.emplace(id, InFlight{std::move(purpose), std::move(is_info_request)});
   actions.emplace_back(ExecuteEffects{.id = id, .effects = std::move(effects), .lane = lane});
 }

@@ -24,6 +24,7 @@
 #include "agent/health/monitor.h"
 #include "agent/preconditions/monitor.h"
 #include "agent/reconcile/reconcile_loop.h"
+#include "agent/registration/registrar.h"
 #include "agent/routing/router.h"
 #include "agent/tasks/task_runner.h"
 
@@ -52,10 +53,11 @@ struct ForLog {
   std::string container;
 };
 struct ForTask {};
+struct ForRegistrar {};
 enum class ForCheck : std::uint8_t { Preconditions, Catalog };
 enum class ForFailover : std::uint8_t { ExitDetector, TimeoutOverride };
 using Purpose = std::variant<ForReconciler, ForProbe, ForStore, ForLog, routing::RequestId,
-                             ForFailover, ForCheck, ForTask>;
+                             ForFailover, ForCheck, ForTask, ForRegistrar>;
 struct InFlight {
   Purpose purpose;
   /// For each Docker request in the batch, whether it is /info. Empty for other effects.
@@ -99,6 +101,7 @@ struct Core::State {
   HealthMonitor monitor;
   tasks::TaskRunner task_runner;
   routing::Router router;
+  registration::Registrar registrar;
   failover::ExitDetector exit_detector{settings.socket};
   failover::TimeoutOverride timeout_override{settings.socket};
   preconditions::Monitor precondition_monitor;

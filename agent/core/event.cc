@@ -21,6 +21,8 @@ Lane lane_for(const Effect& effect) {
   if (const auto* sql = std::get_if<RunSql>(&effect)) {
     return sql->timeout > kQuickLaneTimeout ? Lane::Long : Lane::Member;
   }
+  // A hung manager must not delay the reconcilers.
+  if (std::holds_alternative<InspectManager>(effect)) return Lane::Precondition;
   const auto* file = std::get_if<RemoveFile>(&effect);
   const bool slow =
       (file != nullptr && !file->sync_first.empty()) ||

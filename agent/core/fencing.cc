@@ -48,8 +48,9 @@ auto position_inputs(const GaleraSpec& galera) {
 
 /// The same for the firewall reconciler, apart from the fields that affect all reconcilers.
 auto firewall_inputs(const NodeSpec& spec) {
-  return std::tie(spec.firewall.clients, spec.galera.client_port, spec.endpoint.writer_port,
-                  spec.endpoint.reader_port, spec.endpoint.virtual_ip);
+  return std::tie(spec.firewall.clients, spec.galera.client_port, spec.galera.publish,
+                  spec.endpoint.writer_port, spec.endpoint.reader_port, spec.endpoint.virtual_ip,
+                  spec.endpoint.bridge_address);
 }
 
 }  // namespace
@@ -114,10 +115,11 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   rest.firewall.clients = before.firewall.clients;
   // The pin matters only to an installation that has yet to begin.
   rest.packages.pinned_versions = before.packages.pinned_versions;
-  // These fields matter only to routing, which is not a reconciler.
+  // These fields matter mainly to routing, which is not a reconciler.
   for (std::size_t i = 0; i < std::min(rest.peers.size(), before.peers.size()); ++i) {
     rest.peers[i].drained = before.peers[i].drained;
     rest.peers[i].client_port = before.peers[i].client_port;
+    rest.peers[i].published = before.peers[i].published;
   }
   if (rest != before) return std::nullopt;
 
@@ -139,6 +141,8 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   if (before.network != after.network) reconcilers.insert(protocol::reconciler::kNetwork);
   if (before.galera != after.galera) reconcilers.insert(protocol::reconciler::kGalera);
   if (before.endpoint != after.endpoint) reconcilers.insert(protocol::reconciler::kProxy);
+  if (before.is_published() != after.is_published())
+    reconcilers.insert({protocol::reconciler::kFirewall, protocol::reconciler::kProxy});
   if (firewall_inputs(before) != firewall_inputs(after))
     reconcilers.insert(protocol::reconciler::kFirewall);
   if (position_inputs(before.galera) != position_inputs(after.galera))

@@ -42,8 +42,13 @@ void check_host_fields(const protocol::NodeSpec& spec, FieldChecker& check) {
     }
   }
   check("disk.device", is_device, spec.disk.device);
+  if (spec.disk.storage_driver == protocol::StorageDriver::Btrfs)
+    check.require("disk.file_system", spec.disk.file_system == protocol::FileSystem::Btrfs);
+  if (spec.disk.storage_driver == protocol::StorageDriver::DeviceMapper)
+    check.require("disk.layout", spec.disk.layout == protocol::Layout::Lvm);
   check.require("disk.docker_path", is_directory(spec.disk.docker_path));
   check.require("disk.mysql_path", is_directory(spec.disk.mysql_path));
+  check("motd", is_line, spec.motd);
   check("resolv.search", is_line, spec.resolv.search);
   check("resolv.upstream", is_address, spec.resolv.upstream);
   check("firewall.clients", is_subnet, spec.firewall.clients);
@@ -83,6 +88,7 @@ void check_container_fields(const protocol::NodeSpec& spec, FieldChecker& check)
   const protocol::ConsulAclSpec& acl = spec.consul.acl;
   for (const Secret* token : {&acl.node_token, &acl.management_token, &acl.other_management_token})
     check("consul.acl", is_line, token->reveal());
+  check("consul.store.token", is_name, spec.consul.store.token.reveal());
   for (const Secret* key : {&spec.consul.gossip_key, &spec.consul.other_gossip_key})
     check("consul.gossip_key", is_line, key->reveal());
   check("swarm.managers", is_host_pattern, spec.swarm.managers);
@@ -90,7 +96,9 @@ void check_container_fields(const protocol::NodeSpec& spec, FieldChecker& check)
   check("network.subnet", is_subnet, spec.network.subnet);
   check("network.probe_image", is_word, spec.network.probe_image);
   check("endpoint.image", is_word, spec.endpoint.image);
+  check("manager.image", is_word, spec.manager.image);
   check("endpoint.virtual_ip", is_address, spec.endpoint.virtual_ip);
+  check("endpoint.bridge_address", is_address, spec.endpoint.bridge_address);
   check("endpoint.monitor.server_name", is_line, spec.endpoint.monitor.server_name);
   check("endpoint.switchover.node", is_name, spec.endpoint.switchover.node.value);
 }

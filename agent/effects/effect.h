@@ -105,6 +105,13 @@ struct CallProxy {
   Duration timeout = 1s;
 };
 
+/// Requests /info from a classic swarm's manager with the node's Engine certificate, and returns
+/// HttpResult.
+struct InspectManager {
+  std::string address;  // "10.77.0.11"
+  Duration timeout = 3s;
+};
+
 enum class UnitVerb : std::uint8_t { Start, Stop, Restart, Enable, Disable, Reload };
 
 /// Changes a systemd unit over D-Bus. Completes when systemd's job has finished.
@@ -126,6 +133,7 @@ struct Dial {
   std::string address;
   std::uint16_t port = 0;
   Duration timeout = 2s;
+  std::string from_container{};  // If set, connect from the network of this container.
 };
 
 /// Runs statements on MariaDB and returns the last one's Rows.
@@ -147,13 +155,14 @@ struct RunRemoteSql {
   std::string server_name{};  // If set, the server's certificate must be valid for it.
   std::vector<std::string> statements;
   Duration timeout = 3s;
+  std::string from_container{};  // If set, connect from the network of this container.
 };
 
 using Effect =
     std::variant<RunTool, ReadFile, ReplaceFile, RemoveFile, MakeDirectory, ListDirectory,
                  ListDisks, ProbeDisk, CallDocker, CallConsul, ChangeUnit, InspectUnit, Dial,
                  RunSql, RunRemoteSql, GenerateKey, ReadKey, ValidateIdentity, InstallIdentity,
-                 InspectIdentity, CallProxy, InspectFirewalld, ChangeFirewalld>;
+                 InspectIdentity, CallProxy, InspectFirewalld, ChangeFirewalld, InspectManager>;
 
 /// The result of a program that exited. Long output is reduced to its beginning and end.
 struct ToolResult {

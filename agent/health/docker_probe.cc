@@ -23,7 +23,9 @@ Effect DockerProbe::request(const HealthState& /*state*/) const {
 Duration DockerProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
   state.docker_responds = result.has_value();
   state.swarm_role = read_swarm_role(result);
-  state.swarm_node = parse_json_body(result).root()["Swarm"]["NodeID"].text();
+  const JsonDocument info = parse_json_body(result);
+  if (result) state.docker_uses_thin_pool = info.root()["Driver"].text() == "devicemapper";
+  state.swarm_node = info.root()["Swarm"]["NodeID"].text();
   state.schedule(ProbeId::SwarmLeader, now);
   using enum protocol::SwarmRole;
   const auto wrong_role = state.context.spec.self().swarm_manager ? Worker : Manager;

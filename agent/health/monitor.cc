@@ -15,12 +15,14 @@
 #include "agent/health/data_directory_probe.h"
 #include "agent/health/disk_probe.h"
 #include "agent/health/docker_probe.h"
+#include "agent/health/manager_probe.h"
 #include "agent/health/member_probe.h"
 #include "agent/health/process_probe.h"
 #include "agent/health/sentinel_probe.h"
 #include "agent/health/server_state_probe.h"
 #include "agent/health/set_aside_probe.h"
 #include "agent/health/swarm_leader_probe.h"
+#include "agent/health/thin_pool_probe.h"
 #include "agent/health/transfer_probe.h"
 
 namespace skep::agent {
@@ -48,8 +50,12 @@ auto with_probe(ProbeId id, Function function) {
       return function(DockerProbe());
     case ProbeId::SwarmLeader:
       return function(SwarmLeaderProbe());
+    case ProbeId::Manager:
+      return function(ManagerProbe());
     case ProbeId::Disk:
       return function(DiskProbe());
+    case ProbeId::ThinPool:
+      return function(ThinPoolProbe());
     case ProbeId::DataDirectory:
       return function(DataDirectoryProbe());
     case ProbeId::Transfer:
@@ -112,6 +118,7 @@ void HealthMonitor::set_stage(protocol::Stage stage) {
     state_.consul_leader = false;
   }
   if (!DockerProbe().enabled(state_)) state_.swarm_role = protocol::SwarmRole::None;
+  if (!ManagerProbe().enabled(state_)) state_.manager = {};
 }
 
 bool HealthMonitor::can_start(std::size_t probe) const {
@@ -224,8 +231,11 @@ protocol::Health HealthMonitor::sample(Tick now) const {
   health.consul_leader = state_.consul_leader;
   health.swarm_role = state_.swarm_role;
   health.swarm_leader = state_.swarm_role == protocol::SwarmRole::Manager && state_.swarm_leader;
+  if (ManagerProbe().enabled(state_)) health.manager = state_.manager;
   health.disk_percent = state_.disks.percent;
   health.volumes = state_.disks.volumes;
+  health.disk_percent.insert(state_.pool.percent.begin(), state_.pool.percent.end());
+  health.volumes.insert(state_.pool.volumes.begin(), state_.pool.volumes.end());
   health.engine_responsive = state_.docker_responds;
   health.engine_fault = engine_fault();
   health.good_samples = state_.good_samples;

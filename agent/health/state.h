@@ -24,7 +24,9 @@ enum class ProbeId : std::uint8_t {
   Consul,
   Docker,
   SwarmLeader,
+  Manager,
   Disk,
+  ThinPool,
   DataDirectory,
   Transfer,
   Sentinel,
@@ -103,7 +105,11 @@ struct HealthState {
   protocol::SwarmRole swarm_role = protocol::SwarmRole::None;
   std::string swarm_node;
   bool swarm_leader = false;
+  protocol::ManagerStatus manager;
+  Tick manager_changed_at{};
   Disks disks;
+  bool docker_uses_thin_pool = false;
+  Disks pool;  // The thin pool, as "pool" and "pool_metadata".
 
   bool running() const { return container_running.value_or(false); }
   bool arbitrator() const { return context.spec.is_arbitrator(); }

@@ -23,6 +23,9 @@ CheckResult check_sources(const Host& host, packages::Facts facts);
 /// Fails if the host has a daemon.json whose keys cannot be kept. Otherwise returns nothing.
 CheckResults check_daemon_json(const Host& host);
 
+/// Checks that each image without an archive can be pulled. Only warns if Docker does not respond.
+CheckResults check_registries(const Host& host);
+
 /// Checks that no account has an ID under which the containers run.
 CheckResult check_users(const Host& host);
 CheckResults check_ports(const Host& host);

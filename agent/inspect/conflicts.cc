@@ -28,16 +28,19 @@ std::vector<Port> needed_ports(const protocol::NodeSpec& spec) {
   std::vector<Port> ports{{IpProtocol::Tcp, spec.galera.client_port, "galera.client.port"},
                           {IpProtocol::Tcp, spec.endpoint.writer_port, "client.writer_port"},
                           {IpProtocol::Tcp, spec.endpoint.reader_port, "client.reader_port"}};
-  ports.insert(ports.end(), protocol::kClusterPorts.begin(), protocol::kClusterPorts.end());
-  ports.insert(ports.end(), protocol::kClientPorts.begin(), protocol::kClientPorts.end());
+  if (!spec.galera.publish) ports.clear();
+  for (const auto& fixed : {cluster_ports(spec.swarm.kind), client_ports(spec.swarm.kind)})
+    ports.insert(ports.end(), fixed.begin(), fixed.end());
+  if (spec.consul.store.enabled)
+    ports.push_back({IpProtocol::Tcp, protocol::kStorePort, "Docker's cluster store"});
   return ports;
 }
 
 bool is_in_the_way(const Host& host, const Listener& listener) {
   // The kernel owns the socket of VXLAN, so ss shows no program for it.
-  const std::vector<std::string> own{"consul", "dockerd", "docker-proxy", "haproxy", ""};
+  const std::vector<std::string> own{"consul", "dockerd", "docker-proxy", "haproxy", "swarm", ""};
   if (host.enrolled && contains(own, listener.program)) return false;
-  const bool loopback = listener.port == kConsulDnsPort;
+  const bool loopback = listener.port == kConsulDnsPort || listener.port == protocol::kStorePort;
   return connectivity::covers(listener, host.context.spec.self().private_address, loopback);
 }
 
@@ -64,7 +67,8 @@ CheckResult check_users(const Host& host) {
   const auto decision = reconciler.decide(observed);
   if (decision) return CheckResult::pass(Check::Users, "no conflicts");
   CheckResult result = from_error(Check::Users, decision.error());
-  if (host.enrolled && reconciler.is_tolerable(decision.error(), observed))
+  const bool stays_joined = host.enrolled && host.context.spec.rebuild == 0;
+  if (stays_joined && reconciler.is_tolerable(decision.error(), observed))
     result.status = protocol::CheckStatus::Warn;
   return result;
 }

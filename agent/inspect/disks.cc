@@ -4,6 +4,7 @@
 
 #include "agent/effects/results.h"
 #include "agent/inspect/checks.h"
+#include "agent/reconcilers/storage/driver/decide.h"
 #include "agent/reconcilers/storage/mount/decide.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
 #include "common/strings.h"
@@ -98,6 +99,8 @@ CheckResults check_disks(const Host& host) {
   results.push_back(protocol::check_disk_size(host.context.spec, host.context.host, data->disk.size,
                                               data->claim.layout));
   results.back().message.insert(0, data->disk.device + ": ");
+  const auto suits = driver::check_layout(data->claim, host.context.spec.disk.storage_driver);
+  if (!suits) results.push_back(from_error(Check::Disks, suits.error()));
   if (const auto mountable = check_mount_points(host, *data); !mountable)
     results.push_back(from_error(Check::Disks, mountable.error()));
   return results;

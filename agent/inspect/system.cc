@@ -16,7 +16,7 @@ CheckResult check_os(const Host& host) {
   const Explanation advice{
       .cause = "Skep needs systemd, and Docker packages from apt, dnf or yum.",
       .evidence = {"/etc/os-release: ID=" + facts.os_id + " VERSION_ID=" + facts.os_version},
-      .fix = {"Install a stable release: Enterprise Linux 7 to 10, Debian 12+ or Ubuntu 22.04+."}};
+      .fix = {"Install a stable release: Enterprise Linux 7 to 10, Debian 11+ or Ubuntu 22.04+."}};
   if (!packages::detect_backend(facts))
     return CheckResult::fail(Check::Os, Reason::UnsupportedOs, name + " is not supported", advice);
   const auto systemd = as<DirectoryListing>(host.execute(ListDirectory{"/run/systemd/system"}));
@@ -49,10 +49,15 @@ CheckResult check_clock(const Host& host) {
 
 CheckResult check_modules(const Host& host, const packages::Facts& facts) {
   if (host.context.spec.disk.layout == protocol::Layout::Lvm && !host.context.host.device_mapper) {
+    Explanation advice{.cause = "The disk layout `lvm` needs it.",
+                       .fix = {"Set `layout: plain` under `disks` in skep.yaml."}};
+    if (host.context.spec.disk.storage_driver == protocol::StorageDriver::DeviceMapper) {
+      advice = {.cause = "The storage driver devicemapper needs it. A container cannot use it.",
+                .fix = {"Set engine.storage_driver to overlay2 in skep.yaml.",
+                        "Or, with provider local, create the machines with `machines: vm`."}};
+    }
     return CheckResult::fail(Check::Modules, Reason::KernelModuleMissing,
-                             "the kernel has no device-mapper (dm_mod)",
-                             {.cause = "The disk layout `lvm` needs it.",
-                              .fix = {"Set `layout: plain` under `disks` in skep.yaml."}});
+                             "the kernel has no device-mapper (dm_mod)", advice);
   }
   const packages::Desired desired = packages::make_desired(host.context);
   if (desired.modules.empty())

@@ -53,6 +53,8 @@ Probes probe_writability(const Node& node);
 Finding check_writability(const Node& node, Results results);
 Probes probe_free_space(const Node& node);
 Finding check_free_space(const Node& node, Results results);
+Probes probe_thin_pool(const Node& node);
+Finding check_thin_pool(const Node& node, Results results);
 Probes probe_permissions(const Node& node);
 Finding check_permissions(const Node& node, Results results);
 Probes probe_stray_files(const Node& node);

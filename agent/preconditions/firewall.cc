@@ -68,7 +68,8 @@ Finding check_chains(const Node& node, Results results) {
   if (!filter) return filter.error();
   if (nat->size() + filter->size() > kMaxRuleListing.count)
     return Error{Code::Invalid, "too many iptables rules"};
-  const std::string address = node.member.answered ? bridge_address(results[2], results[3]) : "";
+  const bool forwarded = node.member.answered && node.spec.galera.publish;
+  const std::string address = forwarded ? bridge_address(results[2], results[3]) : "";
 
   const bool nat_flushed =
       !contains(*nat, "-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER") ||

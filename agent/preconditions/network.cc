@@ -1,23 +1,30 @@
 // Whether new connections work. A firewall usually lets the established ones continue.
 
+#include <fmt/format.h>
+
 #include "agent/clients/database.h"
+#include "agent/clients/probe_container.h"
 #include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
 #include "agent/routing/tables.h"
 #include "common/strings.h"
+#include "protocol/ports.h"
 
 namespace skep::agent::preconditions {
 namespace {
 
 /// Allows for one lost packet, which TCP sends again after a second.
 constexpr Duration kPeerDialTimeout{1'500};
-/// Raft and gossip, of the swarm and of Consul.
-constexpr std::uint16_t kServerPorts[]{2377, 7946, 8300, 8301};
 /// Prints each ADDRESS:PORT argument that neither accepts nor refuses a connection.
 constexpr const char* kPrintSilentPorts =
     "for to; do (timeout 2 nc ${to%:*} ${to#*:} </dev/null >/dev/null; "
     "[ $? != 143 ] || echo $to) & done; wait";
+
+/// Returns the ports for Raft and gossip, of the swarm and of Consul.
+std::vector<std::uint16_t> server_ports(const Node& node) {
+  return required_ports(node.spec.swarm.kind, protocol::IpProtocol::Tcp);
+}
 
 /// Returns a tool that prints the members whose replication port is silent. Galera logs each failed
 /// TLS handshake, so it connects from MariaDB's container, with the node's certificate.
@@ -60,7 +67,7 @@ Probes probe_peer_ports(const Node& node) {
   Probes probes;
   for (const protocol::Peer& peer : node.spec.peers) {
     if (peer.node == node.spec.node || !peer.swarm_manager) continue;
-    for (const std::uint16_t port : kServerPorts)
+    for (const std::uint16_t port : server_ports(node))
       probes.emplace_back(Dial{peer.private_address, port, kPeerDialTimeout});
   }
   return probes;
@@ -81,11 +88,13 @@ Finding check_peer_ports(const Node& node, Results results) {
       .message = "new connections to " + join(silent, ", ") + " get no response",
       .explanation = {.cause = "A firewall drops them. After a restart, this node may be unable "
                                "to rejoin the swarm or Consul.",
-                      .fix = {"Allow TCP 2377, 7946, 8300 and 8301 between all nodes."}}};
+                      .fix = {fmt::format("Allow TCP {} between all nodes.",
+                                          fmt::join(server_ports(node), ", "))}}};
 }
 
 /// Logs in through every proxy, because MariaDB would log a bare TCP connection as aborted.
 Probes probe_proxy_ports(const Node& node) {
+  if (!node.spec.is_published()) return {};
   const protocol::EndpointSpec& endpoint = node.spec.endpoint;
   Probes probes;
   for (const protocol::Peer& peer : node.spec.peers) {
@@ -125,8 +134,9 @@ Finding check_proxy_ports(const Node& node, Results results) {
 Probes probe_galera_ports(const Node& node) {
   if (node.member.state != "Synced") return {};
   const std::string& self = node.spec.self().overlay_address;
-  return {probe_tool({"docker", "exec", "skep-probe", "sh", "-c", kPrintSilentPorts, "sh",
-                      self + ":4444", self + ":4568"}),
+  const std::string probe = network::probe_container_name(node.spec.node);
+  return {probe_tool({"docker", "exec", probe, "sh", "-c", kPrintSilentPorts, "sh", self + ":4444",
+                      self + ":4568"}),
           print_silent_members(node.spec)};
 }
 

@@ -38,6 +38,7 @@ std::span<const Precondition> table() {
     {StartProgramMissing,  Restart,  Always,        0s, probe_programs,     check_programs},
     {VolumeReadOnly,       Restart,  Always,        0s, probe_writability,  check_writability},
     {VolumeExhausted,      Restart,  Always,        0s, probe_free_space,   check_free_space},
+    {ThinPoolExhausted,    Restart,  Always,        0s, probe_thin_pool,    check_thin_pool},
     {DataNotAccessible,    Donation, Always,        2s, probe_permissions,  check_permissions},
     {StrayTablespace,      Donation, MemberRuns,    0s, probe_stray_files,  check_stray_files},
     {BinaryLogDeleted,     Restart,  Always,        2s, probe_binary_log,   check_binary_log},

@@ -6,13 +6,14 @@
 #include "agent/clients/json.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
+#include "agent/reconcile/swarm_backend.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::agent::preconditions {
 namespace {
 
 Probes ask_if_manager(const Node& node, const char* path) {
-  if (!node.spec.self().swarm_manager) return {};
+  if (!swarm_backend(node.spec).daemon_is_manager(node.spec)) return {};
   return {CallDocker{.method = "GET", .path = path, .timeout = kProbeTimeout}};
 }
 

@@ -1,6 +1,7 @@
 // The volumes, and the files in the data directory.
 
 #include "agent/clients/database.h"
+#include "agent/clients/thin_pool.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
 #include "common/strings.h"
@@ -66,6 +67,26 @@ Finding check_free_space(const Node& node, Results results) {
         .message = cells[Path] + " has run out of " + (no_space ? "space" : "inodes"),
         .explanation = {.cause = "Docker and MariaDB have to create files to start the member.",
                         .fix = {"Find what can be deleted: " + node.ssh(command + cells[Path])}}};
+  }
+  return std::nullopt;
+}
+
+Probes probe_thin_pool(const Node& node) {
+  if (node.spec.disk.storage_driver != protocol::StorageDriver::DeviceMapper) return {};
+  return {thin_pool::probe_status(kProbeTimeout)};
+}
+
+Finding check_thin_pool(const Node& node, Results results) {
+  const auto pool = thin_pool::read_status(results[0]);
+  if (!pool) return pool.error();
+  for (const auto& [name, space] : {std::pair{"data", pool->data}, {"metadata", pool->metadata}}) {
+    if (thin_pool::used_percent(space) < 100 - thin_pool::kMinFreePercent) continue;
+    return Problem{
+        .message = std::string("the thin pool has run out of space for ") + name,
+        .explanation = {
+            .cause = "Docker creates no containers in a pool that is almost full.",
+            .evidence = {format_bytes(space.used) + " of " + format_bytes(space.size) + " used"},
+            .fix = {"Find images and containers to remove: " + node.ssh("docker system df -v")}}};
   }
   return std::nullopt;
 }

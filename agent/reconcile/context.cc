@@ -16,6 +16,7 @@ protocol::NodeSpec with_applied_settings(protocol::NodeSpec desired,
   desired.endpoint.writer_port = applied.endpoint.writer_port;
   desired.endpoint.reader_port = applied.endpoint.reader_port;
   desired.endpoint.virtual_ip = applied.endpoint.virtual_ip;
+  desired.endpoint.bridge_address = applied.endpoint.bridge_address;
   return desired;
 }
 

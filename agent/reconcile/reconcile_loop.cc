@@ -193,11 +193,12 @@ void ReconcileLoop::on_progress(const std::string& line, Tick now) {
 }
 
 bool ReconcileLoop::abandon_pull_if_blocking(Tick now) {
-  // The settings reconciler pulls images for later, so the current member takes priority. It may
+  // These reconcilers pull images that the current member does not need, so it goes first. It may
   // have died, be isolated and have to stop soon, or have a new view to report. A view that was
   // never reported cannot be restored after an outage.
   const bool prefetching = active_index_ < slots_.size() &&
-                           slots_[active_index_].name == protocol::reconciler::kSettings;
+                           (slots_[active_index_].name == protocol::reconciler::kSettings ||
+                            slots_[active_index_].name == protocol::reconciler::kManagerImage);
   const bool serves = serving_ == Serving::Yes && !context_.spec.galera.stopped;
   // Unless the Galera reconciler is due, the pull would only be restarted and canceled again.
   const Slot* member = find(protocol::reconciler::kGalera);
@@ -575,8 +576,8 @@ protocol::Report ReconcileLoop::make_report(const Slot& slot, Tick now) const {
   // The Docker reconciler's report completes a teardown. Its result for an earlier teardown must
   // not count for one that also removes data or packages.
   const protocol::NodeSpec& spec = context_.spec;
-  const bool removes_more =
-      spec.down && (spec.wipe_data || spec.purge) && slot.name == protocol::reconciler::kEngine;
+  const bool removes_more = spec.down && (spec.wipe_data || spec.purge || spec.rebuild != 0) &&
+                            slot.name == protocol::reconciler::kEngine;
   const bool obsolete = removes_more && slot.state == ReconcilerState::Ready && !slot.was_ready;
   return {.generation = obsolete ? 0 : generation_,
           .reconciler = ReconcilerName(slot.name),

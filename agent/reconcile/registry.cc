@@ -1,5 +1,12 @@
 #include "agent/reconcile/registry.h"
 
+#include <algorithm>
+#include <iterator>
+
+#include "agent/clients/database.h"
+#include "agent/clients/last_view.h"
+#include "agent/reconcile/best_effort_reconciler.h"
+#include "agent/reconcile/swarm_backend.h"
 #include "agent/reconcile/teardown_reconciler.h"
 #include "agent/reconcilers/certificates/reconciler.h"
 #include "agent/reconcilers/consul/reconciler.h"
@@ -7,8 +14,8 @@
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "agent/reconcilers/docker/images/reconciler.h"
 #include "agent/reconcilers/docker/images/settings.h"
-#include "agent/reconcilers/docker/network/reconciler.h"
-#include "agent/reconcilers/docker/swarm/reconciler.h"
+#include "agent/reconcilers/docker/swarm/facts.h"
+#include "agent/reconcilers/erasure/reconciler.h"
 #include "agent/reconcilers/galera/arbitrator/reconciler.h"
 #include "agent/reconcilers/galera/member/reconciler.h"
 #include "agent/reconcilers/galera/member/wipe.h"
@@ -24,6 +31,7 @@
 #include "agent/reconcilers/host/users/reconciler.h"
 #include "agent/reconcilers/proxy/reconciler.h"
 #include "agent/reconcilers/shared/disk_claim.h"
+#include "agent/reconcilers/storage/driver/reconciler.h"
 #include "agent/reconcilers/storage/filesystem/reconciler.h"
 #include "agent/reconcilers/storage/growth/reconciler.h"
 #include "agent/reconcilers/storage/lvm/reconciler.h"
@@ -39,12 +47,8 @@ std::unique_ptr<Reconciler> make_galera_reconciler(const Context& context) {
   return std::make_unique<galera::GaleraReconciler>(context);
 }
 
-template <typename... Each>
-Reconcilers make_reconcilers(const Context& context) {
-  Reconcilers reconcilers;
-  reconcilers.reserve(sizeof...(Each) + 2);
-  (reconcilers.push_back(std::make_unique<Each>(context)), ...);
-  return reconcilers;
+void append_reconcilers(Reconcilers& reconcilers, Reconcilers more) {
+  std::ranges::move(more, std::back_inserter(reconcilers));
 }
 
 /// Only the last reconciler sees images and settings that are waiting for a permit.
@@ -60,6 +64,7 @@ Reconcilers bring_up_reconcilers(const Context& context) {
                                              lvm::LvmReconciler,                    //
                                              filesystem::FilesystemReconciler,      //
                                              mount::MountReconciler,                //
+                                             driver::DriverReconciler,              //
                                              growth::GrowthReconciler,              //
                                              resolv::ResolvReconciler,              //
                                              firewall::FirewallReconciler,          //
@@ -68,11 +73,12 @@ Reconcilers bring_up_reconcilers(const Context& context) {
                                              images::ImagesReconciler,              //
                                              position::PositionReconciler,          //
                                              connectivity::ConnectivityReconciler,  //
-                                             consul::ConsulReconciler,              //
-                                             swarm::SwarmReconciler,                //
-                                             network::NetworkReconciler>(effective);
+                                             consul::ConsulReconciler>(effective);
+  const SwarmBackend& backend = swarm_backend(context.spec);
+  append_reconcilers(reconcilers, backend.networking(effective));
   reconcilers.push_back(make_galera_reconciler(effective));
   reconcilers.push_back(std::make_unique<proxy::ProxyReconciler>(effective));
+  append_reconcilers(reconcilers, backend.services(effective));
   reconcilers.push_back(std::make_unique<packages::SoftwareReconciler>(effective));
   reconcilers.push_back(std::make_unique<images::SettingsReconciler>(context));
   return reconcilers;
@@ -83,15 +89,25 @@ bool was_mounted(const std::string& text) {
   return claim && claim->step(kMountStep) == Progress::Done;
 }
 
+std::unique_ptr<Reconciler> make_erasure_reconciler(const Context& context) {
+  return std::make_unique<erasure::ErasureReconciler>(
+      context, std::vector<std::string>{
+                   std::string(swarm::kMemberPath), std::string(swarm::kQuorumRecoveryPath),
+                   std::string(consul::kQuorumRecoveryPath), consul::kAppliedKeysPath,
+                   std::string(galera::kCrashesPath), std::string(galera::kPendingViewPath),
+                   database::control_file(context.spec, database::kTokenName)});
+}
+
 /// Returns the reconcilers that have something to remove, in reverse order.
 ///
 /// Removing containers needs a running Docker, so its prerequisites come first: the package, which
-/// may have been uninstalled, and the mounts, which may be missing after a reboot. Wiping the data
-/// needs the mounts even if an earlier teardown has removed everything else.
+/// may have been uninstalled, and the mounts, which may be missing after a reboot. A wipe or an
+/// erasure needs the mounts even if an earlier teardown has removed everything else.
 Reconcilers teardown_reconcilers(const Context& context) {
   const TeardownMarker docker_config{engine::Paths{}.drop_in};
   const TeardownMarker volumes{kClaimPath, was_mounted};
   const bool wipes = context.spec.wipe_data;
+  const bool erases = context.spec.rebuild != 0;
   const auto guarded = [&](std::unique_ptr<Reconciler> reconciler, const TeardownMarker& marker,
                            TeardownReconciler::Needs needs) {
     return std::make_unique<TeardownReconciler>(std::move(reconciler), marker, needs,
@@ -101,18 +117,27 @@ Reconcilers teardown_reconcilers(const Context& context) {
   reconcilers.push_back(guarded(std::make_unique<packages::PackagesReconciler>(context),
                                 docker_config, TeardownReconciler::Needs::Nothing));
   reconcilers.push_back(guarded(std::make_unique<mount::MountReconciler>(context),
-                                wipes ? volumes : docker_config,
+                                wipes || erases ? volumes : docker_config,
                                 TeardownReconciler::Needs::Nothing));
-  std::unique_ptr<Reconciler> member =
-      guarded(make_galera_reconciler(context), docker_config, TeardownReconciler::Needs::Docker);
-  if (wipes) member = std::make_unique<galera::WipeReconciler>(std::move(member), context.spec);
-  reconcilers.push_back(std::move(member));
-  for (auto& reconciler :
-       make_reconcilers<proxy::ProxyReconciler, network::NetworkReconciler, swarm::SwarmReconciler,
-                        consul::ConsulReconciler>(context)) {
-    reconcilers.push_back(
-        guarded(std::move(reconciler), docker_config, TeardownReconciler::Needs::Docker));
+  const SwarmBackend& backend = swarm_backend(context.spec);
+  Reconcilers containers = make_reconcilers<consul::ConsulReconciler>(context);
+  append_reconcilers(containers, backend.networking(context));
+  containers.push_back(std::make_unique<proxy::ProxyReconciler>(context));
+  append_reconcilers(containers, backend.services(context));
+  containers.push_back(make_galera_reconciler(context));
+  std::ranges::reverse(containers);
+  for (auto& step : containers) {
+    step = guarded(std::move(step), docker_config, TeardownReconciler::Needs::Docker);
+    if (erases) step = std::make_unique<BestEffortReconciler>(std::move(step), context.docker_hung);
   }
+  if (erases) {
+    containers.push_back(
+        guarded(make_erasure_reconciler(context), volumes, TeardownReconciler::Needs::Nothing));
+  }
+  // The wipe follows the step that guarantees a stopped member.
+  auto& stop = erases ? containers.back() : containers.front();
+  if (wipes) stop = std::make_unique<galera::WipeReconciler>(std::move(stop), context.spec);
+  append_reconcilers(reconcilers, std::move(containers));
   reconcilers.push_back(std::make_unique<firewall::FirewallReconciler>(context));
   reconcilers.push_back(std::make_unique<resolv::ResolvReconciler>(context));
   reconcilers.push_back(std::make_unique<packages::SoftwareReconciler>(context));

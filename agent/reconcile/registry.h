@@ -13,6 +13,15 @@ namespace skep::agent {
 
 using Reconcilers = std::vector<std::unique_ptr<Reconciler>>;
 
+/// Constructs one reconciler of each type, in that order.
+template <typename... Each>
+Reconcilers make_reconcilers(const Context& context) {
+  Reconcilers reconcilers;
+  reconcilers.reserve(sizeof...(Each));
+  (reconcilers.push_back(std::make_unique<Each>(context)), ...);
+  return reconcilers;
+}
+
 /// Builds the reconcilers for a context. Tests and the simulator can give the core their own.
 using Registry = std::function<Reconcilers(const Context&)>;
 

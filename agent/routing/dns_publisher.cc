@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "agent/clients/client_path.h"
 #include "agent/clients/consul.h"
 #include "agent/effects/results.h"
 
@@ -17,10 +18,9 @@ constexpr Duration kConsulRetryDelay{1'000};
 /// Repairs a registration that was changed by hand.
 constexpr Duration kResendInterval{30'000};
 
-std::string registration(const std::string& id, const protocol::Peer& member,
-                         std::string_view fields) {
-  return R"({"ID":")" + id + R"(","Name":"mariadb","Address":")" + member.private_address +
-         R"(","Port":)" + std::to_string(member.client_port) + "," + std::string(fields) + "}";
+std::string service_body(const std::string& id, const ClientPath& member, std::string_view fields) {
+  return R"({"ID":")" + id + R"(","Name":"mariadb","Address":")" + member.address + R"(","Port":)" +
+         std::to_string(member.port) + "," + std::string(fields) + "}";
 }
 
 }  // namespace
@@ -52,15 +52,18 @@ std::optional<CallConsul> DnsPublisher::choose_call(const protocol::NodeSpec& sp
   // A node that reaches no member would not learn of a new writer.
   const Member* writer = active_writer(snapshot);
   const bool known = writer != nullptr && (snapshot.sees_primary || !writer->unreachable_only_here);
-  std::string body = known ? registration(kWriterId, writer->peer, kWriterFields) : "";
+  std::string body =
+      known ? service_body(kWriterId, client_path(spec, writer->peer), kWriterFields) : "";
   if (writer_ != body) {
     writer_ = body;
+    sent_writer_ = known ? writer->peer.node : NodeId{};
     renew_at_ = now;  // Registering again keeps the state of an expired check.
     return send(kWriterId, body);
   }
   if (const auto role = dns_role(snapshot, spec.node)) {
     const char* tags = role == DnsRole::Reader ? R"("Tags":["reader"])" : R"("Tags":[])";
-    body = role == DnsRole::Absent ? "" : registration(kMemberId, spec.self(), tags);
+    const ClientPath own = client_path(spec, spec.self());
+    body = role == DnsRole::Absent ? "" : service_body(kMemberId, own, tags);
     if (member_ != body || (!body.empty() && now >= resend_at_)) {
       member_ = body;
       resend_at_ = now + kResendInterval;
@@ -79,10 +82,12 @@ void DnsPublisher::on_result(const EffectResult& result, Tick now) {
   const auto body = http_body(result);
   if (removing_ ? result && !consul::is_denied(result) : body && body->has_value()) {
     if (member_) member_listed_ = !member_->empty();
+    listed_writer_ = sent_writer_;
     return;
   }
   member_.reset();
   writer_.reset();
+  listed_writer_ = {};
   retry_at_ = now + kConsulRetryDelay;
 }
 

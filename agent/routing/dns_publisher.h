@@ -23,6 +23,8 @@ class DnsPublisher {
 
   /// Returns whether the node's own member was last registered successfully.
   bool member_listed() const { return member_listed_; }
+  /// Returns the writer that Consul has accepted. Empty if there is none, or if a call has failed.
+  const NodeId& listed_writer() const { return listed_writer_; }
 
  private:
   std::optional<CallConsul> choose_call(const protocol::NodeSpec& spec, const Snapshot& snapshot,
@@ -31,6 +33,8 @@ class DnsPublisher {
   /// The registrations last sent: JSON, "" for a removal, or nullopt if Consul's state is unknown.
   std::optional<std::string> member_;
   std::optional<std::string> writer_;
+  NodeId sent_writer_;
+  NodeId listed_writer_;
   Secret token_;
   bool member_listed_ = false;
   bool in_flight_ = false;

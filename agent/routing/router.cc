@@ -39,7 +39,8 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
 
   std::vector<Request> requests;
   const auto snapshot = observer_.snapshot(*spec_, now);
-  if (auto call = proxy_.next(*spec_, snapshot, now))
+  const bool has_proxy = spec_->is_published();
+  if (auto call = has_proxy ? proxy_.next(*spec_, snapshot, now) : std::nullopt)
     requests.push_back({{RequestKind::Proxy}, *std::move(call)});
   if (snapshot) {
     tables_.advance(*spec_, *snapshot, local.synced, now, requests);
@@ -51,7 +52,8 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
 
   update_status(snapshot);
   due_ = observer_.due();
-  if (const auto proxy = proxy_.due(); proxy && (!due_ || *proxy < *due_)) due_ = proxy;
+  const auto proxy = has_proxy ? proxy_.due() : std::nullopt;
+  if (proxy && (!due_ || *proxy < *due_)) due_ = proxy;
   return requests;
 }
 
@@ -78,7 +80,12 @@ void Router::on_result(const RequestId& id, const EffectResult& result, Tick now
 
 void Router::update_status(const std::optional<Snapshot>& snapshot) {
   status_ = {.in_dns = dns_.member_listed(), .store_error = tables_.error()};
-  proxy_.report(status_);
+  if (spec_->is_published()) {
+    proxy_.report(status_);
+  } else {
+    status_.dns_only = true;
+    status_.dns_writer = dns_.listed_writer();
+  }
   if (!snapshot) return;
   status_.version = snapshot->record.version;
   status_.switchover = snapshot->record.switchover;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/clients/client_path.h"
 #include "agent/clients/database.h"
 #include "common/sql.h"
 #include "common/strings.h"
@@ -28,10 +29,11 @@ std::string login_options(const protocol::MonitorLogin& login) {
 }  // namespace
 
 RunRemoteSql monitor_session(const protocol::NodeSpec& spec, const protocol::Peer& member) {
+  const ClientPath path = client_path(spec, member);
   // The lock timeouts keep abandoned sessions from piling up while commits are blocked.
-  return {.address = member.private_address,
-          .port = member.client_port,
-          .source_address = spec.self().private_address,  // The same as the proxy's.
+  return {.address = path.address,
+          .port = path.port,
+          .source_address = path.source_address,  // The same as the proxy's.
           .user = std::string(kMonitorUser),
           .password = spec.endpoint.monitor.password,
           .authorities = spec.endpoint.monitor.authorities,
@@ -39,7 +41,8 @@ RunRemoteSql monitor_session(const protocol::NodeSpec& spec, const protocol::Pee
           .statements = {"SET SESSION autocommit = 1, wsrep_sync_wait = 0, sql_mode = '',"
                          " sql_select_limit = 1000, max_statement_time = 0,"
                          " tx_isolation = 'READ-COMMITTED',"
-                         " lock_wait_timeout = 1, innodb_lock_wait_timeout = 1"}};
+                         " lock_wait_timeout = 1, innodb_lock_wait_timeout = 1"},
+          .from_container = path.from_container};
 }
 
 std::string select_tables(const protocol::NodeSpec& spec) {

@@ -14,10 +14,9 @@ struct Entry {
   std::string& value;
 };
 
-std::array<Entry, 5> entries(Config& config) {
+std::array<Entry, 4> entries(Config& config) {
   return {Entry{"node", config.node.value}, Entry{"cluster", config.cluster.value},
-          Entry{"endpoint", config.endpoint}, Entry{"coordinator_key", config.coordinator_key},
-          Entry{"private_address", config.private_address}};
+          Entry{"endpoint", config.endpoint}, Entry{"coordinator_key", config.coordinator_key}};
 }
 
 // Stores one `key=value` line in `config`. Returns an error message, or "" on success.

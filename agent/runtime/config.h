@@ -18,7 +18,6 @@ struct Config {
   ClusterId cluster;
   std::string endpoint;         // "tcp://10.77.0.1:7411", or "ipc:///run/skep/relay.sock"
   std::string coordinator_key;  // The coordinator's public CURVE key: 40 characters of Z85.
-  std::string private_address;
   bool operator==(const Config&) const = default;
 };
 

@@ -68,10 +68,9 @@ Result<Config> parse_enroll_flags(std::span<const std::string_view> arguments) {
     std::string_view name;
     std::string& value;
   };
-  const std::array<Flag, 5> flags{
+  const std::array<Flag, 4> flags{
       Flag{"--node", config.node.value}, Flag{"--cluster", config.cluster.value},
-      Flag{"--endpoint", config.endpoint}, Flag{"--coordinator-key", config.coordinator_key},
-      Flag{"--private-address", config.private_address}};
+      Flag{"--endpoint", config.endpoint}, Flag{"--coordinator-key", config.coordinator_key}};
   std::string errors;
   const auto add_error = [&errors](std::string_view flag, const char* what) {
     errors += (errors.empty() ? "" : "; ") + std::string(flag) + ": " + what;

@@ -12,8 +12,8 @@
 
 namespace skep::agent {
 
-/// Parses `--node sw1 --cluster ID --endpoint E --coordinator-key K --private-address A`. Fails
-/// with Code::Invalid and a message that lists every error.
+/// Parses `--node sw1 --cluster ID --endpoint E --coordinator-key K`. Fails with Code::Invalid and
+/// a message that lists every error.
 Result<Config> parse_enroll_flags(std::span<const std::string_view> arguments);
 
 /// Enrolls the host. `unit` is the text of the systemd unit. An existing key is reused, unless the

@@ -2,6 +2,8 @@
 
 #include "agent/clients/consul.h"
 #include "agent/clients/haproxy.h"
+#include "agent/clients/tls_files.h"
+#include "agent/runtime/executor/container_network.h"
 #include "agent/runtime/executor/dial.h"
 #include "agent/runtime/executor/disks.h"
 #include "agent/runtime/executor/docker.h"
@@ -16,6 +18,7 @@
 #include "agent/runtime/executor/sql.h"
 #include "agent/runtime/executor/tools.h"
 #include "agent/runtime/executor/units.h"
+#include "protocol/manager.h"
 
 namespace skep::agent {
 namespace {
@@ -77,6 +80,15 @@ class HostExecutor : public Executor {
   EffectResult perform(const CallProxy& call) {
     return to_effect_result(executor::call_proxy(haproxy::kAdminSocket, call));
   }
+  EffectResult perform(const InspectManager& probe) {
+    const executor::HttpCall call{
+        .method = "GET",
+        .url = "https://" + probe.address + ":" + std::to_string(protocol::kManagerPort) + "/info",
+        .timeout = probe.timeout,
+        .identity = tls::directory(protocol::TrustDomain::Engine)};
+    // A client that is reused would keep the old CA after a rotation.
+    return to_effect_result(executor::Http(cancel_).call(call));
+  }
   EffectResult perform(const ChangeUnit& change) {
     return to_effect_result(executor::change_unit(change, cancel_));
   }
@@ -89,10 +101,14 @@ class HostExecutor : public Executor {
   EffectResult perform(const ChangeFirewalld& change) {
     return to_effect_result(executor::change_firewalld(change));
   }
-  EffectResult perform(const Dial& dial) { return to_effect_result(executor::dial(dial)); }
+  EffectResult perform(const Dial& dial) {
+    return network_.run(dial.from_container,
+                        [&] { return to_effect_result(executor::dial(dial)); });
+  }
   EffectResult perform(const RunSql& sql) { return to_effect_result(sql_.run(sql)); }
   EffectResult perform(const RunRemoteSql& sql) {
-    return to_effect_result(executor::run_remote_sql(sql, cancel_));
+    return network_.run(sql.from_container,
+                        [&] { return to_effect_result(executor::run_remote_sql(sql, cancel_)); });
   }
   EffectResult perform(const GenerateKey& key) {
     return to_effect_result(executor::generate_key(key));
@@ -112,6 +128,7 @@ class HostExecutor : public Executor {
   SystemClock clock_;
   executor::Http http_{cancel_};
   executor::Docker docker_{http_};
+  executor::ContainerNetwork network_{docker_};
   executor::Sql sql_;
 };
 

@@ -23,6 +23,7 @@ constexpr std::array kAgentPaths{"/opt/skep/build-id",
                                  "/etc/skep/firewall",
                                  "/etc/skep/galera",
                                  "/etc/skep/keys",
+                                 "/etc/skep/swarm-manager",
                                  "/etc/skep/tls",
                                  "/etc/systemd/system/skep-agent.service",
                                  "/run/skep"};

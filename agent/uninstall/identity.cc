@@ -1,4 +1,4 @@
-// Restores the host name and /etc/hosts.
+// Restores the host name and /etc/hosts, and removes the login banner.
 
 #include <algorithm>
 
@@ -12,6 +12,7 @@ namespace {
 
 constexpr const char* kHosts = "/etc/hosts";
 constexpr const char* kResolvers = "/etc/resolv.conf";
+constexpr const char* kBannerDirectory = "/etc/motd.d";
 constexpr const char* kStoredName = "/etc/hostname";
 constexpr const char* kRunningName = "/proc/sys/kernel/hostname";
 
@@ -39,7 +40,9 @@ std::string restored_hosts(const std::string& current, const std::string& origin
 }  // namespace
 
 void observe_identity(Host& host, Baseline& baseline) {
-  if (host.exists(kResolvers)) baseline.paths.emplace_back(kResolvers);
+  for (const char* path : {kResolvers, kBannerDirectory}) {
+    if (host.exists(path)) baseline.paths.emplace_back(path);
+  }
   for (const char* path : {kHosts, kStoredName, kRunningName}) {
     if (const auto text = host.read(path)) baseline.files[path] = *text;
   }
@@ -64,6 +67,8 @@ void restore_identity(Host& host, const Baseline& baseline, const protocol::Node
   }
   const std::string hosts = host.read(kHosts).value_or("");
   if (contains(hosts, kBlockBegin)) restore(kHosts, restored_hosts(hosts, original(kHosts), spec));
+  host.remove(identity::kBannerPath);
+  if (!contains(baseline.paths, kBannerDirectory)) host.remove_if_empty(kBannerDirectory);
   // If the host had no resolv.conf, the teardown or NetworkManager leaves one without servers.
   if (!contains(baseline.paths, kResolvers) &&
       !contains(host.read(kResolvers).value_or(""), "nameserver")) {

@@ -63,7 +63,7 @@ bool has_docker_group(Host& host) {
 Strings storage_tools_in_use(Host& host) {
   Strings names;
   if (!is_blank(host.try_run({"vgs", "--noheadings", "-o", "vg_name"}).value_or("")))
-    names.emplace_back("lvm2");
+    names.insert(names.end(), {"lvm2", "thin-provisioning-tools"});
   const Strings fstab = split_fields(host.read("/etc/fstab").value_or(""));
   if (contains(fstab, "btrfs")) names.emplace_back("btrfs-progs");
   if (contains(fstab, "xfs")) names.emplace_back("xfsprogs");

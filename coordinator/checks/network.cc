@@ -77,7 +77,7 @@ Explanation explain_blocked(PortState state, const ProbeGroup& group, const std:
 CheckResults check_ports(const InspectedHost& to, const Senders& senders, IpProtocol kind) {
   const Check check = kind == IpProtocol::Tcp ? Check::Tcp : Check::Udp;
   const protocol::Peer& self = to.target.spec.self();
-  const std::vector<std::uint16_t> ports = probed_ports(kind, self);
+  const std::vector<std::uint16_t> ports = probed_ports(kind, self, to.target.spec.swarm.kind);
   std::map<PortState, ProbeGroup> groups;
   for (const InspectedHost* from : senders) {
     const std::string path =

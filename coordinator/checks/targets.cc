@@ -39,7 +39,9 @@ std::vector<CheckTarget> make_targets(const PolicyInput& input,
                                       const ProviderEnvironment& environment,
                                       const std::vector<Machine>& machines) {
   protocol::NodeSpec common = build_common_spec(input, {.provider = environment});
-  protocol::set_server_settings(common.galera, desired_settings(input));
+  const protocol::ServerSettings server = desired_settings(input);
+  std::ranges::replace(common.engine.images, common.galera.image, server.image);
+  protocol::set_server_settings(common.galera, server);
   common.image_sources = {};  // A host gets no registry logins before it joins.
   // The ledger does not have the address of a machine that `skep up` has never seen.
   for (const Machine& machine : machines) {
@@ -48,7 +50,8 @@ std::vector<CheckTarget> make_targets(const PolicyInput& input,
     common.peers.push_back({.node = machine.node,
                             .private_address = machine.private_address,
                             .arbitrator = role == NodeRole::Arbitrator,
-                            .client_port = common.galera.client_port});
+                            .client_port = common.galera.client_port,
+                            .published = common.galera.publish});
   }
   std::vector<CheckTarget> targets;
   for (const Machine& machine : machines) {

@@ -15,6 +15,7 @@
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/options/rules.h"
 #include "coordinator/policy/security_settings.h"
+#include "coordinator/policy/swarm/swarm.h"
 #include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {
@@ -114,10 +115,14 @@ Config operating_config(const ClusterContext& context) {
   return config;
 }
 
-Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger) {
+Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger,
+                                 bool rebuilds) {
   // open_ledger() checks this too, but the service opened its ledger before the file was edited.
   if (auto same = check_cluster_name(ledger, context.config.cluster); !same) return same;
   if (auto kept = check_fixed_options(context, ledger); !kept) return kept;
+  if (!rebuilds && !ledger.has(fact::kErasure)) {
+    if (auto same = check_swarm_kind_unchanged(context.config, ledger.facts()); !same) return same;
+  }
   const Config before = applied_config(context);
   const Config& after = context.config;
   if (ledger.get(fact::kDown) == DownState::Done) return {};

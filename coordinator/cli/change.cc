@@ -9,6 +9,7 @@
 #include "coordinator/cli/certificate_inputs.h"
 #include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/image_inputs.h"
+#include "coordinator/cli/manager_archive.h"
 #include "coordinator/cli/progress.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/summary.h"
@@ -51,13 +52,13 @@ bool replaces_machines(const Request& request) {
 }
 
 bool applies_config(const Request& request, const View& view) {
-  return view.recovering || (request.kind == RunKind::Up && !view.error);
+  return view.recovering || (request.kind == RunKind::Up && !view.error && !view.rebuild.pending);
 }
 
 Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
                              const Request& request, const RunHooks& hooks) {
   Result<void> prepared;
-  if (request.brings_up()) prepared = check_config_change(context, ledger);
+  if (request.brings_up()) prepared = check_config_change(context, ledger, request.rebuild);
   if (replaces_machines(request)) prepared = save_machine_settings(context);
   if (prepared) prepared = check_needed_archives(context, ledger, request);
   if (!prepared) return std::move(prepared).error();
@@ -166,6 +167,7 @@ std::variant<ChangeResult, int> run_change(const Invocation& invocation,
   const std::vector<std::string> fix{request.kind == RunKind::Operate ? "skep operation show"
                                                                       : retry_command(invocation)};
   if (request.kind == RunKind::Up) {
+    copy_manager_archive(context);
     if (auto copied = copy_account_inputs(context); !copied)
       return fail(invocation, cluster, copied.error());
     if (auto copied = copy_certificate_inputs(context); !copied)

@@ -126,6 +126,7 @@ void resolve_paths(Config& config, const fs::path& directory) {
     const std::string path = copied_key_path((directory / ".skep").string(), node.name);
     node.key = fs::exists(path, ec) ? path : resolve_path(node.key, directory);
   }
+  config.classic.manager_archive = resolve_path(config.classic.manager_archive, directory);
   ClientTlsConfig& tls = config.client_tls;
   for (std::string* path : {&tls.certificate_file, &tls.key_file, &tls.ca_file})
     *path = resolve_path(*path, directory);

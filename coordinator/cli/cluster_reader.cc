@@ -1,5 +1,6 @@
 #include "coordinator/cli/cluster_reader.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -22,6 +23,8 @@
 namespace skep::coordinator {
 namespace {
 
+/// How long after a coordinator has started a running machine's agent may still be connecting.
+constexpr Duration kSlowAgentTimeout{10'000};
 /// Long enough for a waiting command to take the lock that this reader has released.
 constexpr Duration kLockRetryInterval{10 * kLockPollInterval};
 /// About 20 s in total. A coordinator does not respond while it is starting or stopping.
@@ -118,6 +121,22 @@ Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_vi
     }
   }
   return {};
+}
+
+Result<View> read_complete_view(const ClusterContext& context) {
+  const auto is_incomplete = [](const View& view) {
+    const auto is_awaited = [](const NodeView& node) { return !node.health && !node.isolated; };
+    return !view.state_uuid.empty() && view.elapsed < kSlowAgentTimeout &&
+           std::ranges::any_of(view.nodes, is_awaited);
+  };
+  auto latest = read_view(context);
+  if (!latest || !is_incomplete(*latest)) return latest;
+  const Tick deadline = SystemClock().now().tick + kSlowAgentTimeout;
+  const auto watched = watch_view(context, [&](const View& view) {
+    *latest = view;
+    return is_incomplete(view) && SystemClock().now().tick < deadline;
+  });
+  return watched ? latest : watched.error();
 }
 
 Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, const NodeId& node,

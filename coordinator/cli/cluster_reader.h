@@ -21,6 +21,10 @@ Result<View> request_view(const ClusterContext& context);
 /// process holds the coordinator lock but does not respond.
 Result<View> read_view(const ClusterContext& context);
 
+/// Like read_view(), but waits longer for agents, which can be slow to connect through SSH. A node
+/// that has not reported yet would be taken for dead.
+Result<View> read_complete_view(const ClusterContext& context);
+
 /// Receives each status snapshot. Returns false to stop watching.
 using ViewCallback = std::function<bool(const View&)>;
 

@@ -7,12 +7,14 @@
 #include "common/machine_name.h"
 #include "coordinator/checks/evaluate.h"
 #include "coordinator/checks/targets.h"
+#include "coordinator/cli/image_inputs.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/render/check.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/model/roster.h"
+#include "coordinator/policy/rebuild.h"
 #include "coordinator/providers/machine_control.h"
 #include "coordinator/providers/ssh_keys.h"
 #include "coordinator/ssh/inspector.h"
@@ -26,7 +28,7 @@ using protocol::Check;
 using protocol::CheckResult;
 using protocol::CheckResults;
 
-enum class CheckScope : std::uint8_t { AllHosts, NewHosts };
+enum class CheckScope : std::uint8_t { AllHosts, NewHosts, AfterRebuild };
 
 /// Leaves no new host key pinned, so that a host that fails can be reinstalled or exchanged.
 Result<CheckResults> inspect_without_pinning(const ClusterContext& context,
@@ -50,10 +52,14 @@ Result<CheckResults> inspect_without_pinning(const ClusterContext& context,
 Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope) {
   const auto ledger = open_ledger_or_empty(context);
   if (!ledger) return ledger.error();
-  const ClusterState state = read_cluster_state(**ledger);
+  ClusterState state = read_cluster_state(**ledger);
+  if (scope == CheckScope::AfterRebuild)
+    state.facts.apply(facts_after_erasure(context.config, state.facts));
+  // Before a rebuild, the hosts must suit the kind of swarm that they are going to get.
+  state.facts.apply({{fact::kSwarmKind, context.config.swarm}});
   const Config roster = resolve_roster(context.config, state.facts);
   const auto in_scope = [&](const NodeConfig& node) {
-    return scope == CheckScope::AllHosts || checks::is_new_host(state, node);
+    return scope != CheckScope::NewHosts || checks::is_new_host(state, node);
   };
   if (std::ranges::none_of(roster.nodes, in_scope)) return CheckResults{};
   const auto provider = make_provider(context);
@@ -84,6 +90,14 @@ Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope
                                       environment, running);
   for (CheckTarget& target : targets)
     target.network_only = !in_scope(*find_in_roster(roster.nodes, target.machine.node));
+  if (scope == CheckScope::AfterRebuild) {
+    const auto sources = load_image_sources(context);
+    if (!sources) return sources.error();
+    for (CheckTarget& target : targets) {
+      target.spec.rebuild = 1;
+      target.spec.image_sources = *sources;
+    }
+  }
   auto results = inspect_without_pinning(context, targets);
   if (results) results->insert(results->end(), stopped.begin(), stopped.end());
   return results;
@@ -114,6 +128,13 @@ std::optional<int> check_new_hosts(const Invocation& invocation, const ClusterCo
   const auto status = stop_if_failed(invocation, cluster, *results);
   if (!status && !results->empty()) print_stderr("The new hosts have passed their checks.\n");
   return status;
+}
+
+std::optional<int> check_before_rebuild(const Invocation& invocation,
+                                        const ClusterContext& context) {
+  const auto results = check_hosts(context, CheckScope::AfterRebuild);
+  if (!results) return fail(invocation, context.config.cluster, results.error());
+  return stop_if_failed(invocation, context.config.cluster, *results);
 }
 
 std::optional<int> check_before_buying(const Invocation& invocation, const ClusterContext& context,

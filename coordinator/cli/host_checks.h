@@ -19,6 +19,10 @@ Result<protocol::CheckResults> check_all_hosts(const ClusterContext& context);
 /// all have joined. Prints any problems, and returns the exit status if `skep up` must stop.
 std::optional<int> check_new_hosts(const Invocation& invocation, const ClusterContext& context);
 
+/// Like check_new_hosts(), for all hosts as they will be once Docker and Consul have been erased.
+std::optional<int> check_before_rebuild(const Invocation& invocation,
+                                        const ClusterContext& context);
+
 /// Like check_new_hosts(), for the sizes of `machines` that are about to be bought.
 std::optional<int> check_before_buying(const Invocation& invocation, const ClusterContext& context,
                                        std::span<const NodeConfig> machines);

@@ -9,6 +9,7 @@
 #include "coordinator/cli/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/change.h"
+#include "coordinator/cli/manager_archive.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
@@ -49,6 +50,7 @@ Result<void> check_images(const ClusterContext& context) {
     const auto password = read_password(registry_password_key(host), account.password);
     if (!password) return password.error();
   }
+  if (auto usable = check_manager_archive(context.config); !usable) return usable;
   const auto ledger = open_ledger_or_empty(context);
   return install::verify_archives(
       installed::images_directory(),
@@ -111,6 +113,7 @@ Result<protocol::ImageSources> load_image_sources(const ClusterContext& context)
     if (!password->empty())
       sources.logins.push_back({host, registry_auth(host, account.user, *password)});
   }
+  add_manager_archive(context, sources);
   return sources;
 }
 

@@ -199,13 +199,14 @@ bool Service::is_disrupting() const {
   return !request.maintains() && !operating;
 }
 
-/// While is_disrupting(), only a cluster outage raises an alert, and during `down` nothing does.
-/// The outage matters because the request may run unattended.
+/// While is_disrupting(), only a cluster outage raises an alert, and during `down` or `rebuild`
+/// nothing does. The outage matters because the request may run unattended.
 void Service::send_alerts() {
   save_delivered_alerts();
   const bool disrupting = is_disrupting();
   if (disrupting && (!was_serving_ || tracker_.current()->params.request.kind == RunKind::Down))
     return;
+  if (disrupting && view_ && view_->rebuild.unfinished) return;
   const Now now = SystemClock().now();
   // Evaluate this before clearing the error: `view_` is still from before the failure.
   const bool has_view = watch_error_.empty() && view_ && is_view_settled(*view_);

@@ -10,7 +10,6 @@
 #include <cerrno>
 #include <climits>
 #include <csignal>
-#include <cstdlib>
 #include <cstring>
 #include <utility>
 
@@ -61,8 +60,7 @@ Result<std::unique_ptr<SqlSession>> SqlSession::open(const ClusterContext& conte
 }
 
 Result<std::unique_ptr<SqlSession>> SqlSession::start(const std::vector<std::string>& argv) {
-  const char* path = std::getenv("PATH");
-  const auto program = find_program(argv.front(), path == nullptr ? "/usr/bin:/bin" : path);
+  const auto program = find_program(argv.front());
   if (!program) return program.error();
   auto errors = make_pipe();
   if (!errors) return std::move(errors).error();

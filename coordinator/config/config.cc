@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/strings.h"
 #include "coordinator/config/host_name.h"
 #include "coordinator/config/provider_schema.h"
 #include "coordinator/config/readers.h"
@@ -19,6 +20,8 @@ using config::Tree;
 
 /// The name has to fit into disk labels and volume group metadata.
 constexpr std::size_t kMaxClusterNameLength = 32;
+/// The banner is part of every spec.
+constexpr Bytes kMaxMotdSize = kib(4);
 
 void read_cluster(Diagnostics& errors, Section& top, Config& config) {
   const Tree* cluster = top.find("cluster");
@@ -35,6 +38,20 @@ void read_cluster(Diagnostics& errors, Section& top, Config& config) {
              "\"" + config.cluster +
                  "\" is not a valid name (up to 32 lower-case letters, digits and hyphens)" +
                  (suggestion.empty() ? "" : "; try " + suggestion));
+}
+
+void read_motd(Section& top, Config& config) {
+  const Tree* value = top.find("motd");
+  if (value == nullptr) return;
+  const auto is_control = [](unsigned char c) { return c != '\n' && (c < 0x20 || c == 0x7f); };
+  if (value->kind != Tree::Kind::Scalar || value->text.size() > kMaxMotdSize.count ||
+      std::ranges::any_of(value->text, is_control)) {
+    top.add_error(*value, "motd",
+                  "expected up to " + format_bytes(kMaxMotdSize) +
+                      " of text without tabs or other control characters");
+    return;
+  }
+  config.motd = split_lines(value->text);
 }
 
 void fill_defaults(Config& config) {
@@ -85,11 +102,14 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   Subnets subnets;
   Section top(errors, yaml.tree, "");
   read_cluster(errors, top, config);
+  top.read_choice("swarm", {"native", "classic"},
+                  [&](std::size_t n) { config.swarm = static_cast<protocol::SwarmKind>(n); });
   const ProviderSchema& provider = read_provider(top, providers, config, subnets);
   top.read_choice("recover", {"auto", "ask"},
                   [&](std::size_t n) { config.recover = static_cast<RecoveryMode>(n); });
   top.read_choice("drift", {"repair", "report"},
                   [&](std::size_t n) { config.report_drift = n == 1; });
+  read_motd(top, config);
   const Tree* nodes = top.find("nodes");
   config::read_nodes(errors, nodes, provider, config);
   config::read_host_keys(top, config);
@@ -99,12 +119,13 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   config::read_packages(top.section("packages"), config);
   config::read_http_proxy(top.section("http_proxy"), config);
   config::read_resolv(top.section("resolv"), config);
-  config::read_engine(top.section("engine"), config);
+  config::read_engine(top.section("engine"), provider, config);
   config::read_consul(top.section("consul"), config);
   config::read_galera(top.section("galera"), warnings, files, config);
   config::read_client(top.section("client"), warnings, config);
   config::read_accounts(top, config);
   config::read_registries(top, config);
+  config::read_classic(top.section("classic"), config);
   config::read_watch(top.section("watch"), config);
   top.report_unknown_keys();
   config::check_nodes(errors, warnings, nodes, config);

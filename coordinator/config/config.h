@@ -12,6 +12,7 @@
 #include "common/ids.h"
 #include "common/units.h"
 #include "coordinator/config/accounts.h"
+#include "coordinator/config/classic.h"
 #include "coordinator/config/client_tls.h"
 #include "coordinator/config/host_keys.h"
 #include "coordinator/config/provider_capabilities.h"
@@ -90,6 +91,8 @@ struct Config {
   protocol::DiskSpec disk;
   protocol::ResolvSpec resolv;
   protocol::EngineSpec engine;
+  /// The kind that skep.yaml asks for. model/swarm_kind.h has the one that is in force.
+  protocol::SwarmKind swarm = protocol::SwarmKind::Native;
   protocol::ConsulSpec consul;
   /// `image` and `series` are empty unless they are set; see policy/server_settings.h.
   protocol::GaleraSpec galera;
@@ -109,6 +112,9 @@ struct Config {
   /// All available archives, and the logins of `registries`. Set when a run starts.
   protocol::ImageSources image_sources{};
   HostKeys host_keys{};
+  ClassicConfig classic{};
+  std::size_t max_servers = 5;      // consul.servers; see model/servers.h.
+  std::vector<std::string> motd{};  // One item for each line.
 };
 
 /// An error or warning about skep.yaml, printed as "FILE:LINE:COLUMN: KEY: MESSAGE".

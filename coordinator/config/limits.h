@@ -13,9 +13,9 @@ namespace skep::coordinator {
 /// The host part of the first MariaDB container's address in Docker's overlay network, as in
 /// 10.78.0.11. Lower addresses are left to Docker.
 inline constexpr std::uint32_t kFirstOverlayHost = 11;
-/// Added to the address of a node's MariaDB container to get that of its probe container, which
-/// tests the overlay network.
-inline constexpr std::uint32_t kOverlayProbeOffset = 100;
+/// Docker assigns addresses to applications from the last quarter of the overlay subnet. In a /24,
+/// that begins just above the probe containers, whose addresses are MariaDB's plus 100.
+inline constexpr int kLongestOverlayPrefix = 24;
 /// The exclusive upper bound on node numbers, which determine both addresses of a node. Docker
 /// assigns the addresses above the probes' range itself.
 inline constexpr std::uint32_t kNodeNumberLimit = 80;

@@ -15,6 +15,7 @@ constexpr Duration kMaxDrainTimeout = std::chrono::minutes(10);
 constexpr std::size_t kMaxAllowedClients = 64;
 /// The certificate is sent with every connection.
 constexpr std::size_t kMaxCertificateNames = 64;
+constexpr const char* kDefaultBridgeAddress = "172.17.0.1";
 
 void read_drain_timeout(Section& section, Duration& timeout) {
   const Tree* value = section.find("drain_timeout");
@@ -51,6 +52,17 @@ void read_virtual_ip(Section& section, Diagnostics& warnings, Config& config) {
     warnings.add(value->location, section.full_key("virtual_ip"),
                  text + " is outside network.private, so clients need a route to it");
   }
+}
+
+/// Requires that the section `engine` has been read.
+void read_docker_bridge(Section& section, Config& config) {
+  bool enabled = false;
+  section.read_bool("docker_bridge", enabled);
+  if (!enabled) return;
+  const auto bip = config.engine.settings.find("bip");  // A JSON string.
+  const std::string bridge =
+      bip == config.engine.settings.end() ? kDefaultBridgeAddress : trim(bip->second, "\"");
+  config.client.bridge_address = bridge.substr(0, bridge.find('/'));
 }
 
 void read_allowed_clients(Section& section, Diagnostics& warnings, Config& config) {
@@ -139,6 +151,23 @@ void check_distinct_ports(Section& section, const Config& config) {
   if (writer == reader) conflict("writer_port", writer, "client.reader_port");
 }
 
+void read_publish(Section& section, Diagnostics& warnings, Config& config) {
+  section.read_bool("publish", config.galera.publish);
+  if (config.galera.publish) return;
+  const Tree& value = *section.find("publish");
+  const auto conflict = [&](const std::string& key) {
+    section.add_error(value, "publish",
+                      "false leaves no proxy to listen on client." + key + "; remove one of them");
+  };
+  if (!config.client.virtual_ip.empty()) conflict("virtual_ip");
+  if (!config.client.bridge_address.empty()) conflict("docker_bridge");
+  const std::string name = protocol::kWriterName;
+  if (!config.client_tls.certificate_file.empty() && !contains(config.client_tls.names, name)) {
+    warnings.add(value.location, section.full_key("publish"),
+                 "clients must connect to " + name + ", which client.tls.names does not list");
+  }
+}
+
 }  // namespace
 
 void read_client(Section section, Diagnostics& warnings, Config& config) {
@@ -150,7 +179,9 @@ void read_client(Section section, Diagnostics& warnings, Config& config) {
   read_virtual_ip(section, warnings, config);
   read_allowed_clients(section, warnings, config);
   read_client_tls(section, config);
+  read_docker_bridge(section, config);
   check_secure_transport(section, config);
+  read_publish(section, warnings, config);
   section.report_unknown_keys();
 }
 

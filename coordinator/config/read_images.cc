@@ -1,4 +1,4 @@
-// Reads `registries`, and checks the choice of images.
+// Reads `registries` and `classic`, and checks the choice of images.
 
 #include <algorithm>
 
@@ -39,6 +39,16 @@ void read_registries(Section& top, Config& config) {
       config.registries[entry.key] = {user, *password};
     }
   }
+}
+
+void read_classic(Section section, Config& config) {
+  std::string& image = config.classic.manager_image;
+  // Machines on this computer have no route to a registry.
+  image = config.capabilities.on_this_computer ? kNoManagerImage : "swarm:1.2.9";
+  read_image(section, image, "manager_image");
+  if (image.find_first_of("/.~") == 0 || image.ends_with(".tar") || contains(image, ".tar."))
+    config.classic.manager_archive = image;
+  section.report_unknown_keys();
 }
 
 void check_images(Diagnostics& errors, Diagnostics& warnings, const Tree& nodes,

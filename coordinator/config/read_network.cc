@@ -104,11 +104,9 @@ void check_subnets(Diagnostics& errors, const Config& config, const Subnets& sub
     check_overlap(errors, ConfiguredSubnet{.key = conflict->name, .subnet = conflict->subnet},
                   subnets.overlay);
   }
-  const std::uint64_t needed = kFirstOverlayHost + kOverlayProbeOffset + config.nodes.size() + 1;
-  if (subnets.overlay && subnets.overlay->subnet.size() < needed) {
+  if (subnets.overlay && subnets.overlay->subnet.prefix > kLongestOverlayPrefix) {
     errors.add(subnets.overlay->location, subnets.overlay->key,
-               to_string(subnets.overlay->subnet) + " is too small for " +
-                   std::to_string(config.nodes.size()) + " nodes; use a /24");
+               to_string(subnets.overlay->subnet) + " is too small; use a /24 or larger");
   }
 }
 

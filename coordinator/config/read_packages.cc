@@ -38,7 +38,7 @@ bool is_system_name(const std::string& text) {
 }
 
 void add_engine_version(Section& engine, const std::string& system, const Tree& value,
-                        protocol::PackagesSpec& packages) {
+                        Config& config) {
   std::string version;
   if (!engine.read_scalar(value, engine.full_key("version"), version)) return;
   const auto numbers = split(version + ".", '.');
@@ -47,7 +47,12 @@ void add_engine_version(Section& engine, const std::string& system, const Tree& 
                      "\"" + version + "\" is not a Docker version such as 27.5.1, 27.5 or 27");
     return;
   }
-  packages.engine_versions.push_back({system, version});
+  if (config.swarm == protocol::SwarmKind::Classic && protocol::is_too_new_for_classic(version)) {
+    engine.add_error(value, "version",
+                     "`swarm: classic` needs Docker 20.10 or older, which is out of support; " +
+                         version + " has only swarm mode");
+  }
+  config.packages.engine_versions.push_back({system, version});
 }
 
 /// These URLs end up in files that every user of a node can read, so they must not have a login.
@@ -68,9 +73,9 @@ void read_repository_url(Section& engine, const std::string& key, std::string& o
 void read_engine_source(Section& engine, Config& config) {
   protocol::PackagesSpec& packages = config.packages;
   if (const Tree* version = engine.find("version")) {
-    if (version->kind != Tree::Kind::Map) add_engine_version(engine, "", *version, packages);
+    if (version->kind != Tree::Kind::Map) add_engine_version(engine, "", *version, config);
     for (const Entry& entry : version->entries) {
-      add_engine_version(engine, entry.key, entry.value, packages);
+      add_engine_version(engine, entry.key, entry.value, config);
       if (is_system_name(entry.key)) continue;
       engine.add_error(
           entry.value, "version",

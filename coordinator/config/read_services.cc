@@ -65,6 +65,28 @@ void read_file_system(Section& section, const std::string& el_os,
                     "Docker does not support btrfs on " + el_os + "; use xfs");
 }
 
+/// In layout `plain`, the option would also apply to MariaDB's files, which btrfs advises against.
+void read_autodefrag(Section& section, protocol::DiskSpec& disk) {
+  section.read_bool("autodefrag", disk.autodefrag);
+  const bool separate_btrfs =
+      disk.layout == protocol::Layout::Lvm && disk.file_system == protocol::FileSystem::Btrfs;
+  if (!disk.autodefrag || separate_btrfs) return;
+  section.add_error(*section.find("autodefrag"), "autodefrag",
+                    "needs `layout: lvm` and `file_system: btrfs`");
+}
+
+void read_server_limit(Section& consul, Config& config) {
+  const Tree* value = consul.find("servers");
+  if (value == nullptr) return;
+  if (value->text == "3" || value->text == "5") {
+    config.max_servers = *parse_integer<std::size_t>(value->text);
+  } else {
+    consul.add_error(*value, "servers",
+                     "must be 3 or 5, which tolerate one or two failures; a cluster with fewer "
+                     "nodes has fewer servers");
+  }
+}
+
 void read_path(Section& section, const std::string& key, std::string& out) {
   const Tree* value = section.find(key);
   std::string text;
@@ -116,6 +138,7 @@ void read_disks(Section section, const ProviderSchema& provider, Config& config)
   section.read_choice("layout", {"automatic", "lvm", "plain"},
                       [&](std::size_t n) { disk.layout = static_cast<protocol::Layout>(n); });
   read_file_system(section, provider.os_without_btrfs(config), disk.file_system);
+  read_autodefrag(section, disk);
   read_docker_share(section, disk);
   section.read_bytes("mysql", mib(512), disk.mysql);
   read_path(section, "data_path", disk.mysql_path);
@@ -128,9 +151,10 @@ void read_resolv(Section section, Config& config) {
   section.report_unknown_keys();
 }
 
-void read_engine(Section section, Config& config) {
+void read_engine(Section section, const ProviderSchema& provider, Config& config) {
   protocol::EngineSpec& engine = config.engine;
   read_engine_source(section, config);
+  read_storage_driver(section, provider, config);
   const Tree* size = section.find("log_max_size");
   std::string text;
   if (size != nullptr && section.read_scalar(*size, section.full_key("log_max_size"), text)) {
@@ -162,7 +186,9 @@ void read_consul(Section section, Config& config) {
                       "\"" + config.consul.datacenter +
                           "\" is not a valid name (lower-case letters, digits and hyphens)");
   }
+  read_server_limit(section, config);
   read_addresses(section, "recursors", config.consul.recursors);
+  section.read_bool("register_containers", config.consul.register_containers);
   section.report_unknown_keys();
 }
 
@@ -172,6 +198,7 @@ void read_port(Section& client, const std::string& key, std::uint16_t& port) {
       {53, "Consul"},
       {2376, "Docker"},
       {2377, "Docker Swarm"},
+      {3376, "Docker Swarm"},
       {7946, "Docker Swarm"},
       {8300, "Consul"},
       {8301, "Consul"},

@@ -44,7 +44,9 @@ void read_port(Section& client, const std::string& key, std::uint16_t& port);
 void read_network(Section section, Config& config, Subnets& subnets);
 void read_disks(Section section, const ProviderSchema& provider, Config& config);
 void read_resolv(Section section, Config& config);
-void read_engine(Section section, Config& config);
+void read_engine(Section section, const ProviderSchema& provider, Config& config);
+/// Call this after read_disks() and read_engine_source().
+void read_storage_driver(Section& engine, const ProviderSchema& provider, Config& config);
 /// Reads `labels`, `insecure_registries` and `settings` in the section `engine`.
 void read_daemon_settings(Section& section, protocol::EngineSpec& engine);
 /// Reads the keys of `engine` that select Docker's packages.
@@ -59,6 +61,8 @@ void read_options(Section& galera, Diagnostics& warnings, const options::FileSou
                   Config& config);
 void read_init_scripts(Section& galera, Config& config);
 void read_accounts(Section& top, Config& config);
+/// Requires the provider to have been read.
+void read_classic(Section section, Config& config);
 void read_registries(Section& top, Config& config);
 /// Reads the key `password`. Returns nullopt unless it names either a file or a command.
 std::optional<PasswordSource> read_password_source(Section& owner);

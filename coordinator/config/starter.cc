@@ -63,9 +63,16 @@ constexpr const char* kCommon = R"(
 ## Who may connect to the database. Skep sets up the nodes' firewalls accordingly.
 # client:
 #   allow: [10.0.9.0/24]           # example; by default the nodes' private network
+#   publish: true                  # false keeps the database on the overlay network only
 
 ## When a node is changed by hand, `repair` reverts the change. `report` only reports it.
 # drift: repair
+
+## `native` is Docker's swarm mode. `classic` is the older swarm on Consul. It needs Docker 20.10,
+## and is out of support. A later change needs `skep rebuild`.
+# swarm: native
+# classic:
+#   manager_image: swarm:1.2.9     # example; or the path of an archive, or none
 
 ## Alerts and metrics, while `skep serve` is running.
 # watch:
@@ -87,6 +94,7 @@ constexpr const char* kCommon = R"(
 # engine:
 #   version: 27.5.1                # example; by default later nodes get what the first ones got
 #   repository: https://mirror.example.com/docker   # example; a mirror of download.docker.com
+#   storage_driver: automatic      # btrfs, overlay2 or devicemapper
 #   log_max_size: 10m              # size of each container log file
 #   log_max_file: 10               # number of log files for each container
 #   labels: []                     # such as [dc=tor01]
@@ -98,6 +106,8 @@ constexpr const char* kCommon = R"(
 # consul:
 #   image: skep/consul:1.8.7       # bundled, but out of support; or hashicorp/consul:VERSION
 #   datacenter: dc1
+#   servers: 5                     # or 3; any further nodes are Consul clients
+#   register_containers: false     # true registers other containers' published ports
 #   recursors: []                  # DNS servers for other names; by default the host's own
 
 ## The nodes' DNS resolver.

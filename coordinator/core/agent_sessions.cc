@@ -158,6 +158,17 @@ Error duplicate_node_error(const NodeId& node) {
           Reason::DuplicateNode};
 }
 
+/// The teardown of a rebuild has reconcilers that the node does not run afterwards, such as those
+/// of the other kind of swarm. Their last reports would hold back its stage forever.
+void drop_reports_of_erasure(const ClusterState& state, NodeState& node) {
+  const bool rebuilt =
+      state.has(fact::kRebuilding) || node.reconciler(protocol::reconciler::kErasure) != nullptr;
+  if (!rebuilt || state.has(fact::kErasure)) return;
+  std::erase_if(node.reconcilers, [&](const auto& entry) {
+    return entry.second.report.generation < node.first_generation;
+  });
+}
+
 }  // namespace
 
 bool AgentSessions::on_message(const MessageReceived& event) {
@@ -237,6 +248,7 @@ bool AgentSessions::on_report(NodeState& node, const protocol::Report& report) {
       report.reconciler.value == protocol::reconciler::kGalera)
     node.donor_log.clear();
   update_node(node, report, run_.now().tick);
+  if (from_this_run) drop_reports_of_erasure(run_.state(), node);
   if (changed && from_this_run) {
     run_.log_event(node.name, report.reconciler.value, event_for_state(report.state),
                    one_line(report.message, report.explanation), report.elapsed);

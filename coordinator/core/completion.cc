@@ -18,15 +18,17 @@
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/rebuild.h"
 #include "coordinator/policy/revocation.h"
 #include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/stop_order.h"
+#include "coordinator/policy/swarm/managers.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// How long `skep recover` waits for nodes that were not listed as missing.
-constexpr Duration kRecoverConnectTimeout{30'000};
+/// How long `skep recover` and `skep rebuild` wait for the nodes that they need.
+constexpr Duration kNodeConnectTimeout{30'000};
 /// How long a run waits for a spec to be acknowledged. Agents connect within a few seconds.
 constexpr Duration kAckTimeout{15'000};
 /// How long a run waits for the proxies and DNS once the members are serving.
@@ -81,6 +83,7 @@ bool is_fleet_observed(const PolicyInput& input) {
 std::optional<RunOutcome> CompletionChecker::check(bool operating,
                                                    const std::optional<Error>& operation_error) {
   if (operation_error) return after_specs_arrive(failed_run(*operation_error));
+  if (is_rebuild_pending(run_.policy_input())) return check_pending_rebuild();
   if (operating) return check_operating();
   switch (run_.request().kind) {
     case RunKind::Observe:
@@ -123,6 +126,7 @@ std::optional<RunOutcome> CompletionChecker::check_observe() const {
 
 std::optional<RunOutcome> CompletionChecker::check_up() {
   if (auto outcome = check_unlisted_nodes()) return outcome;
+  if (run_.state().has(fact::kErasure)) return check_erasure();
   if (auto error = run_.listening() ? check_history(run_.policy_input()) : std::nullopt) {
     return failed_run(std::move(*error));
   }
@@ -136,6 +140,20 @@ std::optional<RunOutcome> CompletionChecker::check_up() {
   }
   if (auto error = check_outage(run_.policy_input())) return failed_run(std::move(*error));
   return check_nodes();
+}
+
+std::optional<RunOutcome> CompletionChecker::check_pending_rebuild() const {
+  if (run_.now().tick - run_.started_at().tick < kNodeConnectTimeout) return std::nullopt;
+  auto obstacle = find_rebuild_obstacle(run_.policy_input());
+  return obstacle ? std::optional(failed_run(*std::move(obstacle))) : std::nullopt;
+}
+
+/// An outage or a failing reconciler does not end the run: it may be the reason for the rebuild.
+/// Each member's stop has a time limit of its own.
+std::optional<RunOutcome> CompletionChecker::check_erasure() {
+  const StopOrder order = stop_order(run_.policy_input(), run_.started_at().tick);
+  const bool stopping = order.stopping != nullptr && order.stopping->sent;
+  return order.step == StopStep::AwaitReports || stopping ? std::nullopt : check_nodes();
 }
 
 /// The steps of an operation judge single nodes. Only a problem of the whole cluster ends the run.
@@ -178,7 +196,9 @@ std::optional<RunOutcome> CompletionChecker::check_endpoint() {
     return failed_run(*std::move(error), node.name);
   }
   const Gate gate = gate_endpoint(run_.policy_input());
-  if (waits_for_endpoint(gate) || is_revocation_progressing(run_.policy_input()))
+  const bool starting = std::ranges::any_of(run_.fleet().nodes, is_manager_starting);
+  const Gate awaited = starting ? Gate::wait(Reason::SwarmManagerDown, "a manager starts") : gate;
+  if (waits_for_endpoint(awaited) || is_revocation_progressing(run_.policy_input()))
     return std::nullopt;
   return gate.open ? check_server_roles() : failed_run(gate.error(), gate.node);
 }
@@ -263,7 +283,7 @@ std::optional<RunOutcome> CompletionChecker::check_recover() {
   recovery_started_ =
       recovery_started_ || matches_request || is_recovery_complete(run_.policy_input());
   if (teardown_blocked_by_excluded(run_.policy_input()) &&
-      run_.now().tick - run_.started_at().tick >= kRecoverConnectTimeout) {
+      run_.now().tick - run_.started_at().tick >= kNodeConnectTimeout) {
     const Gate gate = gate_recovery(run_.policy_input());
     return failed_run(refusal(gate.reason, gate.message));
   }
@@ -277,7 +297,7 @@ std::optional<RunOutcome> CompletionChecker::check_recover() {
     return !named && booting && !stuck_error(node, run_.now().tick);
   });
   const bool keep_waiting =
-      any_booting || run_.now().tick - run_.started_at().tick < kRecoverConnectTimeout;
+      any_booting || run_.now().tick - run_.started_at().tick < kNodeConnectTimeout;
   if (gate.open || (!gate.refused && keep_waiting)) return std::nullopt;
   Error error = gate.error();
   if (!gate.refused) {

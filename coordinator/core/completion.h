@@ -37,6 +37,8 @@ class CompletionChecker {
  private:
   std::optional<RunOutcome> check_observe() const;
   std::optional<RunOutcome> check_up();
+  std::optional<RunOutcome> check_pending_rebuild() const;
+  std::optional<RunOutcome> check_erasure();
   std::optional<RunOutcome> check_operating();
   std::optional<RunOutcome> after_specs_arrive(RunOutcome outcome) const;
   std::optional<RunOutcome> check_nodes();

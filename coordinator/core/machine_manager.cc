@@ -356,12 +356,8 @@ void MachineManager::start_call(const DueCall& call) {
                                     : "tcp://" + run_.environment().dial + ":" +
                                           std::to_string(run_.state().get(fact::kListenPort)),
       .coordinator_key = run_.keyring().get(listening_key_).public_part,
-      .private_address = machine.private_address,
       .term = run_.state().get(fact::kTerm),
       .credential_revision = credential_revision(run_.state().facts)};
-  if (enrollment.private_address.empty()) {
-    enrollment.private_address = run_.state().get(fact::kPrivateAddress.of(node.name));
-  }
   run_.emit(
       InstallAgent{std::move(machine), std::move(enrollment),
                    checks::targets_before_install(run_.policy_input(), run_.environment(), node)});

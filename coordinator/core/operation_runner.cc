@@ -9,6 +9,7 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/rebuild.h"
 
 namespace skep::coordinator {
 namespace {
@@ -66,6 +67,9 @@ OperationView to_view(const Operation& operation, Utc now) {
 
 Result<void> OperationRunner::check_request() const {
   if (run_.request().kind != RunKind::Up) return {};
+  if (is_rebuild_pending(run_.policy_input())) {
+    if (auto conflict = find_rebuild_conflict(run_.policy_input())) return *std::move(conflict);
+  }
   if (auto roles = check_roles_unchanged(run_.config()); !roles) return roles;
   auto implied = implied_operation(run_.policy_input());
   if (!implied) return std::move(implied).error();
@@ -75,7 +79,7 @@ Result<void> OperationRunner::check_request() const {
 Result<void> OperationRunner::evaluate() {
   if (!run_.may_write()) return {};
   if (auto decision = operations::preempt(run_.policy_input())) record(std::move(*decision));
-  if (!run_.request().runs_operations()) return {};
+  if (!run_.request().runs_operations() || is_rebuild_pending(run_.policy_input())) return {};
   if (!observed_) {
     observed_ = is_fleet_observed(run_.policy_input()) ||
                 run_.now().tick - run_.started_at().tick >= kAgentConnectWindow;
@@ -132,9 +136,12 @@ Result<void> OperationRunner::accept_abort() {
 Result<void> OperationRunner::continue_up() {
   if (const Operation* current = current_operation(run_.state())) {
     if (current->id == followed_) return {};
-    // The obstacle may be a dead node that was deleted from skep.yaml. Removing it is a repair.
+    // A dead node that was deleted from skep.yaml may block the operation, or keep the cluster from
+    // starting. Removing it is a repair.
+    const bool held =
+        current->obstacle || !operations::require_running_cluster(run_.policy_input());
     const auto removal = operations::implied_removal(run_.policy_input());
-    if (current->obstacle && removal && *removal && submit(**removal)) return {};
+    if (held && removal && *removal && submit(**removal)) return {};
     return submit(current->params);
   }
   // A lost machine that was deleted from skep.yaml would keep the cluster from starting.

@@ -10,6 +10,7 @@
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/rebuild.h"
 #include "coordinator/policy/revocation.h"
 #include "coordinator/policy/rotation.h"
 #include "coordinator/policy/stop_order.h"
@@ -64,6 +65,8 @@ bool SpecPublisher::may_publish() const {
   const bool starts_teardown =
       run_.request().kind == RunKind::Down && !is_down_in_progress(run_.state());
   if (starts_teardown && !paused_node_names(run_.policy_input()).empty()) return false;
+  if (is_rebuild_pending(run_.policy_input()) && find_rebuild_obstacle(run_.policy_input()))
+    return false;
   return run_.may_write();
 }
 

@@ -7,7 +7,6 @@
 
 #include <array>
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <optional>
 #include <string_view>
@@ -70,8 +69,7 @@ struct DumpReader {
   }
 
   Result<void> read_compressed(const std::string& decompressor) {
-    const char* path = std::getenv("PATH");
-    const auto program = find_program(decompressor, path == nullptr ? "/usr/bin:/bin" : path);
+    const auto program = find_program(decompressor);
     if (!program) return Error{Code::NotFound, "install " + decompressor + " to read this file"};
     auto pipe = make_pipe();
     if (!pipe) return std::move(pipe).error();

@@ -5,8 +5,10 @@
 #include "coordinator/health/data.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/health/host.h"
+#include "coordinator/health/managers.h"
 #include "coordinator/health/member.h"
 #include "coordinator/health/proxy.h"
+#include "coordinator/health/registration.h"
 #include "coordinator/health/rotation.h"
 #include "coordinator/health/usability.h"
 #include "coordinator/model/serving.h"
@@ -151,7 +153,10 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_host_health(node, trend, input.now, conditions);
     if (expected.members == 0 || !is_member(input.state, node)) continue;
     check_reporting(node, conditions);
+    check_registration(node, conditions);
     check_usability(input.fleet, node, now, conditions);
+    // An operation may restart engines, or move them to a new CA one at a time.
+    if (!current_operation(input.state)) check_manager_health(input.fleet, node, conditions);
     if (node.phase == Phase::Online) check_proxy_health(node, conditions);
     if (node.phase == Phase::Online)
       check_member_health(node, trend, members, expected, conditions);

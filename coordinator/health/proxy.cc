@@ -14,7 +14,7 @@ constexpr Duration kProxyDownCriticalAfter{60'000};
 
 void check_proxy_health(const NodeState& node, Conditions& conditions) {
   const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kProxy);
-  if (reconciler == nullptr || !node.health) return;
+  if (reconciler == nullptr || !node.health || node.health->routing.dns_only) return;
   const protocol::Report& report = reconciler->problem();
   Explanation explanation = report.explanation;
   if (report.reason != Reason::None) explanation.cause = report.message;

@@ -10,6 +10,7 @@
 #include "coordinator/model/policy_input.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/model/serving.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
 namespace {
@@ -132,7 +133,7 @@ void QuorumChecker::evaluate(const Fleet& fleet, const ClusterState& state,
   check_galera_quorum(fleet, expected, conditions);
   if (!is_gate_open(state, fact::kQuorateGate)) return;
   check_consul(fleet, expected, now, conditions);
-  if (!state.has(fact::kSwarmId)) return;
+  if (!has_voting_managers(state)) return;
   check_raft_group(count_voters(fleet, expected, protocol::RaftGroup::Swarm), kSwarmReasons,
                    "swarm managers", kMaxSwarmRoleAge, kSwarmLeaderTimeout, conditions);
 }

@@ -1,6 +1,5 @@
 #include "coordinator/health/rotation.h"
 
-#include <algorithm>
 #include <string>
 
 #include "coordinator/model/keyring.h"
@@ -9,29 +8,6 @@
 #include "coordinator/policy/rotation.h"
 
 namespace skep::coordinator {
-namespace {
-
-bool is_unsettled(const ClusterState& state, Credential kind) {
-  if (kind == Credential::ConsulTokens && has_exposed_tokens(state)) return false;
-  return credential_state(state.facts, kind).phase != RotationPhase::Settled;
-}
-
-/// Returns the smallest scope that covers all credentials that a rotation has left unsettled.
-std::optional<RotationScope> unfinished_scope(const ClusterState& state) {
-  using enum RotationScope;
-  const auto count_unsettled = [&](RotationScope scope) {
-    return std::ranges::count_if(phased_credentials(scope),
-                                 [&](Credential kind) { return is_unsettled(state, kind); });
-  };
-  const auto total = count_unsettled(All);
-  if (total == 0) return std::nullopt;
-  for (const RotationScope scope : {Gossip, Passwords, Certificates, Ca}) {
-    if (count_unsettled(scope) == total) return scope;
-  }
-  return All;
-}
-
-}  // namespace
 
 void check_rotations(const ClusterState& state, Conditions& conditions) {
   if (current_operation(state) != nullptr) return;

@@ -111,7 +111,7 @@ void check_own_member(const Fleet& fleet, const NodeState& node, Tick now, Condi
   condition.explanation = std::move(fault->explanation);
 }
 
-/// Finds the members that only this node's proxy cannot reach.
+/// Finds the members that only this node cannot reach.
 void check_client_paths(const Fleet& fleet, const NodeState& node, Tick now,
                         Conditions& conditions) {
   for (const protocol::MemberVerdict& verdict : node.health->routing.members) {
@@ -119,9 +119,8 @@ void check_client_paths(const Fleet& fleet, const NodeState& node, Tick now,
     const NodeState* member = fleet.find(verdict.node);
     if (member == nullptr || !should_be_routed(*member) || !is_usable(fleet, member->name, now))
       continue;
-    Condition& condition =
-        conditions.critical(Reason::ClientPathBroken,
-                            "this node's proxy cannot reach MariaDB on " + member->name.value);
+    Condition& condition = conditions.critical(
+        Reason::ClientPathBroken, "this node cannot reach MariaDB on " + member->name.value);
     condition.subject = member->name.value;
     condition.explanation = blocked_path_advice(node.name);
     condition.explanation.evidence = {verdict.evidence};

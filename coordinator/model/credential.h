@@ -25,9 +25,10 @@ enum class Credential : std::uint8_t {
   ConsulTokens,    // The management token, a UUID. The nodes' tokens are derived from it.
   Passwords,       // Of skep_monitor. Skep's other accounts have none.
   CoordinatorKey,  // The CURVE key pair for connections from agents.
-  // The nodes generate the rest, so the coordinator has only their versions.
-  NodeKeys,  // The private keys of all certificates.
-  Swarm,
+  /// The private keys of all certificates, which the nodes generate. The coordinator's material is
+  /// only the secret behind the tokens that change with them (policy/swarm/store_tokens.h).
+  NodeKeys,
+  Swarm,  // Docker generates these, so the coordinator has only their version.
 };
 constexpr protocol::EnumNames<10> enum_names(Credential) {
   return {"engine_ca",     "consul_ca", "galera_ca",       "client_ca", "gossip_key",
@@ -35,10 +36,10 @@ constexpr protocol::EnumNames<10> enum_names(Credential) {
 }
 
 /// The credentials that have material in the state directory.
-inline constexpr std::array kStoredCredentials{Credential::EngineCa,  Credential::ConsulCa,
-                                               Credential::GaleraCa,  Credential::ClientCa,
-                                               Credential::GossipKey, Credential::ConsulTokens,
-                                               Credential::Passwords, Credential::CoordinatorKey};
+inline constexpr std::array kStoredCredentials{
+    Credential::EngineCa,  Credential::ConsulCa,       Credential::GaleraCa,
+    Credential::ClientCa,  Credential::GossipKey,      Credential::ConsulTokens,
+    Credential::Passwords, Credential::CoordinatorKey, Credential::NodeKeys};
 
 inline constexpr std::array kTrustDomains{
     protocol::TrustDomain::Engine, protocol::TrustDomain::Consul, protocol::TrustDomain::Galera,

@@ -17,7 +17,6 @@ struct AgentEnrollment {
   ClusterId cluster;
   std::string endpoint;         // "tcp://10.77.0.1:7411", or "ipc:///run/skep/relay.sock"
   std::string coordinator_key;  // The CURVE public key, in Z85.
-  std::string private_address;  // The node's address, for its certificate.
   /// An agent with higher values follows a newer ledger, and is left alone.
   Term term = 0;
   std::uint64_t credential_revision = 0;

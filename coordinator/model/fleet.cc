@@ -146,7 +146,7 @@ Fleet make_fleet(const Config& config, Tick now) {
     NodeState state;
     state.name = node.name;
     state.arbitrator = node.role == NodeRole::Arbitrator;
-    state.server = fleet.nodes.size() < server_count(config.nodes.size());
+    state.server = fleet.nodes.size() < server_count(config.nodes.size(), config.max_servers);
     state.phase_since = now;
     state.last_progress = now;
     state.last_ready_at = now;
@@ -297,6 +297,8 @@ protocol::Stage verified_stage_since(const NodeState& node, Generation since) {
            reconciler.report.reconciler.value == protocol::reconciler::kSettings ||
            reconciler.report.reconciler.value == protocol::reconciler::kSoftware ||
            reconciler.report.reconciler.value == protocol::reconciler::kProxy ||
+           reconciler.report.reconciler.value == protocol::reconciler::kManagerImage ||
+           reconciler.report.reconciler.value == protocol::reconciler::kManager ||
            (reconciler.ready_generation > 0 && reconciler.report.generation == 0 &&
             persisted > since);
   });

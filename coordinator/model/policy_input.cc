@@ -13,7 +13,12 @@ bool needs_further_teardown(const Request& request, const ClusterState& state) {
 
 }  // namespace
 
+bool is_rebuild_pending(const PolicyInput& input) {
+  return input.request.rebuild && input.request.token != input.state.get(fact::kRebuildToken);
+}
+
 bool is_tearing_down(const PolicyInput& input) {
+  if (is_rebuild_pending(input)) return true;
   if (input.request.kind == RunKind::Down) {
     return !is_down_complete(input.state) || needs_further_teardown(input.request, input.state);
   }

@@ -51,6 +51,9 @@ struct Gate {
   Error error() const { return {refused ? Code::Refused : Code::TimedOut, message, reason}; }
 };
 
+/// Returns whether the request asks for a rebuild that the ledger has not recorded yet.
+bool is_rebuild_pending(const PolicyInput& input);
+
 /// Returns whether a teardown was requested, or an interrupted one must be finished first.
 bool is_tearing_down(const PolicyInput& input);
 

@@ -38,7 +38,8 @@ struct Request {
   /// Operate: the operation to start. Without this or `abort_operation`, the current one resumes.
   std::optional<OperationParams> operation = {};
   std::optional<OperationId> abort_operation = {};  // Operate: the operation to abort.
-  /// Operate: unique for each command, so that repeating a request starts no second operation.
+  bool rebuild = false;  // Up: first stop the cluster and erase Docker and Consul. Needs `token`.
+  /// Up, Operate: unique for each command, so that a repeated request starts nothing a second time.
   std::string token = {};
   OrderApproval approved_orders = {};  // Up, Operate: the machines that may be bought.
   /// Up: the machines that are no longer in skep.yaml and that the operator agreed to destroy.

@@ -12,14 +12,13 @@
 
 namespace skep::coordinator {
 
-inline constexpr std::size_t kMaxServers = 5;
-
-/// Returns how many servers a cluster should have: an odd number up to kMaxServers. A cluster of
-/// two has two servers, because demoting one while shrinking from three would break the quorum.
-constexpr std::size_t server_count(std::size_t nodes) {
+/// Returns how many servers a cluster should have: an odd number up to `limit`, which is
+/// Config::max_servers. A cluster of two has two servers, because demoting one while shrinking from
+/// three would break the quorum.
+constexpr std::size_t server_count(std::size_t nodes, std::size_t limit) {
   if (nodes <= 2) return nodes;
   const std::size_t odd = nodes % 2 == 1 ? nodes : nodes - 1;
-  return std::min(odd, kMaxServers);
+  return std::min(odd, limit);
 }
 
 /// Returns how many of `nodes` are servers now. The items have a `server` flag.

@@ -86,6 +86,7 @@ std::string describe_cluster(const View& view) {
     return view.state_uuid.empty() ? "is stopped and has no data" : "is stopped; its data is kept";
   }
   const auto members = static_cast<std::size_t>(std::ranges::count_if(view.nodes, accepts_clients));
+  if (!view.serving && view.rebuild.unfinished) return "is not serving; its rebuild is unfinished";
   if (!view.serving) return "is not serving";
   if (is_healthy_in_maintenance(view)) return "is serving during maintenance";
   if (is_fully_serving(view)) {

@@ -185,6 +185,14 @@ struct AccountsView {
   std::vector<std::string> notes;              // What this run has left alone, and why.
 };
 
+/// The state of `skep rebuild`.
+struct RebuildView {
+  bool unfinished = false;         // One has begun, and the cluster has not been serving since.
+  bool erasing = false;            // Its teardown is not complete.
+  bool pending = false;            // This run is to begin one, but has not done so yet.
+  std::optional<Error> refusal{};  // Why a new one cannot begin now.
+};
+
 struct View {
   std::string cluster;
   std::string provider;
@@ -209,6 +217,7 @@ struct View {
   std::optional<protocol::ServerSettings> server_settings;
   AccountsView accounts{};
   SecurityView security{};
+  RebuildView rebuild{};
   /// What `skep up` would do now.
   std::vector<PlanLine> plan;
   /// How many checks of their machines the reconcilers of all nodes have reported.
@@ -222,10 +231,11 @@ struct View {
   std::string failed_node;
   /// If `error` has Reason::BelowHighWaterMark: the --lose-after value that accepts the loss.
   std::optional<std::int64_t> lose_after;
-  NodeId writer{};           // The machine behind the writer port. Empty if there is none.
-  bool interrupted = false;  // The run was stopped. Its progress is in the ledger.
-  bool down = false;         // `skep down` has completed.
-  bool recovering = false;   // The requested recovery has started, in this run or an earlier one.
+  NodeId writer{};                   // The machine behind the writer port. Empty if there is none.
+  protocol::SwarmKind swarm_kind{};  // The kind that is in force.
+  bool interrupted = false;          // The run was stopped. Its progress is in the ledger.
+  bool down = false;                 // `skep down` has completed.
+  bool recovering = false;  // The requested recovery has started, in this run or an earlier one.
 };
 
 /// Each returns the stable snake_case name that JSON output uses.

@@ -175,6 +175,14 @@ void fields(M& m, F&& f) {
   f("authorities", m.authorities);
 }
 
+template <protocol::Is<RebuildView> M, typename F>
+void fields(M& m, F&& f) {
+  f("unfinished", m.unfinished);
+  f("erasing", m.erasing);
+  f("pending", m.pending);
+  f("refusal", m.refusal);
+}
+
 template <protocol::Is<View> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
@@ -186,6 +194,7 @@ void fields(M& m, F&& f) {
   f("target_stage", m.target_stage);
   f("serving", m.serving);
   f("writer", m.writer);
+  f("swarm_kind", m.swarm_kind);
   f("state_uuid", m.state_uuid);
   f("highest_seqno", m.highest_seqno);
   f("verdict", m.verdict);
@@ -197,6 +206,7 @@ void fields(M& m, F&& f) {
   f("server_settings", m.server_settings);
   f("accounts", m.accounts);
   f("security", m.security);
+  f("rebuild", m.rebuild);
   f("plan", m.plan);
   f("observations", m.observations);
   f("oldest_observation_ms", m.oldest_observation);

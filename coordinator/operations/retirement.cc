@@ -17,6 +17,7 @@
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/removal.h"
 #include "coordinator/policy/stop_order.h"
+#include "coordinator/policy/swarm/swarm.h"
 #include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator::operations {
@@ -62,7 +63,7 @@ std::optional<RemovalRefusal> check_new_cluster(const PolicyInput& input, const 
     return std::nullopt;
   using enum protocol::RaftGroup;
   if (has_majority_without(input.fleet, node, Consul) &&
-      (!state.has(fact::kSwarmId) || has_majority_without(input.fleet, node, Swarm))) {
+      (!has_voting_managers(state) || has_majority_without(input.fleet, node, Swarm))) {
     return std::nullopt;
   }
   return RemovalRefusal{Reason::RemovalBreaksQuorum,

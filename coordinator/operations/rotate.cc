@@ -8,6 +8,7 @@
 #include "coordinator/policy/client_tls.h"
 #include "coordinator/policy/rotation.h"
 #include "coordinator/policy/stop_order.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator::operations {
 namespace {
@@ -65,6 +66,8 @@ Result<Plan> plan(const PolicyInput& input, const RotateParams& params) {
   if (!nodes) return nodes.error();
   const RotationScope scope = params.scope;
   if (scope == RotationScope::ClientCa) return plan_client_ca(input, params.finish);
+  const Result<void> swarm_credentials = swarm_policy(input).require_own_credentials();
+  if (scope == RotationScope::Swarm && !swarm_credentials) return swarm_credentials.error();
 
   const bool all = scope == RotationScope::All;
   const bool has_phases = !phased_credentials(scope).empty();
@@ -77,7 +80,8 @@ Result<Plan> plan(const PolicyInput& input, const RotateParams& params) {
   } else if (has_phases) {
     append_steps(steps, {}, {Distribute, Activate, Retire});
   }
-  if (all || scope == RotationScope::Swarm) append_steps(steps, {}, {RotateSwarm});
+  if (swarm_credentials && (all || scope == RotationScope::Swarm))
+    append_steps(steps, {}, {RotateSwarm});
   if (needs_rolling_restart(scope)) {
     for (const NodeId& node : *nodes)
       append_steps(steps, node, {Reserve, Drain, Stop, RestartDocker, Start});

@@ -140,9 +140,11 @@ Result<void> delete_credential(const std::string& directory, CredentialVersion i
 }
 
 Result<Keyring> open_keyring(const std::string& directory, const Facts& facts, Utc now) {
-  const bool in_use = !facts.nodes_with(fact::kAgentKey).empty();
+  const bool enrolled = !facts.nodes_with(fact::kAgentKey).empty();
+  const bool has_store_tokens = facts.get(fact::kSwarmKind) == protocol::SwarmKind::Classic;
   Keyring keyring;
   for (const CredentialVersion id : required_material(facts)) {
+    const bool in_use = enrolled && (id.kind != Credential::NodeKeys || has_store_tokens);
     auto material = in_use ? read_credential(directory, id) : create_credential(directory, id, now);
     if (!material) return std::move(material).error();
     keyring.entries[id] = std::move(*material);

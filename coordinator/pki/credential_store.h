@@ -30,7 +30,7 @@ Result<Material> create_credential(const std::string& directory, CredentialVersi
 Result<void> delete_credential(const std::string& directory, CredentialVersion id);
 
 /// Returns all material that `facts` refer to, and deletes older versions. Generates what is
-/// missing until a node is enrolled. After that, it fails like read_credential().
+/// missing until a node depends on it. After that, it fails like read_credential().
 Result<Keyring> open_keyring(const std::string& directory, const Facts& facts, Utc now);
 
 /// Reads a CA with its key. Fails like read_credential(), and also if the key is missing.

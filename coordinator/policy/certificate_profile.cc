@@ -2,6 +2,7 @@
 
 #include "coordinator/policy/client_tls.h"
 #include "coordinator/policy/node_number.h"
+#include "coordinator/policy/swarm/managers.h"
 
 namespace skep::coordinator {
 namespace {
@@ -36,6 +37,7 @@ CertificateProfile certificate_profile(const PolicyInput& input, const NodeState
                              .lifetime = input.config.security.certificate_lifetime};
   switch (domain) {
     case TrustDomain::Engine:
+      profile.client = is_engine_client(input, node);
       // Each renewal restarts Docker, so a short lifetime does not apply.
       profile.lifetime = kDefaultCertificateLifetime;
       break;

@@ -21,7 +21,7 @@ std::vector<std::string> client_certificate_names(const PolicyInput& input) {
     names.insert(node.private_address.empty() ? input.state.get(fact::kPrivateAddress.of(node.name))
                                               : node.private_address);
   }
-  names.insert(config.client.virtual_ip);
+  names.insert({config.client.virtual_ip, config.client.bridge_address});
   names.erase("");
   return {names.begin(), names.end()};
 }

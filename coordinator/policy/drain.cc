@@ -67,6 +67,7 @@ bool gets_new_clients(const Fleet& fleet, const NodeState& node) {
   return std::ranges::any_of(fleet.nodes, [&](const NodeState& other) {
     if (other.phase != Phase::Online || !other.health) return false;
     const protocol::RoutingStatus& routing = other.health->routing;
+    if (routing.dns_writer == node.name) return true;
     if (&other == &node) return routing.proxy_listening || routing.in_dns;
     return routing.proxy_listening && (routing.proxy_writer == node.name ||
                                        std::ranges::count(routing.proxy_readers, node.name) > 0);

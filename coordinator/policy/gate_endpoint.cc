@@ -18,7 +18,9 @@ std::string describe_not_routed(const PolicyInput& input, const NodeState& node,
   if (!writer) return "no member has become the writer";
   if (!is_usable(input.fleet, *writer, input.now.tick))
     return "applications cannot use the writer, " + writer->value;
-  if (!report.proxy_listening || report.proxy_writer != *writer)
+  if (report.dns_only && report.dns_writer != *writer)
+    return "writer.mariadb.service.consul does not lead to " + writer->value;
+  if (!report.dns_only && (!report.proxy_listening || report.proxy_writer != *writer))
     return "the proxy does not forward to the writer, " + writer->value;
   if (node.arbitrator || report.in_dns) return {};
   // An operator may have caused these on purpose. They are reported as conditions.

@@ -4,22 +4,12 @@
 
 namespace skep::coordinator {
 
-const NodeState* choose_network_creator(const PolicyInput& input) {
-  for (const NodeState& node : input.fleet.nodes) {
-    if (node.server && node.phase == Phase::Online &&
-        verified_stage(node, true) >= protocol::Stage::Swarmed) {
-      return &node;
-    }
-  }
-  return nullptr;
-}
-
 Gate gate_network(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
   const Intent* creation = state.intent(NetworkCreateIntent{current_incarnation(state)});
   if (creation == nullptr)
     return Gate::wait(Reason::AwaitingOverlayNetwork,
-                      "waiting for a swarm manager to create the overlay network");
+                      "waiting for a node to create the overlay network");
   if (creation->state == IntentState::Done || creation->node == node.name) return Gate::pass();
   return wait_for_node(input, Reason::AwaitingOverlayNetwork,
                        "waiting for the overlay network to be created", creation->node);

@@ -6,9 +6,6 @@
 
 namespace skep::coordinator {
 
-/// Returns the first online manager that has joined the swarm, or null.
-const NodeState* choose_network_creator(const PolicyInput& input);
-
 /// Returns whether the node may advance to the `networked` stage, or why not. The node that creates
 /// the network goes first, and the others wait until the network exists.
 Gate gate_network(const PolicyInput& input, const NodeState& node);

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/ipv4.h"
-#include "common/strings.h"
 #include "coordinator/config/limits.h"
 
 namespace skep::coordinator {
@@ -20,21 +19,10 @@ bool was_installed(const ClusterState& state, const NodeId& node) {
          });
 }
 
-/// Returns how many nodes fit in the overlay subnet. Each needs a member and a probe address.
-std::uint32_t node_number_limit(const Config& config) {
-  constexpr std::uint32_t kReserved = kFirstOverlayHost + kOverlayProbeOffset + 1;
-  const std::string& subnet = config.overlay_subnet;
-  const auto prefix = parse_integer<std::uint32_t>(subnet.substr(subnet.find('/') + 1)).value_or(0);
-  // Parsing has checked that the configured nodes fit, and a /24 fits the maximum.
-  if (prefix <= 24 || prefix > 32) return kNodeNumberLimit;
-  const std::uint32_t size = 1U << (32 - prefix);
-  return size <= kReserved ? kNodeNumberLimit : std::min(kNodeNumberLimit, size - kReserved);
-}
-
-/// Takes the number after the highest. Freed numbers are reused only when `maximum` is reached.
-std::uint32_t next_number(std::set<std::uint32_t>& taken, std::uint32_t maximum) {
+/// Takes the number after the highest. Freed numbers are reused only when the limit is reached.
+std::uint32_t next_number(std::set<std::uint32_t>& taken) {
   std::uint32_t number = taken.empty() ? 0 : *taken.rbegin() + 1;
-  if (number >= maximum) number = 0;
+  if (number >= kNodeNumberLimit) number = 0;
   while (!taken.insert(number).second) ++number;
   return number;
 }
@@ -63,8 +51,7 @@ std::map<NodeId, std::uint32_t> compute_numbers(const Config& config, const Clus
       if (installed != was_installed(state, node.name)) continue;
       const bool keeps = state.has(fact::kNodeNumber.of(node.name)) &&
                          given.insert(node_number(state, node.name, 0)).second;
-      all[node.name] =
-          keeps ? node_number(state, node.name, 0) : next_number(taken, node_number_limit(config));
+      all[node.name] = keeps ? node_number(state, node.name, 0) : next_number(taken);
     }
   }
   return all;

@@ -12,6 +12,7 @@
 #include "coordinator/policy/drain.h"
 #include "coordinator/policy/preconditions.h"
 #include "coordinator/policy/resync.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
 namespace {
@@ -93,37 +94,31 @@ bool is_last_usable_member(const PolicyInput& input, const NodeState& node) {
   return has_others && is_usable(input.fleet, node.name, input.now.tick);
 }
 
-struct Raft {
-  protocol::RaftGroup group;
-  protocol::Stage stage;  // The stage at which the group forms.
-};
-constexpr Raft kConsul{protocol::RaftGroup::Consul, protocol::Stage::Quorate};
-constexpr Raft kSwarm{protocol::RaftGroup::Swarm, protocol::Stage::Swarmed};
-
 /// Returns whether the Raft group tolerates a restart of `node`.
 /// A group of two never keeps its quorum, but must be allowed to restart anyway.
-bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, const Raft& raft) {
+bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, protocol::RaftGroup group) {
+  const bool is_consul = group == protocol::RaftGroup::Consul;
   const ReconcilerStatus* requester = permit_requester(node);
   // A manager with a hung Docker daemon has no vote to lose, and the restart restores it.
-  const bool restores_vote =
-      raft.group == kSwarm.group && requester != nullptr && is_for_hung_docker(*requester);
+  const bool restores_vote = !is_consul && requester != nullptr && is_for_hung_docker(*requester);
   const std::size_t total = count_servers(fleet.nodes);
   std::size_t available = 0;
   bool any_voter = false;
   for (const NodeState& entry : fleet.nodes) {
     if (!entry.server) continue;
     const bool votes =
-        entry.phase == Phase::Online && entry.health && is_voter(*entry.health, raft.group);
+        entry.phase == Phase::Online && entry.health && is_voter(*entry.health, group);
     any_voter = any_voter || votes;
     if (&entry == &node ? restores_vote : votes) ++available;
   }
-  const bool needed = raft.group == kConsul.group && node.consul_findings().needed_for_quorum;
+  const bool needed = is_consul && node.consul_findings().needed_for_quorum;
   // A third voter that was just removed may still count. Then wait for the second.
   if (total <= 2) return available + 1 >= total || !needed || !any_voter;
   if (needed) return false;
   // If the group has no voters at all, permit only the changes that could bring it back.
+  const auto forms_at = is_consul ? protocol::Stage::Quorate : protocol::Stage::Swarmed;
   return 2 * available > total ||
-         (!any_voter && requester != nullptr && requester->report.stage <= raft.stage);
+         (!any_voter && requester != nullptr && requester->report.stage <= forms_at);
 }
 
 }  // namespace
@@ -168,8 +163,10 @@ std::string describe_disruption_obstacle(const PolicyInput& input, const NodeSta
     if (is_detached(input.state, other.name) || is_seen_by_resync_donor(input, other)) continue;
     if (!is_known_serving(input, other)) return other.name.value + " is not known to be serving";
   }
-  if (!keeps_quorum_without(input.fleet, node, kConsul)) return "Consul would lose its quorum";
-  if (!keeps_quorum_without(input.fleet, node, kSwarm)) return "the swarm would lose its quorum";
+  for (const protocol::RaftGroup group : swarm_policy(input).raft_groups()) {
+    if (!keeps_quorum_without(input.fleet, node, group))
+      return describe_group(group) + " would lose its quorum";
+  }
   if (is_last_usable_member(input, node)) return "applications can use no other member";
   return "";
 }

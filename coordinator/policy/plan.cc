@@ -11,13 +11,13 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/model/serving.h"
+#include "coordinator/model/swarm_kind.h"
+#include "coordinator/policy/creation.h"
 #include "coordinator/policy/drain.h"
 #include "coordinator/policy/engine_version.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/gate_network.h"
 #include "coordinator/policy/gate_quorate.h"
-#include "coordinator/policy/gate_swarm.h"
 #include "coordinator/policy/mixed_series.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
@@ -25,37 +25,19 @@
 #include "coordinator/policy/plan_disk.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/rebuild.h"
 #include "coordinator/policy/revocation.h"
 #include "coordinator/policy/security_settings.h"
 #include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/server_settings.h"
 #include "coordinator/policy/stop_order.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// Returns whether the creation has not started, or its node was removed before it finished.
-bool needs_new_intent(const PolicyInput& input, const Intent* creation) {
-  return creation == nullptr ||
-         (creation->state == IntentState::Open && is_gone(input, creation->node));
-}
-
-Decision begin_creation(const PolicyInput& input, const IntentParams& params, EventKind event,
-                        const NodeState& node, std::string message) {
-  const Intent intent{.node = node.name, .params = params, .at = input.now.utc};
-  std::vector<Entry> entries;
-  if (const Intent* before = input.state.intent(params)) {
-    entries.push_back(End::failed(*before, "taken over by " + node.name.value));
-  }
-  entries.push_back(Begin{intent});
-  return {.entries = std::move(entries),
-          .node = node.name,
-          .event = event,
-          .message = std::move(message)};
-}
-
-/// Starts a new incarnation after `skep down`. Also does so if every manager has left the swarm,
-/// either by hand or in a `skep down` that this copy of the ledger is too old to know about.
+/// Starts a new incarnation after `skep down`. Also does so if the swarm was dismantled, either
+/// by hand or in a `skep down` that this copy of the ledger is too old to know about.
 std::optional<Decision> begin_incarnation(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const bool gone = input.request.brings_up() && is_swarm_gone(input);
@@ -79,42 +61,28 @@ std::optional<Decision> begin_incarnation(const PolicyInput& input) {
     }
   }
   // If only the swarm is gone, Consul still has its quorum.
-  if (gone && choose_swarm_initializer(input) != nullptr) {
+  if (gone && first_server_at(input, protocol::Stage::Quorate) != nullptr) {
     put.facts.set(fact::kQuorateGate, incarnation);
   }
   return Decision{.entries = {std::move(put)},
                   .event = EventKind::IncarnationStarted,
-                  .message = gone ? "every manager has left the swarm; creating a new one"
-                                  : "starting the cluster after `skep down`"};
+                  .message = gone ? "the swarm's state is gone; creating it again"
+                                  : "starting the stopped cluster"};
 }
 
 std::optional<Decision> open_quorate_gate(const PolicyInput& input) {
   if (is_gate_open(input.state, fact::kQuorateGate) || !gate_quorate(input).open)
     return std::nullopt;
-  return Decision{.entries = {Put{{{fact::kQuorateGate, current_incarnation(input.state)}}}},
+  const Put put{{{fact::kQuorateGate, current_incarnation(input.state)},
+                 {fact::kSwarmKind, swarm_kind(input.config, input.state.facts)}}};
+  return Decision{.entries = {put},
                   .event = EventKind::GateOpened,
                   .message = "all " + std::to_string(count_servers(input.fleet.nodes)) +
                              " Consul servers are ready to start"};
 }
 
 std::optional<Decision> plan_swarm(const PolicyInput& input) {
-  const ClusterState& state = input.state;
-  const Intent* creation = state.intent(SwarmInitIntent{current_incarnation(state)});
-  if (needs_new_intent(input, creation)) {
-    const NodeState* creator = choose_swarm_initializer(input);
-    if (creator == nullptr) return std::nullopt;
-    return begin_creation(input, SwarmInitIntent{current_incarnation(state)},
-                          EventKind::SwarmInitStarted, *creator, "initializing the swarm");
-  }
-  if (creation->state != IntentState::Open) return std::nullopt;
-  const NodeState* creator = input.fleet.find(creation->node);
-  if (creator == nullptr || !creator->is_ready(protocol::reconciler::kSwarm)) return std::nullopt;
-  const std::string id = creator->swarm_findings().cluster_id;
-  if (id.empty()) return std::nullopt;
-  return Decision{.entries = {Put{{{fact::kSwarmId, id}}}, End::done(*creation, id)},
-                  .node = creation->node,
-                  .event = EventKind::GateOpened,
-                  .message = "initialized swarm " + id};
+  return swarm_policy(input).plan_creation(input);
 }
 
 /// Returns whether an edit of skep.yaml made the creator a worker, which cannot create networks.
@@ -128,9 +96,8 @@ std::optional<Decision> plan_network(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* creation = state.intent(NetworkCreateIntent{current_incarnation(state)});
   if (needs_new_intent(input, creation) || was_demoted(input, creation)) {
-    const Intent* swarm_init = state.intent(SwarmInitIntent{current_incarnation(state)});
-    if (swarm_init == nullptr || swarm_init->state != IntentState::Done) return std::nullopt;
-    const NodeState* creator = choose_network_creator(input);
+    if (!swarm_policy(input).is_created(state)) return std::nullopt;
+    const NodeState* creator = first_server_at(input, protocol::Stage::Swarmed);
     if (creator == nullptr) return std::nullopt;
     return begin_creation(input, NetworkCreateIntent{current_incarnation(state)},
                           EventKind::NetworkCreateStarted, *creator,
@@ -149,9 +116,7 @@ std::optional<Decision> plan_network(const PolicyInput& input) {
 }
 
 std::optional<Decision> begin_quorum_recovery(const PolicyInput& input) {
-  const Intent* open = open_recovery(input.state);
-  if (open == nullptr) return std::nullopt;
-  return plan_late_quorum_recovery(input, excluded_nodes(*open), intent_epoch(*open));
+  return swarm_policy(input).plan_quorum_recovery(input);
 }
 
 /// Excluded nodes that return together can restore their own last view. That forms a second
@@ -284,6 +249,7 @@ std::optional<Decision> next_decision(const PolicyInput& input) {
                                      end_bootstrap,
                                      end_recovery,
                                      record_members,
+                                     end_rebuild,
                                      follow_serving_series,
                                      plan_server_roles,
                                      begin_join,

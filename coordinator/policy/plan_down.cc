@@ -7,6 +7,7 @@
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/positions.h"
+#include "coordinator/policy/rebuild.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -34,6 +35,12 @@ std::optional<Decision> begin_down(const PolicyInput& input) {
   };
   set_option(input.request.wipe_data, fact::kDownWipesData);
   set_option(input.request.purge, fact::kDownPurges);
+  if (is_rebuild_pending(input)) {
+    put.facts.append(begin_erasure(input));
+    return Decision{.entries = {put},
+                    .event = EventKind::RebuildStarted,
+                    .message = "stopping the cluster to erase Docker, the swarm and Consul"};
+  }
   if (put.facts.empty()) return std::nullopt;
   return Decision{
       .entries = {put}, .event = EventKind::DownStarted, .message = "stopping the cluster"};
@@ -101,6 +108,7 @@ std::optional<Decision> end_down(const PolicyInput& input, Tick started) {
     put.facts.set(fact::kPurgedIncarnation, current_incarnation(state));
   }
   if (state.get(fact::kDownWipesData)) put.facts.append(forget_wiped_data(input));
+  put.facts.append(end_erasure(input));
   return Decision{
       .entries = {put}, .event = EventKind::DownCompleted, .message = "all nodes are stopped"};
 }
@@ -125,6 +133,7 @@ Put record_uninstall(const PolicyInput& input) {
   if (!everywhere) return put;
   // The uninstaller has torn down the nodes whose agents `skep down` could not reach.
   put.facts.set(fact::kDown, DownState::Done);
+  put.facts.append(end_erasure(input));
   put.facts.set(fact::kPurgedIncarnation, current_incarnation(input.state));
   if (!input.request.wipe_data) return put;
   put.facts.append(forget_wiped_data(input));

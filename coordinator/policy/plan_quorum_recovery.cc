@@ -4,6 +4,7 @@
 
 #include "coordinator/model/servers.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
 namespace {
@@ -24,9 +25,11 @@ std::vector<QuorumRecoveryRequest> unconfirmed_requests(const ClusterState& stat
 
 /// Records a new request. The previous one is kept if its survivor has not reported a result,
 /// because that survivor may have carried it out.
-FactUpdates request_quorum_recovery(const ClusterState& state,
+FactUpdates request_quorum_recovery(const PolicyInput& input,
                                     const QuorumRecoveryRequest& request) {
+  const ClusterState& state = input.state;
   FactUpdates updates{{fact::kQuorumRecovery, request}};
+  if (!swarm_policy(input).has_raft_group(RaftGroup::Swarm)) return updates;
   const QuorumRecoveryRequest& previous = state.get(fact::kQuorumRecovery);
   const bool confirmed = state.get(fact::kSwarmRecoveryResult).number == previous.epoch;
   if (previous.epoch == 0 || previous.survivor == request.survivor || confirmed) return updates;
@@ -63,7 +66,7 @@ FactUpdates quorum_recovery_facts(const PolicyInput& input, const std::vector<No
                                   Epoch epoch) {
   const Survivors servers = surviving_servers(input.fleet.nodes, missing);
   if (!servers.needs_quorum_recovery()) return {};
-  return request_quorum_recovery(input.state, {epoch, servers.remaining.front()});
+  return request_quorum_recovery(input, {epoch, servers.remaining.front()});
 }
 
 std::optional<Decision> plan_late_quorum_recovery(const PolicyInput& input,
@@ -86,7 +89,7 @@ std::optional<Decision> plan_late_quorum_recovery(const PolicyInput& input,
   }
   if (!managers.needs_quorum_recovery()) return std::nullopt;
   const NodeId& survivor = managers.remaining.front();
-  return Decision{.entries = {Put{request_quorum_recovery(state, {epoch, survivor})}},
+  return Decision{.entries = {Put{request_quorum_recovery(input, {epoch, survivor})}},
                   .node = survivor,
                   .event = EventKind::QuorumRecoveryStarted,
                   .message = "only " + std::to_string(managers.remaining.size()) + " of " +
@@ -115,7 +118,7 @@ std::optional<Decision> end_quorum_recovery(const PolicyInput& input) {
   const QuorumRecoveryRequest& request = input.state.get(fact::kQuorumRecovery);
   const NodeState* survivor = input.fleet.find(request.survivor);
   if (request.epoch == 0 || survivor == nullptr) return std::nullopt;
-  for (const RaftGroup group : {RaftGroup::Consul, RaftGroup::Swarm}) {
+  for (const RaftGroup group : swarm_policy(input).raft_groups()) {
     const bool is_swarm = group == RaftGroup::Swarm;
     const auto key = is_swarm ? fact::kSwarmRecoveryResult : fact::kConsulRecoveryResult;
     const QuorumRecovery result = is_swarm ? survivor->swarm_findings().quorum_recovery
@@ -123,7 +126,7 @@ std::optional<Decision> end_quorum_recovery(const PolicyInput& input) {
     const bool forced = result.state == QuorumRecoveryState::Forced;
     const bool finished = forced || result.state == QuorumRecoveryState::LeaderPresent;
     if (result.number != request.epoch || !finished || input.state.get(key) == result) continue;
-    const std::string name = is_swarm ? "the swarm" : "Consul";
+    const std::string name = describe_group(group);
     Put put{{{key, result}}};
     // Otherwise keep the old epoch: some nodes may still have to rejoin after that recovery.
     if (forced && is_swarm) put.facts.set(fact::kSwarmForcedEpoch, request.epoch);

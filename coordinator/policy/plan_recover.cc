@@ -367,7 +367,7 @@ Gate gate_recovery(const PolicyInput& input) {
   }
   if (is_down_in_progress(state)) {
     return Gate::refuse(Reason::ClusterStopped,
-                        "the cluster is being stopped by `skep down`. Run `skep up` to start it");
+                        "`skep down` or `skep rebuild` is unfinished. Run `skep up` to finish it");
   }
   if (open_recovery(state) == nullptr && !is_gate_open(state, fact::kBootstrapGate)) {
     return Gate::refuse(

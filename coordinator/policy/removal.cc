@@ -7,6 +7,7 @@
 #include "common/machine_name.h"
 #include "common/reason.h"
 #include "coordinator/model/servers.h"
+#include "coordinator/policy/swarm/swarm.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {
@@ -150,37 +151,29 @@ std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeV
   return std::nullopt;
 }
 
-struct VoterGroup {
-  protocol::RaftGroup group;
-  const char* label;
-};
-
-constexpr VoterGroup kVoterGroups[] = {{protocol::RaftGroup::Consul, "Consul"},
-                                       {protocol::RaftGroup::Swarm, "the swarm"}};
-
-bool votes_in_group(const NodeView& node, const VoterGroup& voters) {
-  return has_current_health(node) && is_voter(*node.health, voters.group);
+bool votes_in_group(const NodeView& node, protocol::RaftGroup group) {
+  return has_current_health(node) && is_voter(*node.health, group);
 }
 
-bool leads_group(const NodeView& node, const VoterGroup& voters) {
-  return has_current_health(node) && is_leader(*node.health, voters.group);
+bool leads_group(const NodeView& node, protocol::RaftGroup group) {
+  return has_current_health(node) && is_leader(*node.health, group);
 }
 
 std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId& node,
-                                                 bool isolated, const VoterGroup& voters) {
+                                                 bool isolated, protocol::RaftGroup group) {
   std::size_t all = 0;
   std::size_t available = 0;
   bool has_leader = false;
   bool votes = false;
   for (const NodeView& other : view.nodes) {
     // A node that is being demoted still counts until it has given up its vote.
-    if (!other.server && !votes_in_group(other, voters)) continue;
+    if (!other.server && !votes_in_group(other, group)) continue;
     ++all;
     if (other.name == node) {
       votes = true;
-    } else if (votes_in_group(other, voters)) {
+    } else if (votes_in_group(other, group)) {
       ++available;
-      has_leader = has_leader || leads_group(other, voters);
+      has_leader = has_leader || leads_group(other, group);
     }
   }
   // If the others have a leader without this node, they do not need its vote. A recovery may have
@@ -188,8 +181,8 @@ std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId&
   if (!votes || 2 * available > all || (isolated && has_leader)) return std::nullopt;
   return RemovalRefusal{
       Reason::RemovalBreaksQuorum,
-      fmt::format("{} would lose its quorum: without {}, only {} of {} voters remain", voters.label,
-                  node.value, available, all),
+      fmt::format("{} would lose its quorum: without {}, only {} of {} voters remain",
+                  describe_group(group), node.value, available, all),
       {"skep status", "skep up"}};
 }
 
@@ -266,11 +259,11 @@ std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node
   if (!safely_stopped) {
     if (auto refused = check_galera_removal(view, *found, lose_after)) return refused;
   }
-  for (const VoterGroup& voters : kVoterGroups) {
+  for (const protocol::RaftGroup group : swarm_policy(view.swarm_kind).raft_groups()) {
     // A stopped group has no quorum to lose.
-    const auto has_leader = [&](const NodeView& other) { return leads_group(other, voters); };
+    const auto has_leader = [&](const NodeView& other) { return leads_group(other, group); };
     if (safely_stopped && std::ranges::none_of(view.nodes, has_leader)) continue;
-    if (auto refused = check_raft_removal(view, node, isolated, voters)) return refused;
+    if (auto refused = check_raft_removal(view, node, isolated, group)) return refused;
   }
   return check_inconsistent_data(*found);
 }
@@ -278,8 +271,8 @@ std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node
 std::optional<RemovalRefusal> check_vote_removal(const View& view, const NodeView& node) {
   // In an outage, it is enough that the other servers will form a majority when they are back.
   if (!view.serving && count_servers(view.nodes) > 2) return std::nullopt;
-  for (const VoterGroup& voters : kVoterGroups) {
-    if (auto refused = check_raft_removal(view, node.name, node.isolated, voters)) return refused;
+  for (const protocol::RaftGroup group : swarm_policy(view.swarm_kind).raft_groups()) {
+    if (auto refused = check_raft_removal(view, node.name, node.isolated, group)) return refused;
   }
   return std::nullopt;
 }

@@ -1,12 +1,15 @@
 #include "coordinator/policy/rotation.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "coordinator/model/enrollment.h"
+#include "coordinator/model/keyring.h"
 #include "coordinator/model/report.h"
 #include "coordinator/policy/certificates.h"
 #include "coordinator/policy/client_tls.h"
+#include "coordinator/policy/revocation.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -65,6 +68,25 @@ std::vector<Credential> phased_credentials(RotationScope scope) {
 bool needs_rolling_restart(RotationScope scope) {
   using enum RotationScope;
   return scope == Certificates || scope == Ca || scope == All;
+}
+
+bool is_unsettled(const ClusterState& state, Credential kind) {
+  if (kind == Credential::ConsulTokens && has_exposed_tokens(state)) return false;
+  return credential_state(state.facts, kind).phase != RotationPhase::Settled;
+}
+
+std::optional<RotationScope> unfinished_scope(const ClusterState& state) {
+  using enum RotationScope;
+  const auto count_unsettled = [&](RotationScope scope) {
+    return std::ranges::count_if(phased_credentials(scope),
+                                 [&](Credential kind) { return is_unsettled(state, kind); });
+  };
+  const auto total = count_unsettled(All);
+  if (total == 0) return std::nullopt;
+  for (const RotationScope scope : {Gossip, Passwords, Certificates, Ca}) {
+    if (count_unsettled(scope) == total) return scope;
+  }
+  return All;
 }
 
 bool is_rotating(const ClusterState& state) {

@@ -23,6 +23,13 @@ bool needs_rolling_restart(RotationScope scope);
 /// Returns whether the operation that runs first is a rotation.
 bool is_rotating(const ClusterState& state);
 
+/// Returns whether a rotation of the credential has begun but not ended. A revocation
+/// (revocation.h) does not count.
+bool is_unsettled(const ClusterState& state, Credential kind);
+
+/// Returns the smallest scope that covers all credentials that a rotation has left unsettled.
+std::optional<RotationScope> unfinished_scope(const ClusterState& state);
+
 /// Returns nullopt if the reconciler is ready for the spec that was last sent, and otherwise why it
 /// is not. The reason is Reason::AwaitingCredentials unless the reconciler has reported another.
 std::optional<Error> find_unapplied_spec(const NodeState& node, std::string_view reconciler);

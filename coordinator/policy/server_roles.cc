@@ -10,6 +10,7 @@
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
 namespace {
@@ -38,7 +39,7 @@ ServerList wanted_servers(const PolicyInput& input) {
   std::ranges::stable_sort(wanted, {}, [&](const NodeState* node) {
     return std::pair(listing_of(input, *node) == Listing::Deleted, !node->server);
   });
-  const std::size_t count = server_count(wanted.size());
+  const std::size_t count = server_count(wanted.size(), input.config.max_servers);
   wanted.resize(count);
   for (std::size_t i = 0; i < count; ++i) {
     if (const NodeState* successor = staying_successor(input, *wanted[i]))
@@ -47,10 +48,11 @@ ServerList wanted_servers(const PolicyInput& input) {
   return wanted;
 }
 
-bool reports_its_role(const NodeState& node) {
+bool reports_its_role(const PolicyInput& input, const NodeState& node) {
   return node.phase == Phase::Online && node.health &&
-         is_voter(*node.health, protocol::RaftGroup::Consul) == node.server &&
-         is_voter(*node.health, protocol::RaftGroup::Swarm) == node.server;
+         std::ranges::all_of(swarm_policy(input).raft_groups(), [&](protocol::RaftGroup group) {
+           return is_voter(*node.health, group) == node.server;
+         });
 }
 
 /// Returns whether the node runs no member, so that changing its role needs no permit.
@@ -59,10 +61,9 @@ bool is_before_join(const PolicyInput& input, const NodeState& node) {
          !(node.health && node.health->galera.container_running);
 }
 
-/// While Docker hangs or restarts, a manager reports no role although it still has its vote.
 bool has_changed_role(const PolicyInput& input, const NodeState& node) {
-  return reports_its_role(node) &&
-         (node.health->swarm_role != protocol::SwarmRole::None || is_before_join(input, node));
+  return reports_its_role(input, node) &&
+         (swarm_policy(input).shows_role(node) || is_before_join(input, node));
 }
 
 bool can_change_role(const PolicyInput& input, const NodeState& node) {
@@ -91,7 +92,7 @@ bool may_change_role_now(const PolicyInput& input, const NodeState& node,
                         is_before_join(input, *other) && !stuck_error(*other, input.now.tick);
     return !queued && verified_stage(node, true) >= protocol::Stage::Prepared;
   }
-  const auto votes = [](const NodeState* server) { return reports_its_role(*server); };
+  const auto votes = [&](const NodeState* server) { return reports_its_role(input, *server); };
   return other == nullptr && (!node.server || std::ranges::all_of(wanted, votes)) &&
          describe_permit_obstacle(input, node).empty();
 }
@@ -136,6 +137,10 @@ std::optional<Decision> plan_server_roles(const PolicyInput& input) {
                     .message = "becoming " + describe_role(!node->server)};
   }
   return std::nullopt;
+}
+
+bool is_or_becomes_server(const PolicyInput& input, const NodeState& node) {
+  return node.server || std::ranges::count(wanted_servers(input), &node) > 0;
 }
 
 Gate gate_promotion(const PolicyInput& input, const NodeState& node) {

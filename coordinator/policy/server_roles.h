@@ -1,4 +1,5 @@
-// Moves the server role (Consul voter and swarm manager) between nodes as the roster changes.
+// Moves the server role (Consul voter and swarm manager) between nodes as the roster or
+// consul.servers changes.
 //
 // One node changes at a time, and every promotion comes before any demotion, so the number of
 // voters never drops below what the cluster will have in the end. A new machine is promoted before
@@ -14,6 +15,9 @@ namespace skep::coordinator {
 
 /// Records the initial servers once the cluster is bootstrapped, and later each change of role.
 std::optional<Decision> plan_server_roles(const PolicyInput& input);
+
+/// Returns whether the node is a server, or is waiting for its promotion.
+bool is_or_becomes_server(const PolicyInput& input, const NodeState& node);
 
 /// Holds a new machine at Stage::Prepared until its turn to be promoted has come.
 Gate gate_promotion(const PolicyInput& input, const NodeState& node);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/strings.h"
+#include "coordinator/model/servers.h"
 #include "coordinator/options/rules.h"
 #include "coordinator/policy/server_settings.h"
 #include "protocol/daemon_keys.h"
@@ -25,11 +26,16 @@ enum class ApplyBy : std::uint8_t {
   RestartDocker,
   RestartProbe,
   RestartProxy,
+  ClosePorts,
+  ChangeRoles,
+  NextMount,
   NewDisk,
+  EmptyDocker,
   NewHost,
   ReplaceDocker,
   NewSpace,
   StoppedCluster,
+  Rebuild,
   Upgrade,
   Downgrade,
 };
@@ -98,13 +104,18 @@ Settings list_package_settings(const Config& config) {
   return all;
 }
 
-/// Returns the settings by their key in skep.yaml. A new key needs a line here.
-Settings list_settings(const Config& config, const protocol::ServerSettings& server) {
-  Settings all = list_package_settings(config);
-  const auto add = [&](const char* key, ApplyBy apply, std::string_view value,
-                       bool secret = false) {
+/// An empty value counts as not set.
+struct SettingAdder {
+  Settings& all;
+  void operator()(const char* key, ApplyBy apply, std::string_view value,
+                  bool secret = false) const {
     if (!value.empty()) all[key] = {apply, std::string(value), secret};
-  };
+  }
+};
+
+void add_database_settings(const Config& config, const protocol::ServerSettings& server,
+                           Settings& all) {
+  const SettingAdder add{all};
   const auto& galera = config.galera;
   add("galera.version", ApplyBy::Upgrade, server.series);
   add("galera.image", ApplyBy::RestartMariaDb, server.image);
@@ -124,18 +135,30 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
   }
 
   const auto& client = config.client;
+  add("client.publish", galera.publish ? ApplyBy::RestartMariaDb : ApplyBy::ClosePorts,
+      galera.publish ? "true" : "false");
   add("client.image", ApplyBy::RestartProxy, client.image);
   add("client.writer_port", ApplyBy::RestartProxy, std::to_string(client.writer_port));
   add("client.reader_port", ApplyBy::RestartProxy, std::to_string(client.reader_port));
+  add("client.docker_bridge", ApplyBy::RestartProxy, client.bridge_address);
   add("client.virtual_ip", ApplyBy::RestartProxy, client.virtual_ip);
   if (const auto& allowed = config.allowed_clients)
     add("client.allow", ApplyBy::Online, allowed->empty() ? "[]" : join(*allowed, ", "));
   add("client.drain_timeout", ApplyBy::Online,
       std::to_string(client.drain_timeout.count() / 1000) + "s");
   add("client.tls.names", ApplyBy::Online, join(config.client_tls.names, ", "));
+}
 
+/// Returns the settings by their key in skep.yaml. A new key needs a line here.
+Settings list_settings(const Config& config, const protocol::ServerSettings& server) {
+  Settings all = list_package_settings(config);
+  add_database_settings(config, server, all);
+  const SettingAdder add{all};
   add("consul.image", ApplyBy::RestartConsul, config.consul.image);
   add("consul.recursors", ApplyBy::RestartConsul, join(config.consul.recursors, ", "));
+  add("consul.servers", ApplyBy::ChangeRoles, std::to_string(config.max_servers));
+  add("consul.register_containers", ApplyBy::Online,
+      config.consul.register_containers ? "true" : "false");
   add("consul.datacenter", ApplyBy::StoppedCluster, config.consul.datacenter);
 
   const auto& engine = config.engine;
@@ -154,16 +177,20 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
   add("network.probe_image", ApplyBy::RestartProbe, config.probe_image);
 
   const auto& disk = config.disk;
+  add("engine.storage_driver", ApplyBy::EmptyDocker, protocol::to_string(disk.storage_driver));
   add("disks.layout", ApplyBy::NewDisk, protocol::to_string(disk.layout));
   add("disks.file_system", ApplyBy::NewDisk, protocol::to_string(disk.file_system));
   add("disks.docker", ApplyBy::NewSpace,
       disk.docker.count == 0 ? std::to_string(disk.docker_percent) + "%" : exact_size(disk.docker));
   add("disks.mysql", ApplyBy::NewSpace, exact_size(disk.mysql));
+  add("disks.autodefrag", ApplyBy::NextMount, disk.autodefrag ? "true" : "false");
   add("disks.data_path", ApplyBy::RestartMariaDb, disk.mysql_path);
 
   for (const auto& [host, account] : config.registries)
     all["registries." + host + ".user"] = {ApplyBy::Online, account.user};
   add_host_keys(config.host_keys, all);
+  add("motd", ApplyBy::Online, join(config.motd, "\\n"));
+  add("swarm", ApplyBy::Rebuild, to_string(config.swarm));
   add("drift", ApplyBy::Online, config.report_drift ? "report" : "repair");
   add("recover", ApplyBy::Online, config.recover == RecoveryMode::Automatic ? "auto" : "ask");
   add("watch.metrics", ApplyBy::Online, config.watch.metrics);
@@ -174,6 +201,10 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
 
 /// Completes `line` with the effect that applying it has on the `serving` nodes.
 PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::string>& serving) {
+  const auto note = [&](const char* consequence) {
+    line.consequence = consequence;
+    return line;
+  };
   const auto restart = [&](const std::string& service) {
     line.disruptive = !serving.empty();
     const char* kind = serving.size() == 1 ? "restart of " : "rolling restart of ";
@@ -182,8 +213,7 @@ PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::s
   };
   switch (apply) {
     case ApplyBy::Online:
-      line.consequence = "applied online";
-      break;
+      return note("applied online");
     case ApplyBy::RestartMariaDb:
       restart("MariaDB");
       break;
@@ -199,33 +229,41 @@ PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::s
     case ApplyBy::RestartProxy:
       restart("the proxy");
       break;
+    case ApplyBy::ChangeRoles:
+      line.disruptive = !serving.empty();
+      return note("Consul restarts where the role changes, and with classic managers also Docker");
+    case ApplyBy::NextMount:
+      return note("applies from the next reboot; see `skep restart --reboot`");
+    case ApplyBy::ClosePorts:
+      restart("MariaDB");
+      if (line.disruptive) line.consequence.insert(0, "disconnects clients outside the overlay; ");
+      break;
     case ApplyBy::NewDisk:
-      line.consequence = "applies only to new disks";
-      break;
+      return note("applies only to new disks");
+    case ApplyBy::EmptyDocker:
+      return note("existing nodes keep theirs until `skep replace` or `skep rebuild`");
     case ApplyBy::NewSpace:
-      line.consequence = "applies only to new or enlarged disks";
-      break;
+      return note("applies only to new or enlarged disks");
     case ApplyBy::NewHost:
-      line.consequence = "applies only to new hosts; see `skep restart --update-packages`";
-      break;
+      return note("applies only to new hosts; see `skep restart --update-packages`");
     case ApplyBy::ReplaceDocker:
       restart("Docker and MariaDB where the version differs");
       if (line.action != PlanAction::RemoveSetting) break;
-      line.consequence = "the nodes keep their version";
       line.disruptive = false;
-      break;
+      return note("the nodes keep their version");
     case ApplyBy::StoppedCluster:
-      line.consequence = "refused unless stopped with `skep down`";
       line.refused = !serving.empty();
-      break;
+      return note("refused unless stopped with `skep down`");
+    case ApplyBy::Rebuild:
+      line.refused = true;
+      return note("refused: needs `skep rebuild`, which stops the database");
     case ApplyBy::Upgrade:
       restart("MariaDB");
       line.consequence = "major upgrade, needs a backup; " + line.consequence;
       break;
     case ApplyBy::Downgrade:
-      line.consequence = "refused: MariaDB cannot be downgraded";
       line.refused = true;
-      break;
+      return note("refused: MariaDB cannot be downgraded");
   }
   return line;
 }
@@ -239,6 +277,16 @@ PlanLine describe_setting_change(const std::string& key, const Setting& before,
   if (!before.value) return {PlanAction::AddSetting, key, show(after)};
   if (!after.value) return {PlanAction::RemoveSetting, key, show(before)};
   return {PlanAction::ChangeSetting, key, show(before) + " -> " + show(after)};
+}
+
+/// Only a node with a manager has a client certificate, and a new certificate restarts Docker.
+void add_manager_image(const Config& applied, const Config& desired, Settings& before,
+                       Settings& after) {
+  if (desired.swarm != protocol::SwarmKind::Classic) return;
+  const bool online = applied.classic.has_managers() == desired.classic.has_managers();
+  const ApplyBy apply = online ? ApplyBy::Online : ApplyBy::RestartDocker;
+  before["classic.manager_image"] = {apply, applied.classic.manager_image};
+  after["classic.manager_image"] = {apply, desired.classic.manager_image};
 }
 
 void refuse_fixed_options(const protocol::ServerSettings& from, const protocol::ServerSettings& to,
@@ -267,9 +315,13 @@ void add_setting_changes(const Config& applied, const Config& desired, std::vect
   const protocol::ServerSettings to = configured_settings(desired, from.series);
   Settings before = list_settings(applied, from);
   Settings after = list_settings(desired, to);
+  add_manager_image(applied, desired, before, after);
   for (const auto& [key, setting] : before) after.try_emplace(key, Setting{setting.apply, {}});
   if (protocol::is_older_series(to.series, from.series))
     after["galera.version"].apply = has_data ? ApplyBy::Downgrade : ApplyBy::RestartMariaDb;
+  if (server_count(desired.nodes.size(), applied.max_servers) ==
+      server_count(desired.nodes.size(), desired.max_servers))
+    after["consul.servers"].apply = ApplyBy::Online;
   // The default image follows from the version.
   if (from.series != to.series && desired.galera.image.empty()) after.erase("galera.image");
   // Options are rolled out together, so one that needs a restart takes the others with it.

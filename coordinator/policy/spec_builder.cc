@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <tuple>
 #include <utility>
 
 #include "coordinator/model/enrollment.h"
@@ -18,7 +17,6 @@
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/gate_network.h"
 #include "coordinator/policy/gate_quorate.h"
-#include "coordinator/policy/gate_swarm.h"
 #include "coordinator/policy/mixed_series.h"
 #include "coordinator/policy/node_number.h"
 #include "coordinator/policy/pause.h"
@@ -29,6 +27,7 @@
 #include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/server_settings.h"
 #include "coordinator/policy/stop_order.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
 namespace {
@@ -39,7 +38,6 @@ constexpr std::size_t kMaxGaleraClusterName = 32;
 using protocol::BootstrapMode;
 using protocol::NodeSpec;
 using protocol::Stage;
-using protocol::SwarmAction;
 
 std::string private_address(const PolicyInput& input, std::size_t index) {
   const NodeConfig& node = input.config.nodes[index];
@@ -49,15 +47,16 @@ std::string private_address(const PolicyInput& input, std::size_t index) {
 
 std::vector<protocol::Peer> peers(const PolicyInput& input) {
   std::vector<protocol::Peer> all;
+  const protocol::ServerSettings configured = protocol::server_settings(input.config.galera);
   const auto& nodes = input.config.nodes;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const std::string address = private_address(input, i);
     // Skip machines that do not exist yet, so that they do not delay the others.
     if (address.empty() || host_owner(input.state, nodes[i]) != nodes[i].name) continue;
     const bool server = input.fleet.nodes[i].server;
-    const std::uint16_t port = input.state.has(fact::kServerSettings)
-                                   ? node_settings(input.state, nodes[i].name).client_port
-                                   : input.config.galera.client_port;
+    const protocol::ServerSettings& member = input.state.has(fact::kServerSettings)
+                                                 ? node_settings(input.state, nodes[i].name)
+                                                 : configured;
     all.push_back({.node = nodes[i].name,
                    .private_address = address,
                    .overlay_address = overlay_address(input.config.overlay_subnet,
@@ -66,8 +65,9 @@ std::vector<protocol::Peer> peers(const PolicyInput& input) {
                    .swarm_manager = server,
                    .excluded = is_excluded(input.state, nodes[i].name),
                    .arbitrator = nodes[i].role == NodeRole::Arbitrator,
-                   .client_port = port,
-                   .drained = is_drained(input.state, nodes[i].name)});
+                   .client_port = member.client_port,
+                   .drained = is_drained(input.state, nodes[i].name),
+                   .published = member.publish});
   }
   return all;
 }
@@ -147,58 +147,7 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
     protocol::set_server_settings(spec.galera, *server);
   }
   spec.image_sources = image_sources(input, spec.engine.images);
-}
-
-/// Returns the swarm's manager or worker join token, or an empty one if no manager has reported it.
-/// A manager that is offline or behind may have reported one that has since been replaced.
-Secret join_token(const Fleet& fleet, bool manager) {
-  const protocol::Report* newest = nullptr;
-  const auto versions = [](const protocol::Report& report) {
-    return std::tuple(report.findings.swarm.token_version, report.findings.swarm.ca_version,
-                      report.reason == Reason::SwarmCaRotating);
-  };
-  for (const NodeState& node : fleet.nodes) {
-    const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kSwarm);
-    if (reconciler == nullptr || reconciler->report.join_tokens.manager.empty()) continue;
-    if (newest == nullptr || versions(reconciler->report) > versions(*newest))
-      newest = &reconciler->report;
-  }
-  if (newest == nullptr) return {};
-  return manager ? newest->join_tokens.manager : newest->join_tokens.worker;
-}
-
-protocol::SwarmSpec build_swarm_spec(const PolicyInput& input, const NodeSpec& spec) {
-  const ClusterState& state = input.state;
-  const Intent* creation = state.intent(SwarmInitIntent{current_incarnation(state)});
-  protocol::SwarmSpec swarm;
-  swarm.token_version = state.get(fact::kJoinTokenVersion);
-  swarm.ca_version = credential_state(state.facts, Credential::Swarm).version - 1;
-  if (creation == nullptr) return swarm;
-  if (creation->state == IntentState::Open) {
-    if (creation->node == spec.node) swarm.action = SwarmAction::Init;
-    return swarm;
-  }
-  swarm.action = SwarmAction::Join;
-  swarm.cluster = state.get(fact::kSwarmId);
-  const NodeState* self = input.fleet.find(spec.node);
-  if (self != nullptr && self->swarm_findings().cluster_id == swarm.cluster) return swarm;
-  // A node that has served needs a token only if it has left, not whenever its Docker is down.
-  if (self != nullptr && is_member(state, spec.node) && !self->swarm_findings().inactive)
-    return swarm;
-  const bool manager = std::ranges::any_of(spec.peers, [&](const protocol::Peer& peer) {
-    return peer.node == spec.node && peer.swarm_manager;
-  });
-  // A node joins a running cluster as a worker, and is promoted later. If a replacement joined as a
-  // manager and failed before its predecessor was removed, half of the managers would be dead.
-  const bool votes = manager && !is_gate_open(state, fact::kBootstrapGate);
-  swarm.join_token = join_token(input.fleet, votes);
-  for (const protocol::Peer& peer : spec.peers) {
-    const NodeState* other = input.fleet.find(peer.node);
-    const bool in_swarm = other != nullptr && other->name != spec.node &&
-                          other->swarm_findings().cluster_id == swarm.cluster;
-    if (peer.swarm_manager && in_swarm) swarm.managers.push_back(peer.private_address + ":2377");
-  }
-  return swarm;
+  swarm_policy(input).add_node_spec(input, node, spec);
 }
 
 /// Jumbo frames must be configured: an interface does not show whether the switches carry them.
@@ -284,6 +233,7 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
                 .consul = config.consul,
                 .galera = config.galera,
                 .report_drift = config.report_drift};
+  spec.motd = config.motd;
   spec.packages.default_el_repository = environment.provider.el_repository;
   for (const auto& [system, version] : input.state.facts.all(fact::kEngineVersion))
     spec.packages.pinned_versions.push_back({system, version});
@@ -302,6 +252,7 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
   spec.engine.images = {spec.consul.image, spec.galera.image, spec.network.probe_image,
                         spec.endpoint.image};
   spec.tls = build_common_tls_spec(input, environment.keyring);
+  swarm_policy(input).add_common_spec(input, environment.keyring, spec);
   return spec;
 }
 
@@ -311,7 +262,8 @@ StageLimit limit_by_gates(const PolicyInput& input, const NodeState& node) {
   if (Gate gate = gate_quorate(input); !gate.open) return {Stage::Prepared, std::move(gate)};
   if (Gate gate = gate_promotion(input, node); !gate.open)
     return {Stage::Prepared, std::move(gate)};
-  if (Gate gate = gate_swarm(input, node); !gate.open) return {Stage::Quorate, std::move(gate)};
+  if (Gate gate = swarm_policy(input).gate(input, node); !gate.open)
+    return {Stage::Quorate, std::move(gate)};
   if (Gate gate = gate_network(input, node); !gate.open) return {Stage::Swarmed, std::move(gate)};
   if (Gate gate = gate_join(input, node); !gate.open) return {Stage::Networked, std::move(gate)};
   return {Stage::Serving, Gate::pass()};
@@ -339,11 +291,11 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   spec.target_stage = limit.until;
   spec.wait_message = limit.gate.message;
   spec.wait_reason = limit.gate.reason;
-  spec.swarm = build_swarm_spec(input, spec);
-  spec.swarm.quorum_recovery =
-      quorum_recovery_spec(input.state, node.name, protocol::RaftGroup::Swarm);
-  spec.consul.quorum_recovery =
-      quorum_recovery_spec(input.state, node.name, protocol::RaftGroup::Consul);
+  for (const protocol::RaftGroup group : swarm_policy(input).raft_groups()) {
+    auto& recovery = group == protocol::RaftGroup::Consul ? spec.consul.quorum_recovery
+                                                          : spec.swarm.quorum_recovery;
+    recovery = quorum_recovery_spec(input.state, node.name, group);
+  }
   const Intent* network = input.state.intent(NetworkCreateIntent{current_incarnation(input.state)});
   spec.network.create =
       network != nullptr && network->state == IntentState::Open && network->node == node.name;
@@ -367,7 +319,6 @@ NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common,
   NodeSpec spec = common;
   add_node_settings(input, node, spec);
   const StopOrder order = stop_order(input, started);
-  spec.swarm = build_swarm_spec(input, spec);
   add_galera_spec(input, node, Stage::Serving, spec);
   spec.galera.bootstrap_mode = BootstrapMode::None;
   spec.galera.bootstrap_node = {};
@@ -382,6 +333,7 @@ NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common,
   spec.target_stage = spec.down || running || stop_sent ? Stage::Serving : Stage::Enrolled;
   spec.purge = input.state.get(fact::kDownPurges);
   spec.wipe_data = input.state.get(fact::kDownWipesData);
+  if (spec.down) spec.rebuild = input.state.get(fact::kErasure);
   spec.wait_message = order.message;
   spec.wait_reason = order.reason;
   return spec;

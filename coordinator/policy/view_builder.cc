@@ -8,6 +8,7 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/model/routing.h"
 #include "coordinator/model/serving.h"
+#include "coordinator/model/swarm_kind.h"
 #include "coordinator/model/transfer.h"
 #include "coordinator/policy/data_differences.h"
 #include "coordinator/policy/gate_join.h"
@@ -16,6 +17,7 @@
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/planned_maintenance.h"
 #include "coordinator/policy/positions.h"
+#include "coordinator/policy/rebuild.h"
 #include "coordinator/policy/spec_builder.h"
 #include "coordinator/policy/stop_order.h"
 #include "coordinator/policy/why.h"
@@ -258,7 +260,9 @@ View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events
     view.nodes.push_back(std::move(entry));
   }
   view.writer = current_writer(input.fleet, input.now.tick).value_or(NodeId{});
+  view.swarm_kind = swarm_kind(input.config, input.state.facts);
   view.plan = pending_changes(input);
+  view.rebuild = build_rebuild_view(input);
   if (input.request.brings_up()) {
     view.critical_path = critical_path(timelines);
     view.remaining = estimate_remaining(timelines, names,

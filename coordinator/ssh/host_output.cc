@@ -94,8 +94,7 @@ bool config_matches(std::string_view config, const NodeId& node,
   const std::map<std::string, std::string> desired{{"node", node.value},
                                                    {"cluster", enrollment.cluster.value},
                                                    {"endpoint", enrollment.endpoint},
-                                                   {"coordinator_key", enrollment.coordinator_key},
-                                                   {"private_address", enrollment.private_address}};
+                                                   {"coordinator_key", enrollment.coordinator_key}};
   return actual == desired;
 }
 

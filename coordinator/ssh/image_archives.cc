@@ -15,10 +15,6 @@ namespace {
 
 constexpr std::string_view kArchiveSuffix = ".tar";
 
-bool is_sha256(const std::string& text) {
-  return text.size() == 64 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
-}
-
 std::string how_to_restore(const std::string& image) {
   if (installed::is_packaged()) return "If Skep's files are damaged, reinstall its package.";
   const std::string series =
@@ -40,6 +36,10 @@ Error missing_archive(const std::string& image, std::string evidence) {
 }
 
 }  // namespace
+
+bool is_sha256(const std::string& text) {
+  return text.size() == 64 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
+}
 
 std::vector<protocol::ImageArchive> list_archives(const std::string& directory) {
   const auto index = read_file(directory + "/SHA256SUMS");

@@ -13,6 +13,9 @@
 
 namespace skep::coordinator::install {
 
+/// Returns whether `text` consists of 64 lower-case hex digits.
+bool is_sha256(const std::string& text);
+
 /// Returns the well-formed entries of the index. A missing or unreadable index has none, because a
 /// cluster whose nodes have their images can be managed without it.
 std::vector<protocol::ImageArchive> list_archives(const std::string& directory);

@@ -12,6 +12,7 @@
 #include "coordinator/config/installed_files.h"
 #include "coordinator/ssh/argv.h"
 #include "coordinator/ssh/image_archives.h"
+#include "coordinator/ssh/saved_image.h"
 #include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {
@@ -61,7 +62,9 @@ Result<std::vector<std::string>> SshInstaller::deliver_images(
   std::vector<std::string> copied;
   for (const protocol::ImageArchive& archive : archives) {
     if (std::erase(others, archive.file_name()) > 0) continue;
-    const auto path = install::verified_path(installed::images_directory(), archive);
+    const auto path = protocol::is_bundled_image(archive.image)
+                          ? install::verified_path(installed::images_directory(), archive)
+                          : install::manager_archive_path(state_directory_);
     if (!path) return path.error();
     const Descriptor file(::open(path->c_str(), O_RDONLY | O_CLOEXEC));
     struct stat status {};

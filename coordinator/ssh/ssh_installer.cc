@@ -166,11 +166,10 @@ Result<EnrollmentResult> SshInstaller::install(const Machine& machine,
   }
   const bool up_to_date = same_build && installed->enabled && !installed->needs_restart &&
                           install::config_matches(installed->config, machine.node, enrollment);
-  auto output =
-      run_as_root(machine, kEnrollScript,
-                  {up_to_date ? "start" : "restart", "--node", machine.node.value, "--cluster",
-                   enrollment.cluster.value, "--endpoint", enrollment.endpoint, "--coordinator-key",
-                   enrollment.coordinator_key, "--private-address", enrollment.private_address});
+  auto output = run_as_root(machine, kEnrollScript,
+                            {up_to_date ? "start" : "restart", "--node", machine.node.value,
+                             "--cluster", enrollment.cluster.value, "--endpoint",
+                             enrollment.endpoint, "--coordinator-key", enrollment.coordinator_key});
   if (!output) return std::move(output).error().within("cannot enroll the agent");
   auto enrolled = install::parse_enroll_output(*output);
   if (!enrolled) return std::move(enrolled).error().within(machine.node.value);

@@ -37,13 +37,14 @@ _skep() {
   esac
   local choices
   case $command in
-    '') choices="init check plan up status why verify events logs diagnose credentials env recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
+    '') choices="init check plan up status why verify events logs diagnose credentials env recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down rebuild uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
     import) choices="--database --dry-run $global" ;;
     credentials) choices="--rotate --password-only $global" ;;
     plan) choices="--exit-code $global" ;;
     status) choices="--watch --exit-code $global" ;;
-    why|env) choices="$(_skep_nodes) $global" ;;
+    why) choices="$(_skep_nodes) $global" ;;
+    env) choices="$(_skep_nodes) --swarm $global" ;;
     events) choices="$(_skep_nodes) -n $global" ;;
     logs) choices="$(_skep_nodes) --container -n -f $global" ;;
     ssh) choices="$(_skep_nodes) -- $global" ;;
@@ -63,6 +64,7 @@ _skep() {
     replace) choices="$(_skep_nodes) --all --with --order --skip-checks --lose-after --confirm $global" ;;
     settle) choices="$(_skep_nodes) --confirm $global" ;;
     orphans) choices="--cancel --confirm $global" ;;
+    rebuild) choices="--dry-run --confirm --skip-checks $global" ;;
     uninstall) choices="--key --missing --wipe-data $global" ;;
     down) choices="--purge --wipe-data $global" ;;
     verify) choices="--data $global" ;;

@@ -29,6 +29,9 @@ ClusterHost::ClusterHost(FakeCluster& cluster, const std::string& name, const st
       consul(cluster.quorum, ip, volume()),
       database(cluster.galera, name, volume()),
       cluster_(cluster) {
+  docker.overlay.connect(cluster.quorum.store, [this] {
+    return cluster_.quorum.up.contains(address) && !cluster_.quorum.leader().empty();
+  });
   docker.set_program("consul", consul);
   docker.set_program("db-", database);
   docker.set_program("skep-recover", database);
@@ -90,6 +93,9 @@ EffectResult ClusterHost::execute(const Effect& effect) {
     EffectResult operator()(const RunRemoteSql& /*sql*/) {
       return Error{Code::Internal, "ClusterHost does not support this effect"};
     }
+    EffectResult operator()(const InspectManager& /*probe*/) {
+      return Error{Code::Internal, "ClusterHost does not support this effect"};
+    }
     EffectResult operator()(const InspectFirewalld& /*probe*/) { return FirewalldStatus{}; }
     EffectResult operator()(const ChangeFirewalld& /*change*/) {
       return Error{Code::Internal, "ClusterHost does not support this effect"};
@@ -101,6 +107,7 @@ EffectResult ClusterHost::execute(const Effect& effect) {
       return Error{Code::Internal, "ClusterHost does not support this effect"};
     }
   };
+  if (auto result = docker.overlay.handle(effect)) return *result;
   return std::visit(Visitor{*this}, effect);
 }
 

@@ -113,6 +113,7 @@ agent::EffectResult FakeConsul::handle(const agent::CallConsul& call) {
     return agent::HttpResult{.status = 200, .body = found->second};
   }
   if (leader.empty()) return agent::HttpResult{.status = 500, .body = "No cluster leader"};
+  if (auto result = quorum_.store.handle(call)) return *result;
   return handle_with_leader(call);
 }
 
@@ -121,6 +122,12 @@ agent::HttpResult FakeConsul::handle_with_leader(const agent::CallConsul& call) 
     Json node = Json::object();
     for (const auto& id : quorum_.stale_services) node["Services"][id] = Json::object();
     return ok(node);
+  }
+  if (call.path == "/v1/catalog/services") {
+    Json names{{"consul", Json::array()}};
+    for (const auto& [id, body] : services)
+      names[Json::parse(body).value("Name", id)] = Json::array();
+    return ok(names);
   }
   if (call.path == "/v1/catalog/deregister") {
     quorum_.stale_services.erase(Json::parse(call.body).value("ServiceID", ""));

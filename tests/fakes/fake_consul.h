@@ -30,6 +30,7 @@ struct FakeQuorum {
   std::set<std::string> left;             // The addresses of nodes that left gracefully.
   std::set<std::string> failed_clients;   // Node names, until they are pruned.
   std::set<std::string> stale_services;   // IDs that the catalog lists for every node.
+  FakeClusterStore store;
   FakeConsulAcl acl;
   std::map<std::string, FakeConsulCredentials> credentials;  // By address.
 

@@ -21,6 +21,7 @@ std::string required_rule(const agent::CallConsul& call, const std::string& node
   const auto rule = [&](const std::string& kind, const std::string& name) {
     return kind + " \"" + name + (reads ? "\"" : R"(" { policy = "write" })");
   };
+  if (path.starts_with("/v1/kv/docker/") || path == "/v1/txn") return rule("key_prefix", "docker/");
   if (path.starts_with("/v1/kv/")) return rule("key", path.substr(7));
   if (contains(path, "/service"))
     return rule("service", contains(path + call.body, "galera") ? "galera" : "mariadb");

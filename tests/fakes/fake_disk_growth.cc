@@ -47,7 +47,7 @@ std::optional<agent::ToolResult> FakeDisks::resize(const agent::RunTool& tool) {
   } else if (argv[0] == "pvresize") {
     data->formatted = data->size;
   } else {
-    Bytes& size = parts.at(argv[3]).size;
+    Bytes& size = parts.at(resolve_link(argv[3])).size;
     const Bytes target = mib(parse_leading_integer<std::uint64_t>(argv[2]).value_or(0));
     if (target <= size || target.count - size.count > unallocated(agent::kVolumeGroup).count)
       return ToolResult{.status = 5, .err = "Insufficient free space"};

@@ -54,6 +54,7 @@ std::optional<ToolResult> FakeDisks::run(const RunTool& tool, bool interrupted) 
   const auto& argv = tool.argv;
   const std::string_view name = argv[0];
   if (auto result = resize(tool)) return result;
+  if (auto result = manage_pool(argv)) return result;
   if (name == "sfdisk" && argv[1] == "--version") {
     return ToolResult{.out = old_sfdisk ? "sfdisk from util-linux 2.23.2\n"
                                         : "sfdisk from util-linux 2.38.1\n"};
@@ -314,6 +315,10 @@ ToolResult FakeDisks::make_volume(const std::vector<std::string>& argv) {
   // Old data at this location appears in the new volume.
   FakeContent& data = parts["/dev/" + group->first + "/" + name];
   data.size = contains(argv, "100%FREE") ? unallocated(group->first) : gib(2);
+  if (const std::string size = option_value(argv, "--size"); size.ends_with('m')) {
+    data.size = mib(parse_leading_integer<std::uint64_t>(size).value_or(0));
+    if (data.size > unallocated(group->first)) return tool_failure("insufficient free space", 5);
+  }
   if (contains(argv, "--wipesignatures")) data.signatures.clear();
   if (!data.signatures.empty()) return tool_failure("Aborted wiping of a signature", 5);
   count_write(group->second.device);
@@ -332,7 +337,11 @@ ToolResult FakeDisks::report(const std::string& tool) const {
     if (is_hidden(group.device)) continue;
     std::string tags;
     for (const auto& tag : group.tags) tags += (tags.empty() ? "" : ",") + tag;
-    if (tool == "vgs") add(R"({"vg_name":")" + name + R"(","vg_tags":")" + tags + R"("})");
+    if (tool == "vgs") {
+      const Bytes total = parts.contains(group.device) ? parts.at(group.device).formatted : Bytes{};
+      add(R"({"vg_name":")" + name + R"(","vg_tags":")" + tags + R"(","vg_size":")" +
+          std::to_string(total.count) + R"(B"})");
+    }
     if (tool != "lvs") continue;
     for (const auto& [volume, size] : group.volumes) {
       add(R"({"vg_name":")" + name + R"(","lv_name":")" + volume + R"(","lv_active":")" +
@@ -443,8 +452,8 @@ agent::EffectResult FakeDisks::probe(const std::string& device) const {
     return agent::DiskProbeResult{to_disk(device, disk->second),
                                   disk->second.content.first_nonzero};
   }
-  const auto part = parts.find(device);
-  if (part == parts.end() || is_hidden(device)) {
+  const auto part = parts.find(resolve_link(device));
+  if (part == parts.end() || is_hidden(part->first)) {
     return Error{Code::NotFound, device + ": no such disk"};
   }
   agent::Disk disk{.device = device, .size = part->second.size};
@@ -492,7 +501,7 @@ std::string FakeDisks::durable_state() const {
     out += "group " + name + " on " + group.device;
     for (const auto& tag : group.tags) out += " " + tag;
     for (const auto& [volume, size] : group.volumes) out += " " + volume + "=" + size;
-    out += "\n";
+    out += group.pool ? " with a thin pool\n" : "\n";
   }
   return out;
 }

@@ -41,10 +41,15 @@ struct FakeDisk {
 
 class FakeDisks {
  public:
+  struct Pool {
+    std::uint64_t transaction = 0;  // Not 0 once Docker has used the pool.
+    bool active = true;
+  };
   struct Group {
     std::set<std::string> tags;
     std::string device;
     std::map<std::string, std::string> volumes;  // The requested size by volume name.
+    std::optional<Pool> pool{};                  // Set if the volume "pool" is a thin pool.
   };
 
   explicit FakeDisks(FakeFiles& files) : files_(files) {}
@@ -84,6 +89,10 @@ class FakeDisks {
   /// Runs a tool that measures or extends something, if `tool` is one (fake_disk_growth.cc).
   std::optional<agent::ToolResult> resize(const agent::RunTool& tool);
   std::optional<agent::ToolResult> resize_file_system(const std::vector<std::string>& argv);
+  /// Runs a tool that concerns the thin pool, if `argv` is one (fake_thin_pool.cc).
+  std::optional<agent::ToolResult> manage_pool(const std::vector<std::string>& argv);
+  /// Returns the key in `parts` for the thin pool's device, and any other device unchanged.
+  static std::string resolve_link(const std::string& device);
   Bytes unallocated(const std::string& group);
   /// Returns the size of the disk's first partition according to its table.
   static Bytes partition_size(const FakeDisk& disk);

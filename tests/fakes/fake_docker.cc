@@ -352,7 +352,11 @@ HttpResult FakeDocker::start(const std::string& name) {
                 "connectivity on endpoint gateway: Bind for " +
                 address_ + ":3306 failed: port is already allocated");
   }
-  if (container.network != "host" && container.network != "none") {
+  const bool on_overlay = container.network != "host" && container.network != "none";
+  if (on_overlay && overlay.enabled()) {
+    const std::string error = overlay.attach(name, container.address);
+    if (!error.empty()) return fail(error);
+  } else if (on_overlay) {
     const auto network = swarm_->networks.find(container.network);
     if (network == swarm_->networks.end() || swarm_state != "active") {
       return fail("network " + container.network + " not found");
@@ -508,6 +512,7 @@ HttpResult FakeDocker::handle_network(const Call& call) {
     JsonText list;
     list.list();
     for (const auto& entry : bridges) list.raw({}, bridge(entry.first).dump());
+    if (const std::string global = overlay.inspect(); !global.empty()) list.raw({}, global);
     if (swarm_state == "active") {
       for (const auto& entry : swarm_->networks) {
         if (knows_network(entry.first)) list.raw({}, network_json(entry.first));
@@ -515,6 +520,8 @@ HttpResult FakeDocker::handle_network(const Call& call) {
     }
     return {.status = 200, .body = list.done()};
   }
+  if (overlay.enabled() && !bridges.contains(resource))
+    return overlay.handle(call.method, resource, call.body);
   if (resource == "create") {
     const Json body = Json::parse(call.body);
     if (!is_manager() || !has_leader()) return error_response(503, "not a swarm manager");
@@ -563,6 +570,8 @@ std::optional<agent::EffectResult> FakeDocker::handle(const agent::RunTool& tool
   for (std::string url; message >> url;) {
     if (!url.starts_with("http://")) continue;
     const std::string target = url.substr(7, url.rfind(':') - 7);
+    const std::string peer = overlay.reach(own->first, target);
+    if (!peer.empty() && swarm_->can_reach(peer, node_)) names += peer + "\n";
     for (const auto& [name, network] : swarm_->networks) {
       const auto present = network.addresses.find(target);
       if (name != own->second.network || present == network.addresses.end()) continue;
@@ -583,6 +592,8 @@ void FakeDocker::start_daemon(const std::string& config, bool disk_is_full) {
   mirrors_ = json.value("registry-mirrors", std::vector<std::string>{});
   // Only a real restart clears these faults.
   if (!running_) {
+    overlay.start(json.value("cluster-store", ""), node_, address_);
+    if (overlay.enabled()) stale_endpoints_.clear();  // The store keeps its own.
     blocked_ports_ = std::exchange(leaked_ports_, {});
     hangs = swarm_hangs = false;
     swarm_->overlay_unreachable.erase(node_);
@@ -625,6 +636,7 @@ void FakeDocker::start_swarm(bool disk_is_full) {
 }
 
 void FakeDocker::stop_daemon() {
+  overlay.stop();  // Consul stops together with the other containers.
   for (auto& [name, container] : containers) {
     if (!container.is_running()) continue;
     thaw(name);
@@ -642,6 +654,7 @@ void FakeDocker::power_cut() {
 }
 
 void FakeDocker::kill_daemon() {
+  overlay.stop();
   for (auto& [name, container] : containers) {
     if (!container.is_running()) continue;
     thaw(name);
@@ -670,6 +683,7 @@ void FakeDocker::replace_machine() {
     *swarm_ = FakeSwarm{.times_created = swarm_->times_created, .partitioned = swarm_->partitioned};
   FakeDocker fresh(*cluster_swarm_, node_, address_, volume_);
   fresh.programs_ = programs_;
+  fresh.overlay = overlay;
   fresh.machine_ = machine_ + 1;
   fresh.now_ = now_;
   std::destroy_at(this);
@@ -692,6 +706,7 @@ void FakeDocker::lose_session() {
 void FakeDocker::interrupt_start(const std::string& name) {
   const auto own = containers.find(name);
   if (own == containers.end() || own->second.is_running()) return;
+  overlay.leak(own->second.address);
   if (publishes_ports(own->second)) leaked_ports_.insert(name);
 }
 
@@ -786,6 +801,7 @@ void FakeDocker::poll_exits() {
 }
 
 void FakeDocker::detach(const std::string& name) {
+  overlay.detach(name);
   for (auto& [network, entry] : swarm_->networks) {
     std::erase_if(entry.addresses, [&](const auto& held) { return held.second == owner(name); });
   }

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
+#include "tests/fakes/fake_overlay.h"
 #include "tests/fakes/fake_volume.h"
 
 namespace skep::fakes {
@@ -200,6 +201,7 @@ class FakeDocker {
   bool stale_swarm_error = false;
   // A program on the host is using the port that containers publish.
   bool port_is_taken = false;
+  FakeOverlay overlay;  // Takes the place of the swarm if daemon.json has a cluster-store.
   std::map<std::string, Container> containers;
   std::set<std::string> images;
   std::set<std::string> unpullable;

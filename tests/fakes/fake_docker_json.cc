@@ -30,6 +30,7 @@ agent::HttpResult FakeDocker::error_response(int status, const std::string& mess
 std::string FakeDocker::info() const {
   JsonText json;
   json.object().text("ServerVersion", "20.10.24").text("Driver", storage_);
+  json.text("ClusterStore", overlay.url());
   json.text("DockerRootDir", root_).text("SystemTime", time()).list("Labels");
   for (const auto& label : labels_) json.text({}, label);
   json.end().object("RegistryConfig").list("Mirrors");

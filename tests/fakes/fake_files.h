@@ -39,6 +39,7 @@ class FakeFiles {
 
   void link(const std::string& path, const std::string& to) { links_[path] = to; }
   std::optional<std::string> link_at(const std::string& path) const;
+  const std::map<std::string, std::string>& links() const { return links_; }
 
   void mount(const Mount& mount) { mounts_.push_back(mount); }
   void unmount(const std::string& target);

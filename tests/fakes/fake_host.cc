@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "common/strings.h"
+#include "tests/fakes/fake_erasure.h"
 #include "tests/fakes/fake_users.h"
 
 namespace skep::fakes {
@@ -24,9 +25,9 @@ EffectResult forward_to(const std::function<EffectResult(const Call&)>& handler,
 bool changes_the_machine(const RunTool& tool) {
   static const std::set<std::string> kOwn{"hostname", "ln", "groupadd", "useradd"};
   if (kOwn.contains(tool.argv[0]) || FakePackages::is_mutating(tool)) return true;
-  static const std::set<std::string> kDisk{"sfdisk",   "partx",  "wipefs",   "pvcreate",
-                                           "vgcreate", "mount",  "lvcreate", "vgchange",
-                                           "btrfs",    "umount", "mkfs.xfs", "mkfs.btrfs"};
+  static const std::set<std::string> kDisk{
+      "sfdisk", "partx",  "wipefs",   "pvcreate",   "vgcreate",  "mount",    "lvcreate", "vgchange",
+      "btrfs",  "umount", "mkfs.xfs", "mkfs.btrfs", "lvconvert", "lvchange", "lvremove"};
   return kDisk.contains(tool.argv[0]) && FakeDisks::is_mutating(tool);
 }
 
@@ -138,6 +139,7 @@ EffectResult FakeHost::run(const RunTool& tool, bool interrupted) {
     if (auto result = more_tools(tool)) return *result;
   }
   if (!interrupted && changes_the_machine(tool)) changes_.push_back(join(tool.argv, " "));
+  if (auto tool_result = run_erasure_tool(files, tool)) return *tool_result;
   if (auto tool_result = packages.run(tool, interrupted)) return *tool_result;
   if (auto tool_result = disks.run(tool, interrupted)) return *tool_result;
   if (auto tool_result = firewall.run(tool)) return *tool_result;

@@ -35,6 +35,8 @@ const PackageInfo& package_info(const std::string& name) {
       {"fdisk", {{}, {"sfdisk"}}},
       {"util-linux", {{}, {"sfdisk"}}},
       {"btrfs-progs", {{}, {"mkfs.btrfs"}}},
+      {"e2fsprogs", {{}, {"mkfs.ext4"}}},
+      {"thin-provisioning-tools", {{}, {"thin_check"}}},
       {"xfsprogs", {{}, {"mkfs.xfs"}}},
   };
   static const PackageInfo kNothing;

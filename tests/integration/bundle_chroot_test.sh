@@ -26,7 +26,7 @@ external=$(chroot "$root" /opt/skep/lib/ld-linux-x86-64.so.2 --list /opt/skep/bi
 # Enrollment is idempotent and creates the files that the service needs.
 enroll() {
   chroot "$root" /opt/skep/bin/skep-agent enroll --node sw1 --cluster 00c0ffee00c0ffee \
-    --endpoint tcp://10.77.0.1:7411 --private-address 10.77.0.11 \
+    --endpoint tcp://10.77.0.1:7411 \
     --coordinator-key 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
 }
 mkdir -p "$root/dev"

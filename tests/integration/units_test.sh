@@ -57,7 +57,7 @@ in_machine /opt/skep/lib/ld-linux-x86-64.so.2 --library-path /opt/skep/lib \
 
 # The service must become ready without a coordinator, and restart after being killed.
 in_machine /opt/skep/bin/skep-agent enroll --node sw1 --cluster 00c0ffee00c0ffee \
-  --endpoint ipc:///run/skep/relay.sock --private-address 10.77.0.11 \
+  --endpoint ipc:///run/skep/relay.sock \
   --coordinator-key 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7' > "$work/enrolled"
 in_machine systemctl daemon-reload
 in_machine systemctl start skep-agent.service

@@ -50,7 +50,7 @@ const std::vector<Component> kComponents{
         Layer{"cmd/"},
         Layer{"runtime/"},
         Layer{"core/"},
-        Layer{"catalog/", "inspect/", "preconditions/", "uninstall/"},
+        Layer{"catalog/", "inspect/", "preconditions/", "registration/", "uninstall/"},
         Layer{"reconcile/", "health/", "routing/", "tasks/", "failover/"},
         Layer{"reconcilers/"},
         Layer{"reconcilers/shared/"},

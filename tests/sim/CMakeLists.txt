@@ -24,6 +24,9 @@ foreach(bug disk-looks-empty data-looks-empty position-is-stale intent-is-droppe
   set_tests_properties(simulation_unchecked_finds_no_${bug} PROPERTIES WILL_FAIL TRUE)
 endforeach()
 
+add_test(NAME simulation_rebuilds_classic_swarm
+  COMMAND sim --operation rebuild --swarm classic --runs 1 --seed 1)
+
 # The remaining programs run briefly, so compile time matters more than their speed.
 add_compile_options(${SKEP_QUICK_COMPILE})
 

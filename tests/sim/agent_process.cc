@@ -36,6 +36,7 @@ bool is_read_only(const RunTool& tool) {
       "stat",       "systemctl", "timedatectl", "uname",    "vgs",       "xfs_info"};
   const std::string& first = tool.argv.size() > 1 ? tool.argv[1] : tool.argv[0];
   if (first == "reboot") return false;
+  if (tool.argv[0] == "nsenter") return tool.input.empty();
   if (tool.argv[0] == "nft") return tool.argv.back() == "ruleset";
   static constexpr std::string_view kReadOnlyArguments[]{
       "--dump", "--version", "--query", "--simulate", "--test", "list", "--assumeno", "madison"};
@@ -248,7 +249,7 @@ void AgentProcess::record(const protocol::Health& health) {
 void AgentProcess::record(const Effect& effect) {
   scan_effect_for_secrets(env_.recorder, machine_.node(), effect);
   env_.recorder.check_deadline(machine_.node(), effect);
-  if (!assigned_ || !is_disruptive(effect, machine_.node())) return;
+  if (!assigned_ || !is_disruptive(effect, assigned_->spec)) return;
   const auto& spec = assigned_->spec;
   const bool permitted = assigned_->permit && env_.queue.now() < permit_until_;
   env_.recorder.disruptions.push_back(

@@ -186,11 +186,19 @@ Command rotate_password(World& world) {
 
 template <RotationScope kScope>
 Command rotate_scope(World& world) {
+  if (kScope == RotationScope::Swarm && world.coordinator.has_classic_swarm()) return std::nullopt;
   return operate(world, RotateParams{kScope});
 }
 
 Command finish_client_ca(World& world) {
   return operate(world, RotateParams{.scope = RotationScope::ClientCa, .finish = true});
+}
+
+/// Ends in swarm mode, whatever the cluster had.
+Command rebuild(World& world) {
+  world.config.intended.swarm = protocol::SwarmKind::Native;
+  return Request{
+      .kind = RunKind::Up, .rebuild = true, .token = std::to_string(world.env.rng.next())};
 }
 
 constexpr auto kSucceeds = OperationState::Succeeded;
@@ -245,6 +253,7 @@ constexpr Change kChanges[] = {
      .fault = Fault::RotationAsked,
      .prepare = finish_client_ca,
      .follows = "rotate-client-ca"},
+    {"rebuild", "", Fault::TakenDown, rebuild, Impact::RebuildsAll},
     {"give-disk", GiveDiskParams::kName, std::nullopt, give_offered_disk, Impact::None, kSucceeds,
      true},
 };

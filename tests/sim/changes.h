@@ -24,6 +24,7 @@ enum class Impact {
   RebootsAll,
   DestroysOne,
   DestroysAll,
+  RebuildsAll,  ///< Stops the cluster, and erases Docker on each machine exactly once.
 };
 
 struct Change {

@@ -62,6 +62,10 @@ bool apply_option(const std::string& name, const std::string& value, CommandLine
     command.has_seed = true;
     return parse_integer_into(value, command.options.seed);
   }
+  if (name == "--swarm") {
+    command.options.swarm = protocol::parse_enum<protocol::SwarmKind>(value);
+    return command.options.swarm.has_value();
+  }
   if (name == "--regressions") {
     command.regressions_file = value;
     return true;
@@ -96,6 +100,7 @@ const char* const kUsage = R"(Usage: sim --runs N [OPTION...]    Simulate N runs
 Options:
   --seed S             First random seed (default: random)
   --nodes MIN[-MAX]    Cluster size (default: 3)
+  --swarm KIND         native or classic (default: classic for every fifth seed)
   --jobs N             Number of worker processes (default: 1)
   --regressions FILE   Replay the seeds in FILE before the N runs
   --trace              Print every event of a replayed run
@@ -141,6 +146,7 @@ std::string to_arguments(const Options& options) {
   const FaultOptions& profile = options.faults;
   std::string text = "--seed " + std::to_string(options.seed) + " --nodes " +
                      std::to_string(options.min_nodes) + "-" + std::to_string(options.max_nodes);
+  if (options.swarm) text += " --swarm " + std::string(to_string(*options.swarm));
   if (!profile.boosted.empty()) text += " --boost " + join(profile.boosted, ",");
   if (!profile.disabled.empty()) text += " --disable " + join(profile.disabled, ",");
   if (profile.fault_minutes > 0)
@@ -169,6 +175,7 @@ Result<std::vector<Options>> read_regressions(const std::string& path, const Opt
     const auto command = parse_command_line(split_fields("--seed " + entry), {.options = defaults});
     if (!command) return Error{Code::Invalid, "invalid line: " + line}.within(path);
     runs.push_back(command->options);
+    if (!runs.back().swarm) runs.back().swarm = protocol::SwarmKind::Native;
   }
   return runs;
 }

@@ -66,7 +66,7 @@ void ConfigFile::correct_server_settings() {
 
 void ConfigFile::change_random_setting() {
   const std::uint64_t other = 1 + env_.rng.below(3);
-  switch (env_.rng.below(6)) {
+  switch (env_.rng.below(7)) {
     case 0:
       intended.galera.buffer_pool = mib(128 * other);
       break;
@@ -81,6 +81,9 @@ void ConfigFile::change_random_setting() {
       break;
     case 4:
       intended.client.image = "skep/proxy:" + std::to_string(other);
+      break;
+    case 5:
+      intended.galera.publish = !intended.galera.publish;
       break;
     default:
       // A typo, which the operator corrects later.

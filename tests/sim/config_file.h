@@ -44,6 +44,7 @@ class ConfigFile {
   bool has_ever_listed(const NodeId& node) const;
   /// Returns the intended nodes, except for an arbitrator.
   std::vector<NodeId> data_nodes() const;
+  bool uses_classic_swarm() const { return intended.swarm == protocol::SwarmKind::Classic; }
   bool uses_hosts_provider() const { return !intended.capabilities.manages_machines; }
 
   coordinator::Config intended;

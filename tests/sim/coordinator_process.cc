@@ -9,6 +9,7 @@
 #include "common/check.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/roster.h"
+#include "coordinator/model/swarm_kind.h"
 #include "coordinator/policy/setting_changes.h"
 #include "coordinator/store/ledger_codec.h"
 #include "tests/fakes/coordinator/fake_credentials.h"
@@ -151,6 +152,10 @@ const Operation* CoordinatorProcess::current_operation() const {
   return unfinished.empty() ? nullptr : &unfinished.back();
 }
 
+bool CoordinatorProcess::has_classic_swarm() const {
+  return swarm_kind(loaded_config_, ledger().facts()) == protocol::SwarmKind::Classic;
+}
+
 std::vector<NodeId> CoordinatorProcess::roster(const Config& config) const {
   const Config resolved = resolve_roster(config, ledger().facts());
   std::vector<NodeId> names;
@@ -167,6 +172,10 @@ void CoordinatorProcess::restore_backup() {
   if (is_running() || other_storage_ != nullptr) return;
   auto old = std::exchange(backup_, copy_ledger(storage_->acknowledged(), env_.rng));
   if (old == nullptr || old->acknowledged().has(fact::kOperations)) return;
+  // As after an operation, a backup from before the end of an erasure describes other nodes.
+  if (old->acknowledged().has(fact::kErasure) ||
+      old->acknowledged().get(fact::kRebuildToken) != ledger().get(fact::kRebuildToken))
+    return;
   if (old->acknowledged().get(fact::kLastOperation) == ledger().get(fact::kLastOperation))
     switch_ledger(std::move(old));
 }

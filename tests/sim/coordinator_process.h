@@ -72,6 +72,8 @@ class CoordinatorProcess {
   const coordinator::Ledger& ledger() const { return storage_->acknowledged(); }
   /// Returns the unfinished operation that runs first, or null. Valid until the next write.
   const coordinator::Operation* current_operation() const;
+  /// The kind in force, which differs from skep.yaml until a rebuild has run.
+  bool has_classic_swarm() const;
   /// Returns the names in the roster of the current or last command, or of one that read `config`.
   std::vector<NodeId> roster() const { return roster(loaded_config_); }
   std::vector<NodeId> roster(const coordinator::Config& config) const;

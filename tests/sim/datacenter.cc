@@ -35,6 +35,7 @@ SimMachine& Datacenter::machine(const NodeId& node) {
     params.quirk = &initial_quirks()[env_.rng.below(initial_quirks().size())];
   }
   SimMachine& added = *(machines_[node] = std::make_unique<SimMachine>(env_, cluster, params));
+  added.host().debian_release = hardware.debian_release;
   const auto fail_power = [this, node] { cut_power(node); };
   agents_[node] = std::make_unique<AgentProcess>(env_, network_, added, fail_power);
   added.on_power_failure(fail_power);

@@ -20,6 +20,7 @@ struct Hardware {
   NodeId node_with_used_disk;  ///< Skep must refuse this node's disk. Empty in most runs.
   SpareDisk used_disk = SpareDisk::HoldsFileSystem;
   std::uint64_t quirk_percent = 0;
+  std::string debian_release = "12";
 };
 
 class Datacenter {

@@ -31,6 +31,7 @@ std::string describe_effect(const Effect& effect) {
     std::string operator()(const RunSql& e) const { return e.statements.back(); }
     std::string operator()(const RunRemoteSql& e) const { return "query " + e.address; }
     std::string operator()(const CallProxy& e) const { return e.commands.front(); }
+    std::string operator()(const InspectManager& e) const { return "inspect " + e.address; }
     std::string operator()(const GenerateKey& e) const { return "generate key " + e.path; }
     std::string operator()(const ReadKey& e) const { return "read key " + e.path; }
     std::string operator()(const ValidateIdentity& /*e*/) const { return "validate a certificate"; }

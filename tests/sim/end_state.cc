@@ -42,8 +42,12 @@ std::string describe_wrong_impact(const World& world, const MachineHistories& be
     if (now.member_starts != old.member_starts) ++restarted;
     reboots += (now.boots - old.boots) / 2;  // The count also rises when the power goes off.
   }
+  for (const auto& [node, machine] : world.datacenter.machines()) {
+    if (machine->erasure_count() != (impact == Impact::RebuildsAll ? 1 : 0))
+      return node.value + " erased Docker " + std::to_string(machine->erasure_count()) + " times";
+  }
   using enum Impact;
-  const bool restarts_all = impact == RestartsAll || impact == RebootsAll;
+  const bool restarts_all = impact == RestartsAll || impact == RebootsAll || impact == RebuildsAll;
   return describe_count(
              "machines were destroyed", destroyed,
              impact == DestroysAll ? before.size() : std::size_t{impact == DestroysOne}) +
@@ -71,12 +75,14 @@ std::string describe_config_mismatch(const World& world) {
     }
   }
   const std::size_t nodes = config.nodes.size();
+  const std::size_t servers = coordinator::server_count(nodes, config.max_servers);
   return describe_account_mismatch(config, world.coordinator.ledger().facts(),
                                    cluster.galera.primary_tables()->accounts) +
          describe_count("variants of the settings are in use", variants.size(), 1) +
          describe_count("machines exist", world.datacenter.existing().size(), nodes) +
-         describe_count("Consul servers vote", voters, coordinator::server_count(nodes)) +
-         describe_count("swarm managers run", managers, coordinator::server_count(nodes));
+         describe_count("Consul servers vote", voters, servers) +
+         describe_count("swarm managers vote", managers,
+                        world.coordinator.has_classic_swarm() ? 0 : servers);
 }
 
 }  // namespace skep::sim

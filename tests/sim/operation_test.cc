@@ -48,7 +48,9 @@ class OperationTest {
     world_.env.trace.log("test", "change: " + options_.operation);
     const auto request = change_.prepare(world_);
     if (!request) return "not applicable";
-    world_.requires_primary = world_.has_primary() && !world_.datacenter.cluster.galera.is_wiping();
+    world_.requires_primary = world_.has_primary() &&
+                              !world_.datacenter.cluster.galera.is_wiping() &&
+                              change_.impact != Impact::RebuildsAll;
     const std::uint64_t first_version = writer_version();
     make_change(*request);
     const OperationState result = check_ledger();
@@ -137,7 +139,8 @@ class OperationTest {
       // Running `up` again after a rollback would be a second attempt.
       if (change_.result == OperationState::Failed && skep_.ledger().has(fact::kLastOperation))
         return;
-      command(request);
+      const bool uses_up = skep_.ledger().has(fact::kRebuilding) && world_.env.rng.percent(50);
+      command(uses_up ? Request{.kind = RunKind::Up} : request);
       return check_exit();
     }
     if (options_.interruption == Interruption::AbortAfter && abort(unfinished->id)) return;
@@ -192,6 +195,7 @@ class OperationTest {
     std::vector<Operation> finished = skep_.ledger().get(fact::kFinishedOperations);
     if (!change_.follows.empty() && !finished.empty()) finished.erase(finished.begin());
     require(skep_.current_operation() == nullptr, "the operation has not ended");
+    require(!skep_.ledger().has(fact::kRebuilding), "the rebuild has not ended");
     require(finished.size() == (change_.kind.empty() ? 0U : 1U),
             std::to_string(finished.size()) + " operations have run");
     if (finished.empty()) return change_.result;

@@ -12,7 +12,7 @@ namespace {
 constexpr std::uint64_t kHostsProviderPercent = 25;
 constexpr std::uint64_t kBilledPercent = 30;
 constexpr std::uint64_t kArbitratorPercent = 10;
-constexpr std::uint64_t kNarrowOverlayPercent = 10;
+constexpr std::uint64_t kWideOverlayPercent = 10;
 constexpr std::uint64_t kManualRecoveryPercent = 15;
 constexpr std::uint64_t kReportDriftPercent = 10;
 
@@ -59,7 +59,7 @@ Config random_config(Rng& rng, std::size_t min_nodes, std::size_t max_nodes) {
   } else {
     config.capabilities.billed = rng.percent(kBilledPercent);
   }
-  if (rng.percent(kNarrowOverlayPercent)) config.overlay_subnet = "10.78.0.0/25";
+  if (rng.percent(kWideOverlayPercent)) config.overlay_subnet = "10.78.0.0/22";
   if (rng.percent(kManualRecoveryPercent)) config.recover = RecoveryMode::Manual;
   config.disk = random_disk_spec(rng);
   config.report_drift = rng.percent(kReportDriftPercent);

@@ -62,7 +62,7 @@ void Recorder::check_size(const NodeId& node, std::string_view what, std::size_t
   ++changes;
 }
 
-bool is_disruptive(const Effect& effect, const NodeId& node) {
+bool is_disruptive(const Effect& effect, const protocol::NodeSpec& spec) {
   if (const auto* change = std::get_if<ChangeUnit>(&effect)) {
     const bool stops = change->verb == UnitVerb::Restart || change->verb == UnitVerb::Stop;
     return stops && change->unit == "docker.service";
@@ -70,11 +70,11 @@ bool is_disruptive(const Effect& effect, const NodeId& node) {
   const auto* call = std::get_if<CallDocker>(&effect);
   if (call == nullptr || call->method == "GET") return false;
   if (call->path.starts_with("/swarm/leave")) return true;
-  if (call->path.starts_with("/containers/skep-proxy/stop")) return true;
+  if (call->path.starts_with("/containers/skep-proxy/stop")) return spec.is_published();
   if (call->path.starts_with("/containers/consul")) {
     return !call->path.ends_with("/start") && !call->path.ends_with("/unpause");
   }
-  const std::string member = "/containers/db-" + configured_name(node).value;
+  const std::string member = "/containers/db-" + configured_name(spec.node).value;
   return call->path.starts_with(member + "/stop") || call->path == member + "/kill" ||
          (call->method == "DELETE" && call->path.starts_with(member + "?"));
 }

@@ -11,6 +11,7 @@
 #include "common/ids.h"
 #include "common/time.h"
 #include "protocol/messages.h"
+#include "protocol/node_spec.h"
 
 namespace skep::sim {
 
@@ -86,7 +87,8 @@ inline constexpr std::string_view kTokenMark = "SWMTKN-";
 /// Returns the timeout of an effect that has one.
 std::optional<Duration> effect_deadline(const agent::Effect& effect);
 
-/// Whether the effect stops Docker, Consul, the proxy or the member, or leaves the swarm.
-bool is_disruptive(const agent::Effect& effect, const NodeId& node);
+/// Whether the effect stops Docker, Consul, the member or a proxy that `spec` needs, or leaves the
+/// swarm.
+bool is_disruptive(const agent::Effect& effect, const protocol::NodeSpec& spec);
 
 }  // namespace skep::sim

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "agent/clients/database.h"
+#include "agent/clients/probe_container.h"
 #include "agent/core/core.h"
 #include "agent/effects/results.h"
 #include "common/machine_name.h"
@@ -23,6 +25,9 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr const char* kForeignTable = "/opt/mysql/data/shop.ibd";
+
+// Stands for all that FakeDocker keeps in memory but the real daemon keeps on disk.
+constexpr const char* kDockerStateFile = "/var/lib/docker/engine-id";
 
 // Docker is still setting up a container for this long after its process has started.
 constexpr Duration kContainerStartTime = 2s;
@@ -135,6 +140,8 @@ SimMachine::SimMachine(Environment& env, Cluster& cluster, const Params& params)
       programs_(std::make_unique<Programs>(*this)) {
   for (const char* prefix : {"consul", "db-", "skep-recover"})
     docker_.set_program(prefix, *programs_);
+  docker_.overlay.connect(cluster.consul.cluster_store(),
+                          [this] { return cluster_.consul.has_leader(node_); });
   docker_.set_program(std::string(haproxy::kContainer), proxy_);
   if (params.quirk != nullptr) {
     quirk_ = params.quirk;
@@ -255,7 +262,8 @@ void SimMachine::edit_by_hand() {
       (void)call_docker({.method = "POST", .path = "/containers/consul/pause"});
       break;
     case 6:
-      (void)call_docker({.method = "POST", .path = "/containers/skep-probe/pause"});
+      (void)call_docker({.method = "POST",
+                         .path = "/containers/" + network::probe_container_name(node_) + "/pause"});
       break;
     case 7:
       apply_runtime_quirk();
@@ -405,7 +413,11 @@ void SimMachine::delete_set_aside_data() {
 }
 
 bool SimMachine::runs_proxy() const {
-  const auto found = docker_.containers.find(std::string(haproxy::kContainer));
+  return runs_container(std::string(haproxy::kContainer));
+}
+
+bool SimMachine::runs_container(const std::string& name) const {
+  const auto found = docker_.containers.find(name);
   return on_ && found != docker_.containers.end() && found->second.status == "running";
 }
 
@@ -466,6 +478,7 @@ void SimMachine::execute_partially(const Effect& effect) {
   if (!on_) return;
   if (const auto name = fakes::FakeDocker::started_container(effect)) return interrupt_start(*name);
   if (!docker_.interrupt_removal(effect)) host_.execute_partially(effect);
+  if (const auto* tool = std::get_if<RunTool>(&effect)) forget_erased_state(*tool);
 }
 
 EffectResult SimMachine::dispatch(const Effect& effect) {
@@ -479,6 +492,7 @@ EffectResult SimMachine::dispatch(const Effect& effect) {
     const bool changes = call->method != "GET" && docker_.is_running();
     return changes && env_.inject(Fault::EngineKilled) ? kill_engine() : call_docker(*call);
   }
+  if (auto result = docker_.overlay.handle(effect)) return *result;
   if (const auto* call = std::get_if<CallConsul>(&effect)) {
     return cluster_.consul.call(node_, *call);
   }
@@ -521,8 +535,17 @@ EffectResult SimMachine::run_tool(const RunTool& tool) {
     return ToolResult{.status = running ? 0 : 1};
   }
   EffectResult result = host_.execute(tool);
+  forget_erased_state(tool);
   sync_engine_with_unit();
   return result;
+}
+
+void SimMachine::forget_erased_state(const RunTool& tool) {
+  if (tool.argv[0] != "rm") return;
+  if (tool.argv.back() == kConsulDataPath) cluster_.consul.forget_erased_state();
+  if (tool.argv.back() != kDockerStateFile) return;
+  ++erasure_count_;
+  docker_.replace_machine();
 }
 
 EffectResult SimMachine::change_unit(const ChangeUnit& change) {
@@ -541,6 +564,7 @@ void SimMachine::sync_engine_with_unit() {
   if (active == docker_.is_running()) return;
   sync_clock();
   if (active) {
+    if (host_.is_mounted("/var/lib/docker")) host_.files().write(kDockerStateFile, "");
     docker_.start_daemon(host_.files().read("/etc/docker/daemon.json").value_or(""), full_);
   } else {
     docker_.stop_daemon();
@@ -651,8 +675,23 @@ std::string SimMachine::describe_leftovers() const {
   return host_.describe_leftovers();
 }
 
+const SimMachine* SimMachine::destination(const std::string& address,
+                                          const std::string& from_container) const {
+  if (from_container.empty()) return cluster_.machine_at(address);
+  if (!spec_ || !runs_container(from_container)) return nullptr;
+  for (const protocol::Peer& peer : spec_->peers) {
+    const SimMachine* machine = cluster_.machine_at(peer.private_address);
+    if (machine == nullptr) continue;
+    if (address == peer.overlay_address)
+      return cluster_.galera.is_listening(peer.node) ? machine : nullptr;
+    if (address == network::probe_address(peer.overlay_address))
+      return machine->runs_container(network::probe_container_name(peer.node)) ? machine : nullptr;
+  }
+  return nullptr;
+}
+
 DialOutcome SimMachine::dial(const Dial& request) const {
-  const SimMachine* target = cluster_.machine_at(request.address);
+  const SimMachine* target = destination(request.address, request.from_container);
   const bool responds = target != nullptr && cluster_.links.connected(node_, target->node_);
   return responds ? target->probe_port(request.port) : DialOutcome::NoResponse;
 }

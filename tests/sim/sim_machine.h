@@ -172,6 +172,8 @@ class SimMachine : public Machine {
   agent::DialOutcome probe_port(std::uint16_t port) const;
   const std::optional<protocol::NodeSpec>& spec() const override { return spec_; }
   bool runs_proxy() const;
+  /// How often Docker's state was deleted.
+  int erasure_count() const { return erasure_count_; }
   const agent::haproxy::State& proxy() const { return proxy_.state(); }
   HostModel& host() { return host_; }
   const HostModel& host() const { return host_; }
@@ -185,9 +187,16 @@ class SimMachine : public Machine {
   agent::EffectResult run_remote_sql(const agent::RunRemoteSql& sql);
   /// Handles the effects that change accounts or create the routing tables, and no others.
   std::optional<agent::EffectResult> run_replicated(const agent::Effect& effect);
+  bool runs_container(const std::string& name) const;
+  /// Returns the machine that answers at `address`, or null. `from_container` selects the overlay,
+  /// on which only running containers answer.
+  const SimMachine* destination(const std::string& address,
+                                const std::string& from_container) const;
   agent::DialOutcome dial(const agent::Dial& request) const;
   agent::EffectResult run_tool(const agent::RunTool& tool);
   agent::EffectResult change_unit(const agent::ChangeUnit& change);
+  /// Resets the models of Docker and Consul if `tool` has deleted their files.
+  void forget_erased_state(const agent::RunTool& tool);
   void sync_engine_with_unit();
   agent::EffectResult kill_engine();
   void on_member_start(const std::string& container);
@@ -215,6 +224,7 @@ class SimMachine : public Machine {
   std::uint64_t boot_count_ = 0;
   int machine_number_ = 1;  ///< Incremented by each replacement.
   int set_aside_count_ = 0;
+  int erasure_count_ = 0;
   const Quirk* quirk_ = nullptr;
   HostModel host_;
   fakes::FakeDocker docker_;

@@ -95,7 +95,7 @@ std::optional<EffectResult> SimMachine::run_replicated(const Effect& effect) {
 EffectResult SimMachine::run_remote_sql(const RunRemoteSql& sql) {
   if (spec_ && (sql.port == spec_->endpoint.writer_port || sql.port == spec_->endpoint.reader_port))
     return Error{Code::Unavailable, "logins through a proxy are not modeled"};
-  const SimMachine* target = cluster_.machine_at(sql.address);
+  const SimMachine* target = destination(sql.address, sql.from_container);
   if (target == nullptr || !cluster_.links.reaches_client_port(node_, target->node_))
     return Error{Code::TimedOut, "no response"};
   GaleraModel& galera = cluster_.galera;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "protocol/docker_spec.h"
 #include "tests/sim/environment.h"
 
 namespace skep::sim {
@@ -26,7 +27,8 @@ struct Options {
   /// The name of a Change. If set, the run is an operation test and has no random faults.
   std::string operation;
   Interruption interruption = Interruption::None;
-  std::uint64_t interrupted_write = 0;  ///< Counts from 1.
+  std::uint64_t interrupted_write = 0;         ///< Counts from 1.
+  std::optional<protocol::SwarmKind> swarm{};  ///< If empty, the seed decides.
 };
 
 struct Violation {

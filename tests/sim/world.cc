@@ -12,12 +12,20 @@ namespace {
 
 constexpr std::uint64_t kMaxSimulatedEvents = 3'000'000;
 
+/// Draws no random number, so that a seed has the same faults with either kind of swarm.
+coordinator::Config with_swarm_kind(coordinator::Config config, const Options& options) {
+  using enum protocol::SwarmKind;
+  config.swarm = options.swarm.value_or(options.seed % 5 == 4 ? Classic : Native);
+  return config;
+}
+
 }  // namespace
 
 World::World(const Options& options)
     : env(options.seed, options.tracing, options.injected_bug, options.faults),
       network(env),
-      config(env, random_config(env.rng, options.min_nodes, options.max_nodes)),
+      config(env, with_swarm_kind(random_config(env.rng, options.min_nodes, options.max_nodes),
+                                  options)),
       datacenter(env, network, config.uses_hosts_provider()),
       provider(env, datacenter, config),
       coordinator(env, network, provider, config) {
@@ -34,6 +42,7 @@ World::World(const Options& options)
 
 void World::add_machines(const Hardware& hardware) {
   datacenter.hardware = hardware;
+  if (config.uses_classic_swarm()) datacenter.hardware.debian_release = "11";
   for (const auto& node : config.intended.nodes) {
     datacenter.machine(node.name);
     if (config.uses_hosts_provider()) datacenter.create(node.name);

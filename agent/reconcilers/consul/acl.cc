@@ -18,8 +18,27 @@ service_prefix "" { policy = "read" }
 operator = "read"
 )";
 
+/// Added to a node's rules for consul.register_containers.
+constexpr const char* kContainerRules = R"(service_prefix "" { policy = "write" }
+service "consul" { policy = "read" }
+)";
+
+/// A listing does not include the rules, so the description identifies them.
+std::string policy_description(const std::string& rules) {
+  return "skep rules " + docker::fingerprint(rules);
+}
+
 std::string node_policy(const std::string& node) {
   return "skep-node-" + node;
+}
+
+std::string store_policy(const std::string& node) {
+  return "skep-store-" + node;
+}
+
+std::string store_rules(const std::string& node) {
+  const std::string write = " { policy = \"write\" }\n";
+  return "key_prefix \"docker/\"" + write + "session \"" + node + "\"" + write;
 }
 
 std::string node_rules(const protocol::Peer& peer) {
@@ -60,8 +79,7 @@ struct AclRequests {
   }
 
   void ensure_policy(const std::string& name, const std::string& rules) {
-    // A listing does not include the rules.
-    const std::string description = "skep rules " + docker::fingerprint(rules);
+    const std::string description = policy_description(rules);
     const auto found = listing.policies.find(name);
     const bool exists = found != listing.policies.end();
     if (exists && found->second.description == description) return;
@@ -92,11 +110,34 @@ struct AclRequests {
   }
 };
 
+/// When the registration of containers is turned off, a node still has to remove their services.
+void ensure_node_policy(const std::string& name, const std::string& rules, const Desired& desired,
+                        AclRequests& requests) {
+  const std::string extended = rules + kContainerRules;
+  const AclListing& listing = requests.listing;
+  const bool in_use = listing.other_services && listing.policies.contains(name) &&
+                      listing.policies.at(name).description == policy_description(extended);
+  requests.ensure_policy(name, desired.consul.register_containers || in_use ? extended : rules);
+}
+
+void create_store_tokens(const Desired& desired, AclRequests& requests) {
+  const protocol::StoreSpec& store = desired.consul.store;
+  if (store.secret.empty()) return;
+  for (const protocol::Peer& peer : desired.peers) {
+    const std::string& node = peer.node.value;
+    const std::string policy = store_policy(node);
+    requests.ensure_policy(policy, store_rules(node));
+    requests.ensure_token(protocol::consul_token(store.secret, node), store.version, policy);
+    if (const Secret& previous = store.previous_secret; !previous.empty())
+      requests.ensure_token(protocol::consul_token(previous, node), store.version - 1, policy);
+  }
+}
+
 void create_missing(const Facts& facts, const Desired& desired, AclRequests& requests) {
   requests.ensure_policy(kDiscoveryPolicy, kDiscoveryRules);
   requests.ensure_link(kAnonymousId, kDiscoveryPolicy, {{"Description", "Anonymous Token"}});
   for (const protocol::Peer& peer : desired.peers)
-    requests.ensure_policy(node_policy(peer.node.value), node_rules(peer));
+    ensure_node_policy(node_policy(peer.node.value), node_rules(peer), desired, requests);
   const auto create = [&](std::uint64_t version, const Secret& management, const AclListing& own) {
     if (own.denied) requests.ensure_token(management, version, kManagementPolicy);
     for (const protocol::Peer& peer : desired.peers) {
@@ -115,15 +156,18 @@ void revoke_obsolete(const Desired& desired, AclRequests& requests) {
   const protocol::ConsulAclSpec& acl = desired.consul.acl;
   const std::int64_t own_creation = listing.tokens.at(listing.accessor_id).created;
   std::vector<std::string> removed_policies;
-  for (const std::string& node : desired.removed) removed_policies.push_back(node_policy(node));
+  for (const std::string& node : desired.removed)
+    removed_policies.insert(removed_policies.end(), {node_policy(node), store_policy(node)});
   for (const auto& [id, token] : listing.tokens) {
     if (id == listing.accessor_id) continue;
     const auto version = token_version(token);
     const bool older =
         version ? *version < acl.version : is_initial(token) && token.created < own_creation;
-    const bool of_removed_node =
-        version && contains(removed_policies, split_fields(token.description).back());
-    if (of_removed_node || (older && acl.other_version == 0)) requests.revoke(id, token);
+    const std::string policy = version ? split_fields(token.description).back() : "";
+    const bool superseded = policy.starts_with(store_policy(""))
+                                ? version < desired.consul.store.oldest_version
+                                : older && acl.other_version == 0;
+    if (superseded || contains(removed_policies, policy)) requests.revoke(id, token);
   }
   for (const auto& [name, policy] : listing.policies) {
     if (contains(removed_policies, name)) requests.remove("policy/" + policy.id);
@@ -138,6 +182,8 @@ std::optional<Change> update_acl(const Facts& facts, const Desired& desired) {
   const protocol::ConsulAclSpec& acl = desired.consul.acl;
   AclRequests requests{
       *listing, listing == facts.acl.begin() ? acl.management_token : acl.other_management_token};
+  // These come first, so that a node whose own token works can rely on its store token too.
+  create_store_tokens(desired, requests);
   create_missing(facts, desired, requests);
   revoke_obsolete(desired, requests);
   const auto& calls = requests.calls;

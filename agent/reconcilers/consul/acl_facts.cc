@@ -7,7 +7,8 @@
 namespace skep::agent::consul {
 namespace {
 
-constexpr std::array kListingPaths{"/v1/acl/tokens", "/v1/acl/policies", "/v1/acl/token/self"};
+constexpr std::array kListingPaths{"/v1/acl/tokens", "/v1/acl/policies", "/v1/acl/token/self",
+                                   "/v1/catalog/services"};
 
 bool is_acl_id(const std::string& text) {
   return !text.empty() && text.find_first_not_of("0123456789abcdef-") == std::string::npos;
@@ -32,6 +33,11 @@ AclListing read_listing(std::span<const EffectResult> results) {
   }
   listing.accessor_id = parse_body(results[2]).root()["AccessorID"].text();
   listing.complete = policies.root().is_array() && listing.tokens.contains(listing.accessor_id);
+  const JsonDocument services = parse_body(results[3]);
+  listing.other_services = !services.is_json();
+  for (const auto& [name, tags] : services.root().members()) {
+    if (!is_cluster_service(name)) listing.other_services = true;
+  }
   return listing;
 }
 

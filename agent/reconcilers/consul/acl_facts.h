@@ -31,6 +31,7 @@ struct AclListing {
   std::string accessor_id;                    // Its own. Empty if it does not exist.
   std::map<std::string, AclToken> tokens;     // By accessor ID.
   std::map<std::string, AclPolicy> policies;  // By name.
+  bool other_services = false;  // The catalog may have services besides the cluster's own.
 };
 
 /// One listing for each management token in the spec, starting with the one in use.

@@ -15,9 +15,10 @@ namespace {
 // With the default of 5, an election takes over 5 s. With 1, a busy two-core machine looks dead.
 constexpr int kRaftMultiplier = 2;
 constexpr std::uint16_t kDnsPort = 53;
+// The most addresses that Consul can put into a DNS answer over UDP.
+constexpr int kMaxUdpAnswers = 8;
 constexpr auto kDomain = protocol::TrustDomain::Consul;
 constexpr const char* kApiAddress = "unix:///consul/data/api.sock";
-constexpr const char* kLauncher = "/opt/skep/share/skep-run-as";
 // Containers on the default network send DNS queries to docker0. Its address is not always
 // 172.17.0.1, and Consul exits if it cannot bind an address. This go-sockaddr template resolves to
 // the actual address, or to nothing if there is no bridge.
@@ -56,6 +57,13 @@ nlohmann::json acl_settings(const Desired& desired) {
             {"token_ttl", "1s"}}}};
 }
 
+void add_store_settings(nlohmann::json& json) {
+  json["addresses"]["http"] = std::string(kApiAddress) + " 127.0.0.1";
+  json["ports"]["http"] = protocol::kStorePort;
+  // Without a leader, each of Docker's many reads would otherwise wait for 7 s (README.md).
+  json["performance"]["rpc_hold_timeout"] = "100ms";
+}
+
 nlohmann::json settings(const Desired& desired) {
   nlohmann::json json{{"datacenter", desired.consul.datacenter},
                       {"node_name", desired.node},
@@ -79,8 +87,11 @@ nlohmann::json settings(const Desired& desired) {
                       {"disable_remote_exec", true},
                       {"enable_script_checks", false},
                       {"enable_local_script_checks", false}};
+  // By default, a name resolves to only three of its addresses, with no sign that there are more.
+  json["dns_config"] = {{"udp_answer_limit", kMaxUdpAnswers}, {"enable_truncate", true}};
   if (desired.tls) json.update(tls_settings(desired));
   if (desired.consul.acl.enabled()) json.update(acl_settings(desired));
+  if (desired.consul.store.enabled) add_store_settings(json);
   if (desired.server) json["bootstrap_expect"] = desired.consul.bootstrap_expect;
   if (const auto servers = recursors(desired); !servers.empty()) json["recursors"] = servers;
   if (is_current_release(desired.consul.image)) {

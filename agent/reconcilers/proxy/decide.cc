@@ -139,7 +139,11 @@ Result<Decision> decide_keepalived(const Facts& facts, const NodeSpec& spec) {
 
 Result<Decision> decide(const Facts& facts, const NodeSpec& spec, std::uint32_t cores) {
   auto next = decide_haproxy(facts, haproxy_service(spec, cores));
-  return is_satisfied(next) ? decide_keepalived(facts, spec) : next;
+  if (is_satisfied(next)) next = decide_keepalived(facts, spec);
+  // Without published ports no proxy can take over another's clients, so all stop together.
+  auto* change = next ? std::get_if<Change>(&*next) : nullptr;
+  if (change != nullptr && !spec.is_published()) change->disruptive = false;
+  return next;
 }
 
 }  // namespace skep::agent::proxy

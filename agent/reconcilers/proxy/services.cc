@@ -92,6 +92,11 @@ std::string listen_section(const protocol::NodeSpec& spec, const char* name, std
   return text;
 }
 
+std::string bridge_binding(const protocol::EndpointSpec& endpoint) {
+  if (endpoint.bridge_address.empty()) return "";
+  return fmt::format("  bind {}:{} transparent\n", endpoint.bridge_address, protocol::kBridgePort);
+}
+
 std::string unicast_options(const protocol::NodeSpec& spec) {
   if (spec.peers.size() == 1) return "";
   std::string text = "  unicast_src_ip " + spec.self().private_address + "\n  unicast_peer {\n";
@@ -132,7 +137,7 @@ Service haproxy_service(const protocol::NodeSpec& spec, std::uint32_t cores) {
                   fmt::arg("user", kProxyUser),
                   fmt::arg("threads", std::max(1U, cores / kCoresPerThread)),
                   fmt::arg("address", spec.self().private_address)) +
-      listen_section(spec, "writer", spec.endpoint.writer_port) +
+      listen_section(spec, "writer", spec.endpoint.writer_port) + bridge_binding(spec.endpoint) +
       listen_section(spec, "reader", spec.endpoint.reader_port) + kTryOtherReaders;
   // With -dR, HAProxy fails instead of sharing a port with another program.
   docker::ContainerSpec container = host_container(
@@ -141,7 +146,7 @@ Service haproxy_service(const protocol::NodeSpec& spec, std::uint32_t cores) {
   container.capabilities = {"KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"};
   return {.program = "HAProxy",
           .container_name = std::string(haproxy::kContainer),
-          .enabled = !spec.down,
+          .enabled = !spec.down && spec.is_published(),
           .container = std::move(container),
           .config = {.path = kHaproxyConfigPath, .text = config},
           .failure_reason = Reason::ProxyDown};
@@ -160,7 +165,7 @@ Service keepalived_service(const protocol::NodeSpec& spec, const std::string& in
   container.capabilities = {"NET_ADMIN", "NET_RAW", "SETGID"};
   return {.program = "keepalived",
           .container_name = kKeepalivedContainer,
-          .enabled = !spec.down && !virtual_ip.empty(),
+          .enabled = !spec.down && spec.is_published() && !virtual_ip.empty(),
           .container = std::move(container),
           .config = {.path = kKeepalivedConfigPath, .text = keepalived_config(spec, interface)},
           .failure_reason = Reason::VirtualIpUnavailable};

@@ -17,6 +17,7 @@ namespace {
 using OrderedJson = nlohmann::ordered_json;
 using protocol::FileSystem;
 using protocol::Layout;
+using protocol::StorageDriver;
 
 constexpr int kVersion = 2;
 constexpr std::array<const char*, 3> kProgressNames{"none", "started", "done"};
@@ -60,6 +61,11 @@ FileSystem choose_file_system(const protocol::DiskSpec& disk, const protocol::Ho
   return host.os_id == "debian" || host.os_id == "ubuntu" ? FileSystem::Btrfs : FileSystem::Xfs;
 }
 
+StorageDriver resolve_driver(StorageDriver driver, bool on_btrfs) {
+  if (driver != StorageDriver::Automatic) return driver;
+  return on_btrfs ? StorageDriver::Btrfs : StorageDriver::Overlay2;
+}
+
 std::string encode_claim(const Claim& claim) {
   OrderedJson json;
   json["format"] = kVersion;
@@ -71,6 +77,8 @@ std::string encode_claim(const Claim& claim) {
   if (claim.grown_to.count != 0) json["grown_to"] = claim.grown_to.count;
   json["layout"] = claim.layout == Layout::Lvm ? "lvm" : "plain";
   json["file_system"] = name(claim.file_system);
+  if (claim.storage_driver != StorageDriver::Automatic)
+    json["storage_driver"] = protocol::to_string(claim.storage_driver);
   json["approved"] = claim.approved;
   // Never read back. They let the operator compare the claim with the output of blkid.
   json["uuids"] = OrderedJson::object();
@@ -110,6 +118,11 @@ Result<Claim> decode_claim(std::string_view text) {
   claim.grown_to = {static_cast<std::uint64_t>(json["grown_to"].number().value_or(0))};
   claim.layout = layout == "lvm" ? Layout::Lvm : Layout::Plain;
   claim.file_system = file_system == "btrfs" ? FileSystem::Btrfs : FileSystem::Xfs;
+  if (const Json driver = json["storage_driver"]; driver.is_text()) {
+    const auto known = protocol::parse_enum<StorageDriver>(driver.text());
+    if (!known) return bad("unknown storage driver");
+    claim.storage_driver = *known;
+  }
   claim.approved = json["approved"].flag().value_or(false);
   claim.steps = std::move(*steps);
   return claim;

@@ -47,9 +47,12 @@ struct Claim {
   bool approved = false;  // The operator allowed overwriting the disk with `skep disk give`.
   std::map<std::string, Progress> steps;
   Bytes grown_to{};  // The size of the disk when its volumes were last extended, or 0.
+  /// The driver that Docker's images are stored with. Automatic follows the file system.
+  protocol::StorageDriver storage_driver = protocol::StorageDriver::Automatic;
 
   Progress step(const std::string& name) const;
   bool has_completed_step() const;
+  bool has_thin_pool() const { return storage_driver == protocol::StorageDriver::DeviceMapper; }
   bool operator==(const Claim&) const = default;
 };
 
@@ -65,6 +68,9 @@ struct PlannedVolume {
 /// Returns the file system for a new disk on this host. The result is never Automatic.
 protocol::FileSystem choose_file_system(const protocol::DiskSpec& disk,
                                         const protocol::HostFacts& host);
+
+/// Returns `driver` or, if that is Automatic, the default for a volume with or without btrfs.
+protocol::StorageDriver resolve_driver(protocol::StorageDriver driver, bool on_btrfs);
 
 /// Returns the JSON text to store at kClaimPath.
 std::string encode_claim(const Claim& claim);

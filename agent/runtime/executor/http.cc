@@ -67,6 +67,16 @@ Headers request_headers(const HttpCall& call) {
   return headers;
 }
 
+/// Presents the certificate in `directory`, and trusts only the CA there.
+void use_mutual_tls(CURL* curl, const std::string& directory) {
+  using x509::Part;
+  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "https");
+  curl_easy_setopt(curl, CURLOPT_CAPATH, nullptr);
+  curl_easy_setopt(curl, CURLOPT_CAINFO, identity_file(directory, Part::Authorities).c_str());
+  curl_easy_setopt(curl, CURLOPT_SSLCERT, identity_file(directory, Part::Certificate).c_str());
+  curl_easy_setopt(curl, CURLOPT_SSLKEY, identity_file(directory, Part::Key).c_str());
+}
+
 /// curl's idle timeout has a resolution of one second.
 long seconds(Duration duration) {
   return static_cast<long>(std::max<std::int64_t>(1, duration.count() / 1000));
@@ -87,7 +97,7 @@ Error curl_error(CURLcode code, const HttpCall& call, const Body& body, const ch
 struct Http::Handle {
   CURL* curl = nullptr;
   Handle() {
-    // No request uses TLS, and initializing it would cost half a megabyte.
+    // Few requests use TLS, and initializing it here would cost half a megabyte.
     curl_global_init(CURL_GLOBAL_NOTHING);
     curl = curl_easy_init();
     CHECK(curl != nullptr, "cannot create a curl handle");
@@ -111,6 +121,7 @@ Result<HttpResult> Http::call(const HttpCall& call) {
 
   curl_easy_setopt(curl, CURLOPT_URL, call.url.c_str());
   curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http");
+  if (!call.identity.empty()) use_mutual_tls(curl, call.identity);
   curl_easy_setopt(curl, CURLOPT_PROXY, "");
   if (!call.unix_socket.empty()) {
     curl_easy_setopt(curl, CURLOPT_UNIX_SOCKET_PATH, call.unix_socket.c_str());

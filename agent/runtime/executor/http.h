@@ -1,4 +1,4 @@
-// A blocking HTTP client for local services, on a Unix socket or the loopback interface.
+// A blocking HTTP client for local services, on a Unix socket or one of the node's addresses.
 
 #pragma once
 
@@ -26,6 +26,7 @@ struct HttpCall {
   std::string body_file{};  // If set, the path of a tar archive to send instead of `body`.
   Secret registry_auth{};   // If set, the value of the X-Registry-Auth header.
   Secret consul_token{};    // If set, the value of the X-Consul-Token header.
+  std::string identity{};   // For HTTPS: the directory of an InstallIdentity.
 };
 
 /// Reuses its connections. Not thread-safe.

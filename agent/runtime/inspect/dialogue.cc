@@ -83,8 +83,8 @@ Result<void> exchange_probes(const protocol::NodeSpec& spec) {
     return peer.node == spec.node || std::ranges::count(request->peers, peer.node) == 0;
   });
   // TCP goes first, so that no datagram is lost while ARP resolves a peer.
-  const auto answers = send_tcp_probes(spec.self().private_address, peers);
-  send_udp_probes(spec.self().private_address, peers, request->sizes);
+  const auto answers = send_tcp_probes(spec, peers);
+  send_udp_probes(spec, peers, request->sizes);
   write_reply(answers);
   const auto last = read_request<std::optional<bool>>();
   return last ? Result<void>{} : last.error();

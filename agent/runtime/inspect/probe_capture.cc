@@ -101,7 +101,7 @@ void ProbeCapture::record(std::string_view packet, bool behind_firewall) {
   if (sender == spec_.peers.end() ||
       parse_ipv4(spec_.self().private_address) != ntohl(header.daddr))
     return;
-  if (std::ranges::count(probed_ports(kind, spec_.self()), port) == 0) return;
+  if (std::ranges::count(probed_ports(kind, spec_.self(), spec_.swarm.kind), port) == 0) return;
 
   auto arrival = std::ranges::find_if(arrivals_, [&](const protocol::Arrival& known) {
     return known.from == sender->node && known.protocol == kind && known.port == port;

@@ -55,9 +55,9 @@ int await_connection(const Descriptor& socket, Tick deadline) {
   return error;
 }
 
-void send_datagrams(const std::string& source, const protocol::Peer& peer,
+void send_datagrams(const protocol::NodeSpec& spec, const protocol::Peer& peer,
                     std::span<const std::uint32_t> sizes) {
-  const Descriptor socket = bound_socket(source, SOCK_DGRAM);
+  const Descriptor socket = bound_socket(spec.self().private_address, SOCK_DGRAM);
   // Like VXLAN, let routers fragment the packets.
   const int mode = IP_PMTUDISC_DONT;
   ::setsockopt(socket.get(), IPPROTO_IP, IP_MTU_DISCOVER, &mode, sizeof mode);
@@ -69,7 +69,8 @@ void send_datagrams(const std::string& source, const protocol::Peer& peer,
     ::sendto(socket.get(), payload.data(), payload.size(), 0,
              reinterpret_cast<const sockaddr*>(&to), sizeof to);
   };
-  for (const std::uint16_t port : probed_ports(IpProtocol::Udp, peer)) send(port, kSmallProbeSize);
+  for (const std::uint16_t port : probed_ports(IpProtocol::Udp, peer, spec.swarm.kind))
+    send(port, kSmallProbeSize);
   for (const std::uint32_t size : sizes) send(protocol::kVxlanPort, size);
 }
 
@@ -90,12 +91,12 @@ std::uint32_t interface_mtu(const std::string& source) {
   return static_cast<std::uint32_t>(std::min(request.ifr_mtu, IP_MAXPACKET));
 }
 
-std::vector<protocol::TcpAnswer> send_tcp_probes(const std::string& source,
+std::vector<protocol::TcpAnswer> send_tcp_probes(const protocol::NodeSpec& spec,
                                                  std::span<const protocol::Peer> peers) {
   std::vector<std::pair<Descriptor, protocol::TcpAnswer>> attempts;
   for (const protocol::Peer& peer : peers) {
-    for (const std::uint16_t port : probed_ports(IpProtocol::Tcp, peer)) {
-      Descriptor socket = bound_socket(source, SOCK_STREAM);
+    for (const std::uint16_t port : probed_ports(IpProtocol::Tcp, peer, spec.swarm.kind)) {
+      Descriptor socket = bound_socket(spec.self().private_address, SOCK_STREAM);
       const sockaddr_in to = socket_address(peer.private_address, port);
       if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 ||
           errno == EINPROGRESS) {
@@ -113,12 +114,12 @@ std::vector<protocol::TcpAnswer> send_tcp_probes(const std::string& source,
   return answers;
 }
 
-void send_udp_probes(const std::string& source, std::span<const protocol::Peer> peers,
+void send_udp_probes(const protocol::NodeSpec& spec, std::span<const protocol::Peer> peers,
                      std::vector<std::uint32_t> sizes) {
-  const std::uint32_t mtu = interface_mtu(source);
+  const std::uint32_t mtu = interface_mtu(spec.self().private_address);
   std::erase_if(sizes, [mtu](std::uint32_t size) { return size < kSmallProbeSize || size > mtu; });
   for (int i = 0; i < kUdpRounds; ++i) {
-    for (const protocol::Peer& peer : peers) send_datagrams(source, peer, sizes);
+    for (const protocol::Peer& peer : peers) send_datagrams(spec, peer, sizes);
     std::this_thread::sleep_for(kUdpRoundInterval);
   }
 }

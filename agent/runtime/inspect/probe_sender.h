@@ -16,12 +16,12 @@ namespace skep::agent::inspect {
 std::uint32_t interface_mtu(const std::string& source);
 
 /// Connects to the TCP ports of all `peers` at once. Blocks for at most 1.5 s.
-std::vector<protocol::TcpAnswer> send_tcp_probes(const std::string& source,
+std::vector<protocol::TcpAnswer> send_tcp_probes(const protocol::NodeSpec& spec,
                                                  std::span<const protocol::Peer> peers);
 
 /// Sends a small datagram to each UDP port of `peers`, and packets of those `sizes` that the
 /// interface allows to kVxlanPort.
-void send_udp_probes(const std::string& source, std::span<const protocol::Peer> peers,
+void send_udp_probes(const protocol::NodeSpec& spec, std::span<const protocol::Peer> peers,
                      std::vector<std::uint32_t> sizes);
 
 }  // namespace skep::agent::inspect

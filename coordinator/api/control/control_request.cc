@@ -27,6 +27,7 @@ void fields(M& m, F&& f) {
   f("resume", m.resume);
   f("operation", m.operation);
   f("abort_operation", m.abort_operation);
+  f("rebuild", m.rebuild);
   f("token", m.token);
   f("approved_orders", m.approved_orders);
   f("confirmed_removals", m.confirmed_removals);

@@ -24,7 +24,7 @@
 #include "coordinator/model/json_output.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/runtime/state/adopted_credentials.h"
-#include "coordinator/runtime/state/rebuild.h"
+#include "coordinator/runtime/state/reconstruct.h"
 #include "coordinator/runtime/state/transfer.h"
 
 namespace skep::coordinator {
@@ -116,7 +116,7 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
          "skep adopt"});
   }
   auto state =
-      rebuild_state(context.config, *snapshots, SystemClock().now().utc, NodeId(options.trust));
+      reconstruct_state(context.config, *snapshots, SystemClock().now().utc, NodeId(options.trust));
   if (!state) return fail(invocation, cluster, state.error());
   state->facts.apply(inventory->facts);
   state->intents.insert(state->intents.end(), inventory->intents.begin(), inventory->intents.end());

@@ -16,6 +16,7 @@
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
 namespace {
@@ -87,9 +88,11 @@ int run_command(const Invocation& invocation, const CheckOptions& options) {
   auto loaded = load_context(invocation, ConfigWarnings::Show);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const Result<CheckResults> results =
+  Result<CheckResults> results =
       options.config_only ? CheckResults{check_configuration(context)} : run_all_checks(context);
   if (!results) return fail(invocation, context.config.cluster, results.error());
+  for (const CheckResult& warning : swarm_policy(context.config.swarm).warnings())
+    results->push_back(warning);
   if (invocation.json) {
     print_json(check_json(*results, context.config.cluster, SystemClock().now().utc));
   } else {

@@ -68,6 +68,7 @@ int run_command(const Invocation& invocation, const DownOptions& options);
 
 struct EnvOptions {
   std::string node;
+  bool swarm = false;
 };
 int run_command(const Invocation& invocation, const EnvOptions& options);
 
@@ -150,6 +151,13 @@ struct PlanOptions {
   bool exit_code = false;
 };
 int run_command(const Invocation& invocation, const PlanOptions& options);
+
+struct RebuildOptions {
+  bool dry_run = false;
+  Confirmation confirm;
+  bool skip_checks = false;
+};
+int run_command(const Invocation& invocation, const RebuildOptions& options);
 
 struct RecoverOptions {
   std::vector<std::string> missing;
@@ -289,9 +297,9 @@ using CommandOptions = std::variant<
     InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions, LocalListOptions,
     LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
     OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
-    RecoverOptions, ReplaceOptions, ResumeOptions, ResyncOptions, RotateOptions, ServeOptions,
-    SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions,
-    SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions, StatusOptions,
-    UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
+    RebuildOptions, RecoverOptions, ReplaceOptions, ResumeOptions, ResyncOptions, RotateOptions,
+    ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions,
+    SqlOptions, SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions,
+    StatusOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 }  // namespace skep::coordinator

@@ -1,16 +1,48 @@
-// skep env: prints shell variables that point a Docker client at a node.
+// skep env: prints shell variables that point a Docker client at a node or at the swarm.
 
+#include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "common/explanation.h"
 #include "common/json.h"
+#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/remote.h"
+#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/model/swarm_kind.h"
 #include "coordinator/ssh/argv.h"
+#include "protocol/manager.h"
 
 namespace skep::coordinator {
+namespace {
+
+/// Returns the port of the machine's swarm manager. In swarm mode, the engine is the manager.
+Result<std::uint16_t> swarm_api_port(const ClusterContext& context, const NodeId& machine) {
+  const auto ledger = open_ledger_or_empty(context);
+  if (!ledger) return ledger.error();
+  const Facts& facts = (*ledger)->facts();
+  const bool classic = swarm_kind(context.config, facts) == protocol::SwarmKind::Classic;
+  if (classic && !applied_config(context).classic.has_managers()) {
+    return refusal(Reason::NotSwarmManager, "this classic swarm has no managers",
+                   {.cause = "classic.manager_image is none.",
+                    .fix = {"Set it to an image or a `docker save` archive, then run `skep up`."}});
+  }
+  if (facts.get(fact::kServer.of(machine)))
+    return classic ? protocol::kManagerPort : protocol::kEnginePort;
+  const auto other = std::ranges::find_if(context.roster, [&](const NodeConfig& node) {
+    return facts.get(fact::kServer.of(node.name));
+  });
+  return refusal(
+      Reason::NotSwarmManager, machine.value + " is not a swarm manager",
+      {.cause = "Only the Consul servers of a complete cluster are managers.",
+       .fix = {other == context.roster.end() ? "skep up"
+                                             : "skep env --swarm " + other->name.value}});
+}
+
+}  // namespace
 
 int run_command(const Invocation& invocation, const EnvOptions& options) {
   auto loaded = load_context(invocation);
@@ -24,8 +56,9 @@ int run_command(const Invocation& invocation, const EnvOptions& options) {
     return fail(invocation, context.config.cluster, Exit::Failed,
                 "the Docker client certificate has not been created yet", {"skep up"});
   }
-  constexpr const char* kPort = "2376";
-  const std::string host = "tcp://" + machine->private_address + ":" + kPort;
+  const auto port = options.swarm ? swarm_api_port(context, machine->node) : protocol::kEnginePort;
+  if (!port) return fail(invocation, context.config.cluster, port.error());
+  const std::string host = "tcp://" + machine->private_address + ":" + std::to_string(*port);
   if (invocation.json) {
     Json document = json_envelope("env", context.config.cluster, SystemClock().now().utc);
     document["node"] = options.node;
@@ -37,7 +70,7 @@ int run_command(const Invocation& invocation, const EnvOptions& options) {
   }
   print("export DOCKER_HOST=" + install::shell_quote(host) + "\nexport DOCKER_TLS_VERIFY=1\n" +
         "export DOCKER_CERT_PATH=" + install::shell_quote(certificates) + "\n" +
-        "# Run: eval \"$(skep env " + options.node + ")\"\n");
+        "# Run: eval \"$(skep env " + (options.swarm ? "--swarm " : "") + options.node + ")\"\n");
   return 0;
 }
 

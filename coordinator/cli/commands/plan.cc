@@ -11,6 +11,7 @@
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/image_inputs.h"
+#include "coordinator/cli/manager_archive.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/roster.h"
@@ -42,6 +43,7 @@ int run_command(const Invocation& invocation, const PlanOptions& options) {
   // The last `up` may have rejected or rolled back MariaDB's settings.
   if (priced.server_settings)
     protocol::set_server_settings(applied.galera, *priced.server_settings);
+  applied.swarm = priced.swarm_kind;
   add_node_changes(context.config, priced);
   add_setting_changes(applied, context.config, priced.plan, priced.writer,
                       !priced.state_uuid.empty());
@@ -50,6 +52,7 @@ int run_command(const Invocation& invocation, const PlanOptions& options) {
     return fail(invocation, context.config.cluster, added.error());
   if (auto added = add_certificate_change(context, applied.client_tls, priced.plan); !added)
     return fail(invocation, context.config.cluster, added.error());
+  add_manager_archive_change(context, priced.plan);
   if (auto added = add_registry_changes(context, priced.plan); !added)
     return fail(invocation, context.config.cluster, added.error());
   if (const auto status = add_prices_to_plan(invocation, context, priced)) return *status;

@@ -8,7 +8,6 @@
 #include "common/explanation.h"
 #include "common/machine_name.h"
 #include "common/strings.h"
-#include "common/time.h"
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
@@ -23,27 +22,6 @@
 
 namespace skep::coordinator {
 namespace {
-
-/// How long after a coordinator has started a running machine's agent may still be connecting.
-constexpr Duration kSlowAgentTimeout{10'000};
-
-/// Like read_view(), but waits longer for agents, which can be slow to connect through SSH. A node
-/// that has not reported yet would be taken for dead.
-Result<View> read_complete_view(const ClusterContext& context) {
-  const auto is_incomplete = [](const View& view) {
-    const auto is_awaited = [](const NodeView& node) { return !node.health && !node.isolated; };
-    return !view.state_uuid.empty() && view.elapsed < kSlowAgentTimeout &&
-           std::ranges::any_of(view.nodes, is_awaited);
-  };
-  auto latest = read_view(context);
-  if (!latest || !is_incomplete(*latest)) return latest;
-  const Tick deadline = SystemClock().now().tick + kSlowAgentTimeout;
-  const auto watched = watch_view(context, [&](const View& view) {
-    *latest = view;
-    return is_incomplete(view) && SystemClock().now().tick < deadline;
-  });
-  return watched ? latest : watched.error();
-}
 
 /// An operator who pins host keys does not want a new host to be trusted on first use.
 Result<void> check_new_host_is_pinned(const ClusterContext& context, const NodeId& machine,

@@ -14,10 +14,12 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/host_checks.h"
 #include "coordinator/cli/purchase.h"
+#include "coordinator/cli/render/check.h"
 #include "coordinator/cli/render/credentials.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/pki/client_certificate.h"
+#include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
 namespace {
@@ -89,6 +91,10 @@ std::string connect_hint(const Invocation& invocation, const ClusterContext& con
 
 /// Checks what exists or is known before the run. Returns the exit status if a check fails.
 std::optional<int> check_in_advance(const Invocation& invocation, const ClusterContext& context) {
+  if (!has_ledger(context)) {
+    const auto warnings = swarm_policy(context.config.swarm).warnings();
+    print_stderr(check_problems_text(warnings, progress_style(invocation)));
+  }
   if (!context.config.capabilities.manages_machines) return check_new_hosts(invocation, context);
   const auto machines = machines_to_buy(context);
   if (!machines) return fail(invocation, context.config.cluster, machines.error());

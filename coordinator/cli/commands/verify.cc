@@ -9,15 +9,18 @@
 
 #include "common/explanation.h"
 #include "common/random.h"
+#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/verify/checks.h"
 #include "coordinator/cli/commands/verify/health.h"
+#include "coordinator/cli/commands/verify/managers.h"
 #include "coordinator/cli/commands/verify/probes.h"
 #include "coordinator/cli/commands/verify_data/check.h"
 #include "coordinator/cli/remote.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/cluster_state.h"
+#include "coordinator/model/swarm_kind.h"
 
 namespace skep::coordinator {
 namespace {
@@ -118,11 +121,14 @@ void test_replication(const ClusterContext& context, VerifyTargets& targets,
   script_output(context, *first, verify::drop_script(first->observation.node, run_id));
 }
 
-/// Returns why there is nothing to verify, or "" if there is a cluster to check.
-Result<std::string> describe_unverifiable(const ClusterContext& context) {
+Result<ClusterState> read_state_to_verify(const ClusterContext& context) {
   const auto ledger = open_ledger_or_empty(context);
   if (!ledger) return ledger.error();
-  const ClusterState state = read_cluster_state(**ledger);
+  return read_cluster_state(**ledger);
+}
+
+/// Returns why there is nothing to verify, or "" if there is a cluster to check.
+std::string describe_unverifiable(const ClusterContext& context, const ClusterState& state) {
   const std::string& cluster = context.config.cluster;
   if (is_down_complete(state)) return "cluster " + cluster + " was stopped with `skep down`";
   const bool enrolled = std::ranges::any_of(context.roster, [&](const NodeConfig& node) {
@@ -136,19 +142,22 @@ Result<std::string> describe_unverifiable(const ClusterContext& context) {
 int run_command(const Invocation& invocation, const VerifyOptions& options) {
   auto loaded = load_context(invocation);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const auto obstacle = describe_unverifiable(context);
-  if (!obstacle) return fail(invocation, context.config.cluster, obstacle.error());
-  if (!obstacle->empty()) {
-    return fail(invocation, context.config.cluster, Exit::CheckFailed, *obstacle, {"skep up"});
-  }
+  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const auto state = read_state_to_verify(context);
+  if (!state) return fail(invocation, context.config.cluster, state.error());
+  if (const std::string obstacle = describe_unverifiable(context, *state); !obstacle.empty())
+    return fail(invocation, context.config.cluster, Exit::CheckFailed, obstacle, {"skep up"});
+  context.config.swarm = swarm_kind(context.config, state->facts);
+  context.config.max_servers = applied_config(context).max_servers;
   const Now started = SystemClock().now();
   auto machines = find_machines(context);
   if (!machines) return fail(invocation, context.config.cluster, machines.error());
   std::vector<VerifyCheck> data_checks;
   if (options.data) data_checks = verify_data::check_data(invocation, context, *machines);
   // The DDL of the replication test would make the agents read all schemas again.
-  const std::vector<VerifyCheck> health_checks = verify::check_health(context);
+  std::vector<VerifyCheck> health_checks = verify::check_health(context);
+  if (context.config.swarm == protocol::SwarmKind::Classic)
+    health_checks.push_back(verify::check_managers(context));
   VerifyTargets targets = make_verify_targets(context, std::move(*machines));
   for_each_reachable(targets, [&](VerifyTarget& target) { observe_node(context, target); });
   SystemRandom random;

@@ -52,8 +52,9 @@ void add_connect_commands(const CommandGroup& group) {
       {.name = "env",
        .summary = "Print shell variables that point `docker` at a node",
        .details = "Apply them to the current shell with eval \"$(skep env NODE)\".",
-       .examples = {"env sw1"}});
+       .examples = {"env sw1", "env --swarm sw1"}});
   add_node(env.app, env.options.node);
+  env.app.add_flag("--swarm", env.options.swarm, "Use the whole swarm through the node's manager");
 }
 
 }  // namespace skep::coordinator

@@ -94,6 +94,22 @@ void add_lifecycle_commands(const CommandGroup& group) {
                      "Install and start it as a systemd service (requires root)");
 }
 
+void add_rebuild_command(const CommandGroup& group) {
+  auto command = group.add<RebuildOptions>(
+      {.name = "rebuild",
+       .summary = "Erase Docker, the swarm and Consul, and set them up again",
+       .details = "The machines and databases are kept, but the cluster is down for some minutes. "
+                  "This applies a change of `swarm` or `engine.storage_driver`, and also works if "
+                  "Docker or Consul is broken. If other containers, volumes or services would be "
+                  "lost, --yes is not enough. It resumes after an interruption.",
+       .examples = {"rebuild --dry-run", "rebuild", "rebuild --confirm \"rebuild vega\""}});
+  command.app.add_flag("--dry-run", command.options.dry_run,
+                       "Run the checks and list what would be lost, but change nothing");
+  add_confirm(command.app, command.options.confirm);
+  command.app.add_flag("--skip-checks", command.options.skip_checks,
+                       "Do not check that the hosts can be set up again");
+}
+
 void add_uninstall_command(const CommandGroup& group) {
   auto command = group.add<UninstallOptions>(
       {.name = "uninstall",
@@ -124,6 +140,7 @@ void add_uninstall_command(const CommandGroup& group) {
 void add_deploy_commands(const CommandGroup& group) {
   add_setup_commands(group);
   add_lifecycle_commands(group);
+  add_rebuild_command(group);
   add_uninstall_command(group);
 }
 

@@ -42,6 +42,11 @@ std::string mariadb_command(const ClientLogin& login, const std::string& passwor
   return trim_right(command + " " + shell_word(login.database));
 }
 
+std::string connect_heading(const ClientLogin& login) {
+  if (!login.overlay_only) return "Connect with:";
+  return "Connect from a container on the network " + protocol::NetworkSpec{}.name + " with:";
+}
+
 /// Only a declared database is known to exist, and a login to a missing one would fail.
 std::string default_database(const Config& config, const protocol::UserSpec& user) {
   for (const protocol::GrantSpec& grant : user.grants) {
@@ -65,6 +70,12 @@ Result<ClientLogin> client_login(const Config& config, const View& view,
                     .reader_port = config.client.reader_port,
                     .database = default_database(config, user),
                     .ca_file = config.security.tls ? ca_file : ""};
+  if (!config.galera.publish) {
+    login.hosts = {protocol::kWriterName};
+    login.port = login.reader_port = protocol::kOverlayClientPort;
+    login.overlay_only = true;
+    return login;
+  }
   if (has_supplied_certificate(config)) {
     login.hosts = config.client_tls.names;
     return login;
@@ -83,13 +94,16 @@ Result<ClientLogin> client_login(const Config& config, const View& view,
 }
 
 std::string credentials_text(const ClientLogin& login, const Secret& password) {
+  const std::string readers = login.overlay_only
+                                  ? fmt::format("readers: {}", protocol::kReaderName)
+                                  : fmt::format("reader port: {}", login.reader_port);
   return fmt::format(
-      "User      {}\nPassword  {}\nHosts     {}\nPort      {} (reader port: {})\nDatabase  {}\n"
-      "CA file   {}\nURL       {}\n\nConnect with:\n  {}\n",
-      login.user, password.reveal(), join(login.hosts, ", "), login.port, login.reader_port,
+      "User      {}\nPassword  {}\nHosts     {}\nPort      {} ({})\nDatabase  {}\n"
+      "CA file   {}\nURL       {}\n\n{}\n  {}\n",
+      login.user, password.reveal(), join(login.hosts, ", "), login.port, readers,
       login.database.empty() ? "-" : login.database,
       login.ca_file.empty() ? "- (TLS is off)" : login.ca_file, login_url(login, password),
-      mariadb_command(login, shell_word(password.reveal())));
+      connect_heading(login), mariadb_command(login, shell_word(password.reveal())));
 }
 
 Json credentials_json(const View& view, const ClientLogin& login, const Secret& password) {
@@ -109,6 +123,11 @@ std::string connect_hint_text(const Config& config, const View& view, const std:
   if (config.accounts.spec.users.empty()) return "";
   const auto login = client_login(config, view, config.accounts.spec.users.front(), ca_file);
   if (!login) return "";
+  if (login->overlay_only) {
+    return fmt::format(
+        "\nThe database is only on the overlay network. See:\n  {}{} credentials {}\n",
+        needs_sudo ? "sudo " : "", skep, login->user);
+  }
   const std::string password =
       fmt::format("\"$({} credentials {} --password-only)\"", skep, login->user);
   const std::string command = mariadb_command(*login, password);

@@ -22,6 +22,7 @@ struct ClientLogin {
   std::uint16_t reader_port = 0;
   std::string database;  // The first declared one that the user may use. Empty if there is none.
   std::string ca_file;   // Empty if TLS is off.
+  bool overlay_only = false;  // `hosts` is the name of the writer on the overlay network.
 };
 
 /// Fails with Reason::ClusterNotCreated if no node has an address yet.

@@ -65,6 +65,7 @@ std::string cluster_status_text(const View& view, const Style& style) {
       ", " + std::to_string(serving) + " of " + plural(view.nodes.size(), "member") + " serving";
   const std::size_t paused = paused_count(view);
   if (paused > 0) counts += ", " + std::to_string(paused) + " paused";
+  if (view.rebuild.unfinished) return paint(style, Color::Warning, "REBUILDING") + counts;
   if (!view.serving) {
     return paint(style, Color::Bad, view.state_uuid.empty() ? "NOT STARTED" : "DOWN") + counts;
   }

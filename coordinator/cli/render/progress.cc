@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "common/time.h"
 #include "coordinator/cli/render/operation.h"
@@ -34,6 +35,9 @@ static_assert(kUpSteps.size() == static_cast<std::size_t>(protocol::Stage::Servi
 constexpr auto kDownSteps =
     std::to_array<std::string_view>({"Connect", "Stop MariaDB", "Stop Consul, swarm and Docker"});
 
+constexpr auto kErasureSteps =
+    std::to_array<std::string_view>({"Connect", "Stop MariaDB", "Erase Consul, swarm and Docker"});
+
 /// Returns what holds the node up, or the progress of its state transfer. Omits routine work.
 std::string step_detail(const NodeView& node) {
   if (node.condition != NodeCondition::None) return node.condition_message;
@@ -61,6 +65,7 @@ const OperationView* ProgressTracker::shown_operation(const View& view) const {
 
 std::span<const std::string_view> ProgressTracker::steps(const View& view) const {
   if (kind_ == RunKind::Pause || kind_ == RunKind::Operate || kind_ == RunKind::Record) return {};
+  if (erasing_) return kErasureSteps;
   if (kind_ == RunKind::Down) return kDownSteps;
   return std::span(kUpSteps).first(static_cast<std::size_t>(view.target_stage));
 }
@@ -73,7 +78,7 @@ std::size_t ProgressTracker::current_step(const View& view, const NodeView& node
   // The stage of a node that is not connected is out of date.
   const bool reconnecting = node.last_seen && !node.health && node.reconcilers.empty();
   if (node.condition == NodeCondition::Lost || reconnecting) return 0;
-  if (kind_ == RunKind::Down) {
+  if (kind_ == RunKind::Down || erasing_) {
     if (!node.health) return 0;
     return node.health->galera.container_running ? 1 : 2;
   }
@@ -83,6 +88,8 @@ std::size_t ProgressTracker::current_step(const View& view, const NodeView& node
 
 std::vector<std::string> ProgressTracker::update(const View& view) {
   std::vector<std::string> lines = operation_log_.update(view);
+  const bool erasing = view.rebuild.pending || view.rebuild.erasing;
+  if (std::exchange(erasing_, erasing) != erasing) nodes_.clear();
   if (shown_operation(view) != nullptr) {
     nodes_.clear();
     return lines;
@@ -156,6 +163,7 @@ std::vector<std::string> ProgressTracker::screen(const View& view, const Style& 
   const auto names = steps(view);
   if (names.empty()) return {};
   const std::string action = kind_ == RunKind::Down      ? "Stopping"
+                             : view.rebuild.unfinished   ? "Rebuilding"
                              : kind_ == RunKind::Recover ? "Recovering"
                                                          : "Bringing up";
   std::string time = format_duration(view.elapsed);

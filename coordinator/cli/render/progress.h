@@ -53,6 +53,7 @@ class ProgressTracker {
 
   RunKind kind_;
   bool verbose_;
+  bool erasing_ = false;  // The steps are those of a rebuild's teardown.
   OperationLog operation_log_;
   std::map<NodeId, NodeProgress> nodes_;
 };

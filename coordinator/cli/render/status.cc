@@ -9,6 +9,7 @@
 #include "coordinator/cli/render/node_json.h"
 #include "coordinator/cli/render/operation.h"
 #include "coordinator/cli/render/security.h"
+#include "coordinator/cli/render/swarm.h"
 #include "coordinator/cli/render/transfer.h"
 #include "coordinator/model/json_output.h"
 
@@ -32,14 +33,13 @@ std::string consul_cell(const protocol::Health& health) {
   return health.consul_role == protocol::ConsulRole::Voter ? "follower" : "non-voter";
 }
 
-std::string swarm_cell(const protocol::Health& health) {
-  if (health.swarm_role == protocol::SwarmRole::None) return "";
-  return health.swarm_leader ? "leader" : std::string(protocol::to_string(health.swarm_role));
-}
-
-std::string disk_cell(const protocol::Health& health, const std::string& volume) {
-  const auto found = health.disk_percent.find(volume);
-  return found == health.disk_percent.end() ? "" : std::to_string(found->second) + " %";
+std::string disk_cell(const protocol::Health& health, std::initializer_list<const char*> volumes) {
+  std::optional<std::uint32_t> fullest;
+  for (const char* volume : volumes) {
+    const auto found = health.disk_percent.find(volume);
+    if (found != health.disk_percent.end()) fullest = std::max(fullest.value_or(0), found->second);
+  }
+  return fullest ? std::to_string(*fullest) + " %" : "";
 }
 
 TableRow status_row(const View& view, const NodeView& node, const Style& style) {
@@ -49,8 +49,8 @@ TableRow status_row(const View& view, const NodeView& node, const Style& style) 
       health.galera.last_committed >= 0 ? health.galera.last_committed : node.position.seqno;
   for (const std::string& cell :
        {node.health ? galera_cell(node) : "", seqno < 0 ? "" : std::to_string(seqno),
-        consul_cell(health), swarm_cell(health), disk_cell(health, "mysql"),
-        disk_cell(health, "docker")}) {
+        consul_cell(health), swarm_cell(view, node), disk_cell(health, {"mysql"}),
+        disk_cell(health, {"docker", "pool", "pool_metadata"})}) {
     const char* prefix = node.condition == NodeCondition::Lost ? "was " : "";
     row.push_back(cell.empty() ? "-" : prefix + cell);
   }
@@ -87,7 +87,8 @@ std::string status_text(const View& view, const Style& style) {
              "updated " + short_age(data_age(view)) + " ago (" + clock_time(view.at) + " UTC)",
              right_edge(style)) +
          "\n" + (view.writer.empty() ? "" : "Writer " + view.writer.value + "\n") +
-         security_text(view.security, view.at) +
+         (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
+         swarm_headline(view) + security_text(view.security, view.at) +
          (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
          table_text(rows) + transfers_text(view) + conditions_text(view, style);
 }
@@ -96,6 +97,7 @@ Json status_json(const View& view) {
   Json document = json_envelope("status", view.cluster, view.at);
   document["serving"] = view.serving;
   document["down"] = view.down;
+  if (view.rebuild.unfinished) document["rebuilding"] = true;
   document["writer"] = view.writer.empty() ? Json() : Json(configured_name(view.writer).value);
   document["message"] = view.cluster + " " + describe_cluster(view);
   document["state_uuid"] = view.state_uuid;
@@ -103,6 +105,7 @@ Json status_json(const View& view) {
   document["provider"] = view.provider;
   document["nodes"] = nodes_json(view);
   document["security"] = security_json(view.security);
+  add_swarm_json(view, document);
   const OperationView* operation = current_operation(view);
   document["operation"] = operation == nullptr ? Json() : operation_json(*operation);
   return document;

@@ -13,6 +13,7 @@
 #include "coordinator/config/config.h"
 #include "coordinator/health/health_monitor.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/model/managers.h"
 
 namespace skep::coordinator {
 namespace {
@@ -82,6 +83,22 @@ std::string latched_conditions_text(const View& view, const Style& style) {
         "\n" + hanging_text(paint(style, Color::Bad, "CRITICAL") + "  ", condition.message, style);
   }
   return text;
+}
+
+/// A classic swarm's managers do not fail a run. Their conditions may lag behind the reports.
+std::string manager_warnings_text(const View& view, const Style& style) {
+  std::string text;
+  for (const NodeView& node : view.nodes) {
+    const ReconcilerView* failure = manager_failure(node);
+    if (failure == nullptr || node.condition != NodeCondition::None) continue;
+    const std::string& name = node.name.value;
+    text += hanging_text(paint(style, Color::Warning, "WARNING") + "  ",
+                         name + " cannot set up its swarm manager (" +
+                             std::string(to_string(failure->reason)) + "). Run `skep why " + name +
+                             "`.",
+                         style);
+  }
+  return text.empty() ? "" : "\n" + text;
 }
 
 /// The result of `up --until STAGE`.
@@ -161,7 +178,7 @@ std::string up_summary_text(const View& view, const Style& style, const std::str
   return accounts +
          (is_fully_serving(view) ? serving_summary(view, via_service, style)
                                  : stage_summary(view, style)) +
-         latched_conditions_text(view, style);
+         manager_warnings_text(view, style) + latched_conditions_text(view, style);
 }
 
 std::string recover_summary_text(const View& view, const Style& style, const std::string& retry,

@@ -15,6 +15,7 @@ struct VerifyCheck {
   std::string area;  // "Galera", "Consul", ...
   std::string message;
   bool passed = false;
+  bool skipped = false;  // It does not apply to this cluster. `passed` is then true.
 };
 
 struct Verification {

@@ -29,7 +29,8 @@ Outcome move_writer(const StepInput& input) {
     return Record{{Put{{{fact::kLastSwitchover, next_switchover_number(input)}}}}};
   const bool followed = std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
     if (node.phase != Phase::Online || !node.health) return true;
-    const NodeId& target = node.health->routing.proxy_writer;
+    const protocol::RoutingStatus& routing = node.health->routing;
+    const NodeId& target = routing.dns_only ? routing.dns_writer : routing.proxy_writer;
     return target.empty() || target == input.name;
   });
   const bool timed_out = input.elapsed > kSwitchoverTimeout;

@@ -12,9 +12,11 @@ namespace skep::coordinator::local {
 /// The only system that virtual machines can run.
 inline constexpr std::string_view kDefaultSystem = "debian12";
 inline constexpr std::string_view kElSystem = "el";
+/// The only system whose Docker can run a classic swarm.
+inline constexpr std::string_view kClassicSwarmSystem = "debian11";
 /// The systems that packaging/images/build makes, each with a package mirror.
-inline constexpr std::array<std::string_view, 4> kBuiltSystems{kDefaultSystem, "debian13", "sid",
-                                                               kElSystem};
+inline constexpr std::array<std::string_view, 5> kBuiltSystems{kClassicSwarmSystem, kDefaultSystem,
+                                                               "debian13", "sid", kElSystem};
 
 /// Returns whether `system` is the path of the user's own root file system. Such a system installs
 /// packages from its own sources.

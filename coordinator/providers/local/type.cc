@@ -21,7 +21,7 @@ nodes: [sw1, sw2, sw3]
 
 # local:
 #   machines: automatic            # vm or container; automatic uses VMs if KVM works
-#   system: debian12               # or debian13, el, or the path of a root file system
+#   system: debian12               # or debian11, debian13, el, or the path of a root file system
 #   memory: 1536MiB                # for each VM
 #   cores: 2                       # for each VM
 #   disk: 8GiB                     # size of each machine's data disk
@@ -32,16 +32,25 @@ nodes: [sw1, sw2, sw3]
 )";
 
 /// Reads local.system. Any but the default implies containers.
-void read_system(config::Section& section, LocalConfig& settings) {
+void read_system(config::Section& section, protocol::SwarmKind swarm, LocalConfig& settings) {
+  if (swarm == protocol::SwarmKind::Classic) settings.system = local::kClassicSwarmSystem;
   section.read_string("system", settings.system);
+  const bool lacks_classic_engine =
+      settings.system == "debian12" || settings.system == "debian13" || settings.system == "sid";
+  if (swarm == protocol::SwarmKind::Classic && lacks_classic_engine) {
+    section.add_error(*section.find("system"), "system",
+                      settings.system + " has no Docker for `swarm: classic`; use debian11");
+    return;
+  }
   if (settings.system == local::kDefaultSystem) return;
-  const config::Tree& value = *section.find("system");
   if (!local::is_custom_system(settings.system) &&
       std::ranges::count(local::kBuiltSystems, settings.system) == 0) {
-    section.add_error(value, "system",
-                      "must be debian12, debian13, sid, el or the absolute path of a directory");
+    section.add_error(
+        *section.find("system"), "system",
+        "must be debian11, debian12, debian13, sid, el or the absolute path of a directory");
   } else if (settings.machines == MachineKind::Vm) {
-    section.add_error(value, "system", "virtual machines can only run debian12");
+    section.add_error(*section.find("machines"), "machines",
+                      "virtual machines can only run debian12, not " + settings.system);
   }
   settings.machines = MachineKind::Container;
 }
@@ -58,7 +67,7 @@ class LocalType : public ProviderType {
     auto& settings = settings_as<LocalConfig>(config.provider_settings);
     section.read_choice("machines", {"automatic", "vm", "container"},
                         [&](std::size_t n) { settings.machines = static_cast<MachineKind>(n); });
-    read_system(section, settings);
+    read_system(section, config.swarm, settings);
     section.read_bytes("memory", mib(512), settings.memory);
     section.read_number("cores", 1, 256,
                         [&](std::uint64_t n) { settings.cores = static_cast<std::uint32_t>(n); });

@@ -96,6 +96,20 @@ class CatalogChecker {
     }
   }
 
+  /// The agent would detect this too, but only after the guests were paid for.
+  void check_classic_engine(const Config& config) {
+    if (config.swarm != protocol::SwarmKind::Classic) return;
+    for (const NodeConfig& node : config.nodes) {
+      node_ = &node;
+      const GuestShape& shape = guest_shape(node);
+      const auto os = shape.needs_default_os() ? choose_os(offered_systems(options_)) : shape.os;
+      if (os.empty() || has_classic_engine(os, !config.packages.engine_repository.empty()))
+        continue;
+      add_error("os", os + " has no Docker for `swarm: classic`; use Enterprise Linux 7 to 9, "
+                           "Debian 11, or Ubuntu 22.04 with engine.repository");
+    }
+  }
+
   /// Extra properties are applied last, so they must not override those that identify a guest or
   /// give us access to it.
   void check_extra(const SoftLayerConfig& config) {
@@ -235,6 +249,7 @@ std::vector<Diagnostic> check_catalog(const Config& config, const Json& options,
   check.check_extra(softlayer_config(config));
   for (const NodeConfig& node : config.nodes) check.check_node(node);
   check.check_docker_is_reachable(config);
+  check.check_classic_engine(config);
   return check.errors();
 }
 

@@ -234,6 +234,7 @@ void read_softlayer(Section section, Config& config) {
   section.read_string("proxy", softlayer.proxy);
   section.read_string("ca", softlayer.ca);
   section.read_string("ssh_key", softlayer.ssh_key);
+  section.read_string("ssh_key_label", softlayer.ssh_key_label);
   section.read_string("user_data", softlayer.user_data);
   section.read_string("post_install", softlayer.post_install);
   if (const Tree* script = section.find("post_install");

@@ -55,6 +55,7 @@ struct SoftLayerConfig {
   std::string user_data;  // The path of a cloud-init file.
   /// The URL of a script that SoftLayer fetches for each new guest after provisioning it.
   std::string post_install;
+  std::string ssh_key_label;  // For a key that Skep adds to the account. Default: "skep CLUSTER".
   std::vector<std::string> tags;
   bool ssh_over_public = false;
   bool trust_first_use = false;              // Accept an unverified host key on the public network.

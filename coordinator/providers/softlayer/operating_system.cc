@@ -30,7 +30,7 @@ constexpr auto kPreferredReleases = std::to_array<OsRelease>({{"ROCKY", 9},
                                                               {"UBUNTU", 26}});
 
 constexpr auto kOldestReleases = std::to_array<OsRelease>(
-    {{"ROCKY", 8}, {"ALMA", 8}, {"CENTOS", 7}, {"REDHAT", 7}, {"DEBIAN", 12}, {"UBUNTU", 22}});
+    {{"ROCKY", 8}, {"ALMA", 8}, {"CENTOS", 7}, {"REDHAT", 7}, {"DEBIAN", 11}, {"UBUNTU", 22}});
 
 /// Returns the major version in a code, or 0 for an alias such as "UBUNTU_LATEST_64".
 int os_version(const std::string& os) {
@@ -59,6 +59,13 @@ bool is_supported_os(const std::string& os) {
   return !os.ends_with("_32") && std::ranges::any_of(kOldestReleases, [&](const OsRelease& oldest) {
     return os.starts_with(oldest.family) && (version == 0 || version >= oldest.version);
   });
+}
+
+bool has_classic_engine(const std::string& os, bool docker_repository) {
+  const int version = os_version(os);
+  if (os.starts_with("DEBIAN")) return version == 11;
+  if (os.starts_with("UBUNTU")) return version == 22 && docker_repository;
+  return version >= 7 && version <= 9;
 }
 
 bool is_enterprise_linux(const GuestShape& shape) {

@@ -18,6 +18,10 @@ std::string choose_os(const std::set<std::string>& offered);
 /// Returns false if Skep certainly cannot run on `os`: another family, 32 bits, or too old.
 bool is_supported_os(const std::string& os);
 
+/// Returns whether `os` can get a Docker for a classic swarm. `docker_repository` says whether
+/// engine.repository is set.
+bool has_classic_engine(const std::string& os, bool docker_repository);
+
 /// Returns whether the guest is expected to run Enterprise Linux, which the default system is.
 bool is_enterprise_linux(const GuestShape& shape);
 

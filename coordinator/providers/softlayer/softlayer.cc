@@ -157,7 +157,9 @@ Result<OrderOptions> SoftLayerProvider::order_options() {
   if (auto generated = access_.generate_key(); !generated) return std::move(generated).error();
   auto key = access_.public_key();
   if (!key) return std::move(key).error().within("softlayer.ssh_key");
-  auto id = softlayer::ensure_key(api_, journal_, *key, "skep " + config_.cluster);
+  const std::string& label = softlayer_config(config_).ssh_key_label;
+  auto id = softlayer::ensure_key(api_, journal_, *key,
+                                  label.empty() ? "skep " + config_.cluster : label);
   if (!id) return std::move(id).error();
   return OrderOptions{.user_data = std::move(*user_data), .keys = {*id}};
 }

@@ -26,6 +26,7 @@ std::string command_name(const Request& request) {
   if (request.kind == RunKind::Pause) return "skep pause";
   if (request.kind == RunKind::Record)
     return request.data_report ? "skep verify --data" : "skep acknowledge";
+  if (request.rebuild) return "skep rebuild";
   if (!request.resume.empty()) return "skep resume";
   return request.kind == RunKind::Down ? "skep down" : "skep up";
 }

@@ -91,6 +91,9 @@ Result<void> adopt_credentials(const protocol::NodeSpec& agreed,
     if (auto adopted = adopt_authority(identity, snapshots, state); !adopted) return adopted;
   }
   adopt_version(NodeKeys, key_version, state);
+  const protocol::StoreSpec& store = agreed.consul.store;
+  adopt_secret({NodeKeys, key_version},
+               key_version < store.version ? store.previous_secret : store.secret, state);
   return {};
 }
 

@@ -73,8 +73,10 @@ Claims list_claims(const NodeSnapshot& snapshot) {
       {"Galera cluster name", spec.galera.cluster_name},
       {"MariaDB image", spec.galera.image},
       {"MariaDB settings", claim_digest(protocol::encode(settings))},
+      {"swarm kind", std::string(to_string(spec.swarm.kind))},
       {"swarm ID", spec.swarm.cluster},
       {"overlay subnet", spec.network.subnet},
+      {"rebuild", std::to_string(spec.rebuild)},
       {"teardown", fmt::format("{}{}{}", spec.down ? "down" : "none", spec.purge ? " --purge" : "",
                                spec.wipe_data ? " --wipe-data" : "")}};
   add_roster_claims(spec, claims);

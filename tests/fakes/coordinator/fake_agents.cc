@@ -233,7 +233,7 @@ std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now,
                    available >= quorum);
     if (available < quorum && spec_->consul.quorum_recovery.number == 0)
       return "waiting for a leader";
-  } else if (reconciler.name == "swarm") {
+  } else if (reconciler.name == "swarm" && spec_->swarm.kind == protocol::SwarmKind::Native) {
     if (swarm_.empty() && spec_->swarm.action == SwarmAction::Init) {
       ++cluster_.swarms_created;
       cluster_.swarm = "swarm " + std::to_string(cluster_.swarms_created);

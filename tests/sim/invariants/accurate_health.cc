@@ -180,16 +180,19 @@ class AccurateHealth : public Checker {
     bool reporting = true;
     bool votes = true;
     bool manages = true;
+    // A classic swarm has no quorum of its own, so Skep must never report a problem with one.
+    const bool classic = world.coordinator.has_classic_swarm();
     for (const NodeView& node : view.nodes) {
       if (!node.server) continue;
       reporting = reporting && nodes_.at(node.name).reporting.value &&
-                  world.swarm.has_leader(node.name.value) && !is_being_added(world, node);
+                  (classic || world.swarm.has_leader(node.name.value)) &&
+                  !is_being_added(world, node);
       votes = votes && world.consul.is_active_voter(node.name);
       manages = manages && world.machines.at(node.name)->is_manager();
     }
     servers_.reporting.update(reporting, world.now);
     servers_.consul.update(votes && !world.consul.leader().empty(), world.now);
-    servers_.swarm.update(manages, world.now);
+    servers_.swarm.update(classic || manages, world.now);
   }
 
   /// Reports a violation if actual and reported health have differed for longer than allowed.

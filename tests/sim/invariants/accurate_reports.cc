@@ -33,8 +33,10 @@ class AccurateReports : public Checker {
           machine.last_ran_engine() + kMaxReportAge < report.at) {
         return report.node.value + " reported Docker as ready, but it was not running";
       }
+      const Tick in_swarm = world.coordinator.has_classic_swarm() ? machine.last_ran_engine()
+                                                                  : machine.last_in_swarm();
       if (report.reconciler == protocol::reconciler::kSwarm &&
-          machine.last_in_swarm() + kMaxReportAge < report.at) {
+          in_swarm + kMaxReportAge < report.at) {
         return report.node.value + " reported the swarm as ready, but it was not in a swarm";
       }
       if (report.reconciler == protocol::reconciler::kConsul &&

@@ -117,6 +117,18 @@ void ConsulModel::lose_power(const NodeId& node) {
     instance.files->write(kNodeIdPath, "");
 }
 
+void ConsulModel::forget_erased_state() {
+  const auto copies = std::ranges::count_if(servers_, [&](const auto& entry) {
+    return voters_.contains(entry.second.address) &&
+           entry.second.files->read("/var/lib/skep/consul/raft/raft.db");
+  });
+  if (copies > 0) return;
+  voters_.clear();
+  acl_ = {};
+  kv_store_.clear();
+  cluster_store_.network.reset();
+}
+
 std::string ConsulModel::startup_error(const NodeId& node) const {
   if (servers_.at(node).files->read(kNodeIdPath) != "") return "";
   return "==> failed to setup node ID: NodeID in /consul/data/node-id is invalid: length";
@@ -221,6 +233,8 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
   if (path == "/v1/operator/keyring") return change_keys(node, call);
   if (path.starts_with("/v1/catalog/node/")) return has_leader ? ok(json.object()) : no_leader();
   if (auto result = call_membership(node, path)) return *std::move(result);
+  // The simulated nodes run no applications.
+  if (path == "/v1/agent/services" || path == "/v1/catalog/services") return ok(json.object());
   if (path.starts_with("/v1/agent/service/") || path.starts_with("/v1/agent/check/"))
     return call_local_services(instance.services, path, call.body);
   if (path == "/v1/operator/raft/configuration") {
@@ -241,6 +255,7 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
   }
   if (path.starts_with("/v1/kv/")) {
     if (!has_leader) return no_leader();
+    if (auto result = cluster_store_.handle(call)) return *result;
     const std::string key(path);
     if (call.method == "PUT") kv_store_[key] = call.body;
     if (!kv_store_.contains(key)) return HttpResult{404, ""};

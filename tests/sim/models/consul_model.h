@@ -13,6 +13,7 @@
 
 #include "agent/effects/effect.h"
 #include "common/ids.h"
+#include "tests/fakes/fake_cluster_store.h"
 #include "tests/fakes/fake_consul_credentials.h"
 #include "tests/sim/environment.h"
 #include "tests/sim/files.h"
@@ -32,6 +33,8 @@ class ConsulModel {
   void kill(const NodeId& node);
   /// May truncate the node-id file, which is not synced until 30 s after the first start.
   void lose_power(const NodeId& node);
+  /// Discards the replicated state if no voter has it on disk any more.
+  void forget_erased_state();
   /// Returns the error with which Consul would fail to start, or "" if it can start.
   std::string startup_error(const NodeId& node) const;
   void freeze(const NodeId& node, bool frozen);
@@ -43,6 +46,8 @@ class ConsulModel {
   bool is_active_voter(const NodeId& node) const {
     return is_running(node) && is_voter(node) && reaches_leader(node);
   }
+  bool has_leader(const NodeId& node) const { return is_running(node) && reaches_leader(node); }
+  fakes::FakeClusterStore& cluster_store() { return cluster_store_; }
   const NodeId& leader() const { return leader_; }  ///< Empty if there is none.
   /// Returns when Consul last ran on the node, or now if it is running.
   Tick last_ran(const NodeId& node) const;
@@ -83,6 +88,7 @@ class ConsulModel {
   std::set<std::string> voters_;  ///< Addresses. Empty before the first election.
   NodeId leader_;
   fakes::FakeConsulAcl acl_;
+  fakes::FakeClusterStore cluster_store_;
   std::map<std::string, std::string> kv_store_;  ///< Keyed by request path.
 };
 

@@ -45,7 +45,7 @@ HostModel::HostModel(const NodeId& node, HostKind kind, SpareDisk spare)
 
 void HostModel::install_el(const std::string& id, const std::string& version) {
   os_id_ = id;
-  os_version_ = version;
+  el_release_ = version;
   host_.packages.rpm = true;
   host_.packages.install("util-linux");
   host_.files.remove(kInitramfs);
@@ -124,8 +124,10 @@ void HostModel::replace_hardware() {
   const HostKind kind = kind_;
   const SpareDisk spare = spare_;
   const std::string serial = host_.disks.disks.at(kSpareDevice).serial + "-next";
+  const std::string release = debian_release;
   std::destroy_at(this);
   std::construct_at(this, node, kind, spare);
+  debian_release = release;
   host_.disks.disks.at(kSpareDevice).serial = serial;
   record_baseline();
 }
@@ -169,7 +171,7 @@ bool HostModel::is_active(const std::string& unit) const {
 protocol::HostFacts HostModel::facts() const {
   return {.machine_id = node_.value,
           .os_id = os_id_,
-          .os_version = os_version_,
+          .os_version = el_release_.value_or(debian_release),
           .kernel = "6.1",
           .virtualization = kind_ == HostKind::Vm ? "kvm" : "systemd-nspawn",
           .cores = 2,

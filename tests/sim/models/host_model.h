@@ -37,6 +37,7 @@ class HostModel {
   fakes::FakeHost& system() { return host_; }
   /// Replaces Debian with an Enterprise Linux distribution.
   void install_el(const std::string& id, const std::string& version);
+  std::string debian_release = "12";  ///< Without install_el(). Replacements have it too.
   /// Records the current state as the one that `down` must restore.
   void record_baseline();
   /// Also accepts `text` as the restored contents of `path`.
@@ -130,7 +131,7 @@ class HostModel {
   std::map<std::string, ProtectedDisk> protected_;  ///< Keyed by device.
   std::string offered_;
   std::string os_id_ = "debian";
-  std::string os_version_ = "12";
+  std::optional<std::string> el_release_;
   bool docker_is_foreign_ = false;
   bool stopped_foreign_docker_ = false;
   fakes::FakeHost host_;

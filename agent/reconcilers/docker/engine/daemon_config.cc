@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "agent/clients/thin_pool.h"
 #include "agent/clients/tls_files.h"
 #include "agent/reconcilers/docker/engine/drop_in.h"
 #include "common/json.h"
@@ -41,21 +42,44 @@ json host_options(const Facts& facts) {
   return options;
 }
 
+void add_storage_keys(protocol::StorageDriver driver, json& config) {
+  // Naming a driver keeps Docker 29 from using containerd's image store, on the system disk.
+  config["storage-driver"] = protocol::to_string(driver);
+  if (json_bool(config, "features.containerd-snapshotter"))
+    config["features"]["containerd-snapshotter"] = false;
+  // Docker rejects the options of another driver, and the nodes' drivers can differ.
+  const bool thin = driver == protocol::StorageDriver::DeviceMapper;
+  std::vector<std::string> options = json_strings(config, "storage-opts");
+  if (std::erase_if(options, [&](const auto& each) { return each.starts_with("dm.") != thin; }) > 0)
+    config["storage-opts"] = options;
+  if (!thin) return;
+  // XFS, the default, retries its writes forever once the pool is full.
+  add_items(config, "storage-opts",
+            {std::string("dm.thinpooldev=") + thin_pool::kDevice, "dm.fs=ext4",
+             "dm.min_free_space=" + std::to_string(thin_pool::kMinFreePercent) + "%"});
+}
+
+void add_store_keys(const Desired& desired, json& config) {
+  config["cluster-store"] = protocol::kStoreUrl;
+  config["cluster-advertise"] = desired.address + ":2376";
+  // In seconds. The heartbeat is also the pause after any failure, and is 20 by default. Docker
+  // asks for a session of half the TTL, and Consul grants none shorter than 10 s.
+  config["cluster-store-opts"] = {{"discovery.heartbeat", "2"}, {"discovery.ttl", "20"}};
+}
+
 void add_owned_keys(const Facts& facts, const Desired& desired, json& config) {
   std::vector<std::string> dns{desired.address};
   dns.insert(dns.end(), desired.resolvers.begin(), desired.resolvers.end());
   for (const std::string& server : json_strings(config, "dns")) dns.push_back(server);
   config["dns"] = dns;
   config["log-driver"] = "json-file";
-  // Naming a driver keeps Docker 29 from using containerd's image store, on the system disk.
-  config["storage-driver"] = facts.file_system == "btrfs" ? "btrfs" : "overlay2";
-  if (json_bool(config, "features.containerd-snapshotter"))
-    config["features"]["containerd-snapshotter"] = false;
+  add_storage_keys(facts.storage_driver, config);
   config["data-root"] = desired.docker_path;
   config["tls"] = config["tlsverify"] = true;
   config["tlscacert"] = tls::ca_path(protocol::TrustDomain::Engine);
   config["tlscert"] = tls::certificate_path(protocol::TrustDomain::Engine);
   config["tlskey"] = tls::key_path(protocol::TrustDomain::Engine);
+  if (desired.uses_store) add_store_keys(desired, config);
   if (desired.in_container) add_items(config, "exec-opts", {"native.cgroupdriver=cgroupfs"});
 }
 
@@ -64,7 +88,7 @@ std::string start_fingerprint(const Facts& facts, const Desired& desired, const 
   for (const auto& [key, value] : config.items()) {
     if (!protocol::is_reloadable_daemon_key(key)) inputs += key + dump_json(value);
   }
-  // The key serves as a salt, so that the label gives no hint of the proxy's password.
+  // The key serves as a salt, so that the label gives no hint of a password or token.
   if (!desired.environment.empty())
     inputs += desired.environment.reveal() + facts.tls_key.value_or("");
   return docker::fingerprint(inputs);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/clients/json.h"
+#include "agent/reconcilers/docker/engine/cluster_store.h"
 #include "agent/reconcilers/docker/engine/drop_in.h"
 #include "agent/reconcilers/docker/engine/rollback.h"
 #include "agent/reconcilers/shared/start_attempts.h"
@@ -49,7 +50,7 @@ std::optional<Change> ensure_files(const Facts& facts, const Desired& desired,
                                    const DaemonConfig& config) {
   const Paths paths;
   if (facts.environment.value_or("") != desired.environment.reveal()) {
-    return Change{.description = "write Docker's proxy settings",
+    return Change{.description = "write Docker's environment file",
                   .effect = ReplaceFile{paths.environment, desired.environment.reveal(), 0600}};
   }
   if (facts.config != config.text) return update_config(facts, config);
@@ -66,7 +67,7 @@ Result<Decision> tear_down(const Facts& facts) {
   }
   if (!is_stopped(facts.service)) return change_unit("stop Docker", UnitVerb::Stop, kService);
   if (facts.environment)
-    return Change{"remove Docker's proxy settings", RemoveFile{paths.environment}};
+    return Change{"remove Docker's environment file", RemoveFile{paths.environment}};
   if (facts.working) return Change{"forget Docker's settings", RemoveFile{paths.working}};
   if (facts.drop_in) {
     return Change{.description = "remove Docker's systemd drop-in",
@@ -102,6 +103,7 @@ Change start_docker(const Facts& facts, const Desired& desired) {
               "Its settings come from `engine` in skep.yaml, and from the host's original "
               "daemon.json, which is now " +
                   Paths{}.undo}};
+  explain_unsupported_store(facts, desired, start);
   return start;
 }
 
@@ -146,6 +148,7 @@ Result<Decision> ensure_running(const Facts& facts, const Desired& desired,
     return first;
   }
   if (is_stopped(facts.service)) return start_docker(facts, desired);
+  if (auto step = unblock_store(facts, desired)) return *std::move(step);
   // A deadlocked daemon does not recover by itself.
   if (!facts.info && desired.hung && facts.service.active == "active") {
     return Change{

@@ -20,8 +20,8 @@ struct Desired {
   bool down = false;
   bool hung = false;  // Requests have timed out for kDockerHangTimeout.
   std::optional<DockerRestart> restart{};
-  /// The contents of Paths::environment. Empty unless Docker pulls images through a proxy.
-  Secret environment{};
+  Secret environment{};     // The contents of Paths::environment, which may be empty.
+  bool uses_store = false;  // See cluster_store.h.
 };
 
 }  // namespace skep::agent::engine

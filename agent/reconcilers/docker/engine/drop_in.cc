@@ -40,6 +40,9 @@ Secret environment_file(const protocol::NodeSpec& spec) {
   // Without this exception, the swarm's own connections would use the proxy too.
   for (const auto& [name, value] : proxy_environment(spec.http_proxy, {spec.private_subnet}))
     text += to_upper(name) + "=" + value + "\n";
+  // daemon.json has no key for it, and the Consul client in docker-ce cannot read a token file.
+  if (const Secret& token = spec.consul.store.token; !token.empty())
+    text += "CONSUL_HTTP_TOKEN=" + token.reveal() + "\n";
   return Secret(text);
 }
 

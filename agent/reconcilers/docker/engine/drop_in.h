@@ -12,7 +12,7 @@ namespace skep::agent::engine {
 /// `program` is the path of dockerd.
 std::string drop_in(const std::string& program, const Desired& desired);
 
-/// Returns the variables that make Docker use the spec's proxy, or nothing if it has none.
+/// Returns the variables that make Docker use the spec's proxy and store token, if it has them.
 Secret environment_file(const protocol::NodeSpec& spec);
 
 }  // namespace skep::agent::engine

@@ -5,6 +5,7 @@
 
 #include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
+#include "agent/reconcilers/shared/disk_claim.h"
 #include "common/strings.h"
 
 namespace skep::agent::engine {
@@ -26,6 +27,7 @@ std::vector<Effect> probes(const std::string& docker_path) {
       InspectUnit{.unit = "docker.service"},
       InspectUnit{.unit = "docker.socket"},
       RunTool{.argv = {"findmnt", "--noheadings", "--output", "FSTYPE", docker_path}},
+      probe_claim(),
       docker::get_info(),
       probe_routes()};
   std::ranges::move(docker::suspect_layer_probes(), std::back_inserter(all));
@@ -55,6 +57,10 @@ Result<Facts> read(std::span<const EffectResult> results) {
   auto mounted = as<ToolResult>(results[next++]);
   if (!mounted) return std::move(mounted).error().within("findmnt");
   if (mounted->status == 0) facts.file_system = mounted->out.substr(0, mounted->out.find('\n'));
+  const auto claim = claim_from_result(results[next++]);
+  if (!claim) return claim.error();
+  facts.storage_driver =
+      resolve_driver(claim->value_or(Claim{}).storage_driver, facts.file_system == "btrfs");
   // An unresponsive daemon is an observation, not an error.
   if (auto info = docker::read_info(results[next++]); info) facts.info = std::move(*info);
   facts.routes = read_routes(results[next++]);

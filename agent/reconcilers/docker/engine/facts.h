@@ -12,6 +12,7 @@
 #include "agent/reconcilers/shared/routes.h"
 #include "agent/reconcilers/shared/suspect_layers.h"
 #include "common/result.h"
+#include "protocol/host_spec.h"
 
 namespace skep::agent::engine {
 
@@ -23,7 +24,7 @@ struct Paths {
   std::string drop_in = "/etc/systemd/system/docker.service.d/20-skep.conf";
   /// A backup of the original daemon.json. It is empty if there was none.
   std::string undo = "/var/lib/skep/undo/daemon.json";
-  /// The proxy variables, which may contain a password.
+  /// The proxy variables, which may contain a password, and the cluster store's token.
   std::string environment = "/etc/skep/docker.env";
   /// The options (daemon_config.h) with which Docker last ran.
   std::string working = "/var/lib/skep/docker-options.json";
@@ -52,9 +53,14 @@ struct Facts {
   std::optional<docker::Info> info;  // Empty if Docker does not respond.
   /// Image layers from an interrupted pull, which may be incomplete.
   std::vector<docker::SuspectLayer> suspect_layers;
+  /// From the disk claim, not the spec: another driver would hide all images and containers.
+  protocol::StorageDriver storage_driver = protocol::StorageDriver::Overlay2;
   std::vector<HostRoute> routes;
   /// Why Docker has failed or finds new options invalid (rollback.h). read() leaves it empty.
   std::string complaint;
+  /// Consul's container, if Docker can inspect it although GET /info fails (cluster_store.h).
+  /// read() leaves it empty.
+  std::optional<docker::Container> store_container;
 };
 
 std::vector<Effect> probes(const std::string& docker_path);

@@ -1,6 +1,7 @@
 #include "agent/reconcilers/docker/engine/reconciler.h"
 
 #include "agent/effects/results.h"
+#include "agent/reconcilers/docker/engine/cluster_store.h"
 #include "agent/reconcilers/docker/engine/drop_in.h"
 #include "agent/reconcilers/docker/engine/rollback.h"
 #include "common/strings.h"
@@ -22,7 +23,8 @@ EngineReconciler::EngineReconciler(const Context& context)
                .down = context.spec.down,
                .hung = context.docker_hung,
                .restart = context.docker_restart,
-               .environment = environment_file(context.spec)} {}
+               .environment = environment_file(context.spec),
+               .uses_store = context.spec.consul.store.enabled} {}
 
 std::vector<Effect> EngineReconciler::follow_up_probes(
     std::span<const EffectResult> results) const {
@@ -32,6 +34,7 @@ std::vector<Effect> EngineReconciler::follow_up_probes(
   if (const auto name = interface_for(facts->routes, desired_.address); !name.empty())
     more.emplace_back(ReadFile{.path = "/sys/class/net/" + name + "/mtu"});
   if (auto probe = complaint_probe(*facts, desired_)) more.emplace_back(std::move(*probe));
+  if (auto probe = store_probe(*facts, desired_)) more.emplace_back(std::move(*probe));
   return more;
 }
 
@@ -47,6 +50,8 @@ Reconciler::Evaluation EngineReconciler::evaluate(std::span<const EffectResult> 
   for (const EffectResult& result : results.subspan(probes().size())) {
     if (const auto mtu = file_text(result)) {
       found.engine.mtu = parse_leading_integer<std::uint32_t>(mtu->value_or("")).value_or(0);
+    } else if (auto container = docker::read_container(result)) {
+      facts->store_container = std::move(*container);
     } else {
       facts->complaint = read_complaint(result);
     }

@@ -15,7 +15,7 @@ class EngineReconciler : public Reconciler {
   std::string_view name() const override { return protocol::reconciler::kEngine; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> probes() const override { return engine::probes(desired_.docker_path); }
-  /// Reads the MTU of the private interface and, if needed, Docker's complaint.
+  /// Reads the MTU of the private interface and, if needed, Docker's complaint or Consul's state.
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   bool is_tolerable(const Error& error, std::span<const EffectResult> /*results*/) const override {
     return error.reason == Reason::EngineSettingsRejected;

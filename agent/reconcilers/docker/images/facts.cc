@@ -22,18 +22,18 @@ bool has_missing_layers(const EffectResult& inspected) {
 std::string find_image_id(const std::string& repositories, const std::string& name) {
   constexpr std::string_view kHash = "sha256:";
   constexpr std::size_t kDigits = 64;
+  const auto digits_of = [&](const std::string& id) {
+    const bool valid = id.starts_with(kHash) && id.size() == kHash.size() + kDigits &&
+                       id.find_first_not_of("0123456789abcdef", kHash.size()) == std::string::npos;
+    return valid ? id.substr(kHash.size()) : "";
+  };
   const JsonDocument document(repositories);
   for (const auto& [repository, names] : document.root()["Repositories"].members()) {
     for (const auto& [reference, digest] : names.members()) {
-      if (reference != name && reference != name + ":latest") continue;
-      const std::string id = digest.text();
-      const bool valid =
-          id.starts_with(kHash) && id.size() == kHash.size() + kDigits &&
-          id.find_first_not_of("0123456789abcdef", kHash.size()) == std::string::npos;
-      if (valid) return id.substr(kHash.size());
+      if (reference == name || reference == name + ":latest") return digits_of(digest.text());
     }
   }
-  return "";
+  return digits_of(name);  // An image can also be named by its ID.
 }
 
 std::size_t probe_count(const Desired& desired) {

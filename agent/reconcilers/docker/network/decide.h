@@ -17,20 +17,15 @@ namespace skep::agent::network {
 /// containers within a minute of each other, and connect within seconds.
 inline constexpr Duration kOverlayTimeout{120'000};
 
-struct Desired {
-  std::string node;
-  protocol::NetworkSpec network;
-  std::string probe_address;
-  std::vector<Target> targets;  // Empty in a single-node cluster.
-  bool down = false;
-};
-
-/// Returns the address of the container that tests the overlay: MariaDB's `overlay_address` plus
-/// 100 ("10.78.0.11" -> "10.78.0.111"). Returns "" if the address is invalid.
-std::string probe_address(const std::string& overlay_address);
-
 /// Returns whether two CIDR subnets overlap. Returns false if either is invalid.
 bool overlap(const std::string& first, const std::string& second);
+
+/// Returns whether this node is to create the network, but a cluster store has kept one with other
+/// settings since before `skep down`.
+bool is_outdated(const Facts& facts, const Desired& desired);
+
+/// Returns the next step toward the network itself, without the probe container.
+Result<Decision> ensure_network(const Facts& facts, const Desired& desired);
 
 /// Returns the next step. Refuses with Reason::SubnetOverlap or Reason::NetworkNameConflict if
 /// another network has the subnet or the name.

@@ -12,13 +12,13 @@ constexpr Duration kPeerCheckTimeout{8'000};
 
 /// Requests each peer's name in parallel. Runs in the probe container, because the host itself is
 /// not on the overlay.
-RunTool check_peers(const std::vector<Target>& targets) {
+RunTool check_peers(const Desired& desired) {
   std::string urls;
-  for (const Target& target : targets) {
+  for (const Target& target : desired.targets) {
     urls += " http://" + target.address + ":" + std::to_string(kProbePort) + "/";
   }
   // Use `timeout`, because wget's own timeout option crashes a static BusyBox.
-  return {.argv = {"docker", "exec", std::string(kProbe), "sh", "-c",
+  return {.argv = {"docker", "exec", desired.probe_name, "sh", "-c",
                    "for url in" + urls + "; do timeout 1 wget -q -O - $url & done; wait"},
           .input = "",
           .environment = {},
@@ -35,26 +35,35 @@ Result<std::optional<docker::Network>> find_duplicate(const std::vector<docker::
   return Error{Code::NotFound, "no duplicate network name"};
 }
 
+bool needs_store(std::span<const EffectResult> results) {
+  const auto network = http_body(results[1]);
+  if (!network || *network) return false;
+  const auto info = docker::read_info(results[0]);
+  return info && !info->cluster_store.empty();
+}
+
 }  // namespace
 
-std::vector<Effect> probes(const std::string& network) {
+std::vector<Effect> probes(const Desired& desired) {
   return {docker::get_info(),
-          docker::inspect_network(network),
+          docker::inspect_network(desired.network.name),
           CallDocker{.method = "GET", .path = "/networks"},
-          docker::inspect_container(std::string(kProbe)),
+          docker::inspect_container(desired.probe_name),
           ReadFile{.path = std::string(kAttachmentsPath)},
           InspectUnit{.unit = "docker.service"}};
 }
 
-std::vector<Effect> follow_up_probes(const std::vector<Target>& targets,
+std::vector<Effect> follow_up_probes(const Desired& desired,
                                      std::span<const EffectResult> results) {
+  if (needs_store(results))
+    return {get_records(desired.store_token, cluster_store::Consistency::Leader)};
   const auto probe = docker::read_container(results[3]);
   if (!probe || !*probe || !(*probe)->running()) return {};
-  if (targets.empty()) return {};
-  return {check_peers(targets)};
+  if (desired.targets.empty()) return {};
+  return {check_peers(desired)};
 }
 
-Result<Facts> read(std::span<const EffectResult> results) {
+Result<Facts> read(const Desired& desired, std::span<const EffectResult> results) {
   Facts facts;
   auto info = docker::read_info(results[0]);
   if (!info) return std::move(info).error();
@@ -72,7 +81,9 @@ Result<Facts> read(std::span<const EffectResult> results) {
   auto attachments = read_attempts(results[4], results[5]);
   if (!attachments) return std::move(attachments).error();
   facts.attachments = std::move(*attachments);
-  if (results.size() > 6) {
+  if (needs_store(results)) {
+    facts.store = cluster_store::read_snapshot(results[6], desired.network);
+  } else if (results.size() > 6) {
     const auto tool = as<ToolResult>(results[6]);
     facts.peer_reachable = tool && !tool->out.empty();
   }

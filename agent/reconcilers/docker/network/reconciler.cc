@@ -18,7 +18,9 @@ NetworkReconciler::NetworkReconciler(const Context& context)
     : desired_{.node = context.spec.node.value,
                .network = context.spec.network,
                .probe_address = probe_address(context.spec.self().overlay_address),
-               .down = context.spec.down} {
+               .down = context.spec.down,
+               .probe_name = probe_container_name(context.spec.node),
+               .store_token = context.spec.consul.store.token} {
   if (desired_.down || is_only_manager(context.spec)) return;
   for (const auto& peer : context.spec.peers) {
     if (peer.node == context.spec.node || peer.excluded) continue;
@@ -28,20 +30,22 @@ NetworkReconciler::NetworkReconciler(const Context& context)
 }
 
 std::vector<Effect> NetworkReconciler::probes() const {
-  return network::probes(desired_.network.name);
+  return network::probes(desired_);
 }
 
 std::vector<Effect> NetworkReconciler::follow_up_probes(
     std::span<const EffectResult> results) const {
-  return network::follow_up_probes(desired_.targets, results);
+  return network::follow_up_probes(desired_, results);
 }
 
 Reconciler::Evaluation NetworkReconciler::evaluate(std::span<const EffectResult> results) const {
-  const auto facts = read(results);
+  const auto facts = read(desired_, results);
   if (!facts) return {facts.error(), Findings{}};
   Findings found;
+  found.network.absent = facts->is_absent_from_store();
   const auto& existing = facts->network;
-  if (existing && existing->driver == "overlay" && existing->subnet == desired_.network.subnet) {
+  if (existing && existing->driver == "overlay" && existing->subnet == desired_.network.subnet &&
+      !is_outdated(*facts, desired_)) {
     found.network.network_id = existing->id;
   }
   return {network::decide(*facts, desired_), std::move(found)};

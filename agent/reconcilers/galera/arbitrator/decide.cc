@@ -6,6 +6,7 @@
 
 #include "agent/clients/database.h"
 #include "agent/clients/garbd.h"
+#include "agent/reconcilers/shared/overlay_waits.h"
 
 namespace skep::agent::arbitrator {
 namespace {
@@ -59,11 +60,7 @@ std::optional<Decision> discard_used_container(const Facts& facts, const NodeSpe
 
 Decision start(const Facts& facts, const NodeSpec& spec) {
   const std::string name = database::container_name(spec);
-  if (facts.info.swarm_state != "active") {
-    return Wait{
-        .reason = Reason::SwarmNotActive,
-        .message = "waiting for swarm to become active (it is " + facts.info.swarm_state + ")"};
-  }
+  if (auto wait = await_swarm(facts.info)) return *std::move(wait);
   if (!facts.has_work_directory) {
     return Change{
         .description = "create garbd's working directory",

@@ -78,7 +78,9 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
               .view = galera::parse_saved_view(view->value_or("")),
               .revision = revision->value_or("")};
   // The network reconciler reports problems with the network.
-  if (const auto network = docker::read_network(results[kNetwork]); network && *network)
+  const auto network = docker::read_network(results[kNetwork]);
+  // On a global network, an endpoint of this name may be another machine's.
+  if (network && *network && !(*network)->global)
     facts.has_endpoint = contains((*network)->endpoints, database::container_name(spec));
   if (auto log = docker::read_log(results[kLog])) facts.log = std::move(*log);
   read_consul(results, facts);

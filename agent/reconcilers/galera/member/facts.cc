@@ -7,6 +7,7 @@
 #include "agent/clients/consul.h"
 #include "agent/datadir/start_exit.h"
 #include "agent/effects/results.h"
+#include "agent/reconcilers/galera/member/peer_port.h"
 #include "common/strings.h"
 
 namespace skep::agent::galera {
@@ -216,26 +217,30 @@ PeerProbes plan_peer_probes(const protocol::NodeSpec& spec, const LastView& view
   return is_in_primary(results) ? PeerProbes{} : PeerProbes{.view_peers = view_peers(spec, view)};
 }
 
-Ports read_ports(const std::vector<protocol::Peer>& peers, std::span<const EffectResult> results) {
+/// Removes the results for `peers` from the front of `results`.
+Ports take_ports(const protocol::NodeSpec& spec, const std::vector<protocol::Peer>& peers,
+                 std::span<const EffectResult>& results) {
   Ports ports;
-  for (std::size_t i = 0; i < peers.size(); ++i) {
-    const auto dial_result = as<DialResult>(results[i]);
-    const DialOutcome outcome = dial_result ? dial_result->outcome : DialOutcome::NoResponse;
+  for (const protocol::Peer& peer : peers) {
+    const std::size_t count = peer_port_probes(spec, peer).size();
+    const DialOutcome outcome = read_peer_port(results.first(count));
+    results = results.subspan(count);
     Names& names = outcome == DialOutcome::Connected ? ports.open
                    : outcome == DialOutcome::Refused ? ports.closed
                                                      : ports.unreachable;
-    names.push_back(peers[i].node.empty() ? peers[i].private_address : peers[i].node.value);
+    names.push_back(peer.node.empty() ? peer.private_address : peer.node.value);
   }
   return ports;
 }
 
-void read_peer_probes(const PeerProbes& plan, std::span<const EffectResult> results, Facts& facts) {
+void read_peer_probes(const protocol::NodeSpec& spec, const PeerProbes& plan,
+                      std::span<const EffectResult> results, Facts& facts) {
   if (plan.service) {
     facts.others_serve = consul::has_instances(results[0]).value_or(true);
     results = results.subspan(1);
   }
-  facts.evicted_peers = read_ports(plan.evicted_peers, results);
-  facts.view_peers = read_ports(plan.view_peers, results.subspan(plan.evicted_peers.size()));
+  facts.evicted_peers = take_ports(spec, plan.evicted_peers, results);
+  facts.view_peers = take_ports(spec, plan.view_peers, results);
 }
 
 /// Determines whether the member still replicates: by SQL if it answers, else by wsrep-notify.
@@ -352,18 +357,17 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
   auto last = must_set_aside(results) ? set_aside_probes(spec) : std::vector<Effect>{};
   if (!member || !*member) return last;
   std::vector<Effect> effects{docker::get_logs(database::container_name(spec), kLogLines)};
-  const auto dial = [&](const protocol::Peer& peer) -> Effect {
-    return Dial{
-        .address = peer.private_address, .port = spec.galera.client_port, .timeout = kDialTimeout};
-  };
+  const Dial own_port{spec.self().private_address, spec.galera.client_port, kDialTimeout};
   const bool running = (*member)->running();
-  effects.push_back(running ? Effect(status_query()) : dial(spec.self()));
+  effects.push_back(running ? Effect(status_query()) : Effect(own_port));
   const PeerProbes plan = plan_peer_probes(spec, last_view(spec, results), running, results);
   if (plan.service) {
     effects.emplace_back(consul::get(spec.consul.acl.node_token, std::string(kServingPath)));
   }
-  std::ranges::transform(plan.evicted_peers, std::back_inserter(effects), dial);
-  std::ranges::transform(plan.view_peers, std::back_inserter(effects), dial);
+  for (const auto* peers : {&plan.evicted_peers, &plan.view_peers}) {
+    for (const protocol::Peer& peer : *peers)
+      std::ranges::move(peer_port_probes(spec, peer), std::back_inserter(effects));
+  }
   std::ranges::move(last, std::back_inserter(effects));
   return effects;
 }
@@ -416,7 +420,7 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
     facts.port_open = dial_result->outcome == DialOutcome::Connected;
   }
   read_replication(facts);
-  read_peer_probes(plan_peer_probes(spec, facts.view, facts.running(), results),
+  read_peer_probes(spec, plan_peer_probes(spec, facts.view, facts.running(), results),
                    results.subspan(kFirstFollowUp + 2), facts);
   return facts;
 }

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "agent/clients/client_path.h"
 #include "agent/clients/consul.h"
 #include "agent/clients/haproxy.h"
 #include "agent/reconcilers/galera/member/decide.h"
@@ -65,10 +66,11 @@ Wait await_unpause(const protocol::NodeSpec& spec) {
 
 Change register_service(const Desired& desired) {
   const protocol::ConsulAclSpec& acl = desired.spec.consul.acl;
+  const ClientPath path = client_path(desired.spec, desired.spec.self());
   const nlohmann::json body{{"ID", kService},
                             {"Name", kService},
-                            {"Address", desired.spec.self().private_address},
-                            {"Port", desired.spec.galera.client_port},
+                            {"Address", path.address},
+                            {"Port", path.port},
                             {"Meta", {{"token_version", std::to_string(acl.version)}}}};
   return {.description = "add this member to Consul's list of serving members",
           .effect = consul::put(acl.node_token, "/v1/agent/service/register", body.dump())};

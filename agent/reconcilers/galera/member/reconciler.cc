@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/clients/client_path.h"
 #include "agent/effects/results.h"
 
 namespace skep::agent::galera {
@@ -40,17 +41,21 @@ bool GaleraReconciler::is_tolerable(const Error& error,
 }
 
 std::vector<Effect> GaleraReconciler::verification_probes() const {
-  std::vector<Effect> effects{Dial{.address = desired_.spec.self().private_address,
-                                   .port = desired_.spec.galera.client_port}};
+  // The overlay may be gone, and no other program could have the container's port.
+  if (!should_run() && !desired_.spec.galera.publish) return {};
+  const ClientPath path = client_path(desired_.spec, desired_.spec.self());
+  std::vector<Effect> effects{
+      Dial{.address = path.address, .port = path.port, .from_container = path.from_container}};
   if (should_run()) effects.emplace_back(status_query());
   return effects;
 }
 
 Result<void> GaleraReconciler::verify(std::span<const EffectResult> results) const {
+  if (results.empty()) return {};
   auto dial_result = as<DialResult>(results[0]);
   if (!dial_result) return std::move(dial_result).error();
-  const std::string port = "port " + std::to_string(desired_.spec.galera.client_port) + " on " +
-                           desired_.spec.self().private_address;
+  const ClientPath path = client_path(desired_.spec, desired_.spec.self());
+  const std::string port = "port " + std::to_string(path.port) + " on " + path.address;
   const bool listening = dial_result->outcome == DialOutcome::Connected;
   if (!should_run()) {
     if (!listening) return {};

@@ -8,6 +8,8 @@
 #include "agent/datadir/token.h"
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/inconsistency.h"
+#include "agent/reconcilers/shared/overlay_waits.h"
+#include "common/strings.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -387,11 +389,14 @@ std::optional<Wait> await_evicted_peers(const Facts& facts, const Desired& desir
       "The cluster continued without that member. Restarting while it runs would discard the "
       "transactions committed since.";
   if (facts.evicted_peers.open.empty()) {
+    const Duration timeout =
+        kIsolatedPeerTimeout + (desired.spec.consul.store.enabled ? kClusterStoreDelay : 0ms);
     return Wait{.reason = Reason::EvictedPeerUnreachable,
-                .message = message + "; it is unreachable, so MariaDB will start after a minute",
+                .message = message + "; it is unreachable, so MariaDB will start after " +
+                           plural(timeout / std::chrono::minutes(1), "minute"),
                 .explanation = {.cause = cause},
                 .recheck_after = kPeerRecheckInterval,
-                .on_timeout = TimeoutAction{.timeout = kIsolatedPeerTimeout, .change = start},
+                .on_timeout = TimeoutAction{.timeout = timeout, .change = start},
                 .progress = {names}};
   }
   const std::string fix =
@@ -417,7 +422,8 @@ std::optional<Wait> await_primary(const Facts& facts, const Desired& desired, co
 
 Change create_member(const Facts& facts, const Desired& desired) {
   const std::string name = database::container_name(desired.spec);
-  if (facts.network) {
+  // On a global network, an endpoint of this name may be another machine's.
+  if (facts.network && !facts.network->global) {
     const auto& attached = facts.network->endpoints;
     if (std::find(attached.begin(), attached.end(), name) != attached.end()) {
       return {.description = "remove the stale network endpoint of " + name,
@@ -472,11 +478,7 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
   }
   if (auto allowed = check_data_allows_start(facts, desired); !allowed)
     return std::move(allowed).error();
-  if (facts.info.swarm_state != "active") {
-    return Wait{
-        .reason = Reason::SwarmNotActive,
-        .message = "waiting for swarm to become active (it is " + facts.info.swarm_state + ")"};
-  }
+  if (auto wait = await_swarm(facts.info)) return *std::move(wait);
   if (!is_bootstrap_due(facts, desired)) {
     if (auto step = set_aside_inconsistent(facts, desired)) return *std::move(step);
   }

@@ -1,6 +1,10 @@
 #include "agent/reconcilers/host/connectivity/decide.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+
+#include "protocol/ports.h"
 
 namespace skep::agent::connectivity {
 namespace {
@@ -24,7 +28,7 @@ std::string describe_port(const PeerPort& peer) {
   return peer.node + " " + peer.address + ":" + std::to_string(peer.port);
 }
 
-std::string describe_unreachable(const std::vector<PeerPort>& peer_ports) {
+std::string describe_unreachable(const std::vector<PeerPort>& peer_ports, const Desired& desired) {
   std::string description;
   std::size_t unreachable = 0;
   for (const PeerPort& entry : peer_ports) {
@@ -35,9 +39,11 @@ std::string describe_unreachable(const std::vector<PeerPort>& peer_ports) {
   if (unreachable == 0) return "";
   if (unreachable > kMaxNamedPorts)
     description += " and " + std::to_string(unreachable - kMaxNamedPorts) + " more";
-  return description + (unreachable == 1 ? " is" : " are") +
-         " unreachable; check that the peer is running and that firewalls allow TCP 2377 7946 8300 "
-         "8301, UDP 4789 7946 8301";
+  return fmt::format(
+      "{} {} unreachable; check that the peer is running and that firewalls allow TCP {}, UDP {}",
+      description, unreachable == 1 ? "is" : "are",
+      fmt::join(required_ports(desired.swarm, protocol::IpProtocol::Tcp), " "),
+      fmt::join(required_ports(desired.swarm, protocol::IpProtocol::Udp), " "));
 }
 
 bool has_reachable_peer(const std::vector<PeerPort>& peer_ports) {
@@ -75,7 +81,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   // After the first bring-up, a peer that is down must not block this node.
   if (facts.joined_quorum) return Satisfied{};
   if (desired.cluster_exists && has_reachable_peer(facts.peer_ports)) return Satisfied{};
-  if (const std::string unreachable = describe_unreachable(facts.peer_ports);
+  if (const std::string unreachable = describe_unreachable(facts.peer_ports, desired);
       !unreachable.empty()) {
     return Wait{.reason = Reason::PeerPortsUnreachable,
                 .message = unreachable,

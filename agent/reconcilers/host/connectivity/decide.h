@@ -11,10 +11,11 @@
 namespace skep::agent::connectivity {
 
 struct Desired {
-  std::string address;  // This node's private address.
-  std::uint16_t client_port = 3306;
+  std::string address;               // This node's private address.
+  std::uint16_t client_port = 3306;  // 0 if it is not published.
   /// Whether the cluster has already been formed. If so, one reachable peer is enough to join it.
   bool cluster_exists = false;
+  protocol::SwarmKind swarm{};
 };
 
 /// Waits while peers are unreachable. Fails with Reason::PortInUse if another program listens on a

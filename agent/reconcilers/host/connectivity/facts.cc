@@ -4,6 +4,7 @@
 
 #include "agent/effects/results.h"
 #include "common/strings.h"
+#include "protocol/ports.h"
 
 namespace skep::agent::connectivity {
 namespace {
@@ -59,7 +60,7 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
   if (has_joined_quorum(results[0])) return {};
   std::vector<Effect> effects;
   for (const auto* peer : other_peers(spec)) {
-    for (const std::uint16_t port : kPeerPorts) {
+    for (const std::uint16_t port : required_ports(spec.swarm.kind, protocol::IpProtocol::Tcp)) {
       effects.emplace_back(
           Dial{.address = peer->private_address, .port = port, .timeout = kDialTimeout});
     }
@@ -78,7 +79,7 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   if (facts.joined_quorum) return facts;
   std::size_t at = 2;
   for (const auto* peer : other_peers(spec)) {
-    for (const std::uint16_t port : kPeerPorts) {
+    for (const std::uint16_t port : required_ports(spec.swarm.kind, protocol::IpProtocol::Tcp)) {
       auto dialled = as<DialResult>(results[at++]);
       if (!dialled) return std::move(dialled).error();
       facts.peer_ports.push_back({.node = peer->node.value,

@@ -13,9 +13,6 @@
 
 namespace skep::agent::connectivity {
 
-/// Consul's server and gossip ports; swarm's manager and gossip ports.
-constexpr std::uint16_t kPeerPorts[] = {8300, 8301, 2377, 7946};
-
 struct PeerPort {
   std::string node;
   std::string address;
@@ -42,7 +39,7 @@ struct Facts {
 };
 
 std::vector<Effect> probes();
-/// Dials kPeerPorts on each peer that is not excluded, unless this node has joined a quorum before.
+/// Dials each peer that is not excluded, unless this node has joined a quorum before.
 std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
                                      std::span<const EffectResult> results);
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results);

@@ -5,8 +5,9 @@ namespace skep::agent::connectivity {
 ConnectivityReconciler::ConnectivityReconciler(const Context& context)
     : spec_(context.spec),
       desired_{.address = spec_.self().private_address,
-               .client_port = spec_.galera.client_port,
-               .cluster_exists = !spec_.galera.state_uuid.empty()} {}
+               .client_port = spec_.galera.publish ? spec_.galera.client_port : std::uint16_t{0},
+               .cluster_exists = !spec_.galera.state_uuid.empty(),
+               .swarm = spec_.swarm.kind} {}
 
 Result<Decision> ConnectivityReconciler::decide(std::span<const EffectResult> results) const {
   auto facts = read(spec_, results);

@@ -20,16 +20,21 @@ std::vector<Rule> traffic_to(const std::string& address, std::span<const protoco
 }
 
 std::vector<Rule> client_traffic_to(const std::string& address, const NodeSpec& spec) {
-  std::vector<Rule> rules = traffic_to(address, protocol::kClientPorts);
+  std::vector<Rule> rules = traffic_to(address, protocol::client_ports(spec.swarm.kind));
   std::set<std::uint16_t>& tcp = rules.front().ports;
-  tcp.insert({spec.endpoint.writer_port, spec.endpoint.reader_port});
-  if (!spec.is_arbitrator()) tcp.insert(spec.galera.client_port);
+  if (spec.is_published()) tcp.insert({spec.endpoint.writer_port, spec.endpoint.reader_port});
+  if (spec.galera.publish && !spec.is_arbitrator()) tcp.insert(spec.galera.client_port);
   return rules;
+}
+
+std::vector<Rule> bridge_port_traffic(const NodeSpec& spec) {
+  if (spec.endpoint.bridge_address.empty()) return {};
+  return {Rule{IpProtocol::Tcp, {protocol::kBridgePort}, spec.endpoint.bridge_address}};
 }
 
 std::vector<Rule> cluster_traffic(const NodeSpec& spec) {
   const std::string& address = spec.self().private_address;
-  std::vector<Rule> rules = traffic_to(address, protocol::kClusterPorts);
+  std::vector<Rule> rules = traffic_to(address, protocol::cluster_ports(spec.swarm.kind));
   if (!spec.endpoint.virtual_ip.empty()) rules.push_back({IpProtocol::Vrrp, {}, address});
   return rules;
 }
@@ -47,6 +52,7 @@ std::vector<Rule> client_traffic(const NodeSpec& spec) {
   std::vector<Rule> rules = client_traffic_to(spec.self().private_address, spec);
   if (const protocol::EndpointSpec& proxy = spec.endpoint; !proxy.virtual_ip.empty())
     rules.push_back({IpProtocol::Tcp, {proxy.writer_port, proxy.reader_port}, proxy.virtual_ip});
+  for (Rule& rule : bridge_port_traffic(spec)) rules.push_back(std::move(rule));
   return rules;
 }
 
@@ -74,8 +80,10 @@ std::vector<Rule> allowed_traffic(const NodeSpec& spec) {
   }
   for (const std::string& client : spec.firewall.clients) allow(client_traffic(spec), client, "");
   // Consul also answers DNS queries on the address of docker0.
-  for (const char* bridge : {"docker0", "docker_gwbridge"})
+  for (const char* bridge : {"docker0", "docker_gwbridge"}) {
     allow(client_traffic_to(kAnywhere, spec), kAnywhere, bridge);
+    allow(bridge_port_traffic(spec), kAnywhere, bridge);
+  }
   return allowed;
 }
 

@@ -16,6 +16,15 @@ bool is_peer(const Desired& desired, const std::string& name) {
                      [&](const protocol::Peer& peer) { return peer.node.value == name; });
 }
 
+Decision decide_banner(const Facts& facts, const Desired& desired) {
+  const std::string banner = desired.motd.empty() ? "" : join(desired.motd, "\n") + "\n";
+  if (facts.banner == banner) return Satisfied{};
+  if (banner.empty())
+    return Change{.description = "remove the login banner", .effect = RemoveFile{kBannerPath}};
+  return Change{.description = "write the login banner",
+                .effect = ReplaceFile{.path = kBannerPath, .text = banner}};
+}
+
 }  // namespace
 
 std::string without_node_names(const std::string& line, const Desired& desired) {
@@ -60,7 +69,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
     return Change{.description = "set the host name to " + desired.name,
                   .effect = RunTool{.argv = {"hostname", desired.name}}};
   }
-  return Satisfied{};
+  return decide_banner(facts, desired);
 }
 
 }  // namespace skep::agent::identity

@@ -1,4 +1,4 @@
-// Decides the next change to the host name and /etc/hosts.
+// Decides the next change to the host name, /etc/hosts and the login banner.
 
 #pragma once
 
@@ -14,6 +14,7 @@ namespace skep::agent::identity {
 struct Desired {
   std::string name;
   std::vector<protocol::Peer> peers;
+  std::vector<std::string> motd{};
 };
 
 /// Removes node names from a line of /etc/hosts. Returns an empty string if no name is left.

@@ -19,7 +19,7 @@ std::string parse_hostname(const std::string& text) {
 
 std::vector<Effect> probes() {
   return {ReadFile{.path = "/etc/hostname"}, ReadFile{.path = "/proc/sys/kernel/hostname"},
-          ReadFile{.path = "/etc/hosts"}};
+          ReadFile{.path = "/etc/hosts"}, ReadFile{.path = kBannerPath}};
 }
 
 Result<Facts> read(std::span<const EffectResult> results) {
@@ -33,6 +33,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
   facts.stored_name = parse_hostname(texts[0].value_or(""));
   facts.running_name = parse_hostname(texts[1].value_or(""));
   facts.hosts = texts[2].value_or("");
+  facts.banner = texts[3].value_or("");
   return facts;
 }
 

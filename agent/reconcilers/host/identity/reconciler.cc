@@ -6,7 +6,9 @@
 namespace skep::agent::identity {
 
 IdentityReconciler::IdentityReconciler(const Context& context)
-    : desired_{.name = context.spec.node.value, .peers = context.spec.peers},
+    : desired_{.name = context.spec.node.value,
+               .peers = context.spec.peers,
+               .motd = context.spec.motd},
       address_(context.spec.self().private_address) {}
 
 Result<Decision> IdentityReconciler::decide(std::span<const EffectResult> results) const {

@@ -1,4 +1,4 @@
-// Sets the host name and adds the cluster's nodes to /etc/hosts.
+// Sets the host name and the login banner, and adds the cluster's nodes to /etc/hosts.
 
 #pragma once
 

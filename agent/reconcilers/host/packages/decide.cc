@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/reconcilers/host/packages/cluster_store.h"
 #include "agent/reconcilers/host/packages/commands.h"
 #include "agent/reconcilers/host/packages/failure.h"
 #include "agent/reconcilers/host/packages/holds.h"
@@ -64,6 +65,9 @@ Result<Decision> prepare(const Facts& facts, const Desired& desired,
   const bool is_new = !facts.joined_quorum && !desired.down;
   if (is_new && facts.cloud_init_running) return await_cloud_init(desired);
   if (auto checked = check_conflicts(facts, desired); !checked) return std::move(checked).error();
+  if (is_new) {
+    if (auto usable = check_cluster_store(facts, desired); !usable) return usable.error();
+  }
 
   const bool installs_docker = transaction && transaction->installs_docker;
   if (!docker_packages(facts, desired).docker_ce) {
@@ -84,12 +88,20 @@ bool is_prepared(const Result<Decision>& step) {
   return step && std::holds_alternative<Satisfied>(*step);
 }
 
+/// Without Skep's configuration, Docker would apply the metadata of a thin pool to a new pool on
+/// loop devices. Of the conditions with "|", one must hold (systemd.unit(5)).
+std::string start_conditions(const std::string& docker_path) {
+  return "# Written by Skep.\n[Unit]\nConditionPathIsMountPoint=" + docker_path +
+         "\nConditionPathExists=|!" + docker_path +
+         "/devicemapper\nConditionPathExists=|/etc/systemd/system/docker.service.d/20-skep.conf\n";
+}
+
 Change install(const Facts& facts, const Desired& desired, const Transaction& transaction) {
   // This must precede the installation, because the package's script starts Docker.
-  const std::string condition = "ConditionPathIsMountPoint=" + desired.docker_path;
-  if (transaction.installs_docker && !contains(facts.lines(kDropInPath), condition)) {
+  const std::string conditions = start_conditions(desired.docker_path);
+  if (transaction.installs_docker && facts.file(kDropInPath) != conditions) {
     return {.description = "prevent Docker from starting without its volume",
-            .effect = ReplaceFile{kDropInPath, "# Written by Skep.\n[Unit]\n" + condition + "\n"}};
+            .effect = ReplaceFile{kDropInPath, conditions}};
   }
   // Rebuilding the initramfs takes a third of the installation time. Only extra packages may need
   // it.

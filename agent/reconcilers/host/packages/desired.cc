@@ -22,8 +22,10 @@ Desired make_desired(const Context& context) {
       .repository_key = spec.engine_repository_key,
       .proxy = context.spec.http_proxy,
       .btrfs_unsupported = el && context.spec.disk.file_system == protocol::FileSystem::Btrfs,
+      .thin_pool = context.spec.disk.storage_driver == protocol::StorageDriver::DeviceMapper,
       .docker_path = context.spec.disk.docker_path};
   if (el && desired.repository.empty()) desired.repository = spec.default_el_repository;
+  desired.needs_cluster_store = context.spec.consul.store.enabled;
   if (desired.down) return desired;
 
   for (const Tool& tool : required_tools(context)) {

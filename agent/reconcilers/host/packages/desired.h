@@ -31,7 +31,9 @@ struct Desired {
   std::string repository;      // A mirror of download.docker.com, or empty for the default source.
   std::string repository_key;
   protocol::HttpProxySpec proxy;
-  bool btrfs_unsupported = false;  // The spec asks for btrfs, but this Docker build lacks it.
+  bool btrfs_unsupported = false;    // The spec asks for btrfs, but this Docker build lacks it.
+  bool needs_cluster_store = false;  // See cluster_store.h.
+  bool thin_pool = false;            // The spec asks for the devicemapper driver.
   std::string docker_path;
 
   /// Returns how an operator runs `command` on this node: "skep ssh sw1 -- COMMAND".

@@ -1,6 +1,7 @@
 #include "agent/reconcilers/host/packages/docker_packages.h"
 
 #include "agent/reconcilers/host/packages/version.h"
+#include "agent/reconcilers/shared/disk_claim.h"
 #include "common/explanation.h"
 #include "common/strings.h"
 #include "protocol/operating_system.h"
@@ -56,7 +57,8 @@ Result<void> check_conflicts(const Facts& facts, const Desired& desired) {
   if (desired.btrfs_unsupported) {
     return refusal(Reason::BtrfsUnsupported,
                    "Docker's packages for Enterprise Linux do not support btrfs; "
-                   "set `file_system: xfs` under `disks` in skep.yaml");
+                   "set `file_system: xfs` under `disks` in skep.yaml",
+                   {.fix = {"If engine.storage_driver is btrfs, change it to overlay2."}});
   }
   // Source: "Uninstall old versions" in Docker's installation manual.
   Names conflicting{"podman-docker", "moby-engine"};
@@ -69,6 +71,23 @@ Result<void> check_conflicts(const Facts& facts, const Desired& desired) {
   const Names present = facts.installed(conflicting);
   if (present.empty()) return {};
   return conflict_error(facts, desired, present, docker.daemon());
+}
+
+Result<void> check_driver_support(const Facts& facts, const Desired& desired,
+                                  const std::string& version) {
+  if (parse_leading_integer<int>(version) <= protocol::kLastDeviceMapperVersion) return {};
+  const auto claim = decode_claim(facts.file(kClaimPath).value_or(""));
+  if (!(claim ? claim->has_thin_pool() : desired.thin_pool)) return {};
+  return Error{
+      Code::Unavailable,
+      "Docker " + version + " has no devicemapper driver",
+      Reason::DeviceMapperUnsupported,
+      {.cause = "The driver was removed in Docker 25.",
+       .evidence = {claim ? "the node's images are in a thin pool"
+                          : "engine.storage_driver is devicemapper"},
+       .fix = {"Set engine.version to 24 or older, if this system has such a package.",
+               "Or set engine.storage_driver to overlay2" +
+                   (claim ? ", run `skep up`, then `skep replace " + desired.node + "`." : ".")}}};
 }
 
 Error conflict_error(const Facts& facts, const Desired& desired, const Names& packages,

@@ -27,6 +27,11 @@ std::string installed_docker_version(const Facts& facts, const Desired& desired)
 /// Reason::PackageConflict. Refuses with Reason::ForeignDockerInstalled or BtrfsUnsupported.
 Result<void> check_conflicts(const Facts& facts, const Desired& desired);
 
+/// Fails with Reason::DeviceMapperUnsupported if Docker `version`, such as "27.5.1", lacks the
+/// storage driver of the node's disk or, before it has one, of the spec. An empty version passes.
+Result<void> check_driver_support(const Facts& facts, const Desired& desired,
+                                  const std::string& version);
+
 /// Returns the Reason::PackageConflict for installed `packages` that are in the way of `wanted`.
 Error conflict_error(const Facts& facts, const Desired& desired, const Names& packages,
                      const std::string& wanted);

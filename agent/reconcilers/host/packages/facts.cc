@@ -5,6 +5,7 @@
 #include "agent/effects/results.h"
 #include "agent/reconcilers/host/packages/holds.h"
 #include "agent/reconcilers/host/packages/vault.h"
+#include "agent/reconcilers/shared/disk_claim.h"
 #include "common/strings.h"
 
 namespace skep::agent::packages {
@@ -21,7 +22,7 @@ enum RpmProbeIndex : std::size_t { RpmAt, RpmProvidesAt };
 Names observed_files(const Desired& desired) {
   Names paths = vault_files(desired.host);
   paths.insert(paths.end(), {kInstallRecordPath, kHoldRecordPath, kPreviewedPath, kDropInPath,
-                             kModulesPath, repository_path(desired.backend)});
+                             kModulesPath, kClaimPath, repository_path(desired.backend)});
   if (desired.update) paths.emplace_back(kUpdatedStampPath);
   if (desired.backend == Backend::Apt) {
     paths.emplace_back(kInitramfsPath);

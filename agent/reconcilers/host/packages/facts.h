@@ -32,7 +32,7 @@ struct Package {
 
 struct Facts {
   std::map<std::string, Package> packages;   // All that the package manager reported, by name.
-  std::map<std::string, std::string> files;  // Those of paths.h and vault.h that exist, by path.
+  std::map<std::string, std::string> files;  // The observed files that exist, by path.
   Names provided;            // Wanted names that an installed package provides, such as "vim".
   bool interrupted = false;  // dpkg's journal has unapplied entries.
   /// Whether apt's package list is recent enough. Always true for dnf and yum, which refresh

@@ -16,6 +16,8 @@ constexpr Tool kLvm     {"lvm",        "lvm2",        "lvm2"};
 constexpr Tool kSfdisk  {"sfdisk",     "fdisk",       "util-linux"};
 constexpr Tool kBtrfs   {"mkfs.btrfs", "btrfs-progs", "btrfs-progs"};
 constexpr Tool kXfs     {"mkfs.xfs",   "xfsprogs",    "xfsprogs"};
+constexpr Tool kExt4    {"mkfs.ext4",  "e2fsprogs",   "e2fsprogs"};
+constexpr Tool kThinPool{"thin_check", "thin-provisioning-tools", "device-mapper-persistent-data"};
 // clang-format on
 
 }  // namespace
@@ -36,6 +38,8 @@ std::vector<Tool> required_tools(const Context& context) {
   if (uses_lvm(context)) tools.insert(tools.end(), {kLvm, kSfdisk});
   const protocol::FileSystem file_system = choose_file_system(context.spec.disk, context.host);
   tools.push_back(file_system == protocol::FileSystem::Btrfs ? kBtrfs : kXfs);
+  if (context.spec.disk.storage_driver == protocol::StorageDriver::DeviceMapper)
+    tools.insert(tools.end(), {kThinPool, kExt4});
   return tools;
 }
 
@@ -47,7 +51,8 @@ bool uses_lvm(const Context& context) {
 
 Names storage_packages(Backend backend) {
   Names names;
-  for (const Tool& tool : {kLvm, kSfdisk, kBtrfs, kXfs}) names.emplace_back(tool.package(backend));
+  for (const Tool& tool : {kLvm, kSfdisk, kBtrfs, kXfs, kThinPool})
+    names.emplace_back(tool.package(backend));
   return names;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/effects/results.h"
+#include "agent/reconcilers/host/packages/cluster_store.h"
 #include "agent/reconcilers/host/packages/commands.h"
 #include "agent/reconcilers/host/packages/failure.h"
 #include "agent/reconcilers/host/packages/kernel.h"
@@ -33,6 +34,11 @@ Names parse_versions(std::string text, const std::string& package) {
 }
 
 Error version_unavailable(const Desired& desired, const std::string& wanted, Names offered) {
+  if (desired.needs_cluster_store) {
+    const std::string oldest = offered.back();
+    std::erase_if(offered, protocol::is_too_new_for_classic);
+    if (offered.empty()) return no_classic_engine("the oldest available version is " + oldest);
+  }
   offered.resize(std::min(offered.size(), kMaxListedVersions));
   return {Code::Unavailable,
           "no package repository has Docker " + wanted,
@@ -106,9 +112,13 @@ Result<Decision> accept_preview(const Facts& facts, const Desired& desired,
   const bool resolved = desired.backend == Backend::Apt
                             ? result->status == 0
                             : contains(result->out, "Transaction Summary");
-  if (!resolved) {
-    return handle_failed_preview(facts, desired, transaction, *result,
-                                 parse_versions(listed->out, transaction.docker.daemon()));
+  const Names offered = parse_versions(listed->out, transaction.docker.daemon());
+  if (!resolved) return handle_failed_preview(facts, desired, transaction, *result, offered);
+  if (transaction.installs_docker) {
+    const bool newest = transaction.docker_version.empty() && !offered.empty();
+    const auto supported =
+        check_driver_support(facts, desired, newest ? offered.front() : transaction.docker_version);
+    if (!supported) return supported.error();
   }
   const Preview preview = parse_preview(result->out);
   if (!preview.removed.empty())

@@ -13,9 +13,10 @@ namespace {
 
 /// The pinned version narrows down a configured series, but does not contradict it.
 std::string version_to_install(const Desired& desired) {
-  const bool pin_applies = desired.engine_version.empty() ||
-                           matches_version(desired.pinned_version, desired.engine_version);
-  return pin_applies ? desired.pinned_version : desired.engine_version;
+  std::string wanted = desired.engine_version;
+  if (wanted.empty() && desired.needs_cluster_store) wanted = protocol::kLastClassicEngine;
+  const bool pin_applies = wanted.empty() || matches_version(desired.pinned_version, wanted);
+  return pin_applies ? desired.pinned_version : wanted;
 }
 
 /// A Docker that Skep did not install may run other containers until the node has joined.

@@ -85,7 +85,7 @@ Result<Decision> decide(const Facts& facts) {
     if (const auto change = extend_volumes(facts)) return *change;
   }
   for (const Volume& volume : facts.volumes) {
-    if (!can_grow(volume.file_system, volume.size)) continue;
+    if (volume.path.empty() || !can_grow(volume.file_system, volume.size)) continue;
     return extend(facts, "extend " + volume.path + " to " + format_bytes(volume.size),
                   facts.claim.file_system == protocol::FileSystem::Xfs
                       ? RunTool{.argv = {"xfs_growfs", "-d", volume.path}}

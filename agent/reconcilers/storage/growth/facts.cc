@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "agent/clients/thin_pool.h"
 #include "agent/effects/results.h"
 #include "common/strings.h"
 
@@ -21,10 +22,14 @@ std::optional<Facts> find_grown_disk(const protocol::DiskSpec& spec,
   if (claim->layout == protocol::Layout::Plain)
     return Facts{*claim, *disk, {Volume{disk->device, kWholeDiskPath}}};
   const std::string group = std::string("/dev/") + kVolumeGroup;
-  return Facts{*claim,
-               *disk,
-               {Volume{group + "/mysql", spec.mysql_path, spec.mysql},
-                Volume{group + "/docker", spec.docker_path, spec.docker}}};
+  std::vector volumes{Volume{group + "/mysql", spec.mysql_path, spec.mysql}};
+  Bytes docker = spec.docker;
+  if (claim->has_thin_pool()) {
+    volumes.push_back({thin_pool::kDevice, "", thin_pool::pool_share(docker)});
+    docker = thin_pool::volume_share(docker);
+  }
+  volumes.push_back({group + "/docker", spec.docker_path, docker});
+  return Facts{*claim, *disk, std::move(volumes)};
 }
 
 /// statfs(2) is exact for btrfs, but omits the log of XFS.
@@ -76,7 +81,7 @@ std::vector<Effect> follow_up_probes(const protocol::DiskSpec& spec,
   if (!facts) return more;
   for (const Volume& volume : facts->volumes) {
     more.emplace_back(ProbeDisk{volume.device});
-    more.emplace_back(measure_file_system(facts->claim, volume.path));
+    if (!volume.path.empty()) more.emplace_back(measure_file_system(facts->claim, volume.path));
   }
   if (facts->claim.layout == protocol::Layout::Plain) return more;
   const std::string physical = first_partition(facts->disk.device);
@@ -97,11 +102,13 @@ Result<std::optional<Facts>> read(const protocol::DiskSpec& spec,
     const auto probed = as<DiskProbeResult>(results[0]);
     if (!probed) return probed.error();
     volume.size = probed->disk.size;
+    results = results.subspan(1);
+    if (volume.path.empty()) continue;
     // xfs_info prints "data     =      bsize=4096   blocks=262144, imaxpct=25".
-    auto blocks = read_two_numbers(results[1], xfs ? "\ndata " : "");
+    auto blocks = read_two_numbers(results[0], xfs ? "\ndata " : "");
     if (!blocks) return std::move(blocks).error().within(volume.path);
     volume.file_system = {blocks->front() * blocks->back()};
-    results = results.subspan(2);
+    results = results.subspan(1);
   }
   if (facts->claim.layout == protocol::Layout::Plain) return facts;
   if (const auto sizes = read_lvm_sizes(results, *facts); !sizes) return sizes.error();

@@ -15,7 +15,7 @@ namespace skep::agent::growth {
 /// A logical volume or, in layout `plain`, the whole disk.
 struct Volume {
   std::string device;  // "/dev/skep/mysql"
-  std::string path;    // Where it is mounted.
+  std::string path;    // Where it is mounted. Empty for the thin pool.
   Bytes configured{};  // Its fixed size in skep.yaml, or 0.
   Bytes size{};
   Bytes file_system{};

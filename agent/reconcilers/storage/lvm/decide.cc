@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "agent/clients/thin_pool.h"
+#include "protocol/capacity.h"
+
 namespace skep::agent::lvm {
 namespace {
 
@@ -99,9 +102,21 @@ Decision make_volumes(const Facts& facts, const protocol::DiskSpec& disk) {
   return Satisfied{};
 }
 
+/// Leaves the space of the thin pool unallocated, for the driver reconciler.
+Decision make_volumes_beside_pool(const Facts& facts, const protocol::VolumeSizes& sizes) {
+  for (const auto& [name, size] : {std::pair{kDocker, thin_pool::volume_share(sizes.docker)},
+                                   std::pair{kMysql, sizes.mysql}}) {
+    if (has_volume(facts, name)) continue;
+    return make_volume(*facts.claim, name,
+                       {"--size", std::to_string(size.count / mib(1).count) + "m"});
+  }
+  return Satisfied{};
+}
+
 bool all_active(const Facts& facts) {
   return std::all_of(facts.logical.begin(), facts.logical.end(), [](const LogicalVolume& volume) {
-    return volume.group != kVolumeGroup || volume.active;
+    const bool mountable = volume.name == kDocker || volume.name == kMysql;
+    return volume.group != kVolumeGroup || !mountable || volume.active;
   });
 }
 
@@ -185,6 +200,8 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (!all_active(facts)) {
     return run("activate the volumes", {"vgchange", "--activate", "y", kVolumeGroup});
   }
+  if (facts.claim->has_thin_pool())
+    return make_volumes_beside_pool(facts, protocol::divide_disk(desired.disk, group->size));
   return make_volumes(facts, desired.disk);
 }
 

@@ -14,7 +14,7 @@ constexpr std::size_t kDisks = 1;
 constexpr std::size_t kFirstFollowUp = 2;
 
 Effect report(const char* tool, const char* columns) {
-  return RunTool{.argv = {tool, "--reportformat", "json", "--options", columns}};
+  return RunTool{.argv = {tool, "--reportformat", "json", "--units", "b", "--options", columns}};
 }
 
 /// Calls `read` for each row of a report: {"report": [{"<kind>": [row, ...]}]}.
@@ -51,7 +51,7 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
   const auto found = read_claimed_partition(results);
   if (!found || !found->first || found->second.empty()) return {};
   if (found->first->layout != protocol::Layout::Lvm) return {};
-  return {report("pvs", "pv_name,vg_name"), report("vgs", "vg_name,vg_tags"),
+  return {report("pvs", "pv_name,vg_name"), report("vgs", "vg_name,vg_tags,vg_size"),
           report("lvs", "vg_name,lv_name,lv_active"), ProbeDisk{found->second}};
 }
 
@@ -69,7 +69,9 @@ Result<Facts> read(std::span<const EffectResult> results) {
   if (!physical) return std::move(physical).error();
   auto groups = read_rows(results[kFirstFollowUp + 1], "vg", [&facts](const Json& row) {
     facts.groups.push_back(
-        {.name = row["vg_name"].text(), .tags = split(row["vg_tags"].text(), ',')});
+        {.name = row["vg_name"].text(),
+         .tags = split(row["vg_tags"].text(), ','),
+         .size = {parse_leading_integer<std::uint64_t>(row["vg_size"].text()).value_or(0)}});
   });
   if (!groups) return std::move(groups).error();
   auto logical = read_rows(results[kFirstFollowUp + 2], "lv", [&facts](const Json& row) {

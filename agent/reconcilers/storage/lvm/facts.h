@@ -21,6 +21,7 @@ struct PhysicalVolume {
 struct VolumeGroup {
   std::string name;
   std::vector<std::string> tags;
+  Bytes size{};
 };
 
 struct LogicalVolume {

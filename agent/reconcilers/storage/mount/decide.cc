@@ -27,7 +27,8 @@ std::vector<MountPoint> lvm_mount_points(const Facts& facts, const Paths& paths)
   for (const auto& volume : planned_volumes(*facts.claim, facts.device)) {
     const bool docker = volume.step == "docker";
     const std::string& target = docker ? paths.docker : paths.mysql;
-    const char* options = docker ? kDockerOptions : kDataOptions;
+    std::string options = docker ? kDockerOptions : kDataOptions;
+    if (docker && paths.autodefrag && volume.type == "btrfs") options += ",autodefrag";
     out.push_back({.name = volume.step,
                    .device = volume.device,
                    .target = target,

@@ -42,6 +42,7 @@ struct Facts {
 struct Paths {
   std::string docker;
   std::string mysql;
+  bool autodefrag = false;  // Whether `docker` gets this option of btrfs, in layout `lvm`.
 };
 
 std::vector<Effect> probes(const Paths& paths);

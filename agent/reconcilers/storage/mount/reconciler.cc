@@ -5,7 +5,9 @@
 namespace skep::agent::mount {
 
 MountReconciler::MountReconciler(const Context& context)
-    : paths_{.docker = context.spec.disk.docker_path, .mysql = context.spec.disk.mysql_path} {}
+    : paths_{.docker = context.spec.disk.docker_path,
+             .mysql = context.spec.disk.mysql_path,
+             .autodefrag = context.spec.disk.autodefrag} {}
 
 Result<Decision> MountReconciler::decide(std::span<const EffectResult> results) const {
   auto facts = read(results);

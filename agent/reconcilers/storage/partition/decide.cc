@@ -71,6 +71,7 @@ Change claim_disk(const Disk& disk, const Desired& desired, bool given) {
     claim.layout = desired.device_mapper ? Layout::Lvm : Layout::Plain;
   }
   claim.file_system = desired.disk.file_system;
+  claim.storage_driver = desired.disk.storage_driver;
   claim.approved = given;
   return {.description = "claim " + describe(disk) +
                          (given ? " (approved by the operator)" : " (verified empty)"),

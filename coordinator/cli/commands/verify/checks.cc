@@ -119,17 +119,17 @@ VerifyCheck check_consul(const Config& config, const Observations& observations)
   std::vector<std::string> names;
   for (const Observation& node : observations) {
     if (node.arbitrator) continue;
-    addresses.insert(node.address);
+    const std::string unpublished = node.section("unpublished");
+    addresses.insert(unpublished.empty() ? node.address : unpublished);
     names.push_back(node.node.value);
   }
+  const std::size_t servers = server_count(observations.size(), config.max_servers);
   std::string leader;
   for (const Observation& node : observations) {
     const RaftPeers peers = parse_raft_peers(node);
-    if (peers.voters != static_cast<int>(server_count(observations.size())) ||
-        peers.leader.empty()) {
-      return failure("Consul", std::to_string(peers.voters) + " of " +
-                                   plural(server_count(observations.size()), "voter") + "; " +
-                                   describe_unexpected(node, "raft"));
+    if (peers.voters != static_cast<int>(servers) || peers.leader.empty()) {
+      return failure("Consul", std::to_string(peers.voters) + " of " + plural(servers, "voter") +
+                                   "; " + describe_unexpected(node, "raft"));
     }
     if (!leader.empty() && peers.leader != leader) {
       return failure("Consul", "two leaders: " + leader + " and " + peers.leader);
@@ -152,12 +152,12 @@ VerifyCheck check_consul(const Config& config, const Observations& observations)
               (resolved.empty() ? "nothing" : join({resolved.begin(), resolved.end()}, " ")));
     }
   }
-  return pass("Consul", plural(server_count(observations.size()), "voter") + ", leader " + leader +
+  return pass("Consul", plural(servers, "voter") + ", leader " + leader +
                             "; mariadb.service.consul resolves to " + join(names, " "));
 }
 
-VerifyCheck check_swarm(const Observations& observations) {
-  const int expected = static_cast<int>(server_count(observations.size()));
+VerifyCheck check_swarm_mode(const Config& config, const Observations& observations) {
+  const int expected = static_cast<int>(server_count(observations.size(), config.max_servers));
   std::string leader;
   for (const Observation& node : observations) {
     std::size_t ready = 0;
@@ -180,6 +180,16 @@ VerifyCheck check_swarm(const Observations& observations) {
   }
   if (leader.empty()) return failure("swarm", "no manager responded");
   return pass("swarm", plural(expected, "manager") + " Ready, leader " + leader);
+}
+
+/// An engine reads a network of scope global from the cluster store at each request.
+VerifyCheck check_cluster_store(const Observations& observations) {
+  for (const Observation& node : observations) {
+    const std::string network = node.section("scope");
+    if (!network.starts_with("global ") || network != observations.front().section("scope"))
+      return failure("swarm", "no common global overlay; " + describe_unexpected(node, "scope"));
+  }
+  return pass("swarm", "one overlay of scope global on " + plural(observations.size(), "engine"));
 }
 
 VerifyCheck check_overlay(const Config& config, const Observations& observations) {
@@ -316,7 +326,8 @@ std::vector<VerifyCheck> run_checks(const Config& config,
           check_seqnos(members),
           check_replication(members),
           check_consul(config, observations),
-          check_swarm(observations),
+          config.swarm == protocol::SwarmKind::Classic ? check_cluster_store(observations)
+                                                       : check_swarm_mode(config, observations),
           check_overlay(config, observations),
           check_hosts(config, observations),
           check_bootstrap(members)};

@@ -31,11 +31,23 @@ constexpr const char* kStatusQuery =
     "VARIABLE_NAME IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', "
     "'wsrep_cluster_state_uuid', 'wsrep_last_committed', 'wsrep_ready');";
 
+std::string probe_container(const NodeId& node) {
+  return shell_quote("skep-probe-" + configured_name(node).value);
+}
+
 /// ping needs a capability that the probe container itself does not have.
-constexpr const char* kOverlayShell =
-    "docker run --rm --network container:skep-probe --log-driver none --user 0:0 --cap-drop ALL "
-    "--cap-add NET_RAW --security-opt no-new-privileges "
-    "\"$(docker inspect -f '{{.Image}}' skep-probe)\" sh -c ";
+std::string overlay_shell(const NodeId& node) {
+  const std::string probe = probe_container(node);
+  const std::string image = "\"$(docker inspect -f '{{.Image}}' " + probe + ")\"";
+  return "docker run --rm --log-driver none --user 0:0 --cap-drop ALL --cap-add NET_RAW "
+         "--security-opt no-new-privileges --network container:" +
+         probe + " " + image + " sh -c ";
+}
+
+/// Prints the overlay address of a container, unless it publishes a port.
+constexpr const char* kPrintUnpublishedAddress =
+    "docker inspect -f '{{if not .HostConfig.PortBindings}}{{(index .NetworkSettings.Networks "
+    "(print .HostConfig.NetworkMode)).IPAddress}}{{end}}' ";
 
 std::string table_name(const std::string& run_id) {
   return "skep_verify.run_" + run_id;
@@ -56,11 +68,13 @@ std::string observe_script(const Config& config, const NodeId& node) {
   script +=
       section("swarm", "docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'");
   script += section("probe", "docker inspect -f '{{with index .NetworkSettings.Networks \"" +
-                                 network + "\"}}{{.IPAddress}}{{end}}' skep-probe");
+                                 network + "\"}}{{.IPAddress}}{{end}}' " + probe_container(node));
+  script += section("scope", "docker network inspect -f '{{.Scope}} {{.Id}}' " + network);
   script += section("resolv", "cat /etc/resolv.conf");
   script += section("addresses", "hostname -I");
   script += section("mount", "findmnt -no SOURCE " + shell_quote(config.disk.docker_path));
   script += section("root", "findmnt -no SOURCE /");
+  script += section("unpublished", kPrintUnpublishedAddress + member + " 2>/dev/null");
   script += section("inspect", "docker inspect " + member);
   script += section("token", "ls -1 " + control + " | grep -x token || :");
   script += section("settings", "cat /etc/skep/galera/skep.cnf");
@@ -91,8 +105,8 @@ std::string count_script(const NodeId& node, const std::string& run_id,
       "[^/]*/\\([^/]*\\)/.*|\\1|p')\"; "
       "else echo \"unreachable $peer\"; fi; done";
   if (!probes.empty()) {
-    script +=
-        section("pairs", kOverlayShell + install::shell_quote(loop) + " </dev/null 2>/dev/null");
+    script += section("pairs",
+                      overlay_shell(node) + install::shell_quote(loop) + " </dev/null 2>/dev/null");
   }
   return script;
 }

@@ -243,6 +243,9 @@ EffectResult ScriptedNode::execute(const Effect& effect) {
     return EffectResult(
         HttpResult{200, std::string("\x01\0\0\0\0\0\0\x04one\n\x02\0\0\0\0\0\0\x04two\n", 24)});
   }
+  if (const auto* listing = std::get_if<CallConsul>(&effect);
+      listing != nullptr && listing->path == "/v1/agent/services")
+    return EffectResult(HttpResult{200, "{}"});
   executed.emplace_back("query Consul");
   return EffectResult(
       HttpResult{200, R"({"Servers":[{"Address":"10.77.0.11:8300","Leader":true,"Voter":true}]})"});

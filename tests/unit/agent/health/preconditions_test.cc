@@ -138,6 +138,17 @@ TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
   }
 }
 
+TEST_F(PreconditionsTest, ReportsAThinPoolInWhichDockerCreatesNoContainer) {
+  context.spec.disk.storage_driver = protocol::StorageDriver::DeviceMapper;
+  const auto with_usage = [&](const std::string& blocks) {
+    answers = {{"dmsetup", ToolResult{.out = "0 1024000 thin-pool 9 " + blocks + " - rw\n"}}};
+    return run(30s);
+  };
+  EXPECT_THAT(with_usage("418/4096 950/1000"), ElementsAre(Reason::ThinPoolExhausted));
+  EXPECT_THAT(with_usage("418/4096 900/1000"), IsEmpty());
+  EXPECT_THAT(with_usage("4000/4096 10/1000"), ElementsAre(Reason::ThinPoolExhausted));
+}
+
 TEST_F(PreconditionsTest, DrainWaitsUntilARecentProblemIsReported) {
   run(1s);
   answers = {{"User = 'root'", Rows{}}};

@@ -12,6 +12,7 @@
 #include "agent/health/member_probe.h"
 #include "agent/health/sentinel.h"
 #include "agent/health/swarm_leader_probe.h"
+#include "agent/health/thin_pool_probe.h"
 #include "agent/health/transfer_probe.h"
 
 namespace skep::agent {
@@ -138,6 +139,19 @@ TEST(Probes, ParseDiskUsage) {
   // The system volume holds the state of the agent and Consul.
   const auto three = read_disks(EffectResult(ToolResult{.out = "Use%\n 1%\n 2%\n 97%\n"}));
   EXPECT_EQ(three.percent.at("system"), 97U);
+}
+
+TEST(Probes, ParseThinPoolUsage) {
+  HealthState state;
+  for (const char* line : {"0 3072000 linear \n", "0 3072000 thin-pool Fail\n"})
+    ThinPoolProbe().on_result(ToolResult{.out = line}, state, Tick{});
+  EXPECT_THAT(state.pool.percent, IsEmpty());
+  const ToolResult status{
+      .out = "0 3072000 thin-pool 4 418/4096 600/3000 - rw discard_passdown queue_if_no_space -\n"};
+  ThinPoolProbe().on_result(status, state, Tick{});
+  EXPECT_EQ(state.pool.percent.at("pool"), 20U);
+  EXPECT_EQ(state.pool.percent.at("pool_metadata"), 11U);
+  EXPECT_EQ(state.pool.volumes.at("pool").size, mib(1'500));
 }
 
 TEST(Probes, ParseLogWithAndWithoutFrames) {

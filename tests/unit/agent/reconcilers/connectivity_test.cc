@@ -33,7 +33,7 @@ TEST_F(ConnectivityTest, NamesUnreachablePorts) {
   cluster.hosts[1]->on = false;
   EXPECT_THAT(
       run(), WaitsWith(Reason::PeerPortsUnreachable,
-                       "sw2 10.77.0.12:8300, sw2 10.77.0.12:8301, sw2 10.77.0.12:2377 and 1 more"));
+                       "sw2 10.77.0.12:2377, sw2 10.77.0.12:7946, sw2 10.77.0.12:8300 and 1 more"));
 }
 
 TEST_F(ConnectivityTest, JoiningAnExistingClusterNeedsOneReachablePeer) {

@@ -90,6 +90,21 @@ TEST_F(ConsulCredentialsTest, GrantsOnlyWhatEachCallerNeeds) {
   EXPECT_THAT(host(0).docker.containers.at("consul").body, Not(HasSubstr("management")));
 }
 
+TEST_F(ConsulCredentialsTest, NodesMayWriteOtherServicesOnlyWhileContainersNeedThat) {
+  const auto rules = [this](bool registers) {
+    spec(0).consul.register_containers = registers;
+    EXPECT_EQ(run(0), "");
+    return cluster.quorum.acl.policies.at("skep-node-sw3").rules;
+  };
+  host(0).consul.services["web"] = "{}";
+  EXPECT_THAT(rules(false), Not(HasSubstr("service_prefix")));
+  EXPECT_THAT(rules(true), HasSubstr("service_prefix"));
+  EXPECT_THAT(rules(false), HasSubstr("service_prefix"));
+  host(0).consul.services.clear();
+  EXPECT_THAT(rules(false), Not(HasSubstr("service_prefix")));
+  EXPECT_THAT(host(0).docker.changes, testing::IsEmpty());
+}
+
 TEST_F(ConsulCredentialsTest, RotatesWithoutRestart) {
   rotate(3);
   for (std::size_t i = 0; i < 3; ++i) {
@@ -133,6 +148,53 @@ TEST_F(ConsulCredentialsTest, RevokesTheTokenOfARemovedNode) {
   EXPECT_EQ(run(0), "");
   EXPECT_FALSE(writes(token_of("sw3", 1)));
   EXPECT_TRUE(writes(token_of("sw2", 1)));
+}
+
+class StoreTokenTest : public ConsulCredentialsTest {
+ protected:
+  StoreTokenTest() {
+    for (std::size_t i = 0; i < 2; ++i) set_store(i, 1, "first", "", 1);
+  }
+  void set_store(std::size_t i, std::uint64_t version, const char* secret, const char* previous,
+                 std::uint64_t oldest) {
+    spec(i).consul.store = {true, {}, version, Secret(secret), Secret(previous), oldest};
+    EXPECT_EQ(run(i), "");
+  }
+  bool works(const char* secret, const std::string& node) {
+    const Secret token = protocol::consul_token(Secret(secret), node);
+    return cluster.quorum.acl.allows(put(token, "/v1/kv/docker/nodes"), node);
+  }
+};
+
+TEST_F(StoreTokenTest, OpensOnlyDockersKeysOnLoopback) {
+  EXPECT_TRUE(works("first", "sw3"));
+  EXPECT_FALSE(writes(protocol::consul_token(Secret("first"), "sw3")));
+  EXPECT_FALSE(allows(put({}, "/v1/kv/docker/nodes")));
+  EXPECT_THAT(host(0).files[std::string(kConfigPath)], HasSubstr("api.sock 127.0.0.1\""));
+  EXPECT_THAT(host(2).files[std::string(kConfigPath)], HasSubstr("api.sock\""));
+}
+
+TEST_F(StoreTokenTest, SurvivesTheOnlineRotation) {
+  rotate(3);
+  EXPECT_TRUE(works("first", "sw1"));
+}
+
+TEST_F(StoreTokenTest, OldVersionWorksUntilTheRotationIsSettled) {
+  set_store(0, 2, "second", "first", 1);
+  set_store(1, 2, "second", "", 1);
+  EXPECT_TRUE(works("first", "sw3") && works("second", "sw3"));
+  set_store(0, 2, "second", "", 2);
+  EXPECT_EQ(run(1), "");
+  EXPECT_FALSE(works("first", "sw3"));
+  EXPECT_TRUE(works("second", "sw3") && writes(token_of("sw3", 1)));
+}
+
+TEST_F(StoreTokenTest, IsRevokedWithItsMachine) {
+  spec(0).removed_peers = {spec(0).peers.back()};
+  spec(0).peers.pop_back();
+  EXPECT_EQ(run(0), "");
+  EXPECT_FALSE(works("first", "sw3"));
+  EXPECT_TRUE(works("first", "sw2"));
 }
 
 TEST_F(ConsulCredentialsTest, DemotedServerLeavesRaftAndForgetsTheManagementToken) {

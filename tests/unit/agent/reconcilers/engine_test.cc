@@ -3,9 +3,11 @@
 
 #include <algorithm>
 
+#include "agent/reconcilers/docker/engine/cluster_store.h"
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "agent/reconcilers/docker/engine/rollback.h"
 #include "agent/reconcilers/docker/swarm/address_pool.h"
+#include "agent/reconcilers/shared/disk_claim.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"
@@ -54,6 +56,18 @@ TEST_F(EngineTest, ConfiguresDockerAndDisablesStartAtBoot) {
   EXPECT_THAT(config, Not(HasSubstr("exec-opts")));
 }
 
+TEST_F(EngineTest, TakesTheStorageDriverFromTheDiskClaim) {
+  host.files[kClaimPath] = encode_claim({.storage_driver = protocol::StorageDriver::DeviceMapper});
+  context.spec.disk.storage_driver = protocol::StorageDriver::Overlay2;
+  context.spec.engine.settings = {{"storage-opts", R"(["overlay2.size=1G", "dm.basesize=20G"])"}};
+  ASSERT_EQ(outcome(), "");
+  const std::string config = host.files[kConfig];
+  EXPECT_THAT(config, HasSubstr("\"storage-driver\": \"devicemapper\""));
+  EXPECT_THAT(config, HasSubstr("dm.thinpooldev=/dev/mapper/skep-pool"));
+  EXPECT_THAT(config, HasSubstr("dm.basesize=20G"));
+  EXPECT_THAT(config, Not(HasSubstr("overlay2")));
+}
+
 TEST(EngineDecide, ConfigBackupIsReadableOnlyByRoot) {
   Desired desired;
   Facts facts;
@@ -99,6 +113,44 @@ TEST_F(EngineTest, RestartsHungDaemon) {
   const std::string after = host.service.invocation;
   ASSERT_EQ(outcome(), "");
   EXPECT_EQ(host.service.invocation, after);
+}
+
+TEST_F(EngineTest, GivesDockerItsStoreAndRestartsItForANewToken) {
+  context.spec.consul.store = {.enabled = true, .token = Secret("first-token")};
+  ASSERT_EQ(outcome(), "");
+  EXPECT_THAT(host.files[kConfig], HasSubstr(R"("cluster-store": "consul://127.0.0.1:485")"));
+  EXPECT_THAT(host.files[kConfig], HasSubstr(R"("cluster-advertise": "10.77.0.11:2376")"));
+  EXPECT_THAT(host.files[kConfig] + host.files[kDropIn], Not(HasSubstr("first-token")));
+  const std::string before = host.service.invocation;
+  context.spec.consul.store.token = Secret("second-token");
+  ASSERT_EQ(outcome(), "");
+  EXPECT_EQ(host.files[Paths{}.environment], "CONSUL_HTTP_TOKEN=second-token\n");
+  EXPECT_NE(host.service.invocation, before);
+}
+
+TEST_F(EngineTest, UnblocksTheStoreBeforeItRestartsDocker) {
+  context.spec.consul.store.enabled = true;
+  ASSERT_EQ(outcome(), "");
+  const std::string before = host.service.invocation;
+  host.docker.containers["consul"].status = "paused";
+  host.docker.swarm_hangs = true;
+  EXPECT_THAT(outcome(), WaitsWith(Reason::AwaitingClusterStore));
+  EXPECT_EQ(host.docker.containers.at("consul").status, "running");
+  context.docker_hung = true;
+  ASSERT_EQ(outcome(), "");
+  EXPECT_FALSE(host.docker.containers.contains("consul"));
+  EXPECT_NE(host.service.invocation, before) << "Docker still hung without Consul";
+}
+
+TEST(EngineDecide, RecognizesABuildWithoutStores) {
+  const auto reason = [](const char* complaint) {
+    Change start;
+    explain_unsupported_store({.complaint = complaint}, {.uses_store = true}, start);
+    return start.failure_reason;
+  };
+  EXPECT_EQ(reason("discovery initialization failed (discovery service not supported)"),
+            Reason::EngineLacksClusterStore);
+  EXPECT_NE(reason("error initializing graphdriver"), Reason::EngineLacksClusterStore);
 }
 
 TEST_F(EngineTest, RestartsDaemonIfOnlySwarmHangs) {

@@ -18,6 +18,15 @@ TEST_F(IdentityTest, SetsTheHostNameAndSavesTheOriginal) {
   EXPECT_EQ(host->running_name, "sw1");
 }
 
+TEST_F(IdentityTest, WritesAndRemovesTheLoginBanner) {
+  context.spec.motd = {"Production", "", "Ask first"};
+  ASSERT_TRUE(run<IdentityReconciler>());
+  EXPECT_EQ(host->files.text(kBannerPath), "Production\n\nAsk first\n");
+  context.spec.motd.clear();
+  ASSERT_TRUE(run<IdentityReconciler>());
+  EXPECT_FALSE(host->files.text(kBannerPath));
+}
+
 TEST_F(IdentityTest, IsIdempotent) {
   ASSERT_TRUE(run<IdentityReconciler>());
   const auto before = host->changes();

@@ -248,14 +248,14 @@ TEST(BrokenImageTest, RemovesMetadataOfImageWithMissingLayers) {
   const std::string id(64, 'a');
   std::vector<EffectResult> results{
       HttpResult{.status = 500, .body = R"({"message":"layer does not exist"})"}};
-  results.insert(results.end(),
-                 {FileContents{}, DirectoryListing{}, DirectoryListing{}, DirectoryListing{}});
-  ASSERT_EQ(follow_up_probes(results, images).size(), 2U);
+  results.insert(results.end(), {FileContents{}, DirectoryListing{}, DirectoryListing{},
+                                 DirectoryListing{}, DirectoryListing{}});
+  ASSERT_EQ(follow_up_probes(results, images).size(), 3U);
   results.emplace_back(FileContents{
       .text =
           R"({"Repositories":{"10.77.0.1:5000/skep/mariadb":{"10.77.0.1:5000/skep/mariadb:10.11":"sha256:)" +
           id + R"("}}})"});
-  results.emplace_back(FileContents{});
+  results.insert(results.end(), {FileContents{}, FileContents{}});
   const auto facts = read(results, images);
   ASSERT_TRUE(facts);
   const auto change = decide(*facts, images);
@@ -264,7 +264,7 @@ TEST(BrokenImageTest, RemovesMetadataOfImageWithMissingLayers) {
             "/var/lib/docker/image/btrfs/imagedb/content/sha256/" + id);
 
   // An ID that would escape the directory is rejected.
-  results[5] = FileContents{
+  results[6] = FileContents{
       .text = R"({"Repositories":{"x":{"10.77.0.1:5000/skep/mariadb:10.11":"sha256:../../x"}}})"};
   EXPECT_TRUE(read(results, images)->broken_images.empty());
 }

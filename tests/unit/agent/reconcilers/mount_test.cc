@@ -42,6 +42,15 @@ class MountTest : public support::HostFixture {
   }
 };
 
+TEST_F(MountTest, DefragmentsOnlyDockersVolume) {
+  context.spec.disk.autodefrag = true;
+  prepare();
+  ASSERT_EQ(error_text(run<MountReconciler>()), "");
+  EXPECT_THAT(*host->files.text("/etc/fstab"),
+              AllOf(HasSubstr("/var/lib/docker btrfs noatime,nodev,autodefrag,nofail"),
+                    HasSubstr("noatime,nosuid,nodev,nofail")));
+}
+
 TEST_F(MountTest, MountsBothVolumesAndAddsThemToFstab) {
   prepare();
   ASSERT_EQ(error_text(run<MountReconciler>()), "");

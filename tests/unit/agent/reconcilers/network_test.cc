@@ -63,14 +63,14 @@ TEST_F(NetworkTest, CreatesNetworkOnceAndWaitsForPeer) {
   EXPECT_EQ(run(1), "");
   EXPECT_EQ(run(0), "");
   EXPECT_EQ(cluster.swarm.networks_created, 1);
-  EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.111"), "sw1/skep-probe");
+  EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.111"), "sw1/skep-probe-sw1");
 }
 
 TEST_F(NetworkTest, WorkerAttachesToUnlistedNetwork) {
   cluster.swarm.members.at("node-sw3").manager = false;
   run(0);
   EXPECT_EQ(run(2), "");
-  EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.113"), "sw3/skep-probe");
+  EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.113"), "sw3/skep-probe-sw3");
 }
 
 TEST_F(NetworkTest, IsNotReadyWithoutReachablePeer) {
@@ -140,14 +140,15 @@ TEST_F(NetworkTest, RefusesSameNameWithDifferentSubnet) {
 }
 
 TEST_F(NetworkTest, RetriesFailedAttachment) {
-  host.docker.fail_start(
-      "skep-probe", "attaching to network failed, make sure your network options are correct", 1);
+  host.docker.fail_start("skep-probe-sw1",
+                         "attaching to network failed, make sure your network options are correct",
+                         1);
   EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed, "start the probe container: status 500"));
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
 }
 
 TEST_F(NetworkTest, RestartsDockerOnceAfterRepeatedAttachFailures) {
-  host.docker.fail_start("skep-probe", "attaching to network failed, make sure", 4);
+  host.docker.fail_start("skep-probe-sw1", "attaching to network failed, make sure", 4);
   for (int pass = 0; pass < 4; ++pass) {
     EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed, "start the probe")) << pass;
   }
@@ -171,9 +172,9 @@ TEST_F(NetworkTest, AllowsWorkerMoreAttachFailures) {
 }
 
 TEST_F(NetworkTest, RecreatesProbeWithWrongAddress) {
-  host.docker.assign_wrong_address("skep-probe");
+  host.docker.assign_wrong_address("skep-probe-sw1");
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
-  EXPECT_EQ(host.docker.containers.at("skep-probe").address, "10.78.0.111");
+  EXPECT_EQ(host.docker.containers.at("skep-probe-sw1").address, "10.78.0.111");
 }
 
 // After `docker pause $(docker ps -q)`, the peers would otherwise appear unreachable forever.
@@ -181,9 +182,9 @@ TEST_F(NetworkTest, RecreatesPausedProbe) {
   run(0);
   run(1);
   ASSERT_EQ(run(0), "");
-  host.docker.containers.at("skep-probe").status = "paused";
+  host.docker.containers.at("skep-probe-sw1").status = "paused";
   EXPECT_EQ(run(0), "");
-  EXPECT_EQ(host.docker.containers.at("skep-probe").status, "running");
+  EXPECT_EQ(host.docker.containers.at("skep-probe-sw1").status, "running");
 }
 
 TEST_F(NetworkTest, ReportsLocalNetworkWithDuplicateName) {
@@ -193,7 +194,7 @@ TEST_F(NetworkTest, ReportsLocalNetworkWithDuplicateName) {
 }
 
 TEST_F(NetworkTest, RemovesStaleEndpoint) {
-  host.docker.fail_start("skep-probe", "network mariadb not found", 1, /*leave_endpoint=*/true);
+  host.docker.fail_start("skep-probe-sw1", "network mariadb not found", 1, /*leave_endpoint=*/true);
   EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed));
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
   EXPECT_THAT(host.docker.changes, Contains("POST /networks/mariadb/disconnect"));
@@ -227,8 +228,8 @@ TEST(NetworkPowerCutTest, ConvergesAfterPowerCutAtAnyStep) {
       },
       reconcilers,
       [](Swarmed& swarmed) {
-        return swarmed.host().docker.containers.at("skep-probe").body +
-               swarmed.host().docker.containers.at("skep-probe").status;
+        return swarmed.host().docker.containers.at("skep-probe-sw1").body +
+               swarmed.host().docker.containers.at("skep-probe-sw1").status;
       });
   EXPECT_GT(effects, 12);
 }

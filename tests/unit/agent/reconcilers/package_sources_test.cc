@@ -52,6 +52,32 @@ TEST_F(PackageSourcesTest, InstallsTheVersionPinnedForItsSystem) {
   EXPECT_EQ(host->packages.docker_version, "20.10.23");
 }
 
+TEST_F(PackageSourcesTest, ClassicSwarmGetsTheLastEngineWithAClusterStore) {
+  context.spec.consul.store.enabled = true;
+  spec.pinned_versions = {{"el9", "27.5.1"}};
+  host->packages.docker_versions = {"23.0.0", "27.5.1"};
+  EXPECT_THAT(prepare(), HasSubstr("the oldest available version is 23.0.0"));
+  host->packages.docker_versions = {"20.10.23", "27.5.1"};
+  EXPECT_EQ(prepare(), "");
+  EXPECT_EQ(host->packages.docker_version, "20.10.23");
+}
+
+TEST_F(PackageSourcesTest, ClassicSwarmRefusesAnInstalledNewerEngine) {
+  host->packages.docker_versions = {"20.10.24", "27.5.1"};
+  ASSERT_EQ(prepare(), "");
+  context.spec.consul.store.enabled = true;
+  EXPECT_THAT(prepare(), HasSubstr("Docker 27.5.1 is too new"));
+}
+
+TEST_F(PackageSourcesTest, ClassicSwarmRefusesTheBuildOfDebian12) {
+  context.spec.consul.store.enabled = true;
+  use("debian", "12");
+  EXPECT_THAT(prepare(), HasSubstr("built without key-value stores"));
+  EXPECT_FALSE(has("docker.io"));
+  use("debian", "11");
+  EXPECT_EQ(prepare(), "");
+}
+
 TEST_F(PackageSourcesTest, APinDoesNotChangeAnInstalledDocker) {
   ASSERT_EQ(prepare(), "");
   spec.pinned_versions = {{"el9", "20.10.23"}};

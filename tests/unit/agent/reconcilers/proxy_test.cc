@@ -37,6 +37,12 @@ class ProxyTest : public testing::Test {
   Context context = support::context_of(0);
 };
 
+TEST_F(ProxyTest, TheBridgeAddressLeadsToTheWriter) {
+  context.spec.endpoint.bridge_address = "172.17.0.1";
+  EXPECT_THAT(haproxy_service(context.spec, 1).config.text,
+              testing::HasSubstr("  bind 172.17.0.1:3306 transparent\n\nlisten reader"));
+}
+
 TEST_F(ProxyTest, SurvivesAPowerCutAtEveryEffect) {
   support::Reconcilers reconcilers;
   reconcilers.push_back(std::make_unique<ProxyReconciler>(context));
@@ -46,6 +52,12 @@ TEST_F(ProxyTest, SurvivesAPowerCutAtEveryEffect) {
         const auto& containers = cut.host().docker.containers;
         return containers.at("skep-proxy").status + containers.at(kKeepalivedContainer).status;
       });
+}
+
+TEST_F(ProxyTest, StopsOnceAMemberIsNotPublished) {
+  context.spec.peers[2].published = false;
+  EXPECT_EQ(pass(), "");
+  EXPECT_TRUE(host.docker.containers.empty());
 }
 
 TEST_F(ProxyTest, ANewNodeOnlyReloadsKeepalived) {

@@ -44,6 +44,20 @@ TEST_F(RouterTest, FailsOverAtOnceWithoutConsulAndNeverFailsBack) {
   EXPECT_EQ(reader_port(1), "sw1 sw3 (sw2)");
 }
 
+TEST_F(RouterTest, UnpublishedMembersFailOverInDnsWithTheirOverlayAddresses) {
+  for (protocol::Peer& peer : spec.peers) {
+    peer.published = false;
+    peer.overlay_address = "10.78.0.1" + peer.node.value.substr(2);
+  }
+  EXPECT_EQ(probe_member(spec, spec.peers[0]).source_address, "10.78.0.113");
+  send_spec();
+  install_view({1, 2});
+  run(1s);
+  EXPECT_NE(nodes[2].services.at("mariadb-writer").find("10.78.0.12"), std::string::npos);
+  EXPECT_EQ(nodes[2].router.status().dns_writer, NodeId("sw2"));
+  EXPECT_EQ(nodes[2].proxy_changes, 0);
+}
+
 TEST_F(RouterTest, IsolatedNodeRefusesClients) {
   nodes[2].cannot_reach = {0, 1};
   install_view({0, 1});

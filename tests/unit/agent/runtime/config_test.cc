@@ -6,7 +6,7 @@ namespace skep::agent {
 namespace config_test {
 
 const Config kConfig{NodeId{"sw1"}, ClusterId{"00c0ffee00c0ffee"}, "tcp://10.77.0.1:7411",
-                     std::string(40, 'k'), "10.77.0.11"};
+                     std::string(40, 'k')};
 
 TEST(ConfigTest, RoundTrips) {
   EXPECT_EQ(*parse_config(format_config(kConfig)), kConfig);
@@ -26,7 +26,7 @@ TEST(ConfigTest, ReportsAllErrorsTogether) {
   EXPECT_EQ(config.error().message,
             "agent.conf:2: color: unknown key; agent.conf:3: endpoint: no value; "
             "agent.conf: cluster: missing; agent.conf: endpoint: missing; "
-            "agent.conf: coordinator_key: missing; agent.conf: private_address: missing");
+            "agent.conf: coordinator_key: missing");
 }
 
 }  // namespace config_test

@@ -21,7 +21,7 @@ class EnrollTest : public testing::Test {
   test::TempDirectory directory;
   Paths paths{directory.path()};
   Config config{NodeId{"sw1"}, ClusterId{"00c0ffee00c0ffee"}, "tcp://10.77.0.1:7411",
-                std::string(40, 'k'), "10.77.0.11"};
+                std::string(40, 'k')};
 
   nlohmann::json run_enroll() {
     const auto line = enroll(config, paths, "[Unit]\n");
@@ -71,7 +71,6 @@ TEST_F(EnrollTest, RegeneratesAnIncompleteKeyPair) {
 TEST_F(EnrollTest, ClonedHostGetsANewKey) {
   const auto image = run_enroll();
   config.node = NodeId{"sw4"};
-  config.private_address = "10.77.0.14";
 
   const auto output = run_enroll();
 
@@ -126,7 +125,7 @@ TEST(EnrollFlagsTest, ReportsAllErrorsTogether) {
   ASSERT_FALSE(config);
   EXPECT_EQ(config.error().message,
             "--colour: unknown option; --cluster: missing; --endpoint: missing; "
-            "--coordinator-key: missing; --private-address: missing");
+            "--coordinator-key: missing");
 }
 
 }  // namespace enroll_test

@@ -21,6 +21,7 @@
 #include "coordinator/cli/render/operation.h"
 #include "coordinator/cli/render/operation_result.h"
 #include "coordinator/cli/render/plan.h"
+#include "coordinator/cli/render/rebuild.h"
 #include "coordinator/cli/render/recover.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/summary.h"
@@ -94,6 +95,13 @@ TEST(Schemas, AcceptTheOutputOfEachCommand) {
                          .running = true,
                          .ssh_address = "10.77.0.11",
                          .private_address = "10.77.0.11"}}));
+}
+
+TEST(Schemas, AcceptThePlanOfARebuild) {
+  const RebuildPlan plan{.lost = {{.node = NodeId("sw1"), .volumes = {"uploads"}},
+                                  {.node = NodeId("sw2"), .error = "Docker is not running"}}};
+  const Json members{{"dry_run", true}, {"plan", rebuild_plan_json(plan)}};
+  EXPECT_EQ(violations("rebuild", json_envelope("rebuild", "vega", kAt, members)), "");
 }
 
 TEST(Schemas, AcceptTheOutputOfSoftLayerCommands) {

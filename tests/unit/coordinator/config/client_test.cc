@@ -18,6 +18,18 @@ TEST(ClientConfigTest, ReadsAllKeys) {
             (protocol::EndpointSpec{"p", 1, 2, Duration{120'000}, "10.1.1.9"}));
 }
 
+TEST(ClientConfigTest, TheBridgeAddressFollowsDockersSetting) {
+  const ParsedConfig parsed =
+      parse_with("client: {docker_bridge: true}\nengine: {settings: {bip: 172.26.0.1/16}}");
+  EXPECT_EQ(parsed.config.client.bridge_address, "172.26.0.1");
+}
+
+TEST(ClientConfigTest, AnUnpublishedDatabaseHasNoProxyAddress) {
+  EXPECT_FALSE(parse_with("client: {publish: false}").config.galera.publish);
+  for (const std::string entry : {"virtual_ip: 10.1.1.9", "docker_bridge: true"})
+    EXPECT_THAT(parse_with("client: {publish: false, " + entry + "}").errors, testing::SizeIs(1));
+}
+
 TEST(ClientConfigTest, NormalizesTheAllowedClients) {
   const auto allowed = [](const std::string& list) {
     return parse_with("client: {allow: " + list + "}").config.allowed_clients.value();

@@ -183,7 +183,7 @@ TEST(ConfigTest, RejectsInvalidPublicOrOverlappingSubnets) {
   EXPECT_THAT(network("network: {subnet: banana}"), HasSubstr("is not a subnet"));
   EXPECT_THAT(network("network: {subnet: 127.0.0.0/8, public_subnet: true}"),
               HasSubstr("is a reserved range"));
-  EXPECT_THAT(network("network: {subnet: 10.78.0.0/29}"), HasSubstr("too small"));
+  EXPECT_THAT(network("network: {subnet: 10.78.0.0/25}"), HasSubstr("too small"));
   EXPECT_THAT(network("network: {subnet: 172.17.4.0/24}"), HasSubstr("overlaps"));
   EXPECT_THAT(network("network: {subnet: 10.77.0.0/24}\nlocal: {subnet: 10.77.0.0/16}"),
               HasSubstr("overlaps local.subnet"));
@@ -400,6 +400,23 @@ TEST(ConfigTest, EnterpriseLinuxGuestsUseXfs) {
   EXPECT_EQ(btrfs.errors[0].key, "disks.file_system");
   EXPECT_THAT(btrfs.errors[0].message, HasSubstr("Enterprise Linux; use xfs"));
   EXPECT_EQ(parse_config("f", kGuests).config.disk.file_system, FileSystem::Automatic);
+}
+
+TEST(ConfigTest, StorageDriverSettlesTheDiskOrConflictsWithIt) {
+  const auto with_driver = [](const std::string& rest, const char* provider = "local") {
+    return parse_config("f", starter_config(provider_type(provider), "vega") +
+                                 "engine: {storage_driver: " + rest + "}\n");
+  };
+  EXPECT_EQ(with_driver("devicemapper").config.disk.layout, protocol::Layout::Lvm);
+  EXPECT_EQ(with_driver("overlay2").config.disk.file_system, protocol::FileSystem::Xfs);
+  EXPECT_TRUE(with_driver("devicemapper, version: 24.0.9").errors.empty());
+  for (const ParsedConfig& parsed :
+       {with_driver("aufs"), with_driver("devicemapper, version: 25"),
+        with_driver("devicemapper}\ndisks: {layout: plain"),
+        with_driver("btrfs}\ndisks: {file_system: xfs"), with_driver("btrfs", "softlayer")}) {
+    ASSERT_EQ(parsed.errors.size(), 1U);
+    EXPECT_EQ(parsed.errors[0].key, "engine.storage_driver");
+  }
 }
 
 TEST(ConfigTest, ReportsInvalidSoftLayerSettings) {

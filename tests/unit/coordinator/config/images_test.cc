@@ -26,6 +26,15 @@ TEST(ImagesConfigTest, RejectsIncompleteLoginsAndDoesNotQuoteAPassword) {
   }
 }
 
+TEST(ImagesConfigTest, TheManagerImageIsANameOrAnArchive) {
+  EXPECT_FALSE(parse_with("swarm: classic").config.classic.has_managers());
+  const auto archive_of = [](const std::string& value) {
+    return parse_with("classic: {manager_image: '" + value + "'}").config.classic.manager_archive;
+  };
+  EXPECT_EQ(archive_of("r.example/swarm:1.2.9"), "");
+  for (const char* path : {"swarm.tar", "./swarm", "/srv/swarm"}) EXPECT_EQ(archive_of(path), path);
+}
+
 TEST(ImagesConfigTest, AnArbitratorNeedsAnImageWithGarbd) {
   EXPECT_EQ(parse_with("galera: {image: 'mariadb:11.8'}").errors.size(), 1U);
   EXPECT_EQ(parse_with("galera: {image: 'mariadb:11.8-ubi'}").errors.size(), 0U);

@@ -26,6 +26,16 @@ TEST(PackagesConfigTest, ReadsAllKeys) {
             "localhost,127.0.0.1,.example.com");
 }
 
+TEST(PackagesConfigTest, ClassicSwarmRejectsANewerEngine) {
+  EXPECT_EQ(parse_with("swarm: classic\nengine: {version: 20.10.24}").errors.size(), 0U);
+  EXPECT_EQ(parse_with("swarm: classic\nengine: {version: {el9: 23}}").errors.size(), 1U);
+}
+
+TEST(PackagesConfigTest, ClassicSwarmRejectsALocalSystemWithoutItsEngine) {
+  EXPECT_EQ(parse_with("swarm: classic\nlocal: {system: debian11}").errors.size(), 0U);
+  EXPECT_EQ(parse_with("swarm: classic\nlocal: {system: debian12}").errors.size(), 1U);
+}
+
 TEST(PackagesConfigTest, RejectsInvalidValuesWithoutShowingLogins) {
   for (const char* line :
        {"packages: {extra: [--nogpgcheck]}", "packages: {extra: [openssh-server-]}",

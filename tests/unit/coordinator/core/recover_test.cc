@@ -227,7 +227,7 @@ TEST_F(RecoverTest, AssumeOffSufficesForMajorityWithHostsProvider) {
 TEST_F(RecoverTest, DoesNotWaitForNodeLostDuringDown) {
   harness.power_off(3);
   EXPECT_NE(failure(harness.run({.kind = RunKind::Down})), "");
-  EXPECT_THAT(failure(recover({node(3)}, {node(3)})), HasSubstr("by `skep down`. Run `skep up`"));
+  EXPECT_THAT(failure(recover({node(3)}, {node(3)})), HasSubstr("is unfinished. Run `skep up`"));
   EXPECT_EQ(failure(harness.up()), "");
 }
 

@@ -22,6 +22,30 @@ TEST_F(RemoveTest, ServersFollowOneAtATimeFromThreeToFiveToOne) {
   EXPECT_EQ(recorded(), "sw1");
 }
 
+TEST_F(RemoveTest, ServersFollowAChangedLimitOneAtATime) {
+  harness.config().max_servers = 3;
+  ASSERT_EQ(error_of(scale_to(5)), "");
+  track([&] { return servers(); });
+  for (const std::size_t limit : {5U, 3U}) {
+    harness.config().max_servers = limit;
+    ASSERT_EQ(error_of(harness.up()), "");
+  }
+  // The node that could get a permit first goes first.
+  const auto four = testing::AnyOf("sw1 sw2 sw3 sw4", "sw1 sw2 sw3 sw5");
+  EXPECT_THAT(history,
+              ElementsAre("sw1 sw2 sw3", four, "sw1 sw2 sw3 sw4 sw5", four, "sw1 sw2 sw3"));
+}
+
+TEST_F(RemoveTest, TheServerLimitHoldsAfterReplacementsAndRemovals) {
+  harness.config().max_servers = 3;
+  ASSERT_EQ(error_of(scale_to(6)), "");
+  ASSERT_EQ(error_of(operate(ReplaceParams{.nodes = {node(2), node(5)}})), "");
+  EXPECT_EQ(servers(), "sw1 sw2-gen2 sw3");
+  harness.config().nodes.erase(harness.config().nodes.begin());
+  ASSERT_EQ(error_of(harness.run({.kind = RunKind::Up, .confirmed_removals = {node(1)}})), "");
+  EXPECT_EQ(servers(), "sw2-gen2 sw3 sw4");
+}
+
 TEST_F(RemoveTest, PromotesAnotherNodeBeforeAServerLeaves) {
   scale_to(4);
   harness.config().nodes.erase(harness.config().nodes.begin());

@@ -48,6 +48,16 @@ TEST_F(CredentialStoreTest, CreatesPrivateMaterialOnce) {
   EXPECT_EQ(subjects.size(), kTrustDomains.size());
 }
 
+TEST_F(CredentialStoreTest, OnlyAClassicSwarmDependsOnTheSecretOfTheStoreTokens) {
+  ASSERT_TRUE(open());
+  facts.apply({{fact::kAgentKey.of(NodeId("sw1")), "key"}});
+  ASSERT_TRUE(delete_credential(directory.path(), {Credential::NodeKeys}));
+  EXPECT_TRUE(open());
+  facts.apply({{fact::kSwarmKind, protocol::SwarmKind::Classic}});
+  ASSERT_TRUE(delete_credential(directory.path(), {Credential::NodeKeys}));
+  EXPECT_FALSE(open());
+}
+
 TEST_F(CredentialStoreTest, DeletesOlderVersionsButKeepsNewerOnes) {
   for (const std::uint64_t version : {1U, 2U, 3U})
     ASSERT_TRUE(create_credential(directory.path(), {Credential::GossipKey, version}, now));

@@ -39,6 +39,19 @@ TEST_F(SettingChangesTest, ShowsPackageChangesButNotTheProxyLogin) {
                                      Not(HasSubstr("hunter2"))));
 }
 
+TEST_F(SettingChangesTest, TheServerLimitRestartsConsulOnlyIfRolesChange) {
+  desired.max_servers = 3;
+  EXPECT_THAT(plan(), HasSubstr("consul.servers   5 -> 3   applied online"));
+  desired.nodes.resize(5);
+  EXPECT_THAT(plan(), HasSubstr("Consul restarts where the role changes"));
+}
+
+TEST_F(SettingChangesTest, AnotherSwarmKindNeedsARebuild) {
+  applied.swarm = protocol::SwarmKind::Classic;
+  EXPECT_THAT(plan(), testing::AllOf(HasSubstr("classic -> native"), HasSubstr("skep rebuild")));
+  EXPECT_TRUE(view.plan.back().refused);
+}
+
 TEST_F(SettingChangesTest, NamesTheWriterLast) {
   desired.client.writer_port = 4000;
   view.plan = {{.action = PlanAction::Keep, .target = "sw1 sw2 sw3"}};

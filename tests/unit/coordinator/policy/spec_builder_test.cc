@@ -7,13 +7,13 @@
 #include "coordinator/operations/engine.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/gate_network.h"
-#include "coordinator/policy/gate_swarm.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_bootstrap.h"
 #include "coordinator/policy/plan_disk.h"
 #include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/swarm/swarm.h"
 #include "coordinator/policy/why.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -31,6 +31,9 @@ class PolicyTest : public testing::Test {
   PolicyInput input() const { return {config, request, state, fleet, {}}; }
   protocol::NodeSpec spec_for(const NodeState& target) const {
     return build_spec(input(), build_common_spec(input(), environment), target);
+  }
+  Gate swarm_gate(const NodeState& target) const {
+    return swarm_policy(input()).gate(input(), target);
   }
 
   /// Records a swarm that every manager has since left.
@@ -128,6 +131,27 @@ TEST_F(PolicyTest, StartsANewIncarnationIfTheSwarmIsGone) {
   EXPECT_FALSE(is_gate_open(state, fact::kQuorateGate)) << "Consul has not been verified";
 }
 
+TEST_F(PolicyTest, ClassicSwarmIsGoneOnlyIfAllServersLackTheNetwork) {
+  config.swarm = protocol::SwarmKind::Classic;
+  dissolve_swarm();
+  state.apply(Begin{{.node = node(1), .params = NetworkCreateIntent{1}}});
+  state.apply(End{node(1), NetworkCreateIntent{1}, IntentState::Done});
+  for (NodeState& target : fleet.nodes) {
+    EXPECT_FALSE(is_swarm_gone(input()));
+    target.reconcilers["network"].report.findings.network.absent = true;
+  }
+  EXPECT_TRUE(is_swarm_gone(input()));
+}
+
+TEST_F(PolicyTest, SpecsFollowTheRecordedSwarmKind) {
+  EXPECT_TRUE(check_swarm_kind_unchanged(config, state.facts));
+  state.apply(Put{{{fact::kSwarmKind, protocol::SwarmKind::Classic}}});
+  EXPECT_EQ(spec_for(fleet.nodes[0]).swarm.kind, protocol::SwarmKind::Classic);
+  const auto unchanged = check_swarm_kind_unchanged(config, state.facts);
+  ASSERT_FALSE(unchanged);
+  EXPECT_THAT(unchanged.error().explanation.fix[0], testing::StartsWith("skep rebuild"));
+}
+
 TEST_F(PolicyTest, KeepsTheQuorateGateOpenIfOnlyTheSwarmIsGone) {
   dissolve_swarm();
   NodeState& quorate = fleet.nodes[1];
@@ -171,7 +195,7 @@ TEST_F(PolicyTest, AnotherNodeTakesOverTheIntentsOfARemovedOne) {
   state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw9")), kUnset}}});
   EXPECT_EQ(apply_next(), EventKind::SwarmInitStarted);
   EXPECT_EQ(state.open(IntentKind::SwarmInit, node(9)), nullptr);
-  EXPECT_TRUE(gate_swarm(input(), other).open);
+  EXPECT_TRUE(swarm_gate(other).open);
 
   state.apply(End{node(2), SwarmInitIntent{1}, IntentState::Done});
   state.apply(Begin{{.node = node(9), .params = NetworkCreateIntent{1}}});
@@ -219,16 +243,16 @@ TEST_F(PolicyTest, GatesRefuseToWaitForAnUnlistedNode) {
   state.apply(Put{{{fact::kEpoch, 1U}}});
   state.apply(Begin{{.node = node(9), .params = BootstrapIntent{.epoch = 1}}});
 
-  EXPECT_THAT(gate_swarm(input(), waiting).message, testing::EndsWith(advice));
+  EXPECT_THAT(swarm_gate(waiting).message, testing::EndsWith(advice));
   EXPECT_THAT(gate_network(input(), waiting).message, testing::EndsWith(advice));
   EXPECT_THAT(gate_join(input(), waiting).message, testing::EndsWith(advice));
-  EXPECT_TRUE(gate_swarm(input(), waiting).refused) << "the wait would never end";
+  EXPECT_TRUE(swarm_gate(waiting).refused) << "the wait would never end";
   EXPECT_TRUE(gate_network(input(), waiting).refused);
   EXPECT_TRUE(gate_join(input(), waiting).refused);
   config.capabilities.manages_machines = false;
-  EXPECT_THAT(gate_swarm(input(), waiting).message, testing::HasSubstr("`skep replace sw9`"));
+  EXPECT_THAT(swarm_gate(waiting).message, testing::HasSubstr("`skep replace sw9`"));
   state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw9")), kUnset}}});
-  EXPECT_FALSE(gate_swarm(input(), waiting).refused) << "another node takes over";
+  EXPECT_FALSE(swarm_gate(waiting).refused) << "another node takes over";
 }
 
 // The attempt on sw9 may have succeeded unobserved, although the other nodes are empty.
@@ -565,11 +589,12 @@ TEST_F(PolicyTest, StatelessMemberWaitsForOtherTransfersOnlyIfAPrimaryExists) {
 }
 
 TEST_F(PolicyTest, ServerCountIsOddAndAtMostFive) {
-  EXPECT_EQ(server_count(1), 1U);
-  EXPECT_EQ(server_count(2), 2U);
-  EXPECT_EQ(server_count(3), 3U);
-  EXPECT_EQ(server_count(4), 3U);
-  EXPECT_EQ(server_count(9), 5U);
+  EXPECT_EQ(server_count(1, 5), 1U);
+  EXPECT_EQ(server_count(2, 5), 2U);
+  EXPECT_EQ(server_count(3, 5), 3U);
+  EXPECT_EQ(server_count(4, 5), 3U);
+  EXPECT_EQ(server_count(9, 5), 5U);
+  EXPECT_EQ(server_count(9, 3), 3U);
 }
 
 class PermitTest : public PolicyTest {

@@ -35,7 +35,8 @@ class HostChecksTest : public testing::Test {
 
   static void connect(InspectedHost& from, InspectedHost& to) {
     for (const IpProtocol kind : {IpProtocol::Tcp, IpProtocol::Udp}) {
-      for (const std::uint16_t port : probed_ports(kind, to.target.spec.self())) {
+      for (const std::uint16_t port :
+           probed_ports(kind, to.target.spec.self(), to.target.spec.swarm.kind)) {
         to.report.arrivals.push_back({from.name(), kind, port, 1500, 1500});
         if (kind == IpProtocol::Tcp) from.answers.push_back({to.name(), port});
       }

@@ -17,12 +17,10 @@ constexpr const char* kKey = "Yne@$w-vo<fVvi]a<NY6T1ed:M$fCG*[IaLV{hID";
 
 const AgentEnrollment kEnrollment{.cluster = ClusterId("1a2b3c4d5e6f7081"),
                                   .endpoint = "tcp://10.77.3.1:7411",
-                                  .coordinator_key = kKey,
-                                  .private_address = "10.77.3.11"};
+                                  .coordinator_key = kKey};
 
 const std::string kConfig = std::string("# written\nnode=sw1\ncluster=1a2b3c4d5e6f7081\n") +
-                            "endpoint=tcp://10.77.3.1:7411\ncoordinator_key=" + kKey +
-                            "\nprivate_address=10.77.3.11\n";
+                            "endpoint=tcp://10.77.3.1:7411\ncoordinator_key=" + kKey + "\n";
 
 Machine machine() {
   return {.node = NodeId("sw1"), .ssh_address = "10.77.3.11", .ssh_port = 22, .ssh_key = "/k"};

@@ -21,7 +21,7 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
   const QuorumRecoveryRequest request{3, kNode};
   const protocol::ServerSettings server{"db", "11.8", 3306, Bytes{1}, Bytes{2}, {"a=b"}};
   const std::string server_json = R"({"buffer_pool":1,"client_port":3306,"gcache":2,"image":"db",)"
-                                  R"("series":"11.8","settings":["a=b"]})";
+                                  R"("publish":true,"series":"11.8","settings":["a=b"]})";
   const Operation operation{.id = 7,
                             .params = ReplaceParams{{kNode}},
                             .approved_orders = {{kNode, "digest"}},
@@ -50,7 +50,7 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
       {{fact::kRemovedPeers, std::vector<protocol::Peer>{{kNode, "a", "b"}}},
        R"([{"arbitrator":false,"client_port":3306,"consul_server":true,"drained":false,)"
        R"("excluded":false,"node":"sw1",)"
-       R"("overlay_address":"b","private_address":"a","swarm_manager":true}])"},
+       R"("overlay_address":"b","private_address":"a","published":true,"swarm_manager":true}])"},
       {{fact::kRosterEntry.of(kNode), RosterEntry{"a", "b", "root", 22, "k", "d", true}},
        R"({"address":"a","arbitrator":true,"disk":"d","key":"k","port":22,)"
        R"("private_address":"b","user":"root"})"},
@@ -71,6 +71,7 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("issued_at_ms":0,"key_version":0,"profile":{"client":false,"common_name":"",)"
        R"("lifetime_ms":0,"names":[],"server":true},"request":""}])"},
       {{fact::kServerSettings, server}, server_json},
+      {{fact::kSwarmKind, protocol::SwarmKind::Classic}, R"("classic")"},
       {{fact::kLastStage.of(kNode), protocol::Stage::Serving}, R"("serving")"}};
   ASSERT_EQ(cases.size(), std::variant_size_v<FactValue>);
   for (const auto& [update, text] : cases) {

@@ -38,5 +38,20 @@ TEST(CatalogTest, PrivateEnterpriseLinuxGuestsNeedASourceForDocker) {
   EXPECT_TRUE(errors().empty());
 }
 
+TEST(CatalogTest, AClassicSwarmNeedsASystemWithAnOldDocker) {
+  Config config;
+  config.swarm = protocol::SwarmKind::Classic;
+  GuestShape& shape = guest_shape(config.nodes.emplace_back());
+  const auto accepts = [&](const char* os) {
+    shape.os = os;
+    return check_catalog(config, Json::object(), Json::array()).empty();
+  };
+  for (const char* os : {"DEBIAN_11_64", "ROCKYLINUX_9_64"}) EXPECT_TRUE(accepts(os)) << os;
+  for (const char* os : {"DEBIAN_12_64", "ROCKYLINUX_10_64", "UBUNTU_22_64"})
+    EXPECT_FALSE(accepts(os)) << os;
+  config.packages.engine_repository = "https://download.docker.com";
+  EXPECT_TRUE(accepts("UBUNTU_22_64"));
+}
+
 }  // namespace catalog_test
 }  // namespace skep::coordinator::softlayer

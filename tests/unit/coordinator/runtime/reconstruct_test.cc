@@ -1,4 +1,4 @@
-#include "coordinator/runtime/state/rebuild.h"
+#include "coordinator/runtime/state/reconstruct.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -19,7 +19,7 @@
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {
-namespace rebuild_test {
+namespace reconstruct_test {
 
 using protocol::Stage;
 using testing::HasSubstr;
@@ -59,13 +59,13 @@ NodeSnapshot member(int number, Generation generation = 17) {
           .spec = spec};
 }
 
-class RebuildTest : public testing::Test {
+class ReconstructTest : public testing::Test {
  protected:
   static ClusterState cluster_state(const StateFile& state) {
     return {.facts = state.facts, .intents = state.intents};
   }
   Result<StateFile> rebuild(const NodeId& trusted = {}) const {
-    return rebuild_state(config, nodes, now, trusted);
+    return reconstruct_state(config, nodes, now, trusted);
   }
   std::vector<NodeId> unlisted() const { return rebuild()->facts.nodes_with(fact::kNotAdopted); }
 
@@ -83,7 +83,7 @@ class RebuildTest : public testing::Test {
   std::vector<NodeSnapshot> nodes{member(1), member(2), member(3, 19)};
 };
 
-TEST_F(RebuildTest, RestoresReplacedMachinesAndServerRoles) {
+TEST_F(ReconstructTest, RestoresReplacedMachinesAndServerRoles) {
   const NodeId machine("sw2-gen3");
   const NodeSnapshot old_host = nodes[1];
   for (NodeSnapshot& snapshot : nodes) {
@@ -103,7 +103,7 @@ TEST_F(RebuildTest, RestoresReplacedMachinesAndServerRoles) {
 }
 
 // Only the lost ledger knew the real divergence point.
-TEST_F(RebuildTest, RestoresExclusionAtSeqnoZero) {
+TEST_F(ReconstructTest, RestoresExclusionAtSeqnoZero) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec->peers[2].excluded = true;
   const auto state = rebuild();
   ASSERT_TRUE(state);
@@ -113,7 +113,7 @@ TEST_F(RebuildTest, RestoresExclusionAtSeqnoZero) {
 }
 
 // As a member, it would be stopped because of its data and never asked to join.
-TEST_F(RebuildTest, ExcludedNodeIsNotAMember) {
+TEST_F(ReconstructTest, ExcludedNodeIsNotAMember) {
   nodes[2] = member(3, 16);
   for (const std::size_t i : {0U, 1U}) nodes[i].spec->peers[2].excluded = true;
   ClusterState rebuilt = cluster_state(*rebuild(node(1)));
@@ -127,7 +127,7 @@ TEST_F(RebuildTest, ExcludedNodeIsNotAMember) {
   EXPECT_EQ(rebuilt.get(fact::kJoinAllowed.of(NodeId("sw3"))), 1U);
 }
 
-TEST_F(RebuildTest, RestoresPendingForcedSst) {
+TEST_F(ReconstructTest, RestoresPendingForcedSst) {
   nodes[2].spec->galera.epoch = 2;
   nodes[2].spec->galera.force_sst = true;
   const ClusterState rebuilt = cluster_state(*rebuild());
@@ -137,7 +137,7 @@ TEST_F(RebuildTest, RestoresPendingForcedSst) {
 }
 
 // Otherwise the excluded majority would keep running the old swarm next to the new one.
-TEST_F(RebuildTest, RestoresSwarmQuorumRecovery) {
+TEST_F(ReconstructTest, RestoresSwarmQuorumRecovery) {
   nodes[0].spec->swarm.quorum_recovery = {.number = 2};
   ClusterState rebuilt = cluster_state(*rebuild());
   EXPECT_EQ(quorum_recovery_spec(rebuilt, node(1), protocol::RaftGroup::Swarm),
@@ -150,7 +150,18 @@ TEST_F(RebuildTest, RestoresSwarmQuorumRecovery) {
             (protocol::QuorumRecoverySpec{.number = 2, .rejoin = true}));
 }
 
-TEST_F(RebuildTest, RestoresStateOfServingCluster) {
+TEST_F(ReconstructTest, RestoresAClassicSwarmIfTheConfigAgrees) {
+  for (NodeSnapshot& snapshot : nodes) snapshot.spec->swarm.kind = protocol::SwarmKind::Classic;
+  nodes[0].spec->consul.quorum_recovery = {.number = 2};
+  EXPECT_EQ(rebuild().error().reason, Reason::ImmutableSetting);
+  Config classic = vega_config(3);
+  classic.swarm = protocol::SwarmKind::Classic;
+  const ClusterState rebuilt = cluster_state(*reconstruct_state(classic, nodes, Utc{}, {}));
+  EXPECT_EQ(rebuilt.get(fact::kSwarmKind), protocol::SwarmKind::Classic);
+  EXPECT_EQ(rebuilt.get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, node(1)}));
+}
+
+TEST_F(ReconstructTest, RestoresStateOfServingCluster) {
   const auto state = rebuild();
   ASSERT_TRUE(state) << state.error().message;
   const ClusterState rebuilt = cluster_state(*state);
@@ -177,7 +188,7 @@ TEST_F(RebuildTest, RestoresStateOfServingCluster) {
   EXPECT_EQ(state->files.at("secrets/gossip_key.1"), "gossip\n");
 }
 
-TEST_F(RebuildTest, PrefersMostRecentlyLoweredHighWaterMark) {
+TEST_F(ReconstructTest, PrefersMostRecentlyLoweredHighWaterMark) {
   for (const std::size_t i : {0U, 1U}) nodes[i].state.seqno_reset_epoch = 2;
   EXPECT_FALSE(rebuild(node(3)));
   const ClusterState rebuilt = cluster_state(*rebuild(node(2)));
@@ -185,7 +196,7 @@ TEST_F(RebuildTest, PrefersMostRecentlyLoweredHighWaterMark) {
   EXPECT_EQ(rebuilt.get(fact::kSeqnoLoweredEpoch), 2U);
 }
 
-TEST_F(RebuildTest, RebuiltStateRoundTrips) {
+TEST_F(ReconstructTest, StateRoundTrips) {
   const auto state = rebuild();
   ASSERT_TRUE(state);
   const auto again = decode_state(encode(*state));
@@ -193,7 +204,7 @@ TEST_F(RebuildTest, RebuiltStateRoundTrips) {
   EXPECT_EQ(*again, *state);
 }
 
-TEST_F(RebuildTest, RefusesContradictorySnapshots) {
+TEST_F(ReconstructTest, RefusesContradictorySnapshots) {
   nodes[1].state.cluster = ClusterId("c2");
   EXPECT_THAT(rebuild().error().message, HasSubstr("different clusters"));
   EXPECT_THAT(rebuild().error().message, HasSubstr("sw2 c2"));
@@ -206,7 +217,7 @@ TEST_F(RebuildTest, RefusesContradictorySnapshots) {
   EXPECT_THAT(rebuild().error().message, HasSubstr("belongs to cluster vega"));
 }
 
-TEST_F(RebuildTest, NewestNodeDecidesNothingAlone) {
+TEST_F(ReconstructTest, NewestNodeDecidesNothingAlone) {
   const std::map<std::string, void (*)(NodeSnapshot&)> lies{
       {"nodes", [](NodeSnapshot& s) { s.spec->peers[0].private_address = "192.0.2.1"; }},
       {"role of sw1", [](NodeSnapshot& s) { s.spec->peers[0].excluded = true; }},
@@ -238,14 +249,14 @@ TEST_F(RebuildTest, NewestNodeDecidesNothingAlone) {
   }
 }
 
-TEST_F(RebuildTest, StaleMajorityCannotOverrideARecovery) {
+TEST_F(ReconstructTest, StaleMajorityCannotOverrideARecovery) {
   ++nodes[2].state.epoch;
   EXPECT_FALSE(rebuild());
   EXPECT_FALSE(rebuild(node(1)));
   EXPECT_TRUE(rebuild(node(3)));
 }
 
-TEST_F(RebuildTest, TakesSecretsFromTheNodesThatHaveThem) {
+TEST_F(ReconstructTest, TakesSecretsFromTheNodesThatHaveThem) {
   for (NodeSnapshot& snapshot : nodes) {
     snapshot.spec->peers[0].consul_server = false;
     snapshot.spec->consul.acl.version = 3;
@@ -259,7 +270,13 @@ TEST_F(RebuildTest, TakesSecretsFromTheNodesThatHaveThem) {
   EXPECT_EQ(credential_state(state->facts, Credential::ConsulTokens).version, 3U);
 }
 
-TEST_F(RebuildTest, KeepsAnAuthorityOnlyWhileItIsInUse) {
+TEST_F(ReconstructTest, KeepsTheSecretOfTheStoreTokens) {
+  for (NodeSnapshot& snapshot : nodes)
+    snapshot.spec->consul.store = {.enabled = true, .version = 1, .secret = Secret("store")};
+  EXPECT_EQ(rebuild()->files.at("secrets/node_keys.1"), "store\n");
+}
+
+TEST_F(ReconstructTest, KeepsAnAuthorityOnlyWhileItIsInUse) {
   const auto ca = Authority::create("old", now);
   certify(*ca, protocol::TrustDomain::Galera);
   const auto state = rebuild();
@@ -274,7 +291,7 @@ TEST_F(RebuildTest, KeepsAnAuthorityOnlyWhileItIsInUse) {
   EXPECT_FALSE(rebuild()->files.contains("secrets/galera_ca.1"));
 }
 
-TEST_F(RebuildTest, KeepsASurvivingClientCaKeyOnlyIfTheNodesUseIt) {
+TEST_F(ReconstructTest, KeepsASurvivingClientCaKeyOnlyIfTheNodesUseIt) {
   const test::TempDirectory current;
   const test::TempDirectory outdated;
   const CredentialVersion id{Credential::ClientCa, 2};
@@ -288,12 +305,12 @@ TEST_F(RebuildTest, KeepsASurvivingClientCaKeyOnlyIfTheNodesUseIt) {
   EXPECT_THAT(state.files.at("secrets/client_ca.1"), HasSubstr("PRIVATE KEY"));
 }
 
-TEST_F(RebuildTest, FailsIfNoNodeIsEnrolled) {
+TEST_F(ReconstructTest, FailsIfNoNodeIsEnrolled) {
   nodes = {{.node = node(1)}, {.node = node(2)}, {.node = node(3)}};
   EXPECT_EQ(rebuild().error().code, Code::NotFound);
 }
 
-TEST_F(RebuildTest, NewNodeIsNotAMember) {
+TEST_F(ReconstructTest, NewNodeIsNotAMember) {
   nodes[2] = {.node = node(3)};
   const auto state = rebuild();
   ASSERT_TRUE(state);
@@ -301,7 +318,7 @@ TEST_F(RebuildTest, NewNodeIsNotAMember) {
   EXPECT_TRUE(state->facts.has(fact::kMember.of(node(1))));
 }
 
-TEST_F(RebuildTest, ReportsUnlistedPeer) {
+TEST_F(ReconstructTest, ReportsUnlistedPeer) {
   config = vega_config(2);
   nodes.pop_back();
   EXPECT_EQ(unlisted(), std::vector{node(3)});
@@ -309,7 +326,7 @@ TEST_F(RebuildTest, ReportsUnlistedPeer) {
 }
 
 // The unlisted node could keep serving after a teardown, or have the newest rows.
-TEST_F(RebuildTest, RemembersUnlistedPeerInLedger) {
+TEST_F(ReconstructTest, RemembersUnlistedPeerInLedger) {
   config = vega_config(2);
   nodes.pop_back();
   const ClusterState rebuilt = cluster_state(*rebuild());
@@ -320,24 +337,24 @@ TEST_F(RebuildTest, RemembersUnlistedPeerInLedger) {
   EXPECT_EQ(unlisted_node_names({config, request, rebuilt, three, Now{}}), "");
 }
 
-TEST_F(RebuildTest, RefusesWithoutAnySpec) {
+TEST_F(ReconstructTest, RefusesWithoutAnySpec) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec.reset();
   EXPECT_EQ(rebuild().error().code, Code::Refused);
 }
 
-TEST_F(RebuildTest, RestoresInterruptedDown) {
+TEST_F(ReconstructTest, RestoresInterruptedDown) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec->down = true;
   const auto state = rebuild();
   ASSERT_TRUE(state);
   EXPECT_TRUE(is_down_in_progress(cluster_state(*state)));
 }
 
-TEST_F(RebuildTest, KeepsGaleraClusterNameFromRecovery) {
+TEST_F(ReconstructTest, KeepsGaleraClusterNameFromRecovery) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec->galera.cluster_name = "vega.2";
   EXPECT_EQ(rebuild()->facts.get(fact::kGroupEpoch), 2U);
 }
 
-TEST_F(RebuildTest, KeepsUnconfirmedFirstBootstrapOpen) {
+TEST_F(ReconstructTest, KeepsUnconfirmedFirstBootstrapOpen) {
   for (NodeSnapshot& snapshot : nodes) snapshot.state.state_uuid.clear();
   const auto state = rebuild();
   ASSERT_TRUE(state);
@@ -392,5 +409,5 @@ TEST(NodeSnapshotTest, SurvivesCorruptedOutput) {
   }
 }
 
-}  // namespace rebuild_test
+}  // namespace reconstruct_test
 }  // namespace skep::coordinator

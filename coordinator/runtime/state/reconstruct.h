@@ -1,4 +1,4 @@
-// Rebuilds a lost ledger (the coordinator's database) from the nodes, for `skep adopt`.
+// Reconstructs a lost ledger (the coordinator's database) from the nodes, for `skep adopt`.
 //
 // Each agent stores enough to keep managing the cluster: the cluster ID, the term (a counter that
 // rises when another ledger takes over), the epoch (the number of the latest Galera bootstrap
@@ -15,12 +15,13 @@
 
 namespace skep::coordinator {
 
-/// Returns the rebuilt state. Nodes of the cluster that `config` omits get fact::kNotAdopted.
+/// Returns the state. Nodes of the cluster that `config` omits get fact::kNotAdopted.
 ///
 /// Fails with Code::NotFound if no node belongs to a cluster, and with Code::Refused if `config`
 /// describes another one. Also fails like agreed_snapshot(), which explains `trusted`, and like
 /// adopt_credentials().
-Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots,
-                                Utc now, const NodeId& trusted = {});
+Result<StateFile> reconstruct_state(const Config& config,
+                                    const std::vector<NodeSnapshot>& snapshots, Utc now,
+                                    const NodeId& trusted = {});
 
 }  // namespace skep::coordinator

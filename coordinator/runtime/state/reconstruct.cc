@@ -1,4 +1,4 @@
-#include "coordinator/runtime/state/rebuild.h"
+#include "coordinator/runtime/state/reconstruct.h"
 
 #include <algorithm>
 
@@ -117,6 +117,15 @@ Result<void> check_roles(Config config, const NodeSpec& agreed) {
     });
   }
   return check_roles_unchanged(config);
+}
+
+Result<void> check_adopted_swarm_kind(const Config& config, const NodeSpec& agreed) {
+  if (config.swarm == agreed.swarm.kind) return {};
+  const std::string setting = "`swarm: " + std::string(to_string(agreed.swarm.kind)) + "`";
+  return Error{Code::Refused,
+               "the nodes were set up with " + setting + "; nothing was changed",
+               Reason::ImmutableSetting,
+               {.fix = {"Set " + setting + " in " + config.path + ", then run `skep adopt`."}}};
 }
 
 class StateBuilder {
@@ -247,6 +256,7 @@ class StateBuilder {
     const Stage stage = furthest_stage(snapshots_);
     const NodeId creator = agreed_.peers.front().node;
     if (stage >= Stage::Quorate) set(fact::kQuorateGate, kAdoptedIncarnation);
+    set(fact::kSwarmKind, agreed_.swarm.kind);
     const std::string& swarm = agreed_.swarm.cluster;
     if (swarm.empty()) return;
     set(fact::kSwarmId, swarm);
@@ -263,7 +273,8 @@ class StateBuilder {
     std::uint64_t forced = 0;
     for (const NodeSnapshot& snapshot : snapshots_) {
       if (!snapshot.spec) continue;
-      const protocol::QuorumRecoverySpec& request = snapshot.spec->swarm.quorum_recovery;
+      protocol::QuorumRecoverySpec request = snapshot.spec->swarm.quorum_recovery;
+      if (request.number == 0) request = snapshot.spec->consul.quorum_recovery;
       std::uint64_t& highest = request.rejoin ? forced : requested;
       const auto limit = request.rejoin ? agreed_.swarm.quorum_recovery.number : history_.epoch;
       if (request.number <= highest || request.number > limit) continue;
@@ -281,6 +292,9 @@ class StateBuilder {
     set(fact::kDown, DownState::InProgress);
     if (agreed_.purge) set(fact::kDownPurges, true);
     if (agreed_.wipe_data) set(fact::kDownWipesData, true);
+    if (agreed_.rebuild == 0) return;
+    set(fact::kErasure, agreed_.rebuild);
+    set(fact::kRebuilding, true);
   }
 
   void add_bootstrap() {
@@ -307,8 +321,9 @@ class StateBuilder {
 
 }  // namespace
 
-Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots,
-                                Utc now, const NodeId& trusted) {
+Result<StateFile> reconstruct_state(const Config& config,
+                                    const std::vector<NodeSnapshot>& snapshots, Utc now,
+                                    const NodeId& trusted) {
   if (auto checked = check_same_cluster(config, snapshots); !checked)
     return std::move(checked).error();
   const auto agreed = agreed_snapshot(snapshots, trusted);
@@ -316,6 +331,7 @@ Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnap
   if (auto checked = check_newest_machines(config, snapshots, *agreed->spec); !checked)
     return std::move(checked).error();
   if (auto checked = check_roles(config, *agreed->spec); !checked) return checked.error();
+  if (auto same = check_adopted_swarm_kind(config, *agreed->spec); !same) return same.error();
   StateFile state = StateBuilder(config, snapshots, *agreed, now).build();
   if (auto added = adopt_credentials(*agreed->spec, snapshots, state); !added) return added.error();
   return state;

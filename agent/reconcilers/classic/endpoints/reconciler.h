@@ -1,0 +1,35 @@
+// The `swarm` reconciler of a classic swarm. There is nothing to join, so it only waits for the
+// cluster store and removes what crashed engines and removed machines have left in it.
+
+#pragma once
+
+#include "agent/reconcile/context.h"
+#include "agent/reconcile/reconciler.h"
+
+namespace skep::agent::endpoints {
+
+class EndpointsReconciler : public Reconciler {
+ public:
+  explicit EndpointsReconciler(const Context& context) : spec_(context.spec) {}
+
+  std::string_view name() const override { return protocol::reconciler::kSwarm; }
+  protocol::Stage stage() const override { return protocol::Stage::Swarmed; }
+  /// An application's endpoint must not keep the member from starting.
+  bool is_tolerable(const Error& error, std::span<const EffectResult> /*results*/) const override {
+    return error.reason == Reason::StaleEndpoint;
+  }
+  std::optional<Duration> retry_interval() const override { return 2s; }
+  std::optional<Duration> poll_interval() const override { return 10s; }
+  std::vector<Effect> probes() const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
+
+  /// No verification is needed, because decide() reads the store and Docker makes the removals.
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
+
+ private:
+  protocol::NodeSpec spec_;
+};
+
+}  // namespace skep::agent::endpoints

@@ -1,0 +1,44 @@
+// The reconciler that keeps a classic overlay working when the engines' own gossip does not.
+
+#pragma once
+
+#include "agent/reconcile/context.h"
+#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/classic/forwarding/decide.h"
+
+namespace skep::agent::forwarding {
+
+class ForwardingReconciler : public Reconciler {
+ public:
+  explicit ForwardingReconciler(const Context& context) : spec_(context.spec) {}
+
+  std::string_view name() const override { return protocol::reconciler::kForwarding; }
+  protocol::Stage stage() const override { return protocol::Stage::Networked; }
+  /// It must run while the network reconciler waits for a peer, and while Consul has no leader.
+  bool is_independent() const override { return true; }
+  /// Docker's own entries are usually right.
+  bool is_tolerable(const Error& /*error*/,
+                    std::span<const EffectResult> /*results*/) const override {
+    return true;
+  }
+  std::optional<Duration> poll_interval() const override { return 10s; }
+  std::optional<Duration> retry_interval() const override { return poll_interval(); }
+  std::vector<Effect> probes() const override { return forwarding::probes(spec_); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return forwarding::follow_up_probes(spec_, results);
+  }
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    const auto facts = read(spec_, results);
+    if (!facts) return facts.error();
+    return *facts ? forwarding::decide(**facts, spec_) : Satisfied{};
+  }
+
+  /// The network reconciler verifies that the overlay carries traffic.
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
+
+ private:
+  protocol::NodeSpec spec_;
+};
+
+}  // namespace skep::agent::forwarding

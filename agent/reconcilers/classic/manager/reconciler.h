@@ -1,0 +1,35 @@
+// Keeps the node's manager of a classic swarm running. See README.md.
+
+#pragma once
+
+#include "agent/reconcile/context.h"
+#include "agent/reconcilers/classic/manager/decide.h"
+
+namespace skep::agent::manager {
+
+class ManagerReconciler : public Reconciler {
+ public:
+  explicit ManagerReconciler(const Context& context) : spec_(context.spec) {}
+
+  std::string_view name() const override { return protocol::reconciler::kManager; }
+  protocol::Stage stage() const override { return protocol::Stage::Serving; }
+  bool is_independent() const override { return true; }
+  bool is_tolerable(const Error&, std::span<const EffectResult>) const override { return true; }
+  std::optional<Duration> retry_interval() const override { return 5s; }
+
+  std::vector<Effect> probes() const override { return manager::probes(spec_); }
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    const auto facts = read(results);
+    if (!facts) return facts.error();
+    return manager::decide(*facts, spec_);
+  }
+
+  /// The health monitor queries the manager itself.
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
+
+ private:
+  protocol::NodeSpec spec_;
+};
+
+}  // namespace skep::agent::manager

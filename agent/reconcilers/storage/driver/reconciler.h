@@ -1,0 +1,41 @@
+// Records Docker's storage driver in the disk claim, and provides the thin pool for devicemapper.
+
+#pragma once
+
+#include "agent/reconcile/context.h"
+#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/storage/driver/decide.h"
+
+namespace skep::agent::driver {
+
+class DriverReconciler : public Reconciler {
+ public:
+  explicit DriverReconciler(const Context& context) : spec_(context.spec.disk) {}
+
+  std::string_view name() const override { return protocol::reconciler::kDriver; }
+  protocol::Stage stage() const override { return protocol::Stage::Prepared; }
+  /// The node works with its old driver.
+  bool is_tolerable(const Error& error, std::span<const EffectResult> /*results*/) const override {
+    return error.reason == Reason::StorageDriverPending ||
+           error.reason == Reason::StorageDriverNeedsNewDisk;
+  }
+
+  std::vector<Effect> probes() const override { return driver::probes(); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return driver::follow_up_probes(spec_, results);
+  }
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    const auto facts = read(results);
+    if (!facts) return facts.error();
+    return *facts ? driver::decide(**facts, spec_) : Satisfied{};
+  }
+
+  /// No verification is needed: decide() asks the kernel, not LVM, whether the pool works.
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
+
+ private:
+  protocol::DiskSpec spec_;
+};
+
+}  // namespace skep::agent::driver

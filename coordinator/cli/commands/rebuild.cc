@@ -1,0 +1,126 @@
+// skep rebuild: erases Docker, the swarm and Consul on every node, and sets them up again.
+
+#include "coordinator/cli/render/rebuild.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/random.h"
+#include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/certificate_inputs.h"
+#include "coordinator/cli/change.h"
+#include "coordinator/cli/cluster_reader.h"
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/host_checks.h"
+#include "coordinator/cli/image_inputs.h"
+#include "coordinator/cli/render/summary.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/cli/workloads.h"
+#include "coordinator/model/json_output.h"
+#include "coordinator/model/status_summary.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// Checks what the coordinator's machine has to provide.
+Result<void> check_rebuild_inputs(const ClusterContext& context) {
+  if (auto allowed = check_state_access(context); !allowed) return allowed;
+  const auto ledger = open_ledger_or_empty(context);
+  if (!ledger) return ledger.error();
+  if (auto valid = check_config_change(context, **ledger, /*rebuilds=*/true); !valid) return valid;
+  if (auto valid = check_certificate_inputs(context); !valid) return valid;
+  return check_images(context);
+}
+
+std::vector<std::string> rebuild_changes(const ClusterContext& context, const View& view) {
+  std::vector<std::string> changes;
+  const auto compare = [&](const std::string& key, auto from, auto to) {
+    if (from == to) return;
+    changes.push_back(key + ": " + std::string(protocol::to_string(from)) + " -> " +
+                      std::string(protocol::to_string(to)));
+  };
+  compare("swarm", view.swarm_kind, context.config.swarm);
+  const protocol::StorageDriver driver = context.config.disk.storage_driver;
+  if (driver != protocol::StorageDriver::Automatic)
+    compare("engine.storage_driver", applied_config(context).disk.storage_driver, driver);
+  if (!is_applied(context)) changes.push_back("all edits of " + context.file + " take effect");
+  return changes;
+}
+
+/// Returns the exit status if the rebuild must not begin.
+std::variant<RebuildPlan, int> plan_rebuild(const Invocation& invocation,
+                                            const RebuildOptions& options,
+                                            const ClusterContext& context) {
+  const std::string& cluster = context.config.cluster;
+  const auto view = read_complete_view(context);
+  if (!view) return fail(invocation, cluster, view.error());
+  // If skep.yaml was edited after the erasure, the new settings may need another one.
+  if (view->rebuild.erasing || (view->rebuild.unfinished && is_applied(context)))
+    return RebuildPlan{.resumes = true};
+  if (view->rebuild.refusal) return fail(invocation, cluster, *view->rebuild.refusal);
+  if (auto valid = check_rebuild_inputs(context); !valid)
+    return fail(invocation, cluster, valid.error());
+  if (!options.skip_checks) {
+    if (auto copied = options.dry_run ? Result<void>{} : copy_registry_passwords(context); !copied)
+      return fail(invocation, cluster, copied.error());
+    if (const auto status = check_before_rebuild(invocation, context)) return *status;
+  }
+  return RebuildPlan{.changes = rebuild_changes(context, *view), .lost = list_workloads(context)};
+}
+
+/// Returns the exit status unless the operator agrees. --yes is not enough to destroy data.
+std::optional<int> confirm_rebuild(const Invocation& invocation, const RebuildOptions& options,
+                                   const RebuildPlan& plan, const std::string& cluster) {
+  const bool harmless = std::ranges::all_of(plan.lost, &Workloads::is_certainly_empty);
+  if (plan.resumes || (harmless && invocation.yes && !options.confirm)) return std::nullopt;
+  const std::string phrase = "rebuild " + cluster;
+  if (confirm_phrase(options.confirm, "This cannot be undone.", phrase)) return std::nullopt;
+  return refuse_unconfirmed(
+      invocation, cluster, harmless && !options.confirm ? "--yes" : "--confirm \"" + phrase + "\"");
+}
+
+}  // namespace
+
+int run_command(const Invocation& invocation, const RebuildOptions& options) {
+  auto loaded = load_context(invocation, ConfigWarnings::Show);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const std::string& cluster = context.config.cluster;
+  const auto planned = plan_rebuild(invocation, options, context);
+  if (const int* status = std::get_if<int>(&planned)) return *status;
+  const auto& plan = std::get<RebuildPlan>(planned);
+  Json document = json_envelope("rebuild", cluster, SystemClock().now().utc,
+                                {{"dry_run", options.dry_run}, {"plan", rebuild_plan_json(plan)}});
+  if (options.dry_run) {
+    if (invocation.json) {
+      print_json(document);
+    } else {
+      print(rebuild_plan_text(plan, cluster, result_style(invocation)) +
+            "\nNothing was changed.\n");
+    }
+    return 0;
+  }
+  print_stderr(rebuild_plan_text(plan, cluster, progress_style(invocation)) + "\n");
+  if (const auto status = confirm_rebuild(invocation, options, plan, cluster)) return *status;
+
+  const Request request{.kind = RunKind::Up,
+                        .rebuild = !plan.resumes,
+                        .token = std::to_string(SystemRandom().next())};
+  const auto result = run_change(invocation, context, request);
+  if (const int* status = std::get_if<int>(&result)) return *status;
+  const auto& changed = std::get<ChangeResult>(result);
+  const int exit_code = exit_status(changed.view, has_reached_target(changed.view));
+  if (!invocation.json) {
+    if (exit_code != 0 || changed.view.changes > 0) return print_up_result(invocation, changed);
+    // The nodes have finished on their own, which `skep up` would report as nothing to change.
+    return print_or_fail("The rebuild is complete. Cluster " + cluster + " " +
+                         describe_cluster(changed.view) + ".\n");
+  }
+  document["result"] = up_json(changed.view, exit_code);
+  if (exit_code != 0) document["error"] = document["result"]["error"];
+  print_json(document);
+  return exit_code;
+}
+
+}  // namespace skep::coordinator

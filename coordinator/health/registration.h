@@ -1,0 +1,13 @@
+// Reports the containers that an agent could not register in Consul.
+
+#pragma once
+
+#include "coordinator/model/condition.h"
+#include "coordinator/model/fleet.h"
+
+namespace skep::coordinator {
+
+/// Raises the warning ContainerNotRegistered.
+void check_registration(const NodeState& node, Conditions& conditions);
+
+}  // namespace skep::coordinator

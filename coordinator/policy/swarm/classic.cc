@@ -1,0 +1,95 @@
+#include "coordinator/policy/swarm/classic.h"
+
+#include <array>
+
+#include "common/explanation.h"
+#include "coordinator/policy/creation.h"
+#include "coordinator/policy/swarm/managers.h"
+#include "coordinator/policy/swarm/store_tokens.h"
+
+namespace skep::coordinator {
+
+/// Agents tell incarnations apart by the swarm's ID, and Docker gives a classic swarm none. The
+/// generation never repeats, not even after `skep adopt`.
+std::optional<Decision> ClassicSwarmPolicy::plan_creation(const PolicyInput& input) const {
+  if (!is_gate_open(input.state, fact::kQuorateGate) || is_created(input.state))
+    return std::nullopt;
+  const std::string id = "classic-" + std::to_string(input.state.get(fact::kGeneration));
+  return Decision{.entries = {Put{{{fact::kSwarmId, id}}}},
+                  .event = EventKind::GateOpened,
+                  .message = "the engines will form swarm " + id + " through Consul"};
+}
+
+bool ClassicSwarmPolicy::is_created(const ClusterState& state) const {
+  return state.has(fact::kSwarmId);
+}
+
+Gate ClassicSwarmPolicy::gate(const PolicyInput&, const NodeState&) const {
+  return Gate::pass();
+}
+
+/// Engines and managers register again by themselves, so only the overlay network can be lost.
+bool ClassicSwarmPolicy::is_lost(const PolicyInput& input) const {
+  const ClusterState& state = input.state;
+  const Intent* creation = state.intent(NetworkCreateIntent{current_incarnation(state)});
+  const auto lacks_network = [](const NodeState& node) { return node.network_findings().absent; };
+  return creation != nullptr && creation->state == IntentState::Done &&
+         all_servers_report(input.fleet, protocol::reconciler::kNetwork, lacks_network);
+}
+
+void ClassicSwarmPolicy::add_common_spec(const PolicyInput& input, const Keyring& keyring,
+                                         protocol::NodeSpec& spec) const {
+  spec.swarm.kind = protocol::SwarmKind::Classic;
+  spec.swarm.cluster = input.state.get(fact::kSwarmId);
+  spec.consul.store = build_store_spec(input, keyring);
+}
+
+void ClassicSwarmPolicy::add_node_spec(const PolicyInput& input, const NodeState& node,
+                                       protocol::NodeSpec& spec) const {
+  restrict_store_spec(input.state, node, spec.consul.store);
+  add_manager_spec(input.config, node, spec);
+}
+
+/// The managers elect their primary with a lock in Consul.
+std::span<const protocol::RaftGroup> ClassicSwarmPolicy::raft_groups() const {
+  static constexpr std::array kGroups{protocol::RaftGroup::Consul};
+  return kGroups;
+}
+
+/// A Consul server that does not answer reports no role, just like a client.
+bool ClassicSwarmPolicy::shows_role(const NodeState& node) const {
+  const ReconcilerStatus* consul = node.reconciler(protocol::reconciler::kConsul);
+  const bool runs_client = node.sent && !node.sent->self().consul_server &&
+                           node.is_ready(protocol::reconciler::kConsul) &&
+                           node.observed_for_current_spec(*consul);
+  return node.server || runs_client;
+}
+
+/// Whether Consul needs one is already known when the outage recovery starts.
+std::optional<Decision> ClassicSwarmPolicy::plan_quorum_recovery(const PolicyInput&) const {
+  return std::nullopt;
+}
+
+Result<void> ClassicSwarmPolicy::require_own_credentials() const {
+  return refusal(Reason::NothingToRotate, "a classic swarm has no CA or join tokens of its own",
+                 {.cause = "Its engines and managers use Docker's certificates and a Consul token.",
+                  .fix = {"skep rotate ca  # replaces both, with a rolling restart"}});
+}
+
+protocol::CheckResults ClassicSwarmPolicy::warnings() const {
+  return {protocol::CheckResult::warn(
+      protocol::Check::Config, Reason::ClassicSwarmOutOfSupport,
+      "classic swarm and Docker 20.10 are out of support",
+      {.cause = "Their makers publish no security fixes, and these protections are missing.",
+       .evidence = {"node isolation: a manager's Docker certificate gives root on every node",
+                    "revocation: that also holds for a removed manager, until `skep rotate ca`",
+                    "overlay gossip (port 7946) is neither authenticated nor encrypted",
+                    "other containers' overlay networks cannot be encrypted",
+                    "Consul also accepts plain HTTP from local processes, on 127.0.0.1:485",
+                    "every node's Consul token can change all overlay networks",
+                    "online rotation: that token changes only when Docker restarts"},
+       .fix = {"Unless you need a classic swarm, set `swarm: native`. An existing cluster then "
+               "needs `skep rebuild`."}})};
+}
+
+}  // namespace skep::coordinator
