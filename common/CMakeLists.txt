@@ -1,5 +1,5 @@
 set(system_sources
-  base64.cc ca_bundle.cc files.cc log.cc systemd_notifier.cc processes.cc sha256_file.cc spawn.cc
+  ca_bundle.cc files.cc log.cc systemd_notifier.cc processes.cc sha256_file.cc spawn.cc
   system_clock.cc system_random.cc x509.cc)
 
 # Pure code: no clock, disk, socket or thread. tests/lint/pure enforces this.
