@@ -23,6 +23,18 @@ skep_link_for_bundle(skep-agent)
 add_executable(skep-agent-here)
 target_link_libraries(skep-agent-here PRIVATE skep_agent_main)
 
+# Backups. The program shares only its SQL client with the agent.
+skep_library(skep_backup_core backup/plan/*.cc backup/binlog/*.cc)
+target_link_libraries(skep_backup_core PUBLIC skep_messages)
+skep_library(skep_backup
+  backup/archive/*.cc backup/commands/*.cc backup/jobs/*.cc backup/scratch/*.cc backup/member/*.cc
+  backup/repository/*.cc backup/service/*.cc effects/results.cc
+  runtime/executor/hangups.cc runtime/executor/pinned_path.cc runtime/executor/sql.cc)
+target_link_libraries(skep_backup PUBLIC skep_backup_core skep_common PRIVATE PkgConfig::MARIADB)
+add_executable(skep-backup cmd/skep_backup.cc)
+target_link_libraries(skep-backup PRIVATE skep_backup)
+skep_link_for_bundle(skep-backup)
+
 # These programs run inside containers, so they are linked statically. That rules out
 # sanitizers, and with them Skep's libraries.
 add_executable(skep-run-as cmd/run_as.cc)

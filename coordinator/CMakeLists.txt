@@ -28,7 +28,7 @@ target_link_libraries(skep_render PUBLIC skep_coordinator_core)
 skep_library(skep_providers providers/*.cc providers/*/*.cc ssh/*.cc)
 target_link_libraries(skep_providers
   PUBLIC skep_config skep_coordinator_core
-  PRIVATE CURL::libcurl PkgConfig::HTTPLIB)
+  PRIVATE CURL::libcurl OpenSSL::Crypto PkgConfig::HTTPLIB)
 
 # `skep serve --install` writes these systemd files, so they are embedded in the program.
 function(read_systemd_file name variable)

@@ -25,6 +25,7 @@ enum class Check : std::uint8_t {
   Config,
   Provider,
   Images,
+  Backups,
   Ssh,
   Cluster,
   Os,
@@ -42,10 +43,10 @@ enum class Check : std::uint8_t {
   Mtu
 };
 
-constexpr EnumNames<18> enum_names(Check) {
-  return {"config", "provider", "images",  "ssh",   "cluster",  "os",
-          "memory", "disks",    "modules", "clock", "packages", "sources",
-          "users",  "ports",    "subnets", "tcp",   "udp",      "mtu"};
+constexpr EnumNames<19> enum_names(Check) {
+  return {"config", "provider", "images",  "backups", "ssh",      "cluster", "os",
+          "memory", "disks",    "modules", "clock",   "packages", "sources", "users",
+          "ports",  "subnets",  "tcp",     "udp",     "mtu"};
 }
 
 struct CheckResult {

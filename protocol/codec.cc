@@ -103,6 +103,8 @@ void write_value(Writer& out, const T& value) {
   } else if constexpr (std::is_same_v<T, Duration>) {
     // The receiver would reject the whole message over a longer duration.
     out.signed_integer(std::clamp(value, -kMaxDuration, kMaxDuration).count());
+  } else if constexpr (std::is_same_v<T, Utc>) {
+    out.signed_integer(std::clamp(value, Utc{}, kMaxTime).time_since_epoch().count());
   } else if constexpr (kIsOptional<T>) {
     value ? write_value(out, *value) : out.nil();
   } else if constexpr (kIsVector<T>) {
@@ -206,6 +208,11 @@ bool read_value(Reader& in, const Value& from, T& to) {
     if (!in.signed_integer(from, count)) return false;
     to = Duration(count);
     return (to >= -kMaxDuration && to <= kMaxDuration) || in.fail("longer than a year");
+  } else if constexpr (std::is_same_v<T, Utc>) {
+    std::int64_t count = 0;
+    if (!in.signed_integer(from, count)) return false;
+    to = Utc(Duration(count));
+    return (to >= Utc{} && to <= kMaxTime) || in.fail("time out of range");
   } else if constexpr (std::is_same_v<T, Position>) {
     return read_struct(in, from, to) && (is_uuid(to.uuid) || in.fail("malformed UUID"));
   } else if constexpr (kIsOptional<T>) {

@@ -8,14 +8,11 @@
 #include <concepts>
 #include <type_traits>
 
+#include "protocol/is.h"
 #include "protocol/messages.h"
 #include "protocol/node_spec.h"
 
 namespace skep::protocol {
-
-/// Matches T and const T, so that one table serves both decoding and encoding.
-template <typename M, typename T>
-concept Is = std::same_as<std::remove_const_t<M>, T>;
 
 template <Is<PersistentState> M, typename F>
 void fields(M& m, F&& f) {
@@ -30,6 +27,7 @@ void fields(M& m, F&& f) {
   f("recovery_generation", m.recovery_generation);
   f("seqno_reset_epoch", m.seqno_reset_epoch);
   f("credential_revision", m.credential_revision);
+  f("restore_epoch", m.restore_epoch);
 }
 
 template <Is<HostFacts> M, typename F>
@@ -207,6 +205,7 @@ void fields(M& m, F&& f) {
   f("galera", m.galera);
   f("images", m.images);
   f("certificates", m.certificates);
+  f("restore", m.restore);
 }
 
 template <Is<JoinTokens> M, typename F>
@@ -412,6 +411,7 @@ void fields(M& m, F&& f) {
   f("routing", m.routing);
   f("task", m.task);
   f("registration_problems", m.registration_problems);
+  f("backup", m.backup);
 }
 
 template <Is<LogLines> M, typename F>
@@ -670,6 +670,7 @@ void fields(M& m, F&& f) {
   f("kind", m.kind);
   f("server", m.server);
   f("previous", m.previous);
+  f("job", m.job);
 }
 
 template <Is<TaskStatus> M, typename F>
@@ -680,6 +681,7 @@ void fields(M& m, F&& f) {
   f("reason", m.reason);
   f("explanation", m.explanation);
   f("accounts", m.accounts);
+  f("job", m.job);
 }
 
 template <Is<GaleraSpec> M, typename F>
@@ -777,6 +779,8 @@ void fields(M& m, F&& f) {
   f("image_sources", m.image_sources);
   f("manager", m.manager);
   f("motd", m.motd);
+  f("backup", m.backup);
+  f("restore", m.restore);
   f("credential_revision", m.credential_revision);
   f("tls", m.tls);
 }

@@ -15,6 +15,7 @@
 #include "protocol/host_spec.h"
 #include "protocol/position.h"
 #include "protocol/quorum_recovery.h"
+#include "protocol/restore.h"
 #include "protocol/tls_spec.h"
 
 namespace skep::protocol {
@@ -168,6 +169,7 @@ struct Findings {
   GaleraFindings galera;
   ImagesFindings images{};
   CertificatesFindings certificates{};
+  RestoreFindings restore{};
   bool operator==(const Findings&) const = default;
 };
 

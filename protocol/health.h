@@ -11,6 +11,7 @@
 #include "common/ids.h"
 #include "common/time.h"
 #include "common/units.h"
+#include "protocol/backup_status.h"
 #include "protocol/catalog.h"
 #include "protocol/enum_names.h"
 #include "protocol/manager.h"
@@ -153,6 +154,8 @@ struct Health {
   ManagerStatus manager{};
   /// For display: why containers are not registered in Consul.
   std::vector<std::string> registration_problems{};
+  /// Unset if the node makes no backups, or its backup service is only just starting.
+  std::optional<BackupStatus> backup{};
   bool operator==(const Health&) const = default;
 };
 

@@ -29,6 +29,8 @@ constexpr std::size_t kBuildIdDigits = 12;
 
 /// The largest magnitude of a duration on the wire. It keeps sums of durations from overflowing.
 constexpr Duration kMaxDuration{std::chrono::hours(24 * 365)};
+/// The latest time on the wire, for the same reason. The earliest is the start of 1970.
+constexpr Utc kMaxTime{std::chrono::years(250)};
 
 /// Transport heartbeats. A connection is closed if the peer does not respond for kPeerTimeout.
 constexpr Duration kPeerHeartbeatInterval{2'000};

@@ -38,6 +38,7 @@ struct PersistentState {
   /// The highest GaleraSpec::recovery_generation (request to examine the data) that was accepted.
   std::uint64_t recovery_generation = 0;
   std::uint64_t credential_revision = 0;  // That of the last accepted spec.
+  Epoch restore_epoch = 0;                // The highest RestoreSpec::epoch that was accepted.
   bool operator==(const PersistentState&) const = default;
 };
 

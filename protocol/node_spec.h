@@ -12,6 +12,7 @@
 #include "common/ids.h"
 #include "common/reason.h"
 #include "protocol/accounts_spec.h"
+#include "protocol/backup_spec.h"
 #include "protocol/consul_spec.h"
 #include "protocol/docker_spec.h"
 #include "protocol/endpoint_spec.h"
@@ -21,6 +22,7 @@
 #include "protocol/image_sources.h"
 #include "protocol/manager.h"
 #include "protocol/packages_spec.h"
+#include "protocol/restore.h"
 #include "protocol/stage.h"
 #include "protocol/task.h"
 #include "protocol/tls_spec.h"
@@ -88,6 +90,8 @@ struct NodeSpec {
   std::uint64_t credential_revision = 0;
   ManagerSpec manager{};
   std::vector<std::string> motd{};  // The lines of the banner that a login shows.
+  RestoreSpec restore{};
+  BackupSpec backup{};
 
   /// Returns this node's entry in `peers`, which must exist.
   const Peer& self() const;

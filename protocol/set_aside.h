@@ -13,6 +13,8 @@ inline constexpr std::string_view kInconsistentPrefix = "inconsistent.";
 inline constexpr std::string_view kReplacedPrefix = "replaced.";
 /// The operator ran `skep resync`: resynced.N.
 inline constexpr std::string_view kResyncedPrefix = "resynced.";
+/// The operator ran `skep restore`: before_restore.N.
+inline constexpr std::string_view kBeforeRestorePrefix = "before_restore.";
 
 /// `skep acknowledge` creates an empty file with the name of the directory and this suffix.
 inline constexpr std::string_view kAcknowledgedSuffix = "+acknowledged";
@@ -26,7 +28,7 @@ constexpr bool is_set_aside_character(char c) {
 /// Returns whether an entry of the MariaDB volume is data that was set aside.
 constexpr bool is_set_aside_name(std::string_view name) {
   return (name.starts_with(kInconsistentPrefix) || name.starts_with(kReplacedPrefix) ||
-          name.starts_with(kResyncedPrefix)) &&
+          name.starts_with(kResyncedPrefix) || name.starts_with(kBeforeRestorePrefix)) &&
          std::ranges::all_of(name, is_set_aside_character);
 }
 

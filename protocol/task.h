@@ -11,6 +11,7 @@
 #include "common/reason.h"
 #include "common/result.h"
 #include "protocol/accounts_spec.h"
+#include "protocol/backup_job.h"
 #include "protocol/enum_names.h"
 #include "protocol/galera_spec.h"
 
@@ -27,19 +28,21 @@ enum class TaskKind : std::uint8_t {
   SetDataAside,      // Renames the data directory of the stopped member.
   ApplyAccounts,     // Makes the databases and users match NodeSpec::accounts.
   RunInitScripts,    // Runs those scripts of NodeSpec::accounts that have not run yet.
+  BackupJob,         // Has the backup service run TaskSpec::job. Withdrawing it cancels the job.
 };
 
 constexpr auto enum_names(TaskKind) {
-  return std::to_array<std::string_view>({"drain", "update_packages", "reboot", "validate_settings",
-                                          "apply_settings", "check_upgrade", "upgrade_tables",
-                                          "set_data_aside", "apply_accounts", "run_init_scripts"});
+  return std::to_array<std::string_view>(
+      {"drain", "update_packages", "reboot", "validate_settings", "apply_settings", "check_upgrade",
+       "upgrade_tables", "set_data_aside", "apply_accounts", "run_init_scripts", "backup_job"});
 }
 
 struct TaskSpec {
   std::uint64_t id = 0;  // Unique in the cluster, and increasing.
   TaskKind kind = TaskKind::Drain;
-  ServerSettings server{};    // ValidateSettings, ApplySettings: the new settings.
-  ServerSettings previous{};  // ApplySettings: the settings that the member has now.
+  ServerSettings server{};                // ValidateSettings, ApplySettings: the new settings.
+  ServerSettings previous{};              // ApplySettings: the settings that the member has now.
+  std::optional<BackupJobRequest> job{};  // BackupJob.
   bool operator==(const TaskSpec&) const = default;
 };
 
@@ -55,7 +58,8 @@ struct TaskStatus {
   std::string message{};  // For display: the current activity, the result or the error.
   Reason reason{};        // Set if the task has failed.
   Explanation explanation{};
-  AccountsResult accounts{};  // Set if ApplyAccounts or RunInitScripts has succeeded.
+  AccountsResult accounts{};             // Set if ApplyAccounts or RunInitScripts has succeeded.
+  std::optional<BackupJobResult> job{};  // Set if BackupJob has succeeded.
   bool operator==(const TaskStatus&) const = default;
 };
 

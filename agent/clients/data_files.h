@@ -43,6 +43,11 @@ constexpr std::string_view kEpochName = "epoch";
 constexpr std::string_view kClusterUuidName = "cluster-uuid";
 /// The cluster's first bootstrap began here and is not confirmed yet.
 constexpr std::string_view kBootstrappingName = "bootstrapping";
+/// The epoch of the last restore for which this volume's old data has been set aside.
+constexpr std::string_view kRestoreEpochName = "restore-epoch";
+
+/// The directory, next to the data directory, in which a stage job leaves its complete copy.
+constexpr std::string_view kStagedName = "staged";
 
 /// The contents of grastate.dat.
 struct SavedState {

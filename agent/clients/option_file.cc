@@ -8,6 +8,7 @@
 #include "agent/clients/haproxy.h"
 #include "agent/clients/server_state.h"
 #include "common/strings.h"
+#include "protocol/binlog_settings.h"
 #include "protocol/server_settings.h"
 #include "protocol/server_sizes.h"
 
@@ -52,6 +53,12 @@ OptionLines server_options(const NodeSpec& spec, const HostFacts& host) {
       "default_storage_engine=InnoDB",
       "binlog_format=ROW",
       "sync_binlog=1",
+      // Otherwise a binary log makes triggers and functions need SUPER. Row logging is safe anyway.
+      "log_bin_trust_function_creators=ON",
+      // Only `skep import` starts a replica, because a restart loses its filters. A replica that
+      // cannot apply what it receives must not fill the disk.
+      "skip_slave_start=ON",
+      "relay_log_space_limit=512M",
       "innodb_autoinc_lock_mode=2",
       "innodb_flush_log_at_trx_commit=1",
       "innodb_buffer_pool_size=" + size_option(protocol::buffer_pool_size(spec, host)),
@@ -96,6 +103,9 @@ OptionLines replication_options(const NodeSpec& spec, const HostFacts& host) {
       "wsrep_mode=" + std::string(protocol::kStrictWsrepMode),
       // Otherwise a session with binlog_format=STATEMENT could store different rows on each member.
       "wsrep_forced_binlog_format=ROW",
+      // Also without a binary log, because a rolling restart cannot change the domain (binlog.md).
+      "wsrep_gtid_domain_id=" + std::to_string(protocol::kClusterGtidDomain),
+      "server_id=" + std::to_string(protocol::kClusterServerId),
       "wsrep_sst_method=mariabackup",
       // The SST user authenticates by unix_socket and needs no password (galera.md 5).
       "wsrep_sst_auth=mysql:",

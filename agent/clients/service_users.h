@@ -19,6 +19,7 @@ constexpr std::uint32_t kConsulUser = 60902;
 constexpr std::uint32_t kProxyUser = 60903;
 constexpr std::uint32_t kProbeUser = 60904;
 constexpr std::uint32_t kManagerUser = 60905;  // The manager of a classic swarm.
+constexpr std::uint32_t kBackupUser = 60906;   // restic.
 
 /// Tells the start program which ID to give to the user `mysql` of its container.
 constexpr const char* kDatabaseUserVariable = "SKEP_MYSQL_ID";
@@ -31,10 +32,11 @@ struct ServiceUser {
   std::uint32_t id = 0;
 };
 
-constexpr std::array<ServiceUser, 5> kServiceUsers{{{"skep-db", kDatabaseUser},
+constexpr std::array<ServiceUser, 6> kServiceUsers{{{"skep-db", kDatabaseUser},
                                                     {"skep-consul", kConsulUser},
                                                     {"skep-proxy", kProxyUser},
                                                     {"skep-probe", kProbeUser},
-                                                    {"skep-swarm", kManagerUser}}};
+                                                    {"skep-swarm", kManagerUser},
+                                                    {"skep-backup", kBackupUser}}};
 
 }  // namespace skep::agent

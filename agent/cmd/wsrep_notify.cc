@@ -111,6 +111,14 @@ void save_marker(const Notification& notification, std::string_view from, std::s
   ::close(directory);
 }
 
+/// rsync does not flush what it has received, so a power cut would leave empty files.
+void flush_volume(const Notification& notification) {
+  const int directory = ::open(notification.data.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (directory < 0) return;
+  ::syncfs(directory);
+  ::close(directory);
+}
+
 void record(const Notification& notification) {
   const std::string path = notification.run_file(kServerStateName);
   const ServerState previous = parse_server_state(read_text(path));
@@ -120,6 +128,7 @@ void record(const Notification& notification) {
   }
   // An SST has deleted the marker that the start program wrote.
   if (notification.data_has(kTempTablespaceName) && !notification.data_has(kSeriesName)) {
+    flush_volume(notification);
     save_marker(notification, kSeriesName, kSeriesName);
   }
   if (state == previous) return;

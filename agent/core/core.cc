@@ -51,6 +51,7 @@ constexpr std::array kUnitTriggers{
     Trigger{"systemd-timesyncd.service", protocol::reconciler::kTime   },
     Trigger{"firewalld.service",         protocol::reconciler::kFirewall},
     Trigger{"nftables.service",          protocol::reconciler::kFirewall},
+    Trigger{"skep-backup.service",       protocol::reconciler::kBackup },
 };
 constexpr std::array kContainerTriggers{
     Trigger{"consul",          protocol::reconciler::kConsul },

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "agent/clients/backup_service.h"
 #include "agent/core/spec_validation.h"
 #include "common/explanation.h"
 
@@ -26,6 +27,10 @@ Result<void> check_authority(const PersistentState& state, const Assign& assign)
     return refusal(Reason::StaleTerm, "this coordinator's term " + std::to_string(assign.term) +
                                           " is outdated; a newer coordinator has term " +
                                           std::to_string(state.term));
+  }
+  if (assign.spec.restore.epoch < state.restore_epoch) {
+    return refusal(Reason::LedgerOutdated,
+                   "the spec predates a restore, and would bring back the replaced data");
   }
   if (assign.term > state.term) return {};
   if (assign.instance != state.instance) {
@@ -76,6 +81,7 @@ Result<PersistentState> accept_assign(const PersistentState& state, const NodeId
   next.instance = assign.instance;
   next.generation = assign.generation;
   next.credential_revision = assign.spec.credential_revision;
+  next.restore_epoch = assign.spec.restore.epoch;
   // The promised epoch never decreases. A spec with a lower epoch is accepted but cannot bootstrap.
   const GaleraSpec& galera = assign.spec.galera;
   next.epoch = std::max(state.epoch, galera.epoch);
@@ -108,6 +114,8 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   rest.network = before.network;
   rest.galera = before.galera;
   rest.task = before.task;
+  rest.backup = before.backup;
+  rest.restore = before.restore;
   rest.credential_revision = before.credential_revision;
   rest.accounts = before.accounts;
   rest.image_sources = before.image_sources;
@@ -145,6 +153,11 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
     reconcilers.insert({protocol::reconciler::kFirewall, protocol::reconciler::kProxy});
   if (firewall_inputs(before) != firewall_inputs(after))
     reconcilers.insert(protocol::reconciler::kFirewall);
+  // The end of a task may mean that the staged copy is complete.
+  if (before.restore != after.restore || (after.restore.staging && before.task != after.task))
+    reconcilers.insert(protocol::reconciler::kRestore);
+  if (backup_service::settings_of(before) != backup_service::settings_of(after))
+    reconcilers.insert(protocol::reconciler::kBackup);
   if (position_inputs(before.galera) != position_inputs(after.galera))
     reconcilers.insert(protocol::reconciler::kPosition);
   return reconcilers;

@@ -17,8 +17,8 @@ namespace skep::agent {
 /// Returns the state that must be persisted before the agent acts on `assign`.
 ///
 /// Fails with Code::Refused and one of the reasons MalformedMessage, WrongNode, WrongCluster,
-/// StaleTerm, TermConflict (the same term from another ledger instance), StaleGeneration or
-/// InvalidSpec. See protocol/README.md.
+/// StaleTerm, TermConflict (the same term from another ledger instance), StaleGeneration,
+/// LedgerOutdated (the spec predates a restore) or InvalidSpec. See protocol/README.md.
 Result<protocol::PersistentState> accept_assign(const protocol::PersistentState& state,
                                                 const NodeId& self, const protocol::Assign& assign);
 

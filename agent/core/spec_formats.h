@@ -53,6 +53,12 @@ inline bool is_url(std::string_view text) {
   return is_alphanumeric_or("/:@%+=&?!,._~-", text) && !text.starts_with('-');
 }
 
+/// A location for restic. Its other backends, such as rclone, would run a program.
+inline bool is_repository(std::string_view text) {
+  return is_line(text) && (text.starts_with('/') || text.starts_with("s3:") ||
+                           text.starts_with("sftp:") || text.starts_with("rest:"));
+}
+
 inline bool is_host_pattern(std::string_view text) {
   return is_alphanumeric_or("./:_-%", text);
 }

@@ -114,6 +114,7 @@ void check_database_fields(const protocol::NodeSpec& spec, FieldChecker& check) 
   if (spec.task) {
     check_server(spec.task->server);
     check_server(spec.task->previous);
+    if (spec.task->job && spec.task->job->server) check_server(*spec.task->job->server);
   }
   check("galera.cluster_name", is_line, spec.galera.cluster_name);
   for (const NodeId& donor : spec.galera.donors) check("galera.donors", is_name, donor.value);
@@ -143,6 +144,21 @@ void check_account_fields(const protocol::AccountsSpec& spec, FieldChecker& chec
     check("accounts.init_scripts.name", is_sql_name, script.name);
 }
 
+void check_backup_fields(const protocol::NodeSpec& spec, FieldChecker& check) {
+  using namespace spec_formats;
+  check("backup.repository", is_repository, spec.backup.repository.location);
+  for (const auto& [name, value] : spec.backup.repository.environment) {
+    // Other variables, such as RESTIC_PASSWORD_COMMAND, would run a program.
+    const bool allowed = name.starts_with("AWS_") || name.starts_with("RESTIC_REST_");
+    check.require("backup.environment", allowed && is_name(name) && is_line(value.reveal()));
+  }
+  check("backup.restored_backup", is_name, spec.backup.restored_backup);
+  if (!spec.task || !spec.task->job) return;
+  check("task.job.target.backup", is_name, spec.task->job->target.backup);
+  check("task.job.target.to_gtid", is_name, spec.task->job->target.to_gtid);
+  check("task.job.from_cluster", is_name, spec.task->job->from_cluster);
+}
+
 }  // namespace
 
 Result<void> validate_spec(const protocol::NodeSpec& spec) {
@@ -151,6 +167,7 @@ Result<void> validate_spec(const protocol::NodeSpec& spec) {
   check_package_fields(spec.packages, check);
   check_container_fields(spec, check);
   check_database_fields(spec, check);
+  check_backup_fields(spec, check);
   check_account_fields(spec.accounts, check);
   if (check.bad_field == nullptr) return {};
   return refusal(Reason::InvalidSpec,

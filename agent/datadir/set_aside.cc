@@ -82,4 +82,9 @@ std::string resynced_path(const protocol::NodeSpec& spec, const std::vector<std:
   return next_numbered_path(spec, volume, protocol::kResyncedPrefix);
 }
 
+std::string before_restore_path(const protocol::NodeSpec& spec,
+                                const std::vector<std::string>& volume) {
+  return next_numbered_path(spec, volume, protocol::kBeforeRestorePrefix);
+}
+
 }  // namespace skep::agent::datadir

@@ -26,4 +26,8 @@ std::string set_aside_path(const protocol::NodeSpec& spec, const std::vector<std
 /// Returns an unused path, VOLUME/resynced.N.
 std::string resynced_path(const protocol::NodeSpec& spec, const std::vector<std::string>& volume);
 
+/// Returns an unused path, VOLUME/before_restore.N.
+std::string before_restore_path(const protocol::NodeSpec& spec,
+                                const std::vector<std::string>& volume);
+
 }  // namespace skep::agent::datadir

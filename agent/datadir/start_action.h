@@ -35,7 +35,9 @@ struct SetAside {
 struct TakeOwnership {};
 
 /// Runs `mariadbd --wsrep-recover`, which also closes the database, and sets StartFacts::recovered.
-struct RecoverPosition {};
+struct RecoverPosition {
+  std::string binary_log{};  // Overrides log_bin, unless it is empty.
+};
 
 /// Creates the system tables.
 struct InstallDatabase {};

@@ -35,6 +35,7 @@ struct StartFacts {
 
   /// A word that changes whenever a file that an SST replaces is modified.
   std::string fingerprint;
+  std::vector<std::string> options;  // The lines of Skep's option file.
   Space space;
   bool can_set_aside = true;    // The data can be renamed to another directory of its volume.
   std::string server_series;    // Of mariadbd, such as "11.8". Empty if unknown.

@@ -35,6 +35,7 @@ constexpr std::array kServerSteps{
     undo_sst_request,
     consume_token,
     prepare_launch,
+    retire_binary_log,
     launch,
 };
 constexpr std::array kRecoverSteps{

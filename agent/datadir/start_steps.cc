@@ -28,7 +28,7 @@ void StartPlan::record_series() {
 
 void StartPlan::recover_position() {
   record_series();
-  add(RecoverPosition{});
+  add(RecoverPosition{.binary_log = previous_binary_log(facts)});
 }
 
 void StartPlan::set_data_aside() {

@@ -54,6 +54,12 @@ void verify_ahead(StartPlan& plan);
 void mark_interrupted_ddl(StartPlan& plan);
 void undo_sst_request(StartPlan& plan);
 
+// start_binlog.cc: a binary log that the settings no longer name.
+
+/// Returns the base name of the last run's binary log, or "" if it had none or log_bin names it.
+std::string previous_binary_log(const StartFacts& facts);
+void retire_binary_log(StartPlan& plan);
+
 // start_launch.cc: carrying out the token, or joining without one.
 
 void consume_token(StartPlan& plan);

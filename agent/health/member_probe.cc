@@ -72,6 +72,18 @@ std::string_view status_value(const EffectResult& result, std::string_view name)
   return {};
 }
 
+/// A backup desyncs the member for a moment at its end. Clients keep using the member, so it still
+/// counts as Synced. A pause that is long enough to change their routes is reported.
+bool is_briefly_paused_by_backup(const HealthState& state, Tick now) {
+  constexpr Duration kMaxBackupPause{10'000};
+  const bool backing_up = state.backup && state.backup->job &&
+                          state.backup->job->kind == protocol::BackupJobKind::Create;
+  const bool desynced = state.member.state == "Donor/Desynced" || state.member.state == "Joined";
+  const MemberRun& run = state.run;
+  return backing_up && desynced && run.synced && run.synced_at &&
+         now - *run.synced_at < kMaxBackupPause;
+}
+
 void record_status(const EffectResult& result, HealthState& state, Tick now) {
   state.set_running(true, now);
   protocol::GaleraSample& member = state.member;
@@ -83,6 +95,8 @@ void record_status(const EffectResult& result, HealthState& state, Tick now) {
       member.state.starts_with("Joining") && status_value(result, "wsrep_cluster_weight") == "0";
   if (run.joiner_without_quorum) member.cluster_status = "non-Primary";
   const bool primary = member.cluster_status == "Primary";
+  if (member.state == "Synced") run.synced_at = now;
+  if (is_briefly_paused_by_backup(state, now)) member.state = "Synced";
   // A donor was Synced before, even if the agent started too late to see that.
   const bool was_synced = member.state == "Synced" || member.state == "Donor/Desynced";
   // Measured a minute later, the data from an SST would look like a volume that fills quickly.

@@ -10,6 +10,7 @@
 #include "agent/clients/database.h"
 #include "agent/effects/limits.h"
 #include "agent/health/arbitrator_probe.h"
+#include "agent/health/backup_probe.h"
 #include "agent/health/consul_probe.h"
 #include "agent/health/container_probe.h"
 #include "agent/health/data_directory_probe.h"
@@ -64,6 +65,8 @@ auto with_probe(ProbeId id, Function function) {
       return function(SentinelProbe());
     case ProbeId::ServerState:
       return function(ServerStateProbe());
+    case ProbeId::Backup:
+      return function(BackupProbe());
     case ProbeId::SetAside:
       return function(SetAsideProbe());
     case ProbeId::Member:
@@ -119,6 +122,7 @@ void HealthMonitor::set_stage(protocol::Stage stage) {
   }
   if (!DockerProbe().enabled(state_)) state_.swarm_role = protocol::SwarmRole::None;
   if (!ManagerProbe().enabled(state_)) state_.manager = {};
+  if (!BackupProbe().enabled(state_)) state_.backup.reset();
 }
 
 bool HealthMonitor::can_start(std::size_t probe) const {
@@ -240,6 +244,7 @@ protocol::Health HealthMonitor::sample(Tick now) const {
   health.engine_fault = engine_fault();
   health.good_samples = state_.good_samples;
   health.set_aside = state_.set_aside;
+  if (BackupProbe().enabled(state_)) health.backup = state_.backup;
   return health;
 }
 

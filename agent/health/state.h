@@ -31,6 +31,7 @@ enum class ProbeId : std::uint8_t {
   Transfer,
   Sentinel,
   ServerState,
+  Backup,
   SetAside,
 };
 inline constexpr std::size_t kProbeCount = static_cast<std::size_t>(ProbeId::SetAside) + 1;
@@ -41,8 +42,9 @@ struct MemberRun {
   Tick applied_at{};  // When the server's seqno last changed. Initially equal to `started_at`.
   /// The server may have served clients: it started before the agent, or recorded being Synced.
   bool may_have_served = false;
-  bool synced = false;  // The server was seen Synced, and has stayed Primary since.
-  bool paused = false;  // The container is frozen by `docker pause`.
+  bool synced = false;            // The server was seen Synced, and has stayed Primary since.
+  std::optional<Tick> synced_at;  // When the server itself last reported Synced.
+  bool paused = false;            // The container is frozen by `docker pause`.
   /// The server is joining and has no quorum, although wsrep_cluster_status may still say Primary.
   bool joiner_without_quorum = false;
   std::optional<std::string> sql_error;  // Set if the server listens but the SQL probe fails.
@@ -110,6 +112,8 @@ struct HealthState {
   Disks disks;
   bool docker_uses_thin_pool = false;
   Disks pool;  // The thin pool, as "pool" and "pool_metadata".
+  std::optional<protocol::BackupStatus> backup;
+  std::uint32_t missed_backup_probes = 0;
 
   bool running() const { return container_running.value_or(false); }
   bool arbitrator() const { return context.spec.is_arbitrator(); }

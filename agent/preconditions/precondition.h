@@ -31,7 +31,7 @@ struct Node {
   }
 };
 
-/// An idempotent change that does not interrupt the member.
+/// An idempotent change that does not interrupt a working member.
 struct Repair {
   Effect effect;
   /// Run the SQL on the member probe's connection, which outlives the loss of its account.

@@ -24,6 +24,8 @@ constexpr WatchedVariable kWatchedVariables[]{
     {"proxy_protocol_networks", true},
     {"wsrep_certify_nonpk", true},
     {"wsrep_forced_binlog_format", true},
+    {"wsrep_gtid_domain_id", true},
+    {"wsrep_gtid_mode", true},
     {"wsrep_mode", true},
     {"wsrep_on", true},
     {"wsrep_sst_donor_rejects_queries", true},

@@ -1,6 +1,7 @@
 // The volumes, and the files in the data directory.
 
 #include "agent/clients/database.h"
+#include "agent/clients/option_file.h"
 #include "agent/clients/thin_pool.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
@@ -12,6 +13,8 @@ namespace {
 /// A start creates InnoDB's temporary tablespace of 12 MiB, and some dozens of small files.
 constexpr Bytes kMinFreeSpace = mib(32);
 constexpr std::uint64_t kMinFreeInodes = 200;
+/// File systems reject writes a little before they report no space at all.
+constexpr Bytes kUnusableSpace = mib(1);
 
 /// Prints the first file in the data directory that passes `tests`, in find's `format`.
 RunTool find_in_data(const Node& node, const std::vector<std::string>& tests, const char* format) {
@@ -20,6 +23,16 @@ RunTool find_in_data(const Node& node, const std::vector<std::string>& tests, co
   tool.argv.insert(tool.argv.end(), tests.begin(), tests.end());
   tool.argv.insert(tool.argv.end(), {")", "-printf", format, "-quit"});
   return tool;
+}
+
+/// A member that cannot write its binary log waits for space, and stalls the writes of all members
+/// (binlog.md). It is killed if the others keep their quorum, and rejoins once there is space.
+void evict_if_blocking(const Node& node, Problem& problem) {
+  if (!node.member.answered || node.member.size < 3) return;
+  if (!database::configured_value(node.spec, node.host, "log_bin")) return;
+  problem.explanation.cause = "MariaDB waits to write its binary log, which stalls all members.";
+  problem = fixed_by_command(node, problem.message, problem.explanation,
+                             {"docker", "kill", database::container_name(node.spec)});
 }
 
 }  // namespace
@@ -45,7 +58,7 @@ Finding check_writability(const Node& node, Results results) {
 }
 
 Probes probe_free_space(const Node& node) {
-  return {probe_tool({"stat", "--file-system", "--format=%f %S %d %c %n", node.spec.disk.mysql_path,
+  return {probe_tool({"stat", "--file-system", "--format=%a %S %d %c %n", node.spec.disk.mysql_path,
                       node.spec.disk.docker_path})};
 }
 
@@ -59,14 +72,18 @@ Finding check_free_space(const Node& node, Results results) {
     const auto number = [&](Column at) {
       return parse_integer<std::uint64_t>(cells[at]).value_or(0);
     };
-    const bool no_space = number(FreeBlocks) * number(BlockSize) < kMinFreeSpace.count;
+    const Bytes space{number(FreeBlocks) * number(BlockSize)};
+    const bool no_space = space < kMinFreeSpace;
     // btrfs has no fixed number of inodes, and reports 0.
     if (!no_space && (number(Inodes) == 0 || number(FreeInodes) >= kMinFreeInodes)) continue;
     const std::string command = no_space ? "du -ahx -t 100M " : "du --inodes -x -t 1000 ";
-    return Problem{
+    Problem problem{
         .message = cells[Path] + " has run out of " + (no_space ? "space" : "inodes"),
         .explanation = {.cause = "Docker and MariaDB have to create files to start the member.",
                         .fix = {"Find what can be deleted: " + node.ssh(command + cells[Path])}}};
+    if (cells[Path] == node.spec.disk.mysql_path && space < kUnusableSpace)
+      evict_if_blocking(node, problem);
+    return problem;
   }
   return std::nullopt;
 }

@@ -8,6 +8,7 @@
 #include "agent/reconcile/best_effort_reconciler.h"
 #include "agent/reconcile/swarm_backend.h"
 #include "agent/reconcile/teardown_reconciler.h"
+#include "agent/reconcilers/backup/reconciler.h"
 #include "agent/reconcilers/certificates/reconciler.h"
 #include "agent/reconcilers/consul/reconciler.h"
 #include "agent/reconcilers/docker/engine/facts.h"
@@ -20,6 +21,7 @@
 #include "agent/reconcilers/galera/member/reconciler.h"
 #include "agent/reconcilers/galera/member/wipe.h"
 #include "agent/reconcilers/galera/position/reconciler.h"
+#include "agent/reconcilers/galera/restore/reconciler.h"
 #include "agent/reconcilers/host/connectivity/reconciler.h"
 #include "agent/reconcilers/host/firewall/reconciler.h"
 #include "agent/reconcilers/host/identity/reconciler.h"
@@ -71,6 +73,8 @@ Reconcilers bring_up_reconcilers(const Context& context) {
                                              certificates::CertificatesReconciler,  //
                                              engine::EngineReconciler,              //
                                              images::ImagesReconciler,              //
+                                             backup_service::BackupReconciler,      //
+                                             restore::RestoreReconciler,            //
                                              position::PositionReconciler,          //
                                              connectivity::ConnectivityReconciler,  //
                                              consul::ConsulReconciler>(effective);
@@ -119,6 +123,7 @@ Reconcilers teardown_reconcilers(const Context& context) {
   reconcilers.push_back(guarded(std::make_unique<mount::MountReconciler>(context),
                                 wipes || erases ? volumes : docker_config,
                                 TeardownReconciler::Needs::Nothing));
+  reconcilers.push_back(std::make_unique<backup_service::BackupReconciler>(context));
   const SwarmBackend& backend = swarm_backend(context.spec);
   Reconcilers containers = make_reconcilers<consul::ConsulReconciler>(context);
   append_reconcilers(containers, backend.networking(context));

@@ -3,6 +3,7 @@
 #include "agent/tasks/accounts/apply_accounts.h"
 #include "agent/tasks/accounts/run_init_scripts.h"
 #include "agent/tasks/apply_settings.h"
+#include "agent/tasks/backup_job.h"
 #include "agent/tasks/check_upgrade.h"
 #include "agent/tasks/drain.h"
 #include "agent/tasks/reboot.h"
@@ -34,6 +35,8 @@ std::unique_ptr<Task> make_task(const Context& context) {
       return std::make_unique<UpgradeTablesTask>();
     case TaskKind::SetDataAside:
       return std::make_unique<SetDataAsideTask>();
+    case TaskKind::BackupJob:
+      return std::make_unique<BackupJobTask>(context.spec);
     case TaskKind::Drain:
       break;
   }

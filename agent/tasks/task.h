@@ -33,6 +33,7 @@ struct Sleep {
 struct Succeeded {
   std::string message;  // For the operator: "all clients have disconnected".
   protocol::AccountsResult accounts{};
+  std::optional<protocol::BackupJobResult> job{};
 };
 
 using Step = std::variant<Execute, Sleep, Succeeded>;

@@ -22,7 +22,8 @@ TaskStatus final_status(std::uint64_t id, const Result<Step>& last_step) {
     return {.id = id,
             .state = TaskState::Succeeded,
             .message = std::get<Succeeded>(*last_step).message,
-            .accounts = std::get<Succeeded>(*last_step).accounts};
+            .accounts = std::get<Succeeded>(*last_step).accounts,
+            .job = std::get<Succeeded>(*last_step).job};
   }
   const Error& error = last_step.error();
   return {.id = id,

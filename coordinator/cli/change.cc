@@ -1,16 +1,19 @@
 #include "coordinator/cli/change.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
 #include "coordinator/cli/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/backup_setup.h"
 #include "coordinator/cli/certificate_inputs.h"
 #include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/image_inputs.h"
 #include "coordinator/cli/manager_archive.h"
 #include "coordinator/cli/progress.h"
+#include "coordinator/cli/recovery_key.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/service_client.h"
@@ -33,6 +36,20 @@ namespace {
 std::string resume_command(const Invocation& invocation, const Request& request) {
   if (request.kind != RunKind::Operate) return retry_command(invocation);
   return retry_command({.command = "operation resume", .config = invocation.config});
+}
+
+/// A run continues any suspended operation, but must not replace the data as a side effect.
+Result<void> check_no_suspended_restore(const Ledger& ledger, const Request& request) {
+  if (!request.brings_up()) return {};
+  for (const Operation& operation : ledger.get(fact::kOperations)) {
+    if (!std::holds_alternative<RestoreParams>(operation.params) || is_final(operation.state) ||
+        std::ranges::any_of(operation.steps, is_committed))
+      continue;
+    return refusal(Reason::OperationInProgress, "a restore was interrupted. Nothing was changed",
+                   {.fix = {"skep operation abort  # keeps the present data",
+                            "skep operation resume  # or replace it"}});
+  }
+  return {};
 }
 
 int report_locked(const Invocation& invocation, const std::string& cluster,
@@ -141,6 +158,7 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
                                            const Request& request) {
   auto ledger = open_ledger(context);
   if (!ledger) return std::move(ledger).error();
+  if (auto clear = check_no_suspended_restore(**ledger, request); !clear) return clear.error();
   lock.publish(**ledger);
   catch_interrupts();
   ProgressDisplay progress(invocation, request.kind);
@@ -170,8 +188,12 @@ std::variant<ChangeResult, int> run_change(const Invocation& invocation,
     copy_manager_archive(context);
     if (auto copied = copy_account_inputs(context); !copied)
       return fail(invocation, cluster, copied.error());
+    if (auto copied = copy_backup_inputs(context); !copied)
+      return fail(invocation, cluster, copied.error());
     if (auto copied = copy_certificate_inputs(context); !copied)
       return fail(invocation, cluster, copied.error());
+    if (auto ensured = ensure_recovery_key(context); !ensured)
+      return fail(invocation, cluster, ensured.error());
   }
   if (request.kind == RunKind::Up || replaces_machines(request)) {
     if (auto copied = copy_registry_passwords(context); !copied)

@@ -130,6 +130,10 @@ void resolve_paths(Config& config, const fs::path& directory) {
   ClientTlsConfig& tls = config.client_tls;
   for (std::string* path : {&tls.certificate_file, &tls.key_file, &tls.ca_file})
     *path = resolve_path(*path, directory);
+  BackupConfig& backup = config.backup;
+  for (std::string* path : {&backup.password_file, &backup.environment_file, &backup.ssh_key_file,
+                            &backup.known_hosts_file, &backup.ca_file})
+    *path = resolve_path(*path, directory);
   for (auto& [name, path] : config.accounts.script_paths) path = resolve_path(path, directory);
   for (auto& [user, source] : config.accounts.password_sources) resolve_source(source, directory);
   for (auto& [host, account] : config.registries) resolve_source(account.password, directory);

@@ -1,13 +1,37 @@
 #include "coordinator/cli/embedded_coordinator.h"
 
+#include <algorithm>
+#include <functional>
+
+#include "common/json_codec.h"
+#include "coordinator/cli/backup_program.h"
 #include "coordinator/cli/provider_factory.h"
+#include "coordinator/cli/remote.h"
 #include "coordinator/config/installed_files.h"
+#include "coordinator/runtime/state/state_saver.h"
 #include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/ssh_installer.h"
 #include "coordinator/version.h"
 #include "protocol/limits.h"
 
 namespace skep::coordinator {
+namespace {
+
+Result<void> put_state(const ClusterContext& context, Provider& provider, const NodeConfig& node,
+                       const protocol::SealedState& state, const std::atomic<bool>& cancel) {
+  const auto machines = provider.describe(std::span(&node, 1));
+  if (!machines) return machines.error();
+  const auto machine = std::ranges::find(*machines, node.name, &Machine::node);
+  if (machine == machines->end()) return Error{Code::NotFound, node.name.value + " has no machine"};
+  const auto spooled = run_backup_on_node(context, *machine,
+                                          {.arguments = {"put-state"},
+                                           .input = dump_json(encode_json(state)),
+                                           .timeout = kRemoteScriptTimeout,
+                                           .cancel = &cancel});
+  return spooled ? Result<void>{} : spooled.error();
+}
+
+}  // namespace
 
 std::string agent_version() {
   using protocol::kBuildIdDigits;
@@ -22,13 +46,23 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
   if (!provider) return provider.error();
   SshInstaller installer(context.state_dir, installed::agent_bundle());
   // A read-only run installs nothing, so it accepts agents of any version.
-  return run(context.config, request,
-             Dependencies{.provider = **provider,
-                          .installer = installer,
-                          .ledger = ledger,
-                          .directory = context.state_dir,
-                          .agent_version = request.kind == RunKind::Observe ? "" : agent_version()},
-             hooks);
+  const bool read_only = request.kind == RunKind::Observe;
+  const Dependencies dependencies{.provider = **provider,
+                                  .installer = installer,
+                                  .ledger = ledger,
+                                  .directory = context.state_dir,
+                                  .agent_version = read_only ? "" : agent_version()};
+  if (read_only) return run(context.config, request, dependencies, hooks);
+  StateSaver saver(context.config, context.state_dir, ledger,
+                   std::bind_front(put_state, std::cref(context), std::ref(**provider)));
+  RunHooks saving = hooks;
+  saving.on_view = [&](const View& view) {
+    if (hooks.on_view) hooks.on_view(view);
+    saver.observe(view, SystemClock().now());
+  };
+  auto view = run(context.config, request, dependencies, saving);
+  if (view) saver.finish(*view, SystemClock().now());
+  return view;
 }
 
 }  // namespace skep::coordinator

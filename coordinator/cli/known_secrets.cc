@@ -5,6 +5,7 @@
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/credential_store.h"
+#include "coordinator/pki/repository_access.h"
 
 namespace skep::coordinator {
 namespace {
@@ -37,6 +38,15 @@ void add_node_tokens(const ClusterContext& context, std::vector<Secret>& secrets
   }
 }
 
+void add_repository_secrets(const ClusterContext& context, std::vector<Secret>& secrets) {
+  const auto access = read_repository_access(context.state_dir);
+  if (!access) return;
+  secrets.push_back(access->password);
+  for (const auto& [name, value] : access->environment) {
+    if (!name.ends_with("_REGION") && !name.ends_with("_USERNAME")) secrets.push_back(value);
+  }
+}
+
 void add_configured_secrets(const Config& config, std::vector<Secret>& secrets) {
   secrets.emplace_back(config.watch.webhook);
   const std::string& proxy = config.http_proxy.url.reveal();
@@ -49,6 +59,7 @@ std::vector<Secret> known_secrets(const ClusterContext& context) {
   std::vector<Secret> secrets;
   add_stored_secrets(context.state_dir + "/secrets", secrets);
   add_node_tokens(context, secrets);
+  add_repository_secrets(context, secrets);
   add_configured_secrets(context.config, secrets);
   add_configured_secrets(applied_config(context), secrets);
   return secrets;

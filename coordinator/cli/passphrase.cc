@@ -22,6 +22,8 @@ Error passphrase_error(const std::string& message) {
                           "file and pass --passphrase-file FILE."}});
 }
 
+}  // namespace
+
 Secret prompt_without_echo(const char* question) {
   const char* answer = stdin_is_terminal() ? ::getpass(question) : nullptr;
   return Secret(answer == nullptr ? "" : answer);
@@ -33,8 +35,6 @@ Secret first_line_of_file(const std::string& file) {
   if (!stream.getline(line.data(), kMaxPassphraseBytes)) return {};
   return Secret(trim(line.data(), "\r"));
 }
-
-}  // namespace
 
 Result<Secret> read_passphrase(const std::string& file) {
   Secret passphrase = file.empty() ? prompt_without_echo("Passphrase: ") : first_line_of_file(file);

@@ -10,6 +10,10 @@
 
 namespace skep::coordinator {
 
+/// Both return an empty secret if there is nothing to read.
+Secret prompt_without_echo(const char* question);
+Secret first_line_of_file(const std::string& file);
+
 /// Returns the first line of `file`, which may be a pipe. If `file` is empty, prompts without echo.
 /// Fails with Reason::PassphraseRequired if that yields nothing.
 Result<Secret> read_passphrase(const std::string& file);

@@ -137,9 +137,8 @@ Result<ProcessResult> run_script(const ClusterContext& context, const Machine& m
                            .timeout = timeout,
                            .on_line = on_line});
   if (!result) return std::move(result).error().within(machine.node.value);
-  constexpr int kSshFailureStatus = 255;  // ssh(1)
-  if (result->status == kSshFailureStatus)
-    return install::ssh_error(machine, kSshFailureStatus, result->err);
+  if (result->status == install::kSshFailureStatus)
+    return install::ssh_error(machine, install::kSshFailureStatus, result->err);
   return result;
 }
 

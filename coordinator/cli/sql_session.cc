@@ -24,6 +24,10 @@ namespace {
 constexpr std::string_view kEndOfResults = "skep-end-of-results-5f0c9be1";
 constexpr std::size_t kMaxClientErrorOutput = 4096;
 
+std::string select_end_of_results() {
+  return "SELECT " + quote_string(kEndOfResults) + " LIMIT 1;\n";
+}
+
 /// Appends what is available to `text`. Closes `source` at its end.
 void read_client_output(Descriptor& source, std::string& text) {
   std::array<char, 16384> buffer{};
@@ -123,7 +127,7 @@ Result<void> SqlSession::send(std::string_view input, Duration timeout) {
 }
 
 Result<std::vector<SqlRow>> SqlSession::receive(Duration timeout) {
-  const std::string statement = "SELECT " + quote_string(kEndOfResults) + " LIMIT 1;\n";
+  const std::string statement = select_end_of_results();
   const std::string last_line = std::string(kEndOfResults) + "\n";
   std::string_view input = statement;
   while (!output_.ends_with(last_line)) {
@@ -138,6 +142,33 @@ Result<std::vector<SqlRow>> SqlSession::query(std::string_view statements, Durat
   input += input.ends_with(';') ? "\n" : ";\n";
   if (auto sent = send(input, timeout); !sent) return std::move(sent).error();
   return receive(timeout);
+}
+
+Result<std::string> SqlSession::query_value(std::string_view statements, Duration timeout) {
+  auto rows = query(statements, timeout);
+  if (!rows) return std::move(rows).error();
+  if (rows->size() != 1 || rows->front().size() != 1)
+    return Error{Code::Corrupt, "MariaDB returned an unexpected result"};
+  return std::move(rows->front().front());
+}
+
+Result<void> SqlSession::for_each_row(const std::string& statements,
+                                      const std::function<Result<void>(const SqlRow&)>& on_row,
+                                      Duration timeout) {
+  const std::string script = statements + select_end_of_results();
+  std::string_view input = script;
+  while (true) {
+    const std::size_t searched = output_.size();
+    if (auto exchanged = exchange(input, timeout); !exchanged) return exchanged;
+    if (output_.find('\n', searched) == std::string::npos) continue;
+    const std::size_t end = output_.rfind('\n') + 1;
+    const auto rows = parse_batch_output(std::string_view(output_).substr(0, end));
+    output_.erase(0, end);
+    for (const SqlRow& row : rows) {
+      if (row.size() == 1 && row[0] == kEndOfResults) return {};
+      if (auto handled = on_row(row); !handled) return handled;
+    }
+  }
 }
 
 }  // namespace skep::coordinator

@@ -4,6 +4,7 @@
 
 #include <sys/types.h>
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -51,6 +52,15 @@ class SqlSession {
   /// Runs one or more statements and returns all their rows. The last ";" is optional.
   Result<std::vector<SqlRow>> query(std::string_view statements,
                                     Duration timeout = kDefaultTimeout);
+
+  /// Like query(), but fails with Code::Corrupt unless the result is a single value.
+  Result<std::string> query_value(std::string_view statements, Duration timeout = kDefaultTimeout);
+
+  /// Runs complete statements, and passes on each row as it arrives, so the result can have any
+  /// size if the client has --quick. After an error of `on_row`, the session is unusable.
+  Result<void> for_each_row(const std::string& statements,
+                            const std::function<Result<void>(const SqlRow&)>& on_row,
+                            Duration timeout = kDefaultTimeout);
 
  private:
   SqlSession(pid_t client, Descriptor socket, Descriptor errors);

@@ -94,6 +94,7 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
         ledger_path(context) + " is missing or empty, but this directory has managed a cluster",
         Reason::LedgerLost,
         {.fix = {"Move any remaining ledger.db* files away.",
+                 "skep state restore --recovery-key recovery.key  # if the cluster has backups",
                  "skep state import FILE  # if you have an export", "skep adopt  # otherwise"}}};
   }
   auto ledger = open_sqlite_ledger(ledger_path(context));

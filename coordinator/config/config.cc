@@ -121,6 +121,7 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   config::read_resolv(top.section("resolv"), config);
   config::read_engine(top.section("engine"), provider, config);
   config::read_consul(top.section("consul"), config);
+  config::read_backup(top, config);
   config::read_galera(top.section("galera"), warnings, files, config);
   config::read_client(top.section("client"), warnings, config);
   config::read_accounts(top, config);

@@ -12,6 +12,7 @@
 #include "common/ids.h"
 #include "common/units.h"
 #include "coordinator/config/accounts.h"
+#include "coordinator/config/backup.h"
 #include "coordinator/config/classic.h"
 #include "coordinator/config/client_tls.h"
 #include "coordinator/config/host_keys.h"
@@ -115,6 +116,7 @@ struct Config {
   ClassicConfig classic{};
   std::size_t max_servers = 5;      // consul.servers; see model/servers.h.
   std::vector<std::string> motd{};  // One item for each line.
+  BackupConfig backup{};
 };
 
 /// An error or warning about skep.yaml, printed as "FILE:LINE:COLUMN: KEY: MESSAGE".

@@ -58,6 +58,8 @@ void read_options(Section& galera, Diagnostics& warnings, const options::FileSou
                   Config& config) {
   options::RelatedKeys keys{.has_buffer_pool = config.galera.buffer_pool.count > 0,
                             .has_gcache = config.galera.gcache.count > 0};
+  if (const auto& binlog = config.backup.binlog; binlog.enabled)
+    keys.archived_binlog_limit = binlog.max_local_size;
   galera.read_choice("unreplicated_writes", {"reject", "allow"},
                      [&](std::size_t n) { keys.allows_unreplicated_writes = n == 1; });
   options::OptionFile written = read_config_file(galera, files, config);

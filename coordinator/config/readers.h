@@ -69,6 +69,9 @@ std::optional<PasswordSource> read_password_source(Section& owner);
 /// Requires the nodes and the sections `network` and `galera` to have been read.
 void read_client(Section section, Diagnostics& warnings, Config& config);
 void read_security(Section section, Config& config);
+/// Requires the provider to have been read. MariaDB's options depend on the result.
+void read_backup(Section& top, Config& config);
+void read_backup_schedule(Section& backup, protocol::BackupSchedule& schedule);
 void read_watch(Section section, Config& config);
 
 /// Reads the node list. `nodes` is the value of the top-level key `nodes`, or null if it is absent.

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <chrono>
-#include <string>
 
 #include "common/time.h"
 
@@ -20,13 +19,5 @@ struct SecurityConfig {
 
   bool operator==(const SecurityConfig&) const = default;
 };
-
-/// Returns `lifetime` as skep.yaml has it: "90d", "12h" or "5m".
-inline std::string format_lifetime(Duration lifetime) {
-  using std::chrono::days, std::chrono::hours, std::chrono::minutes;
-  if (lifetime % days(1) == Duration{0}) return std::to_string(lifetime / days(1)) + "d";
-  if (lifetime % hours(1) == Duration{0}) return std::to_string(lifetime / hours(1)) + "h";
-  return std::to_string(lifetime / minutes(1)) + "m";
-}
 
 }  // namespace skep::coordinator

@@ -30,6 +30,23 @@ users:
 #     password: {file: app.secret} # example; or {command: [...]}; by default Skep generates one
 )";
 
+constexpr const char* kPlaygroundBackups = R"(
+## Backups. Without `repository`, they go to the directory backups/ beside this file.)";
+constexpr const char* kNoBackups = R"(
+## Backups. THERE ARE NONE until you name a repository (S3, SFTP, REST or a mounted share).)";
+
+constexpr const char* kStarterBackups = R"(
+## `backup: false` turns them off.
+# backup:
+#   repository: s3:https://s3.example.com/bucket/vega   # example
+#   environment_file: backup.env   # example; sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+#   password_file: my.password     # example; by default Skep generates backup.password
+#   schedule: daily 02:00          # in UTC; or sunday 02:00, every 6h, off
+#   verify: weekly                 # how often a backup is restored as a test
+#   keep: {last: 3, daily: 7, weekly: 4, monthly: 6}
+#   binlog: {keep: 7d}             # how far back every point in time can be restored
+)";
+
 constexpr const char* kGaleraAndDisks = R"(
 ## MariaDB and Galera.
 # galera:
@@ -120,8 +137,9 @@ constexpr const char* kCommon = R"(
 
 std::string starter_config(const ProviderSchema& provider, const std::string& cluster) {
   const Starter starter = provider.starter();
-  return kHeader + ("cluster: " + cluster + "\n") + starter.text + kStarterAccounts +
-         kGaleraAndDisks + kCommon;
+  const char* backups = provider.capabilities().on_this_computer ? kPlaygroundBackups : kNoBackups;
+  return kHeader + ("cluster: " + cluster + "\n") + starter.text + kStarterAccounts + backups +
+         kStarterBackups + kGaleraAndDisks + kCommon;
 }
 
 }  // namespace skep::coordinator::config

@@ -117,6 +117,11 @@ std::optional<Error> check_agent_state(const ClusterState& state,
                    "the node. Use that copy. If it is lost, move .skep/ledger.db* elsewhere and "
                    "run `skep adopt`");
   }
+  if (agent.restore_epoch > state.get(fact::kRestoreEpoch)) {
+    return refusal(Reason::LedgerOutdated,
+                   std::string("the node knows of a restore that is not recorded here: ") +
+                       kOutdatedLedgerAdvice);
+  }
   if (agent.epoch > state.get(fact::kEpoch)) {
     return refusal(Reason::LedgerOutdated,
                    "the node knows of Galera bootstrap attempt " + std::to_string(agent.epoch) +

@@ -19,6 +19,7 @@
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/rebuild.h"
+#include "coordinator/policy/restore.h"
 #include "coordinator/policy/revocation.h"
 #include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/stop_order.h"
@@ -71,6 +72,13 @@ bool teardown_blocked_by_excluded(const PolicyInput& input) {
     waits = true;
   }
   return waits;
+}
+
+/// Returns whether the request is for a restore that has not been submitted yet.
+bool is_restore_requested(const PolicyInput& input) {
+  const auto& params = input.request.operation;
+  return params && std::holds_alternative<RestoreParams>(*params) &&
+         unfinished_restore(input.state) == nullptr;
 }
 
 }  // namespace
@@ -161,6 +169,12 @@ std::optional<RunOutcome> CompletionChecker::check_operating() {
   if (is_discarding_cluster(run_.policy_input())) return std::nullopt;
   const ClusterState& state = run_.state();
   const bool running = is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown);
+  // Lost or damaged data may be the reason for a restore, whose steps have their own time limits.
+  const bool restoring = current_operation(state) == unfinished_restore(state) &&
+                         (is_staging_restore(state) ||
+                          (awaits_restored_bootstrap(state) && !run_.request().brings_up()));
+  if ((restoring && !state.has(fact::kDown)) || is_restore_requested(run_.policy_input()))
+    return std::nullopt;
   if (!running && (run_.request().brings_up() || open_recovery(state) != nullptr)) {
     auto outcome = check_up();
     // With --until, the cluster does not get far enough for the operation to continue.

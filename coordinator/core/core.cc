@@ -5,6 +5,7 @@
 #include "common/time.h"
 #include "coordinator/core/image_delivery.h"
 #include "coordinator/core/signing.h"
+#include "coordinator/health/backups.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/model/critical_path.h"
 #include "coordinator/policy/data_differences.h"
@@ -199,6 +200,7 @@ View Core::view(Now now) const {
     node.verdict = monitor_.node_health(*run_.fleet().find(node.name), now.tick);
     explain_verdict(node);
   }
+  view.backups = assess_backups(run_.fleet(), run_.config().backup.enabled, now.utc);
   view.security = build_security_view(input, run_.keyring());
   operations_.describe(view);
   view.changes = changes();

@@ -55,7 +55,8 @@ Result<void> MachineManager::on_started() {
       {.environment = ProviderEnvironment{.private_subnet = state.get(fact::kPrivateSubnet),
                                           .listen = state.get(fact::kListenAddress),
                                           .dial = state.get(fact::kDialAddress),
-                                          .el_repository = state.get(fact::kElRepository)}});
+                                          .el_repository = state.get(fact::kElRepository),
+                                          .backup_repository = state.get(fact::kBackupServerUrl)}});
 }
 
 Result<void> MachineManager::on_prepared(const EnvironmentPrepared& event) {
@@ -68,6 +69,7 @@ Result<void> MachineManager::on_prepared(const EnvironmentPrepared& event) {
                     {fact::kListenAddress, environment.listen},
                     {fact::kDialAddress, environment.dial},
                     {fact::kElRepository, environment.el_repository},
+                    {fact::kBackupServerUrl, environment.backup_repository},
                     {fact::kPrivateSubnet, environment.private_subnet}};
   facts.append(assign_node_numbers(run_.config(), run_.state()));
   for (const NodeConfig& node : run_.config().nodes) {

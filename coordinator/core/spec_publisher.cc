@@ -11,6 +11,7 @@
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/rebuild.h"
+#include "coordinator/policy/restore.h"
 #include "coordinator/policy/revocation.h"
 #include "coordinator/policy/rotation.h"
 #include "coordinator/policy/stop_order.h"
@@ -56,6 +57,11 @@ void SpecPublisher::publish() {
 /// the operator.
 bool SpecPublisher::may_publish() const {
   if (run_.request().maintains()) {
+    // A restore needs no bootstrapped cluster, but only a command may start a stopped one for it.
+    if (unfinished_restore(run_.state()) != nullptr) {
+      return !run_.state().has(fact::kDown) ||
+             (is_down_complete(run_.state()) && run_.request().kind == RunKind::Operate);
+    }
     const bool bootstrapped =
         is_gate_open(run_.state(), fact::kBootstrapGate) || open_recovery(run_.state()) != nullptr;
     return bootstrapped && !is_down_in_progress(run_.state()) && !is_down_complete(run_.state());

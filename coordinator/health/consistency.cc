@@ -41,6 +41,10 @@ std::string describe_sentinel(const NodeState& node) {
 
 void ConsistencyChecker::add_sample(const NodeState& node, Tick at, std::int64_t high_water_mark,
                                     const std::string& state_uuid) {
+  if (state_uuid != state_uuid_) {
+    *this = {};
+    state_uuid_ = state_uuid;
+  }
   const protocol::GaleraSample& sample = node.health->galera;
   const bool synced = is_synced(node, state_uuid);
   Rejoin& rejoin = rejoins_[node.name];

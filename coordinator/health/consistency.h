@@ -79,6 +79,8 @@ class ConsistencyChecker {
   void check_for_lost_rows(const Fleet& fleet, const ExpectedMembers& expected,
                            Conditions& conditions);
 
+  /// The history to which all seqnos below belong. A restore starts another one.
+  std::string state_uuid_;
   /// The recent samples that raised the highest known seqno, oldest first.
   std::deque<Commit> commits_;
   std::map<NodeId, CausalRead> causal_reads_;

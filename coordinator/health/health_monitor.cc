@@ -15,6 +15,7 @@
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/planned_maintenance.h"
+#include "coordinator/policy/restore.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -153,6 +154,11 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_host_health(node, trend, input.now, conditions);
     if (expected.members == 0 || !is_member(input.state, node)) continue;
     check_reporting(node, conditions);
+    if (predates_restore(input.state, node.name)) {
+      conditions.warn(Reason::AwaitingRestoredData,
+                      "has not joined since the restore. `skep up` or the service lets it join");
+      continue;
+    }
     check_registration(node, conditions);
     check_usability(input.fleet, node, now, conditions);
     // An operation may restart engines, or move them to a new CA one at a time.
@@ -167,7 +173,8 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     catalog_.evaluate(input, expected.paused, conditions);
     if (!are_agents_getting_keys(input.state))
       quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
-    if (expected.members > 0) check_writer(input.fleet, now, conditions);
+    if (expected.members > 0 && !is_draining_for_restore(input.state))
+      check_writer(input.fleet, now, conditions);
     check_outage(input, conditions);
     check_supplied_certificate(input, conditions);
     check_authorities(input, keyring, conditions);

@@ -37,6 +37,8 @@ constexpr std::array kReconcilerActivities{
     ReconcilerActivity{protocol::reconciler::kErasure, Activity::Docker},
     ReconcilerActivity{protocol::reconciler::kEngine, Activity::Docker},
     ReconcilerActivity{protocol::reconciler::kImages, Activity::Images},
+    ReconcilerActivity{protocol::reconciler::kBackup, Activity::Position},
+    ReconcilerActivity{protocol::reconciler::kRestore, Activity::Position},
     ReconcilerActivity{protocol::reconciler::kPosition, Activity::Position},
     ReconcilerActivity{protocol::reconciler::kConnectivity, Activity::Consul},
     ReconcilerActivity{protocol::reconciler::kConsul, Activity::Consul},

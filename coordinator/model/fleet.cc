@@ -296,6 +296,7 @@ protocol::Stage verified_stage_since(const NodeState& node, Generation since) {
     return reconciler.ready_generation > since ||
            reconciler.report.reconciler.value == protocol::reconciler::kSettings ||
            reconciler.report.reconciler.value == protocol::reconciler::kSoftware ||
+           reconciler.report.reconciler.value == protocol::reconciler::kBackup ||
            reconciler.report.reconciler.value == protocol::reconciler::kProxy ||
            reconciler.report.reconciler.value == protocol::reconciler::kManagerImage ||
            reconciler.report.reconciler.value == protocol::reconciler::kManager ||

@@ -42,6 +42,8 @@ struct ProviderEnvironment {
   std::string dial;
   /// The default of engine.repository for Enterprise Linux nodes. May be empty.
   std::string el_repository;
+  /// The default of backup.repository. Empty unless the provider runs a repository server.
+  std::string backup_repository{};
 };
 
 }  // namespace skep::coordinator

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "protocol/backup_target.h"
 #include "protocol/fields.h"
 
 namespace skep::coordinator {
@@ -168,8 +169,28 @@ void fields(protocol::Is<SwitchoverParams> auto& m, auto&& f) {
   f("node", m.node);
 }
 
-using OperationParams = std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams,
-                                     UpgradeParams, GiveDiskParams, SwitchoverParams,
-                                     RotatePasswordParams, ResyncParams, RotateParams>;
+/// Replaces the data of all members with a backup, and sets the old data aside.
+struct RestoreParams {
+  static constexpr std::string_view kName = "restore";
+  protocol::RestoreTarget target{};  // It always names the backup.
+  std::string from_cluster{};        // The repository's owner, if that has another name.
+  /// What the members run with afterwards. It must have the backup's release series.
+  protocol::ServerSettings server{};
+  /// The owner of the repository. If that is another cluster, restored users keep their passwords.
+  ClusterId origin{};
+  bool operator==(const RestoreParams&) const = default;
+};
+
+void fields(protocol::Is<RestoreParams> auto& m, auto&& f) {
+  f("target", m.target);
+  f("from_cluster", m.from_cluster);
+  f("server", m.server);
+  f("origin", m.origin);
+}
+
+using OperationParams =
+    std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams, UpgradeParams,
+                 GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams, RotateParams,
+                 RestoreParams>;
 
 }  // namespace skep::coordinator

@@ -16,6 +16,7 @@
 #include "common/time.h"
 #include "coordinator/config/config.h"
 #include "coordinator/config/provider_capabilities.h"
+#include "coordinator/model/backup_view.h"
 #include "coordinator/model/ledger.h"
 #include "coordinator/model/security_view.h"
 #include "coordinator/model/verdict.h"
@@ -218,6 +219,7 @@ struct View {
   AccountsView accounts{};
   SecurityView security{};
   RebuildView rebuild{};
+  BackupView backups{};
   /// What `skep up` would do now.
   std::vector<PlanLine> plan;
   /// How many checks of their machines the reconcilers of all nodes have reported.

@@ -183,6 +183,16 @@ void fields(M& m, F&& f) {
   f("refusal", m.refusal);
 }
 
+template <protocol::Is<BackupView> M, typename F>
+void fields(M& m, F&& f) {
+  f("configured", m.configured);
+  f("node", m.node);
+  f("repository", m.repository);
+  f("archive_lag_ms", m.archive_lag);
+  f("job", m.job);
+  f("warnings", m.warnings);
+}
+
 template <protocol::Is<View> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
@@ -206,6 +216,7 @@ void fields(M& m, F&& f) {
   f("server_settings", m.server_settings);
   f("accounts", m.accounts);
   f("security", m.security);
+  f("backups", m.backups);
   f("rebuild", m.rebuild);
   f("plan", m.plan);
   f("observations", m.observations);

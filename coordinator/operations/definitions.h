@@ -17,8 +17,8 @@ using Steps = std::vector<Step>;
 struct Plan {
   std::string title;  // "Replace sw2"
   Steps steps{};
-  /// The operation disrupts no serving member, and may be what an unfinished operation is waiting
-  /// for. That operation is suspended until this one has ended.
+  /// The operation may be what an unfinished operation is waiting for, or its only way out. That
+  /// operation is suspended until this one has ended.
   bool is_repair = false;
   /// The operation destroys the cluster, so all unfinished operations are dropped.
   bool supersedes_all = false;
@@ -35,6 +35,7 @@ Result<Plan> plan(const PolicyInput& input, const ResyncParams& params);
 Result<Plan> plan(const PolicyInput& input, const SwitchoverParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotatePasswordParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotateParams& params);
+Result<Plan> plan(const PolicyInput& input, const RestoreParams& params);
 
 /// Returns the steps that replace the current and all later ones after a failure or an abort. They
 /// undo what is reversible and finish what is not. An error means that the operation can only go
@@ -52,6 +53,7 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
                      const ReconfigureParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const UpgradeParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RotateParams&);
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RestoreParams&);
 
 /// Each returns the operation that `skep up` needs to make the cluster match skep.yaml, if any.
 /// They fail if the change is not allowed, or if the request lacks the operator's confirmation.

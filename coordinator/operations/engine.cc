@@ -32,7 +32,9 @@ class Transition {
       : input_(input), operation_(std::move(operation)) {}
 
   Decision start(bool supersedes_all) {
-    supersedes_all_ = supersedes_all;
+    for (const Operation& other : input_.state.get(fact::kOperations)) {
+      if (supersedes_all) superseded_.push_back(other.id);
+    }
     return commit(EventKind::OperationStarted, {}, operation_.title);
   }
 
@@ -54,8 +56,9 @@ class Transition {
     return commit(EventKind::StepProgressed, step().node, step_title(step().kind));
   }
 
-  Decision complete_step(std::vector<Entry> entries) {
-    entries_ = std::move(entries);
+  Decision complete_step(Done done) {
+    entries_ = std::move(done.entries);
+    superseded_ = std::move(done.superseded);
     const Step completed = step();
     end_step(StepState::Done);
     return commit(EventKind::StepCompleted, completed.node, step_title(completed.kind));
@@ -132,7 +135,9 @@ class Transition {
                       .event = event,
                       .message = fmt::format("operation {}: {}", operation_.id, message)};
     std::vector<Operation> unfinished = input_.state.get(fact::kOperations);
-    if (supersedes_all_) unfinished.clear();
+    std::erase_if(unfinished, [this](const Operation& other) {
+      return std::ranges::count(superseded_, other.id) > 0;
+    });
     auto slot = std::ranges::find(unfinished, operation_.id, &Operation::id);
     if (slot != unfinished.end()) slot = unfinished.erase(slot);
     if (operation_.current < operation_.steps.size()) {
@@ -153,7 +158,7 @@ class Transition {
   Operation operation_;
   std::vector<Entry> entries_;
   FactUpdates facts_;
-  bool supersedes_all_ = false;
+  std::vector<OperationId> superseded_;
 };
 
 /// Turns a step's outcome into what the core has to do.
@@ -164,9 +169,7 @@ struct OutcomeHandler {
 
   Transition transition() const { return {input, operation}; }
 
-  Progress operator()(Done done) const {
-    return {transition().complete_step(std::move(done.entries))};
-  }
+  Progress operator()(Done done) const { return {transition().complete_step(std::move(done))}; }
   Progress operator()(Record record) const {
     return {transition().record(std::move(record.entries))};
   }

@@ -127,15 +127,11 @@ std::vector<Entry> forget_machine(const PolicyInput& input, const Operation& ope
 }
 
 std::vector<Entry> forget_cluster(const ClusterState& state) {
-  FactUpdates facts{{fact::kStateUuid, kUnset},
-                    {fact::kHighestSeqno, kUnset},
-                    {fact::kLastStoppedNode, kUnset},
-                    {fact::kLastStoppedPosition, kUnset},
-                    {fact::kLastMember, kUnset},
-                    {fact::kRemovedPeers, kUnset},
-                    {fact::kDownWipesData, kUnset},
-                    {fact::kDownPurges, kUnset},
-                    {fact::kWipedEpoch, state.get(fact::kEpoch)},
+  FactUpdates facts{{fact::kStateUuid, kUnset},       {fact::kHighestSeqno, kUnset},
+                    {fact::kLastStoppedNode, kUnset}, {fact::kLastStoppedPosition, kUnset},
+                    {fact::kLastMember, kUnset},      {fact::kRestoredBackup, kUnset},
+                    {fact::kRemovedPeers, kUnset},    {fact::kDownWipesData, kUnset},
+                    {fact::kDownPurges, kUnset},      {fact::kWipedEpoch, state.get(fact::kEpoch)},
                     {fact::kDown, DownState::Done}};
   for (const auto& [name, machine] : state.facts.all(fact::kCurrentMachine))
     facts.unset(fact::kCurrentMachine.of(name));

@@ -20,14 +20,17 @@ Result<void> check_series_change(const PolicyInput& input, const std::string& to
         fmt::format("cannot downgrade MariaDB from {} to {}. Nothing was changed", from, to),
         {.cause = "An older release series cannot safely read the data.",
          .fix = {fmt::format(
-             "Set galera.version to \"{}\" again, or load a dump into a new cluster.", from)}});
+             "Set galera.version to \"{}\" again, or undo the upgrade with `skep restore BACKUP`.",
+             from)}});
   }
   const bool started =
       std::ranges::any_of(input.state.get(fact::kOperations), [&](const auto& each) {
         const auto* upgrade = std::get_if<UpgradeParams>(&each.params);
         return upgrade != nullptr && upgrade->to.series == to;
       });
-  if (to == from || started || input.request.backup_confirmed) return {};
+  // With a repository, the upgrade takes the backup itself.
+  if (to == from || started || input.config.backup.enabled || input.request.backup_confirmed)
+    return {};
   return refusal(Reason::BackupNotConfirmed,
                  fmt::format("upgrading MariaDB from {} to {} requires a backup", from, to),
                  {.cause = "The upgrade cannot be undone, except by restoring that backup."});

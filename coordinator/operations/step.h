@@ -39,6 +39,7 @@ struct MachineEffect {
 /// The step is complete. `entries` are written in the transaction that records this.
 struct Done {
   std::vector<Entry> entries{};
+  std::vector<OperationId> superseded{};  // Suspended operations that end without unwinding.
 };
 /// Write `entries` to the ledger, then call the step again.
 struct Record {

@@ -4,17 +4,13 @@
 #include <utility>
 
 #include "common/strings.h"
+#include "coordinator/options/binary_log.h"
 #include "coordinator/options/rules.h"
 #include "coordinator/options/spelling.h"
 #include "protocol/server_settings.h"
 
 namespace skep::coordinator::options {
 namespace {
-
-/// MariaDB would use the host name, which changes with each container.
-constexpr const char* kDefaultBinaryLog = "mysql-bin";
-/// Seven days. MariaDB would keep the binary log until the volume is full.
-constexpr const char* kBinaryLogRetentionSeconds = "604800";
 
 bool lists_only_current_tls(const std::string& versions) {
   const auto is_current = [](const std::string& version) {
@@ -35,10 +31,12 @@ class Resolver {
   }
 
   Resolved finish() {
+    if (const auto limit = keys_.archived_binlog_limit)
+      require_archivable_log(*limit, server_, result_.findings);
     apply_rules(Scope::Server, server_);
     apply_rules(Scope::Provider, provider_);
     merge_wsrep_mode();
-    complete_binary_log();
+    complete_binary_log(server_);
     std::vector<std::string> provider_lines;
     for (const Option& option : provider_) provider_lines.push_back(to_line(option));
     if (!provider_.empty())
@@ -162,21 +160,6 @@ class Resolver {
       if (!contains(flags, flag)) flags.push_back(flag);
     }
     option->value = join(flags, ",");
-  }
-
-  /// MariaDB would take ON and OFF for file names, and log only the member's own writes.
-  void complete_binary_log() {
-    Option* log = find("log_bin");
-    if (log == nullptr) return;
-    const std::string name = log->value.value_or("");
-    if (same_value(name, "0") || same_value(name, "no")) {
-      std::erase_if(server_, [](const Option& option) { return option.name == "log_bin"; });
-      return;
-    }
-    if (name.empty() || same_value(name, "1")) log->value = kDefaultBinaryLog;
-    if (find("log_slave_updates") == nullptr) server_.push_back({"log_slave_updates", "ON"});
-    if (find("expire_logs_days") == nullptr && find("binlog_expire_logs_seconds") == nullptr)
-      server_.push_back({"binlog_expire_logs_seconds", kBinaryLogRetentionSeconds});
   }
 
   RelatedKeys keys_;

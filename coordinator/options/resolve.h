@@ -2,9 +2,11 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "common/units.h"
 #include "coordinator/options/option.h"
 
 namespace skep::coordinator::options {
@@ -14,6 +16,8 @@ struct RelatedKeys {
   bool has_buffer_pool = false;
   bool has_gcache = false;
   bool allows_unreplicated_writes = false;
+  /// backup.binlog.max_local_size, if backups archive the binary log.
+  std::optional<Bytes> archived_binlog_limit{};
 };
 
 struct Resolved {

@@ -65,13 +65,14 @@ Result<std::string> read_or_generate_password(const std::string& path, Random& r
   return password;
 }
 
-const RotatePasswordParams* find_rotation(const Facts& facts, const Request& request) {
-  // Any run that sends specs also sends the task of an unfinished rotation.
+template <typename Params>
+const Params* find_pending(const Facts& facts, const Request& request) {
+  // Any run that sends specs also sends the task of an unfinished operation.
   if (request.kind == RunKind::Observe) return nullptr;
   for (const Operation& operation : facts.get(fact::kOperations)) {
-    if (const auto* params = std::get_if<RotatePasswordParams>(&operation.params)) return params;
+    if (const auto* params = std::get_if<Params>(&operation.params)) return params;
   }
-  return request.operation ? std::get_if<RotatePasswordParams>(&*request.operation) : nullptr;
+  return request.operation ? std::get_if<Params>(&*request.operation) : nullptr;
 }
 
 Result<void> load_init_scripts(const std::string& directory, AccountsConfig& accounts) {
@@ -101,6 +102,10 @@ Result<void> store_copy(const std::string& directory, const std::string& path,
   return Error{Code::Unavailable, "cannot set the owner of " + path + ": " + std::strerror(errno)};
 }
 
+std::string generated_password_file(const Facts& facts, const std::string& user) {
+  return password_path("", user, facts.get(fact::kPasswordVersion.of(user))).substr(1);
+}
+
 Result<void> store_account_inputs(const std::string& directory, const AccountInputs& inputs) {
   for (const auto& [user, password] : inputs.passwords) {
     const std::string path = password_path(directory, user, std::nullopt);
@@ -126,8 +131,10 @@ Result<Secret> read_registry_password(const std::string& directory, const std::s
 
 Result<void> load_accounts(const std::string& directory, const Facts& facts, const Request& request,
                            Random& random, AccountsConfig& accounts) {
-  const RotatePasswordParams* rotation = find_rotation(facts, request);
-  if (request.kind != RunKind::Up && rotation == nullptr) return {};
+  const auto* rotation = find_pending<RotatePasswordParams>(facts, request);
+  const auto* restore = find_pending<RestoreParams>(facts, request);
+  if (request.kind != RunKind::Up && rotation == nullptr && restore == nullptr) return {};
+  const bool inherits_users = restore != nullptr && restore->origin != facts.get(fact::kClusterId);
   if (auto salt = read_or_generate_password(directory + kPasswordSalt, random); !salt)
     return std::move(salt).error();
   for (protocol::UserSpec& user : accounts.spec.users) {
@@ -142,7 +149,8 @@ Result<void> load_accounts(const std::string& directory, const Facts& facts, con
     accounts.password_ids[user.name] = *id;
     user.password_hash = native_password_hash(Secret(*password));
     // Nobody has asked for this password, and no application can know it yet.
-    user.keep_existing_password = version == 0U && !facts.has(fact::kAppliedPassword.of(user.name));
+    user.keep_existing_password =
+        version == 0U && (inherits_users || !facts.has(fact::kAppliedPassword.of(user.name)));
   }
   return request.kind == RunKind::Up ? load_init_scripts(directory, accounts) : Result<void>{};
 }

@@ -33,6 +33,9 @@ struct AccountInputs {
 Result<void> store_copy(const std::string& directory, const std::string& path,
                         const std::string& text);
 
+/// Returns the path of the current generated password of `user`, within the state directory.
+std::string generated_password_file(const Facts& facts, const std::string& user);
+
 /// Stores copies of `inputs`, which then belong to the owner of the state directory.
 Result<void> store_account_inputs(const std::string& directory, const AccountInputs& inputs);
 

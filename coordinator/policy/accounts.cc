@@ -81,6 +81,14 @@ FactUpdates record_accounts(const PolicyInput& input, protocol::TaskKind task,
   return facts;
 }
 
+FactUpdates forget_init_scripts(const ClusterState& state) {
+  FactUpdates facts;
+  for (const auto& [key, description] : state.facts.all(fact::kAppliedAccount)) {
+    if (key.starts_with(kScriptKeyPrefix)) facts.unset(fact::kAppliedAccount.of(key));
+  }
+  return facts;
+}
+
 void add_account_changes(const std::map<std::string, std::string>& applied,
                          const AccountsConfig& desired, std::vector<PlanLine>& lines) {
   const auto declared = describe_accounts(desired);

@@ -24,4 +24,8 @@ FactUpdates record_accounts(const PolicyInput& input, protocol::TaskKind task,
 void add_account_changes(const std::map<std::string, std::string>& applied,
                          const AccountsConfig& desired, std::vector<PlanLine>& lines);
 
+/// Returns the facts that make `skep plan` list the init scripts again. Restored data has its own
+/// record of them, from which the next `skep up` learns which ones have not run.
+FactUpdates forget_init_scripts(const ClusterState& state);
+
 }  // namespace skep::coordinator

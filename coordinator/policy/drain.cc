@@ -6,6 +6,7 @@
 #include "coordinator/model/report.h"
 #include "coordinator/model/routing.h"
 #include "coordinator/policy/permit.h"
+#include "coordinator/policy/restore.h"
 
 namespace skep::coordinator {
 namespace {
@@ -60,7 +61,8 @@ std::optional<Decision> continue_permit_drain(const PolicyInput& input, const No
 
 bool is_drained(const ClusterState& state, const NodeId& node) {
   return state.get(fact::kMaintenance.of(node)) >= Maintenance::Drained ||
-         awaits_table_upgrade(state, node) || holds_drained_permit(state, node);
+         awaits_table_upgrade(state, node) || holds_drained_permit(state, node) ||
+         is_draining_for_restore(state);
 }
 
 bool gets_new_clients(const Fleet& fleet, const NodeState& node) {

@@ -146,9 +146,9 @@ BootstrapDecision refuse_without_candidate(const BootstrapHistory& history,
   return refuse_bootstrap(
       Reason::NoNodeHasData,
       "cannot bootstrap: no node has complete data with state UUID " + history.state_uuid +
-          ". Bring back a disk that does. If there is none, save a copy of every data directory, "
-          "then restore your last dump: `skep down --wipe-data`, `skep up`, `skep sql NODE < "
-          "FILE`");
+          ". Bring back a disk that does. If there is none, run `skep restore`. Without a backup, "
+          "save a copy of every data directory, then load your last dump: `skep down --wipe-data`, "
+          "`skep up`, `skep sql NODE < FILE`");
 }
 
 /// Refuses to bootstrap from inconsistent data if the forced SSTs would overwrite consistent data.

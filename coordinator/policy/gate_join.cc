@@ -12,6 +12,7 @@
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_bootstrap.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/restore.h"
 #include "coordinator/policy/resync.h"
 #include "coordinator/policy/stop_order.h"
 #include "protocol/reconciler_names.h"
@@ -35,8 +36,10 @@ Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
   if (donor == nullptr || !node.health->volumes.contains("mysql")) return Gate::pass();
   const auto [size, used] = node.health->volumes.at("mysql");
   const Bytes data = data_size(*donor);
-  // An SST frees the space of the old data, but a new machine has none.
-  const Bytes taken = input.state.has(fact::kNeverJoined.of(node.name)) ? used : Bytes{};
+  // An SST frees the space of the old data, but a new machine has none, and a restore keeps it.
+  const bool frees_nothing =
+      input.state.has(fact::kNeverJoined.of(node.name)) || predates_restore(input.state, node.name);
+  const Bytes taken = frees_nothing ? used : Bytes{};
   if (size.count == 0 || data.count + taken.count <= size.count) return Gate::pass();
   const Bytes usable{size.count - std::min(size, taken).count};
   const NodeConfig* machine = find_in_roster(input.config.nodes, node.name);
@@ -59,7 +62,14 @@ bool is_held_for_space(const PolicyInput& input, const NodeState& node) {
          (is_member(input.state, node.name) || is_join_allowed(input.state, node.name));
 }
 
+bool has_data_from_before_restore(const ClusterState& state, const NodeState& node) {
+  return predates_restore(state, node.name) &&
+         (!node.health || node.health->galera.container_running ||
+          node.position_findings().epoch < state.get(fact::kRestoreEpoch));
+}
+
 bool may_join(const PolicyInput& input, const NodeState& node) {
+  if (has_data_from_before_restore(input.state, node)) return false;
   if (is_retiring(input.state, node.name) && is_detached(input.state, node.name)) return false;
   return !is_member(input.state, node.name) && !is_paused(input.state, node.name) &&
          node.phase == Phase::Online && verified_stage(node, true) >= protocol::Stage::Networked &&
@@ -179,6 +189,8 @@ Gate gate_join(const PolicyInput& input, const NodeState& node) {
     return Gate::wait(Reason::AwaitingJoinTurn,
                       "waiting for another state transfer to finish; this member needs an SST");
   }
+  if (has_data_from_before_restore(state, node))
+    return Gate::wait(Reason::AwaitingRestoredData, "setting aside the data from before a restore");
   if (Gate gate = gate_excluded(input, node); !gate.open) return gate;
   if (membership(input.fleet, uuid).highest_seqno < 0) {
     return Gate::wait(Reason::AwaitingDonor, "waiting for a Synced member to act as donor");

@@ -26,6 +26,7 @@
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/rebuild.h"
+#include "coordinator/policy/restore.h"
 #include "coordinator/policy/revocation.h"
 #include "coordinator/policy/security_settings.h"
 #include "coordinator/policy/server_roles.h"
@@ -149,6 +150,7 @@ std::optional<Decision> record_members(const PolicyInput& input) {
     put.facts.unset(fact::kExcluded.of(node.name));
     put.facts.unset(fact::kMemberBeforeRecovery.of(node.name));
     put.facts.unset(fact::kNeverJoined.of(node.name));
+    put.facts.unset(fact::kPredatesRestore.of(node.name));
     if (--missing == 0) put.facts.set(fact::kFormedEpoch, input.state.get(fact::kEpoch));
     names += (names.empty() ? "" : ", ") + node.name.value;
   }
@@ -165,6 +167,7 @@ std::optional<Decision> begin_join(const PolicyInput& input) {
   if (next == nullptr || is_join_allowed(input.state, next->name)) return std::nullopt;
   const Incarnation incarnation = current_incarnation(input.state);
   return Decision{.entries = {Put{{{fact::kJoinAllowed.of(next->name), incarnation},
+                                   {fact::kPredatesRestore.of(next->name), kUnset},
                                    {fact::kNeverJoined.of(next->name), kUnset}}}},
                   .node = next->name,
                   .event = EventKind::JoinStarted,
@@ -276,11 +279,12 @@ std::optional<Decision> plan_high_water_mark(const PolicyInput& input) {
 std::optional<Error> check_history(const PolicyInput& input) {
   const std::string& uuid = input.state.get(fact::kStateUuid);
   if (uuid.empty()) return check_unknown_primary(input);
+  if (awaits_restored_bootstrap(input.state)) return std::nullopt;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || !node.health) continue;
     const protocol::GaleraSample& sample = node.health->galera;
     // A joiner reports Primary shortly before it has a state UUID (galera.md 1.5).
-    if (sample.state_uuid.empty()) continue;
+    if (sample.state_uuid.empty() || predates_restore(input.state, node.name)) continue;
     if (sample.answered && sample.cluster_status == "Primary" && sample.state_uuid != uuid) {
       return refusal(Reason::MemberUuidMismatch,
                      describe_uuid_mismatch(node.name, sample.state_uuid, uuid));

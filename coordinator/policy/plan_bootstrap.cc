@@ -12,6 +12,7 @@
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/restore.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
@@ -40,6 +41,7 @@ Put bootstrapped_facts(const PolicyInput& input, const NodeId& first, const std:
            {fact::kLastMember, kUnset},
            {fact::kMember.of(first), incarnation},
            {fact::kExcluded.of(first), kUnset},
+           {fact::kPredatesRestore.of(first), kUnset},
            {fact::kMemberBeforeRecovery.of(first), kUnset}}};
   if (input.fleet.nodes.size() == 1)
     put.facts.set(fact::kFormedEpoch, input.state.get(fact::kEpoch));
@@ -188,6 +190,12 @@ const NodeState* find_restored_primary(const PolicyInput& input) {
   return found == input.fleet.nodes.end() ? nullptr : &*found;
 }
 
+/// Only one node has the restored copy, so its bootstrap need not wait for another that has failed.
+bool is_skipped_by_restore(const PolicyInput& input, const NodeState& node) {
+  return predates_restore(input.state, node.name) && awaits_restored_bootstrap(input.state) &&
+         (node.phase != Phase::Online || stuck_error(node, input.now.tick));
+}
+
 }  // namespace
 
 std::optional<Decision> raise_epoch(const PolicyInput& input) {
@@ -207,6 +215,7 @@ std::vector<RecoveredPosition> recovered_positions(const PolicyInput& input) {
   all.reserve(input.fleet.nodes.size());
   for (const NodeState& node : input.fleet.nodes) {
     if (is_detached(input.state, node.name)) continue;
+    if (is_skipped_by_restore(input, node)) continue;
     if (!is_excluded_by_open_recovery(input.state, node.name))
       all.push_back(recovered_position(input.state, node));
   }
@@ -237,7 +246,10 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input) {
     history.command = "skep recover";
     for (const NodeId& node : excluded_nodes(*open)) history.command += " --missing " + node.value;
   }
-  BootstrapDecision choice = choose_bootstrap_node(history, recovered_positions(input));
+  const std::vector<RecoveredPosition> positions = recovered_positions(input);
+  if (positions.empty())
+    return {.gate = Gate::wait(Reason::AwaitingPositions, "waiting for a node to report its data")};
+  BootstrapDecision choice = choose_bootstrap_node(history, positions);
   // An unlisted node cannot be ahead if a listed one was the last to shut down cleanly.
   const bool has_last_member = input.fleet.find(state.get(fact::kLastMember)) != nullptr;
   // Another copy of the ledger may have bootstrapped a new cluster, but only on the first node.
@@ -259,6 +271,9 @@ std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
       bootstrap_intent(state, epoch) != nullptr) {
     return std::nullopt;
   }
+  // A stopped cluster does not start on data that is about to be replaced.
+  if (is_staging_restore(state) && open_recovery(state) == nullptr && input.request.maintains())
+    return std::nullopt;
   if (auto learned = learn_high_water_mark(input)) return learned;
   const auto may_be_first = [](const NodeState& node) {
     return (node.health && node.health->galera.answered) ||

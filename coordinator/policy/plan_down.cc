@@ -89,7 +89,11 @@ FactUpdates forget_wiped_data(const PolicyInput& input) {
       {fact::kLastMember, kUnset},      {fact::kWipedEpoch, input.state.get(fact::kEpoch)},
       {fact::kGroupEpoch, kUnset}};
   facts.append(record_data_report(input.state, {}));
-  for (const NodeState& node : input.fleet.nodes) facts.unset(fact::kExcluded.of(node.name));
+  facts.unset(fact::kRestoredBackup);
+  for (const NodeState& node : input.fleet.nodes) {
+    facts.unset(fact::kExcluded.of(node.name));
+    facts.unset(fact::kPredatesRestore.of(node.name));
+  }
   return facts;
 }
 

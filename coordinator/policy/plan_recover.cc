@@ -503,6 +503,17 @@ std::optional<Decision> begin_recovery(const PolicyInput& input) {
   return start_recovery(input, {}, "all nodes are online, but no member is Primary");
 }
 
+std::vector<Entry> force_recovery(const PolicyInput& input, const std::string& cause) {
+  std::vector<Entry> entries = start_recovery(input, {}, cause).entries;
+  for (const Intent& intent : input.state.intents) {
+    const bool competes =
+        intent.kind() == IntentKind::Recovery || intent.kind() == IntentKind::Bootstrap;
+    if (competes && intent.state == IntentState::Open)
+      entries.insert(entries.begin(), End::failed(intent, cause));
+  }
+  return entries;
+}
+
 std::optional<Decision> readmit_returned_nodes(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* open = open_recovery(state);

@@ -66,6 +66,9 @@ std::optional<Error> check_outage(const PolicyInput& input);
 /// Starts the requested recovery. With `recover: auto`, also starts one when all nodes are online
 /// and Galera has failed to restore the Primary Component.
 std::optional<Decision> begin_recovery(const PolicyInput& input);
+/// Returns the entries that start a recovery in the next epoch, even while members are serving.
+/// They end any recovery or bootstrap in progress, with `cause` as the outcome.
+std::vector<Entry> force_recovery(const PolicyInput& input, const std::string& cause);
 /// Restarts the recovery with any excluded nodes that came online before the bootstrap.
 std::optional<Decision> readmit_returned_nodes(const PolicyInput& input);
 /// Closes the intent once the bootstrap gate is open again.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "coordinator/model/serving.h"
+#include "coordinator/policy/restore.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {
@@ -23,7 +24,9 @@ std::optional<std::string> planned_maintenance(const ClusterState& state, const 
                             !describe_not_serving(node, Membership{}, uuid).empty();
   const bool getting_keys = step.kind == StepKind::ReplaceAgentKeys &&
                             step.state == StepState::Running && node.phase != Phase::Absent;
-  if (!taken_out && !being_set_up && !getting_keys) return std::nullopt;
+  const bool restoring = operation == unfinished_restore(state) && node.phase == Phase::Online &&
+                         (is_draining_for_restore(state) || !is_staging_restore(state));
+  if (!taken_out && !being_set_up && !getting_keys && !restoring) return std::nullopt;
   return fmt::format("operation {} ({}): {}", operation->id, operation->title,
                      step_title(step.kind));
 }

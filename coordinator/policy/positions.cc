@@ -1,6 +1,7 @@
 #include "coordinator/policy/positions.h"
 
 #include "coordinator/policy/divergence.h"
+#include "coordinator/policy/restore.h"
 
 namespace skep::coordinator {
 
@@ -37,6 +38,13 @@ RecoveredPosition recovered_position(const ClusterState& state, const NodeState&
   RecoveredPosition recovered = recovered_position(node);
   recovered.excluded = state.has(fact::kExcluded.of(node.name));
   recovered.force_sst = needs_forced_sst(state, node.name);
+  // The position report and the health sample can each be from before the data was set aside.
+  const std::string& pinned = state.get(fact::kStateUuid);
+  const bool shows_other_data =
+      recovered.primary ? recovered.uuid != pinned
+                        : recovered.position.usable() && recovered.position.uuid != pinned;
+  if (shows_other_data && (predates_restore(state, node.name) || awaits_restored_bootstrap(state)))
+    recovered.unavailable = node.name.value + " has not set its old data aside yet";
   return recovered;
 }
 

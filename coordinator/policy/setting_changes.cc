@@ -9,8 +9,10 @@
 #include <utility>
 
 #include "common/strings.h"
+#include "coordinator/config/period.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/options/rules.h"
+#include "coordinator/policy/backup_spec.h"
 #include "coordinator/policy/server_settings.h"
 #include "protocol/daemon_keys.h"
 #include "protocol/enum_names.h"
@@ -84,7 +86,7 @@ void add_security_settings(const SecurityConfig& security, Settings& all) {
   all["security.tls"] = {ApplyBy::StoppedCluster, security.tls ? "true" : "false"};
   all["security.consul_acls"] = {ApplyBy::StoppedCluster, security.consul_acls ? "true" : "false"};
   all["security.certificate_lifetime"] = {ApplyBy::Online,
-                                          format_lifetime(security.certificate_lifetime)};
+                                          format_period(security.certificate_lifetime)};
 }
 
 Settings list_package_settings(const Config& config) {
@@ -189,6 +191,8 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
   for (const auto& [host, account] : config.registries)
     all["registries." + host + ".user"] = {ApplyBy::Online, account.user};
   add_host_keys(config.host_keys, all);
+  for (const auto& [key, value] : list_backup_settings(config.backup))
+    all[key] = {ApplyBy::Online, value};
   add("motd", ApplyBy::Online, join(config.motd, "\\n"));
   add("swarm", ApplyBy::Rebuild, to_string(config.swarm));
   add("drift", ApplyBy::Online, config.report_drift ? "report" : "repair");
@@ -259,7 +263,7 @@ PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::s
       return note("refused: needs `skep rebuild`, which stops the database");
     case ApplyBy::Upgrade:
       restart("MariaDB");
-      line.consequence = "major upgrade, needs a backup; " + line.consequence;
+      line.consequence = "major upgrade, after a backup; " + line.consequence;
       break;
     case ApplyBy::Downgrade:
       line.refused = true;
@@ -329,6 +333,7 @@ void add_setting_changes(const Config& applied, const Config& desired, std::vect
   const ApplyBy options = online ? ApplyBy::Online : ApplyBy::RestartMariaDb;
   for (auto& [key, setting] : after) {
     if (key.starts_with("galera.settings.")) setting.apply = options;
+    if (key == "backup.binlog.enabled" && from.settings != to.settings) setting.apply = options;
   }
 
   std::vector<PlanLine> changes;

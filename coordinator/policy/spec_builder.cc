@@ -8,6 +8,8 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/model/routing.h"
 #include "coordinator/model/servers.h"
+#include "coordinator/model/serving.h"
+#include "coordinator/policy/backup_spec.h"
 #include "coordinator/policy/certificates.h"
 #include "coordinator/policy/client_tls.h"
 #include "coordinator/policy/consul_credentials.h"
@@ -23,6 +25,7 @@
 #include "coordinator/policy/plan_disk.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/restore.h"
 #include "coordinator/policy/resync.h"
 #include "coordinator/policy/server_roles.h"
 #include "coordinator/policy/server_settings.h"
@@ -72,7 +75,7 @@ std::vector<protocol::Peer> peers(const PolicyInput& input) {
   return all;
 }
 
-/// Returns the configured name, plus ".EPOCH" after a recovery excluded a node (plan_recover.h).
+/// Returns the configured name, plus ".EPOCH" after a restore or a recovery that excluded a node.
 std::string galera_cluster_name(const PolicyInput& input) {
   const std::string& own = input.config.galera.cluster_name;
   const std::string& name = own.empty() ? input.config.cluster : own;
@@ -116,6 +119,8 @@ protocol::ImageSources image_sources(const PolicyInput& input, std::vector<std::
       images.insert(images.end(), {upgrade->from.image, upgrade->to.image});
     if (const auto* change = std::get_if<ReconfigureParams>(&operation.params))
       images.insert(images.end(), {change->from.image, change->to.image});
+    if (const auto* restore = std::get_if<RestoreParams>(&operation.params))
+      images.push_back(restore->server.image);
   }
   protocol::ImageSources sources = input.config.image_sources;
   std::erase_if(sources.archives, [&](const protocol::ImageArchive& archive) {
@@ -136,6 +141,8 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   if (own != nodes.end() && !own->disk.empty()) spec.disk.device = own->disk;
   spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
+  if (node.arbitrator) spec.backup = {};
+  spec.restore = restore_spec(input.state, node.name);
   restrict_consul_tokens(node.name, node.server, spec.consul.acl);
   add_certificates(input, node, spec.tls);
   add_supplied_certificate(input.config, node, spec.tls);
@@ -196,6 +203,16 @@ void add_account_task(const Config& config, const NodeState& node, NodeSpec& spe
     user.require_tls = user.require_tls && config.security.tls;
 }
 
+/// Keeps a member stopped until its first turn to join after a restore. That ends an old garbd, and
+/// makes the member's reconciler withdraw what it has reported about the old data.
+void hold_until_restored_join(const ClusterState& state, const NodeState& node, NodeSpec& spec) {
+  if (!predates_restore(state, node.name) || spec.target_stage != Stage::Networked) return;
+  // An old copy of the ledger may not know that the node has joined.
+  if (!node.health || holds_data(node, state.get(fact::kStateUuid))) return;
+  spec.target_stage = Stage::Serving;
+  spec.galera.stopped = true;
+}
+
 /// Adds what an operation currently asks of the node.
 void add_maintenance(const ClusterState& state, NodeSpec& spec) {
   spec.task = state.find(fact::kTask.of(spec.node));
@@ -234,6 +251,7 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
                 .galera = config.galera,
                 .report_drift = config.report_drift};
   spec.motd = config.motd;
+  spec.backup = build_backup_spec(input, environment.provider);
   spec.packages.default_el_repository = environment.provider.el_repository;
   for (const auto& [system, version] : input.state.facts.all(fact::kEngineVersion))
     spec.packages.pinned_versions.push_back({system, version});
@@ -302,6 +320,7 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   if (spec.network.create) spec.network.mtu = mtu_between_hosts(input);
   add_galera_spec(input, node, limit.until, spec);
   spec.paused = is_paused(input.state, node.name);
+  hold_until_restored_join(input.state, node, spec);
   add_maintenance(input.state, spec);
   add_account_task(input.config, node, spec);
   if (is_fenced(input, node)) {

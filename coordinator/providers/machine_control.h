@@ -2,12 +2,26 @@
 
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "common/result.h"
+#include "common/secret.h"
 #include "coordinator/model/machine.h"
 
 namespace skep::coordinator {
+
+/// The REST server behind ProviderEnvironment::backup_repository.
+struct BackupServer {
+  std::string user;
+  Secret password;
+};
+
+/// Returns the restic repository that the server serves. It is beside the state directory, and
+/// outlives the machines.
+inline std::string backup_directory(const std::string& state_directory) {
+  return state_directory.substr(0, state_directory.rfind('/') + 1) + "backups";
+}
 
 class MachineControl {
  public:
@@ -19,14 +33,17 @@ class MachineControl {
   /// Returns the saved environment, or empty values if there are none yet.
   virtual ProviderEnvironment saved_environment() const = 0;
 
+  /// Generates the password on first use. The server need not be running.
+  virtual Result<BackupServer> backup_server() = 0;
+
   /// Kills the machine without a shutdown. Unsynced writes survive in the host's page cache.
   virtual Result<void> power_off(const NodeId& node) = 0;
 
   /// Attaches the terminal to the machine until the user detaches. May replace this process.
   virtual Result<void> console(const NodeId& node) = 0;
 
-  /// Deletes the cluster's machines, disks, network, keys and services, but not the image cache. An
-  /// interrupted call can be repeated.
+  /// Deletes the cluster's machines, disks, network, keys and services, but neither its backups nor
+  /// the image cache. An interrupted call can be repeated.
   virtual Result<void> destroy_all() = 0;
 };
 

@@ -18,6 +18,7 @@
 #include "coordinator/pki/client_certificate.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/pki/operator_certificate.h"
+#include "coordinator/pki/repository_access.h"
 #include "coordinator/policy/client_tls.h"
 #include "coordinator/runtime/checked_install.h"
 #include "coordinator/store/identity.h"
@@ -325,6 +326,9 @@ Result<View> run(const Config& config, const Request& request, const Dependencie
   if (!loaded) return std::move(loaded).error();
   loaded = load_supplied_certificate(dependencies.directory, complete.client_tls);
   if (!loaded && !read_only) return std::move(loaded).error();
+  const auto access = read_repository_access(dependencies.directory);
+  if (!access && !read_only) return access.error();
+  if (access) complete.backup.access = *access;
   if (auto published = update_client_ca(complete, dependencies, read_only); !published)
     return std::move(published).error();
   SystemClock clock;

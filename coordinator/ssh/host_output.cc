@@ -21,7 +21,6 @@ using Json = nlohmann::json;
 constexpr std::size_t kSectionCount = 4;
 constexpr std::size_t kKeySize = 40;         // 32 bytes in Z85.
 constexpr std::size_t kMaxErrorBytes = 400;  // How much of the host's output an error quotes.
-constexpr int kSshFailureStatus = 255;
 
 std::string text_at(const Json& object, const char* key) {
   const auto found = object.find(key);

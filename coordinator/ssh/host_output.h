@@ -16,6 +16,9 @@
 
 namespace skep::coordinator::install {
 
+/// The exit status of ssh(1) if the connection has failed.
+inline constexpr int kSshFailureStatus = 255;
+
 /// What the inspection script found of an earlier installation of the agent.
 struct InstallState {
   std::string build;  // The content of /opt/skep/build-id, or "" if nothing is installed.

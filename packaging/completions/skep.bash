@@ -17,7 +17,7 @@ _skep() {
       --) return ;;
       -c|-o) i=$((i + 1)) ;;
       -*) ;;
-      local|disk|operation|set-aside)
+      backup|local|disk|operation|set-aside)
         command=$word
         [ $((i + 1)) -lt "$COMP_CWORD" ] && command+=" ${COMP_WORDS[i + 1]}"
         break ;;
@@ -26,20 +26,21 @@ _skep() {
   done
   local global='-c -o --yes --verbose --no-color --help'
   case $previous in
-    -c|import) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
+    import) [[ $current == -* ]] || { mapfile -t COMPREPLY < <(compgen -f -- "$current"); return; } ;;
+    -c) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     export) [ "$command" != state ] || { mapfile -t COMPREPLY < <(compgen -f -- "$current"); return; } ;;
-    --passphrase-file) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
+    --password-file|--ca-file|--passphrase-file) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     -o) mapfile -t COMPREPLY < <(compgen -W 'table json' -- "$current"); return ;;
-    --container) mapfile -t COMPREPLY < <(compgen -W 'db consul proxy keepalived agent' -- "$current"); return ;;
-    --missing|--assume-off|--from|--trust) mapfile -t COMPREPLY < <(compgen -W "$(_skep_nodes)" -- "$current"); return ;;
-    --until) mapfile -t COMPREPLY < <(compgen -W 'prepared quorate swarmed networked' -- "$current"); return ;;
+    --container) mapfile -t COMPREPLY < <(compgen -W 'db consul proxy keepalived agent backup' -- "$current"); return ;;
+    --node|--missing|--assume-off|--from|--trust) mapfile -t COMPREPLY < <(compgen -W "$(_skep_nodes)" -- "$current"); return ;;
+    --until) [ "$command" != up ] || mapfile -t COMPREPLY < <(compgen -W 'prepared quorate swarmed networked' -- "$current"); return ;;
     --provider) mapfile -t COMPREPLY < <(compgen -W 'local hosts softlayer' -- "$current"); return ;;
   esac
   local choices
   case $command in
-    '') choices="init check plan up status why verify events logs diagnose credentials env recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down rebuild uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
+    '') choices="init check plan up status why verify events logs diagnose credentials env restore backup recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down rebuild uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
-    import) choices="--database --dry-run $global" ;;
+    import) choices="--database --dry-run --check --from --password-file --ca-file --status --cutover --abort $global" ;;
     credentials) choices="--rotate --password-only $global" ;;
     plan) choices="--exit-code $global" ;;
     status) choices="--watch --exit-code $global" ;;
@@ -54,7 +55,7 @@ _skep() {
     recover) choices="--missing --assume-off --lose-after --dry-run $global" ;;
     pause|resume) choices="$(_skep_nodes) --all $global" ;;
     serve) choices="--install $global" ;;
-    state) choices='export import --encrypt --passphrase-file' ;;
+    state) choices='export import restore --encrypt --passphrase-file --recovery-key' ;;
     adopt) choices="--confirm --trust $global" ;;
     cancel) choices="$(_skep_nodes) --surplus --confirm $global" ;;
     rotate) choices="certificates ca gossip swarm agent-keys passwords all client-ca --finish $global" ;;
@@ -68,7 +69,12 @@ _skep() {
     uninstall) choices="--key --missing --wipe-data $global" ;;
     down) choices="--purge --wipe-data $global" ;;
     verify) choices="--data $global" ;;
+    restore) choices="--to-time --to-gtid --database --as --from-cluster --dry-run --recovery-key --confirm --order --skip-checks $global" ;;
     resync) choices="$(_skep_nodes) --from $global" ;;
+    backup) choices='create list verify prune events' ;;
+    'backup create'|'backup verify') choices="--node $global" ;;
+    'backup prune') choices="--dry-run $global" ;;
+    'backup events') choices="--match --since --until -n $global" ;;
     set-aside) choices='list export delete' ;;
     acknowledge|'set-aside list') choices="$(_skep_nodes) $global" ;;
     'set-aside export') choices="$(_skep_nodes) --database --table --tar $global" ;;

@@ -113,3 +113,28 @@ tests:
             exp_annotations:
               summary: "A certificate or CA of vega has not been renewed in time"
               fix: "skep status"
+  - interval: 1m
+    input_series:
+      - {series: 'skep_cluster_serving{cluster="vega"}', values: '1x370'}
+      - {series: 'skep_backup_configured{cluster="vega"}', values: '1x370'}
+      - {series: 'skep_backup_warnings{cluster="vega"}', values: '0x10 1x20'}
+      - {series: 'skep_backup_last_timestamp_seconds{cluster="vega"}', values: '0x370'}
+      - {series: 'skep_cluster_serving{cluster="lyra"}', values: '1x370'}
+      - {series: 'skep_backup_configured{cluster="lyra"}', values: '0x370'}
+      - {series: 'skep_backup_warnings{cluster="lyra"}', values: '1x370'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: SkepBackupFailing, exp_alerts: []}
+      - eval_time: 25m
+        alertname: SkepBackupFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega}
+            exp_annotations:
+              summary: "Backups or binlog archiving of vega are failing or late"
+              fix: "skep status"
+      - eval_time: 365m
+        alertname: SkepNoBackup
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: lyra}
+            exp_annotations:
+              summary: "lyra has no known backup"
+              fix: "skep backup list"

@@ -115,3 +115,18 @@ groups:
         annotations:
           summary: "A certificate or CA of {{ $labels.cluster }} has not been renewed in time"
           fix: "skep status"
+      - alert: SkepNoBackup
+        expr: skep_cluster_serving == 1 unless skep_backup_last_timestamp_seconds
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} has no known backup"
+          fix: "skep backup list"
+      # Skep's thresholds depend on the backup schedule, so this rule uses its warnings.
+      - alert: SkepBackupFailing
+        expr: skep_backup_warnings > 0 and skep_backup_configured == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Backups or binlog archiving of {{ $labels.cluster }} are failing or late"
+          fix: "skep status"

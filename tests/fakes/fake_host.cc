@@ -217,7 +217,8 @@ EffectResult FakeHost::change(const agent::ChangeUnit& change) {
       {UnitVerb::Start, "start"},   {UnitVerb::Stop, "stop"},       {UnitVerb::Restart, "restart"},
       {UnitVerb::Enable, "enable"}, {UnitVerb::Disable, "disable"}, {UnitVerb::Reload, "reload"}};
   changes_.push_back(kVerbs.at(change.verb) + " " + change.unit);
-  if (change.verb == UnitVerb::Enable && files.text("/etc/systemd/system/" + change.unit))
+  const bool loads = change.verb == UnitVerb::Enable || change.verb == UnitVerb::Start;
+  if (loads && files.text("/etc/systemd/system/" + change.unit))
     units.try_emplace(change.unit, agent::UnitStatus{"loaded", "inactive"});
   const auto found = units.find(change.unit);
   if (found == units.end() && !change.unit.empty()) {

@@ -1,4 +1,4 @@
-set(libraries skep_agent_runtime skep_dump skep_host_fakes skep_store OpenSSL::Crypto)
+set(libraries skep_agent_runtime skep_backup_core skep_dump skep_host_fakes skep_store OpenSSL::Crypto)
 skep_test(mutation_test *_test.cc targets/*.cc
   LIBRARIES ${libraries} skep_coordinator_runtime skep_samples)
 

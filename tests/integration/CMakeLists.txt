@@ -4,6 +4,7 @@ skep_test_program(agent_real_test agent_test.cc ../support/chroot_agent.cc
 foreach(name dial disks units)
   skep_test_program(${name}_real_test ${name}_test.cc LIBRARIES skep_agent_runtime)
 endforeach()
+skep_test_program(repository_real_test repository_test.cc LIBRARIES skep_backup)
 
 # Runs the disk conformance scenarios on a real machine, with the agent's bundled libraries.
 skep_test_program(disk_scenarios disk_scenarios.cc LIBRARIES skep_agent_runtime skep_conformance)

@@ -38,6 +38,11 @@ skip-name-resolve
 innodb_buffer_pool_size=16M
 innodb_log_file_size=16M
 binlog_format=ROW
+log_bin=mysql-bin
+log_slave_updates=ON
+sync_binlog=1
+wsrep_gtid_mode=ON
+wsrep_gtid_domain_id=700
 innodb_autoinc_lock_mode=2
 wsrep_on=ON
 wsrep_provider=/usr/lib/galera/libgalera_smm.so
@@ -422,6 +427,18 @@ echo 10.6 >"$data/skep-series"
 position 1 >/dev/null
 expect "a newer server records its series" "$series" "$(cat "$data/skep-series")"
 
+echo "-- a member that restores its view by itself keeps the GTID domain"
+sed -i "s/pc.recovery=false/pc.recovery=true/" "$work/1/root/etc/mysql/conf.d/skep.cnf"
+token 1 bootstrap-from 13 "$(position 1)"
+start 1
+synced 1
+crash 1
+start 1
+synced 1
+expect "a write is logged in that domain" 700 \
+    "$(sql 1 "CREATE DATABASE domain; SELECT SUBSTRING_INDEX(@@last_gtid, '-', 1)")"
+stop 1
+
 echo "-- a member that had only received more than its group is not ahead"
 found=$(position 1)
 echo "999999 ${found##*:}" >"$data/skep-ahead"
@@ -439,7 +456,7 @@ expect "the symbolic link was not followed" "" "$(find "$control" -name victim)"
 echo "-- inconsistent data is never overwritten"
 mv "$data/skep-ahead" "$data/skep-inconsistent"
 refused 1 66 inconsistent
-token 1 join-sst 13
+token 1 join-sst 14
 refused 1 66 inconsistent
 expect "its position is still recovered" "$found" "$(position 1)"
 echo "-- $failures failed"

@@ -48,6 +48,13 @@ const std::vector<Component> kComponents{
     }},
     {"agent/", {"protocol/", "common/"}, {
         Layer{"cmd/"},
+        Layer{"backup/commands/"},
+        Layer{"backup/service/"},
+        Layer{"backup/jobs/"},
+        Layer{"backup/archive/", "backup/scratch/"},
+        Layer{"backup/member/", "backup/repository/"},
+        Layer{"backup/plan/"},
+        Layer{"backup/binlog/"},
         Layer{"runtime/"},
         Layer{"core/"},
         Layer{"catalog/", "inspect/", "preconditions/", "registration/", "uninstall/"},

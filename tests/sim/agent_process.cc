@@ -5,12 +5,14 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/clients/database.h"
 #include "agent/core/report_queue.h"
 #include "agent/effects/limits.h"
 #include "agent/failover/timeout_override.h"
 #include "agent/reconcile/reconcile_loop.h"
 #include "agent/reconcile/registry.h"
 #include "agent/reconcile/runner.h"
+#include "protocol/backup_settings.h"
 #include "protocol/codec.h"
 #include "tests/sim/describe_effect.h"
 
@@ -61,12 +63,18 @@ bool violates_pause(const Effect& effect) {
   const auto* written = std::get_if<ReplaceFile>(&effect);
   const auto* removed = std::get_if<RemoveFile>(&effect);
   const std::string path = written ? written->path : removed ? removed->path : "";
-  const bool is_agent_state =
-      path.starts_with("/var/lib/skep/") || path == agent::failover::kUndoPath;
+  const bool is_agent_state = path.starts_with("/var/lib/skep/") ||
+                              path == agent::failover::kUndoPath ||
+                              path == protocol::kBackupSettingsPath;
   // Node entries belong to the swarm, not to this host.
   const auto* call = std::get_if<CallDocker>(&effect);
   const bool is_swarm_state = call != nullptr && call->path.starts_with("/nodes/");
   return !is_agent_state && !is_swarm_state && is_mutating(effect);
+}
+
+bool awaits_restore(const Machine& machine, const protocol::NodeSpec& spec) {
+  const auto recorded = machine.file(database::control_file(spec, database::kRestoreEpochName));
+  return std::stoull("0" + recorded.value_or("")) < spec.restore.epoch;
 }
 
 /// Returns a failure in the form that the effect's target would report it.
@@ -255,7 +263,7 @@ void AgentProcess::record(const Effect& effect) {
   env_.recorder.disruptions.push_back(
       {.node = machine_.node(),
        .message = describe_effect(effect),
-       .requested = spec.down || spec.galera.stopped,
+       .requested = spec.down || spec.galera.stopped || awaits_restore(machine_, spec),
        .permit = permitted ? std::optional(assigned_->permit->number) : std::nullopt,
        .at = env_.queue.now()});
   ++env_.recorder.changes;

@@ -6,6 +6,7 @@
 #include "common/machine_name.h"
 #include "coordinator/model/roster.h"
 #include "coordinator/policy/removal.h"
+#include "coordinator/policy/server_settings.h"
 #include "tests/fakes/fake_server_tools.h"
 #include "tests/sim/accounts.h"
 #include "tests/sim/world.h"
@@ -69,8 +70,9 @@ Command replace_one(World& world) {
   return replace_machines(world, {world.env.rng.pick(picks_off ? off : current_machines(world))});
 }
 
-/// The machine comes back eventually, in case the replacement is refused or aborted.
-Command replace_dead(World& world) {
+/// Cuts the power of a random machine, and returns its name. It comes back eventually, in case its
+/// replacement is refused or aborted.
+NodeId lose_one_machine(World& world) {
   const NodeId dead = world.env.rng.pick(current_machines(world));
   world.env.unavailable.insert(dead);
   world.datacenter.cut_power(dead);
@@ -78,7 +80,11 @@ Command replace_dead(World& world) {
     world.env.unavailable.erase(dead);
     world.datacenter.switch_on(dead);
   });
-  return replace_machines(world, {dead});
+  return dead;
+}
+
+Command replace_dead(World& world) {
+  return replace_machines(world, {lose_one_machine(world)});
 }
 
 Command replace_every_machine(World& world) {
@@ -172,6 +178,23 @@ Command resync_one(World& world) {
   return operate(world, ResyncParams{node, world.env.rng.pick(members)});
 }
 
+/// The repository has a backup of whichever release series skep.yaml names.
+Command restore_data(World& world) {
+  const Config& config = world.config.intended;
+  const Ledger& ledger = world.coordinator.ledger();
+  if (!config.backup.enabled || !ledger.has(fact::kStateUuid)) return std::nullopt;
+  return operate(world, RestoreParams{.target = {.backup = "b1"},
+                                      .server = configured_settings(config, ""),
+                                      .origin = ledger.get(fact::kClusterId)});
+}
+
+Command restore_without_one(World& world) {
+  Command command = restore_data(world);
+  if (!command || world.config.intended.nodes.size() < 3) return std::nullopt;
+  lose_one_machine(world);
+  return command;
+}
+
 Command add_accounts(World& world) {
   const std::size_t count = world.config.intended.accounts.spec.users.size();
   if (count == kMaxApplications) return std::nullopt;
@@ -204,7 +227,7 @@ Command rebuild(World& world) {
 constexpr auto kSucceeds = OperationState::Succeeded;
 constexpr auto kFails = OperationState::Failed;
 
-static_assert(std::variant_size_v<OperationParams> == 10, "add the new kind of operation below");
+static_assert(std::variant_size_v<OperationParams> == 11, "add the new kind of operation below");
 
 constexpr Change kChanges[] = {
     {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},
@@ -231,6 +254,9 @@ constexpr Change kChanges[] = {
     {"switchover", SwitchoverParams::kName, Fault::AdminCommand, switch_writer,
      Impact::MovesWriter},
     {"resync", ResyncParams::kName, Fault::AdminCommand, resync_one, Impact::RestartsOne},
+    {"restore", RestoreParams::kName, Fault::RestoreAsked, restore_data, Impact::RestoresAll},
+    {"restore-absent", RestoreParams::kName, Fault::RestoreAsked, restore_without_one,
+     Impact::RestoresAll, kSucceeds, true},
     {"add-accounts", "", Fault::AdminCommand, add_accounts},
     {"user-password", RotatePasswordParams::kName, Fault::AdminCommand, rotate_password},
     {"rotate-certificates", RotateParams::kName, Fault::RotationAsked,

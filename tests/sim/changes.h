@@ -25,6 +25,7 @@ enum class Impact {
   DestroysOne,
   DestroysAll,
   RebuildsAll,  ///< Stops the cluster, and erases Docker on each machine exactly once.
+  RestoresAll,  ///< Stops the cluster. Each member that serves again has set its old data aside.
 };
 
 struct Change {

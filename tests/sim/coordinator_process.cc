@@ -140,7 +140,7 @@ void CoordinatorProcess::load_archives() {
 }
 
 void CoordinatorProcess::answer_prompts(Request& request) const {
-  request.backup_confirmed = true;
+  request.backup_confirmed = !config_.read().backup.enabled;
   for (const NodeId& machine : roster()) {
     request.approved_orders[machine] = kApprovedPrice;
     if (!config_.intends(machine)) request.confirmed_removals.push_back(machine);

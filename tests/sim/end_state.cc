@@ -15,6 +15,18 @@ std::string describe_count(const char* what, std::size_t actual, std::size_t exp
   return std::to_string(actual) + " " + what + " instead of " + std::to_string(expected) + ". ";
 }
 
+std::string describe_unrestored_member(const World& world) {
+  const GaleraModel& galera = world.datacenter.cluster.galera;
+  for (const auto& [node, machine] : world.datacenter.machines()) {
+    if (!galera.is_synced(node)) continue;
+    if (galera.is_replaced(galera.data(node).innodb_position().uuid))
+      return node.value + " still serves the old data";
+    if (!machine->has_file_from_before_restore("ibdata1"))
+      return node.value + " has not kept its old data";
+  }
+  return world.has_primary() ? "" : "no member serves the restored data";
+}
+
 }  // namespace
 
 MachineHistories machine_histories(const World& world) {
@@ -29,6 +41,7 @@ MachineHistories machine_histories(const World& world) {
 
 std::string describe_wrong_impact(const World& world, const MachineHistories& before,
                                   Impact impact) {
+  if (impact == Impact::RestoresAll) return describe_unrestored_member(world);
   MachineHistories after = machine_histories(world);
   std::size_t destroyed = 0;
   std::size_t members = 0;
@@ -63,6 +76,7 @@ std::string describe_config_mismatch(const World& world) {
   std::size_t voters = 0;
   std::size_t managers = 0;
   for (const auto& [node, machine] : world.datacenter.machines()) {
+    if (machine->file("/opt/mysql/staged/ibdata1")) return node.value + " has a staged copy left";
     if (cluster.consul.is_voter(node)) ++voters;
     if (machine->is_manager()) ++managers;
     if (!cluster.galera.is_synced(node)) continue;

@@ -50,7 +50,12 @@ NodeId blamed_node(const World& world, const coordinator::View& view) {
     if (node.why.reason == view.error->reason) return node.name;
   }
   const coordinator::Operation* operation = world.coordinator.current_operation();
-  return operation == nullptr ? NodeId() : operation->steps[operation->current].node;
+  if (operation == nullptr) return {};
+  const NodeId& node = operation->steps[operation->current].node;
+  if (!node.empty() || !operation->obstacle) return node;
+  // A step that concerns all nodes names one in its message.
+  const std::string& message = operation->obstacle->message;
+  return NodeId(message.substr(0, message.find(':')));
 }
 
 void repair_by_hand(World& world, const coordinator::View& view) {

@@ -48,9 +48,9 @@ class OperationTest {
     world_.env.trace.log("test", "change: " + options_.operation);
     const auto request = change_.prepare(world_);
     if (!request) return "not applicable";
-    world_.requires_primary = world_.has_primary() &&
-                              !world_.datacenter.cluster.galera.is_wiping() &&
-                              change_.impact != Impact::RebuildsAll;
+    world_.requires_primary =
+        world_.has_primary() && !world_.datacenter.cluster.galera.is_wiping() &&
+        change_.impact != Impact::RebuildsAll && change_.impact != Impact::RestoresAll;
     const std::uint64_t first_version = writer_version();
     make_change(*request);
     const OperationState result = check_ledger();

@@ -120,6 +120,10 @@ void Operator::take_turn_after_faults() {
   const FaultProfile& profile = env_.profile;
   const auto& view = coordinator_.final_view();
   if (view && view->error) repair_by_hand(world_, *view);
+  const auto* operation = coordinator_.current_operation();
+  if (operation != nullptr && operation->obstacle &&
+      operation->obstacle->reason == Reason::StagedCopyLost)
+    return abort_operation();
   const bool refused = view && view->error && view->error->code == Code::Refused;
   if (refused) apply_suggested_fix(*view);
   if (std::exchange(wants_recover_, false) && !wants_down_) return recover();

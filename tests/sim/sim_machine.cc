@@ -132,6 +132,7 @@ SimMachine::SimMachine(Environment& env, Cluster& cluster, const Params& params)
       node_(params.node),
       address_(params.address),
       host_(params.node, params.kind, params.spare),
+      backup_(env, cluster.galera, host_, node_),
       docker_(cluster.swarm, node_.value, address_,
               {.text = [this](const std::string& path) { return host_.files().read(path); },
                .put = [this](const std::string& path,
@@ -198,6 +199,7 @@ void SimMachine::power_off() {
   cluster_.consul.lose_power(node_);
   docker_.power_cut();
   host_.power_cut();
+  backup_.power_cut();
   if (env_.queue.now() - member_started_at_ < kContainerStartTime)
     interrupt_start("db-" + configured_name(node_).value);
   if (env_.trace.enabled()) env_.trace.log(node_.value, "power is cut");
@@ -395,7 +397,15 @@ void SimMachine::allow_wipe() {
 
 bool SimMachine::lost_foreign_database() const {
   return has_foreign_database_ && host_.is_mounted("/opt/mysql") &&
-         !host_.files().read(kForeignTable);
+         !host_.files().read(kForeignTable) && !has_file_from_before_restore("shop.ibd");
+}
+
+bool SimMachine::has_file_from_before_restore(const std::string& name) const {
+  const auto copies = host_.files().list("/opt/mysql").value_or(std::vector<std::string>{});
+  return std::ranges::any_of(copies, [&](const std::string& copy) {
+    return copy.starts_with(protocol::kBeforeRestorePrefix) &&
+           file(join({"/opt/mysql", copy, name}, "/"));
+  });
 }
 
 void SimMachine::set_data_aside() {
@@ -406,6 +416,7 @@ void SimMachine::set_data_aside() {
 }
 
 void SimMachine::delete_set_aside_data() {
+  has_foreign_database_ = has_foreign_database_ && file(kForeignTable);
   for (const auto& name : host_.files().list("/opt/mysql").value_or(std::vector<std::string>{})) {
     if (protocol::is_set_aside_name(name))
       (void)host_.execute(RunTool{.argv = {"rm", "-r", "/opt/mysql/" + name}});
@@ -493,6 +504,7 @@ EffectResult SimMachine::dispatch(const Effect& effect) {
     return changes && env_.inject(Fault::EngineKilled) ? kill_engine() : call_docker(*call);
   }
   if (auto result = docker_.overlay.handle(effect)) return *result;
+  if (auto result = backup_.handle(effect)) return *std::move(result);
   if (const auto* call = std::get_if<CallConsul>(&effect)) {
     return cluster_.consul.call(node_, *call);
   }

@@ -22,6 +22,7 @@
 #include "tests/sim/files.h"
 #include "tests/sim/links.h"
 #include "tests/sim/machine.h"
+#include "tests/sim/models/backup_model.h"
 #include "tests/sim/models/consul_model.h"
 #include "tests/sim/models/galera_model.h"
 #include "tests/sim/models/host_model.h"
@@ -97,6 +98,8 @@ class SimMachine : public Machine {
   void allow_wipe();
   /// Whether a foreign database was deleted without the operator's consent.
   bool lost_foreign_database() const;
+  /// Whether a data directory that a restore has set aside contains this file.
+  bool has_file_from_before_restore(const std::string& name) const;
   /// Shuts down a Synced member directly, bypassing Docker.
   void shut_member_down();
   void kill_frozen_member();
@@ -227,6 +230,7 @@ class SimMachine : public Machine {
   int erasure_count_ = 0;
   const Quirk* quirk_ = nullptr;
   HostModel host_;
+  BackupModel backup_;
   fakes::FakeDocker docker_;
   fakes::FakeProxy proxy_;
   std::optional<protocol::NodeSpec> spec_;

@@ -12,10 +12,18 @@ namespace {
 
 constexpr std::uint64_t kMaxSimulatedEvents = 3'000'000;
 
-/// Draws no random number, so that a seed has the same faults with either kind of swarm.
-coordinator::Config with_swarm_kind(coordinator::Config config, const Options& options) {
+/// Draws no random number, so that a seed has the same faults in every variant.
+coordinator::Config with_variant(coordinator::Config config, const Options& options) {
   using enum protocol::SwarmKind;
   config.swarm = options.swarm.value_or(options.seed % 5 == 4 ? Classic : Native);
+  if (options.seed % 4 != 0) {
+    config.backup.enabled = config.backup.binlog.enabled = true;
+    config.backup.repository = "rest:http://10.77.0.1:8000/";
+    config.backup.access = {
+        .location = config.backup.repository,
+        .password = Secret(std::string(kSecretMark) + "repository"),
+        .environment = {{"RESTIC_REST_PASSWORD", Secret(std::string(kSecretMark) + "login")}}};
+  }
   return config;
 }
 
@@ -24,8 +32,8 @@ coordinator::Config with_swarm_kind(coordinator::Config config, const Options& o
 World::World(const Options& options)
     : env(options.seed, options.tracing, options.injected_bug, options.faults),
       network(env),
-      config(env, with_swarm_kind(random_config(env.rng, options.min_nodes, options.max_nodes),
-                                  options)),
+      config(env,
+             with_variant(random_config(env.rng, options.min_nodes, options.max_nodes), options)),
       datacenter(env, network, config.uses_hosts_provider()),
       provider(env, datacenter, config),
       coordinator(env, network, provider, config) {
@@ -54,11 +62,19 @@ bool World::run_until(const std::function<bool()>& done, Tick limit) {
     if (!env.queue.step(limit)) return false;
     if (env.queue.event_count() > kMaxSimulatedEvents)
       violation_ = {"no-livelock", "more than " + plural(kMaxSimulatedEvents, "event")};
+    follow_restore();
     if (!has_changed()) continue;
     check();
     count_outage();
   }
   return !violation_;
+}
+
+void World::follow_restore() {
+  const coordinator::Facts& facts = coordinator.ledger().facts();
+  if (facts.get(coordinator::fact::kRestoreEpoch) <= restore_epoch_) return;
+  restore_epoch_ = facts.get(coordinator::fact::kRestoreEpoch);
+  datacenter.cluster.galera.replace_histories(facts.get(coordinator::fact::kStagedPosition).uuid);
 }
 
 bool World::has_changed() {

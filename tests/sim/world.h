@@ -50,6 +50,8 @@ class World {
  private:
   /// Whether anything that the checkers inspect has changed since the last call.
   bool has_changed();
+  /// Tells the Galera model when the ledger has switched to a restored copy.
+  void follow_restore();
   void check();
   void count_outage();
 
@@ -58,6 +60,7 @@ class World {
   std::uint64_t checked_changes_ = ~0ULL;
   bool was_running_ = false;  ///< The coordinator's state at the last check.
   bool had_primary_ = false;
+  Epoch restore_epoch_ = 0;
 };
 
 }  // namespace skep::sim

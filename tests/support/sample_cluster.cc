@@ -157,6 +157,10 @@ View outage() {
 
 View degraded() {
   View view = healthy();
+  const protocol::ListedBackup last{.id = "4f1c09ab", .time = view.at - std::chrono::hours(3)};
+  const protocol::ListedRange range{.from = last.time, .to = view.at - seconds(4)};
+  view.backups = {.configured = true, .node = view.nodes[2].name, .archive_lag = seconds(4)};
+  view.backups.repository = {.last_backup = last, .last_verified = last, .range = range};
   NodeView& lost = view.nodes[1];
   lost.condition = NodeCondition::Lost;
   lost.condition_message = "the agent is not responding";

@@ -40,20 +40,21 @@ void check_argument(const std::string& argument) {
 
 struct Performer {
   Volume volume;
+  std::string series;
   std::vector<std::string> arguments;
   std::optional<protocol::Position> recovered;
 
   void operator()(const auto& file_action) { volume.perform(file_action); }
   void operator()(const datadir::Log& log) { print_message(log.message); }
   void operator()(const datadir::Refuse& refuse) { exit_with(refuse.exit, refuse.message); }
-  void operator()(const datadir::RecoverPosition& /*recover*/) {
-    recovered = recover_position(volume.data_path());
+  void operator()(const datadir::RecoverPosition& recover) {
+    recovered = recover_position(volume.data_path(), recover.binary_log);
   }
   void operator()(const datadir::InstallDatabase& /*install*/) {
     install_database(volume.data_path());
   }
   void operator()(const datadir::Launch& launch) {
-    exec_server(volume.data_path(), launch, arguments);
+    exec_server(volume.data_path(), launch, series, arguments);
   }
   void operator()(const datadir::ReportPosition& report) {
     std::puts(("recovered " + to_string(report.position)).c_str());
@@ -68,14 +69,13 @@ struct Performer {
   std::ranges::for_each(arguments, check_argument);
 
   assign_mysql_id();
-  Performer performer{.arguments = arguments};
+  Performer performer{.series = server_series(), .arguments = arguments};
   performer.volume.remove_false_markers();
-  const std::string series = server_series();
   datadir::StartPlanner planner(command == "recover" ? datadir::StartMode::Recover
                                                      : datadir::StartMode::Server);
   for (;;) {
     datadir::StartFacts facts = performer.volume.observe();
-    facts.server_series = series;
+    facts.server_series = performer.series;
     facts.expected_series = environment_or(database::kSeriesVariable, "");
     facts.recovered = performer.recovered;
     for (const datadir::StartAction& action : planner.next(facts)) std::visit(performer, action);

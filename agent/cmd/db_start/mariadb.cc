@@ -5,12 +5,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <csignal>
 #include <set>
 #include <utility>
 
 #include "agent/cmd/db_start/mysql_user.h"
 #include "agent/cmd/db_start/process.h"
+#include "agent/cmd/db_start/server_options.h"
 #include "agent/cmd/db_start/time_zone.h"
 #include "common/strings.h"
 #include "protocol/server_settings.h"
@@ -19,6 +22,9 @@ namespace skep::agent::db_start {
 namespace {
 
 using datadir::StartExit;
+
+/// A server that cannot write its binary log prints this, and then waits and ignores SIGTERM.
+constexpr std::string_view kWaitingForSpace = "Disk is full writing";
 
 struct ProgramResult {
   bool succeeded = false;
@@ -51,6 +57,8 @@ ProgramResult run_as_mysql(const std::vector<std::string>& argv, std::string_vie
   std::array<char, 4096> buffer{};
   for (ssize_t size = 0; (size = ::read(out[0], buffer.data(), buffer.size())) > 0;) {
     log.append(buffer.data(), static_cast<std::size_t>(size));
+    const std::size_t recent = std::min(log.size(), 2 * buffer.size());
+    if (contains(log.substr(log.size() - recent), kWaitingForSpace)) ::kill(child, SIGKILL);
   }
   ::close(out[0]);
   int status = 0;
@@ -95,6 +103,17 @@ void load_time_zones(const std::string& data) {
   exit_with(StartExit::InstallFailed, "the time zones could not be stored");
 }
 
+/// MariaDB 10.11 uses GTID domain 0 after a start that is neither a bootstrap nor a state transfer
+/// (binlog.md). An init file corrects that before any client connects.
+void restore_gtid_domain(std::vector<std::string>& argv) {
+  const auto options = read_server_options();
+  const auto domain = protocol::option_value(options, "wsrep_gtid_domain_id");
+  if (!domain || !protocol::option_value(options, "init_file").value_or("").empty()) return;
+  const std::string path = "/run/mysqld/skep-init.sql";
+  write_durably(path, "SET GLOBAL wsrep_gtid_domain_id = " + *domain + ";\n", std::nullopt, 0644);
+  argv.push_back("--init-file=" + path);
+}
+
 }  // namespace
 
 std::string server_series() {
@@ -105,40 +124,45 @@ bool can_encrypt_rsync() {
   return ::access("/usr/bin/stunnel", X_OK) == 0 && ::access("/usr/bin/openssl", X_OK) == 0;
 }
 
-protocol::Position recover_position(const std::string& data) {
-  const auto result =
-      run_offline({"mariadbd", "--datadir=" + data, "--wsrep-recover", "--disable-log-error"});
+protocol::Position recover_position(const std::string& data, const std::string& binary_log) {
+  std::vector<std::string> argv{"mariadbd", "--datadir=" + data, "--wsrep-recover",
+                                "--disable-log-error"};
+  if (!binary_log.empty()) argv.push_back("--log-bin=" + binary_log);
+  const auto result = run_offline(std::move(argv));
   std::set<std::string> found;
   for (const std::string& line : split_lines(result.log)) {
     const std::string text = text_between(line, "WSREP: Recovered position: ", " ");
-    if (!text.empty()) found.insert(text.substr(0, text.find(',')));  // A GTID may follow.
+    // The GTID that may follow is not reliable, and the server does not need it (binlog.md).
+    if (!text.empty()) found.insert(text.substr(0, text.find(',')));
   }
   if (result.succeeded && found.size() == 1) {
     if (const auto position = protocol::parse_position(*found.begin())) return *position;
   }
   // These are InnoDB's and libc's texts for ENOSPC. No client can write to this log.
   const std::string error = first_error(result);
-  const bool disk_full = error.ends_with("error 28") || contains(error, "No space left");
+  const bool disk_full = error.ends_with("error 28") || contains(result.log, "No space left");
   exit_with(disk_full ? StartExit::DiskFull : StartExit::RecoveryFailed,
             "no position could be recovered from " + data + error);
 }
 
 void install_database(const std::string& data) {
-  const auto result = run_offline(
-      {"mariadb-install-db", "--datadir=" + data, "--skip-test-db", "--skip-name-resolve",
-       "--force", "--auth-root-authentication-method=socket", "--auth-root-socket-user=mysql"});
+  const auto result =
+      run_offline({"mariadb-install-db", "--datadir=" + data, "--skip-test-db",
+                   "--skip-name-resolve", "--force", "--auth-root-authentication-method=socket",
+                   "--auth-root-socket-user=mysql", "--skip-log-bin"});
   if (!result.succeeded) {
     exit_with(StartExit::InstallFailed, "mariadb-install-db failed" + first_error(result));
   }
   load_time_zones(data);
 }
 
-void exec_server(const std::string& data, const datadir::Launch& launch,
+void exec_server(const std::string& data, const datadir::Launch& launch, const std::string& series,
                  const std::vector<std::string>& arguments) {
   std::vector<std::string> argv{"mariadbd", "--datadir=" + data};
   if (launch.new_cluster) argv.emplace_back("--wsrep-new-cluster");
   if (launch.rsync && can_encrypt_rsync()) argv.emplace_back("--wsrep_sst_method=rsync");
   if (launch.position) argv.push_back("--wsrep_start_position=" + to_string(*launch.position));
+  if (protocol::is_older_series(series, "11.8")) restore_gtid_domain(argv);
   print_message("starting " + join(argv, " "));
   argv.insert(argv.end(), arguments.begin(), arguments.end());
   set_system_time_zone();

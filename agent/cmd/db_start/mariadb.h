@@ -16,15 +16,16 @@ std::string server_series();
 bool can_encrypt_rsync();
 
 /// Returns the position that InnoDB has stored (galera.md 2.2). Exits with RecoveryFailed or
-/// DiskFull otherwise.
-protocol::Position recover_position(const std::string& data);
+/// DiskFull otherwise. `binary_log` overrides log_bin, unless it is empty.
+protocol::Position recover_position(const std::string& data, const std::string& binary_log);
 
 /// Creates the system tables and loads the image's time zones. Exits with InstallFailed on an
 /// error.
 void install_database(const std::string& data);
 
-/// Replaces this process with mariadbd. `arguments` come last, as in the official image.
+/// Replaces this process with mariadbd, whose release series is `series`. `arguments` come last, as
+/// in the official image.
 [[noreturn]] void exec_server(const std::string& data, const datadir::Launch& launch,
-                              const std::vector<std::string>& arguments);
+                              const std::string& series, const std::vector<std::string>& arguments);
 
 }  // namespace skep::agent::db_start

@@ -6,14 +6,13 @@
 #include <string>
 
 #include "agent/cmd/db_start/process.h"
-#include "agent/cmd/db_start/safe_files.h"
+#include "agent/cmd/db_start/server_options.h"
 #include "common/strings.h"
 #include "protocol/server_settings.h"
 
 namespace skep::agent::db_start {
 namespace {
 
-constexpr const char* kOptionFile = "/etc/mysql/conf.d/skep.cnf";
 constexpr const char* kZoneDirectory = "/usr/share/zoneinfo/";
 
 std::optional<std::string> to_tz_value(const std::string& zone) {
@@ -32,8 +31,7 @@ std::optional<std::string> to_tz_value(const std::string& zone) {
 }  // namespace
 
 void set_system_time_zone() {
-  const auto lines = split_lines(read_regular_file(kOptionFile).value_or(""));
-  const auto zone = protocol::option_value(lines, "default_time_zone");
+  const auto zone = protocol::option_value(read_server_options(), "default_time_zone");
   const auto value = zone ? to_tz_value(*zone) : std::nullopt;
   if (value) require(::setenv("TZ", value->c_str(), 1) == 0, "TZ");
 }

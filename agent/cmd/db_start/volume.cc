@@ -7,6 +7,7 @@
 
 #include "agent/cmd/db_start/mysql_user.h"
 #include "agent/cmd/db_start/process.h"
+#include "agent/cmd/db_start/server_options.h"
 #include "common/strings.h"
 
 namespace skep::agent::db_start {
@@ -18,7 +19,8 @@ using datadir::StartExit;
 constexpr const char* kSocketMount = "/run/mysqld";
 
 /// Returns whether the file belongs to InnoDB or to a schema. A joiner changes none of those
-/// until it has received its state.
+/// until it has received its state. The binary log does not count: after position recovery, the
+/// rows no longer depend on it.
 bool is_replaced_by_sst(std::string_view relative_path) {
   return contains(relative_path, "/") || relative_path.starts_with("ib") ||
          relative_path.starts_with("undo");
@@ -80,6 +82,7 @@ datadir::StartFacts Volume::observe() const {
   auto facts = datadir::read_start_facts(list_names(data_), [this](auto directory, auto name) {
     return read_regular_file(path_of(directory, name));
   });
+  facts.options = read_server_options();
   measure(data_, facts);
   struct statvfs usage {};
   require(::statvfs(data_.c_str(), &usage) == 0, data_);

@@ -86,6 +86,7 @@ void add_condition_gauges(GaugeWriter& gauges, const View& view) {
   for (const NodeView& node : view.nodes) {
     for (const ActiveCondition& condition : node.verdict.conditions) add(condition);
   }
+  for (const ActiveCondition& warning : view.backups.warnings) add(warning);
   gauges.declare("skep_node_reason",
                  "1 for the reason that `skep why` reports for the node, if any.");
   for (const NodeView& node : view.nodes) {
@@ -208,6 +209,29 @@ void add_expiry_gauges(GaugeWriter& gauges, const SecurityView& security) {
   for (const CertificateView& authority : security.authorities) add(authority);
 }
 
+void add_backup_gauges(GaugeWriter& gauges, const BackupView& backups) {
+  gauges.declare("skep_backup_configured", "1 if the cluster has a backup repository.");
+  gauges.flag(backups.configured);
+  gauges.declare("skep_backup_warnings", "Number of backup warnings in `skep status`.");
+  gauges.value(static_cast<double>(backups.warnings.size()));
+  if (!backups.repository) return;
+  const auto timestamp = [&gauges](const std::string& name, const std::string& help, Utc time) {
+    gauges.declare("skep_backup_" + name + "_timestamp_seconds", help + ", as a Unix time.");
+    gauges.value(as_seconds(time.time_since_epoch()));
+  };
+  if (const auto& last = backups.repository->last_backup)
+    timestamp("last", "When the last backup was made", last->time);
+  if (const auto& verified = backups.repository->last_verified)
+    timestamp("last_verified", "When the last verified backup was made", verified->time);
+  if (const auto& range = backups.repository->range) {
+    timestamp("restorable_from", "The start of the newest restorable range", range->from);
+    timestamp("restorable_to", "The end of the newest restorable range", range->to);
+  }
+  if (!backups.archive_lag) return;
+  gauges.declare("skep_backup_archive_lag_seconds", "Time since all commits were last archived.");
+  gauges.value(as_seconds(*backups.archive_lag));
+}
+
 }  // namespace
 
 std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service,
@@ -228,6 +252,7 @@ std::string render_metrics(const std::optional<View>& view, const ServiceMetrics
   add_operation_gauges(gauges, *view);
   add_transfer_gauges(gauges, *view);
   add_expiry_gauges(gauges, view->security);
+  add_backup_gauges(gauges, view->backups);
   add_condition_gauges(gauges, *view);
   return gauges.serialize();
 }

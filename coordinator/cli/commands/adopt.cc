@@ -12,6 +12,7 @@
 #include "common/machine_name.h"
 #include "common/random.h"
 #include "common/reason.h"
+#include "coordinator/cli/backup_setup.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
@@ -129,6 +130,8 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
   }
   auto acquired = acquire_lock_for_change(invocation, context);
   if (const int* status = std::get_if<int>(&acquired)) return *status;
+  if (auto recovered = recover_backup_password(context, inventory->machines); !recovered)
+    return fail(invocation, cluster, recovered.error());
   const auto term = create_adopted_ledger(context, *state);
   if (!term) return fail(invocation, cluster, term.error());
   return std::nullopt;

@@ -8,6 +8,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/backup_setup.h"
 #include "coordinator/cli/certificate_inputs.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/host_checks.h"
@@ -73,12 +74,14 @@ Result<CheckResults> run_all_checks(const ClusterContext& context) {
   }
   // Hashing the archives takes about as long as inspecting the hosts.
   auto images = std::async(std::launch::async, check_image_inputs, std::cref(context));
+  auto backups = std::async(std::launch::async, check_backups, std::cref(context));
   for (const auto check : {check_provider, check_all_hosts}) {
     const auto more = check(context);
     if (!more) return more.error();
     results.insert(results.end(), more->begin(), more->end());
   }
   results.push_back(images.get());
+  results.push_back(backups.get());
   return results;
 }
 

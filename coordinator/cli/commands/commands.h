@@ -31,6 +31,33 @@ struct AdoptOptions {
 };
 int run_command(const Invocation& invocation, const AdoptOptions& options);
 
+struct BackupCreateOptions {
+  std::string node;  // Empty means the backup node.
+};
+int run_command(const Invocation& invocation, const BackupCreateOptions& options);
+
+struct BackupEventsOptions {
+  std::string match;
+  std::string since;  // Both as for parse_time_argument(), or empty.
+  std::string until;
+  std::uint32_t limit = 20;
+};
+int run_command(const Invocation& invocation, const BackupEventsOptions& options);
+
+struct BackupListOptions {};
+int run_command(const Invocation& invocation, const BackupListOptions& options);
+
+struct BackupPruneOptions {
+  bool dry_run = false;
+};
+int run_command(const Invocation& invocation, const BackupPruneOptions& options);
+
+struct BackupVerifyOptions {
+  std::string backup;  // Empty means the newest.
+  std::string node;    // Empty means the backup node.
+};
+int run_command(const Invocation& invocation, const BackupVerifyOptions& options);
+
 struct CancelOptions {
   std::vector<std::string> nodes;  // Without duplicates. Empty means all.
   bool surplus = false;
@@ -82,6 +109,12 @@ struct ImportOptions {
   std::string file;
   std::string database;  // For a dump that selects none.
   bool dry_run = false;
+  std::string from{};  // The URL of a running server. It may contain a password.
+  std::string password_file{};
+  std::string ca_file{};
+  bool status = false;
+  bool cutover = false;
+  bool abort = false;
 };
 int run_command(const Invocation& invocation, const ImportOptions& options);
 
@@ -177,6 +210,21 @@ struct ReplaceOptions {
 };
 int run_command(const Invocation& invocation, const ReplaceOptions& options);
 
+struct RestoreOptions {
+  std::string backup;  // Empty lets Skep choose.
+  std::string to_time;
+  std::string to_gtid;
+  std::string database;  // If set, only this database is recovered, under the name `as_name`.
+  std::string as_name;
+  std::string from_cluster;
+  std::string recovery_key;
+  Confirmation confirm;  // The cluster name.
+  bool order = false;    // This and the next are as for `skep up`, if the cluster is new.
+  bool skip_checks = false;
+  bool dry_run = false;
+};
+int run_command(const Invocation& invocation, const RestoreOptions& options);
+
 struct ResumeOptions {
   NodeSelection nodes;
 };
@@ -256,6 +304,11 @@ struct StateImportOptions {
 };
 int run_command(const Invocation& invocation, const StateImportOptions& options);
 
+struct StateRestoreOptions {
+  std::string recovery_key;
+};
+int run_command(const Invocation& invocation, const StateRestoreOptions& options);
+
 struct StatusOptions {
   bool watch = false;
   bool exit_code = false;
@@ -291,15 +344,18 @@ struct WhyOptions {
 int run_command(const Invocation& invocation, const WhyOptions& options);
 
 /// Selects a command and holds its options.
-using CommandOptions = std::variant<
-    AcknowledgeOptions, AdoptOptions, CancelOptions, CheckOptions, CredentialsOptions,
-    DiagnoseOptions, DiskGiveOptions, DownOptions, EnvOptions, EventsOptions, ImportOptions,
-    InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions, LocalListOptions,
-    LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
-    OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
-    RebuildOptions, RecoverOptions, ReplaceOptions, ResumeOptions, ResyncOptions, RotateOptions,
-    ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions,
-    SqlOptions, SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions,
-    StatusOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
+using CommandOptions =
+    std::variant<AcknowledgeOptions, AdoptOptions, BackupCreateOptions, BackupEventsOptions,
+                 BackupListOptions, BackupPruneOptions, BackupVerifyOptions, CancelOptions,
+                 CheckOptions, CredentialsOptions, DiagnoseOptions, DiskGiveOptions, DownOptions,
+                 EnvOptions, EventsOptions, ImportOptions, InitOptions, LocalConsoleOptions,
+                 LocalCutOptions, LocalDestroyOptions, LocalListOptions, LocalStartOptions,
+                 LogsOptions, OperationAbortOptions, OperationListOptions, OperationResumeOptions,
+                 OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions, RebuildOptions,
+                 RecoverOptions, ReplaceOptions, RestoreOptions, ResumeOptions, ResyncOptions,
+                 RotateOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions,
+                 SetAsideListOptions, SettleOptions, SqlOptions, SshOptions, StartOperationOptions,
+                 StateExportOptions, StateImportOptions, StateRestoreOptions, StatusOptions,
+                 UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 }  // namespace skep::coordinator

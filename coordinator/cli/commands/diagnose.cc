@@ -26,9 +26,8 @@ constexpr std::size_t kDiagnosisEventCount = 1'000;
 /// Reads all agent logs in parallel. Each thread writes only its own entry.
 void read_logs(const ClusterContext& context, const std::vector<Machine>& machines,
                Diagnosis& diagnosis) {
-  const std::string script =
-      "journalctl --no-pager --unit=skep-agent --lines=" + std::to_string(kDefaultLineCount) +
-      " 2>&1\n";
+  const std::string script = "journalctl --no-pager --unit=skep-agent --unit=skep-backup --lines=" +
+                             std::to_string(kDefaultLineCount) + " 2>&1\n";
   std::vector<std::jthread> threads;
   for (const Machine& machine : machines) {
     std::vector<std::string>& lines = diagnosis.agent_logs[machine.node];

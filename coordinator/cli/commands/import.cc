@@ -1,7 +1,8 @@
-// skep import: scans a dump, and loads it in a form that Galera replicates.
+// skep import: loads a dump in a form that Galera replicates. For servers, see live_import/.
 
 #include "coordinator/cli/render/import.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
@@ -10,6 +11,7 @@
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/import/loader.h"
+#include "coordinator/cli/commands/live_import/command.h"
 #include "coordinator/cli/remote.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
@@ -134,9 +136,45 @@ struct DumpImport {
   }
 };
 
+live_import::Member import_member(const ClusterContext& context,
+                                  const std::vector<Machine>& machines, const NodeId& node) {
+  return {node, [&](live_import::Argv argv) -> Result<live_import::Argv> {
+            const auto machine = std::ranges::find(machines, node, &Machine::node);
+            if (machine == machines.end() || !machine->running)
+              return Error{Code::Unavailable, "its machine is not running"};
+            argv.insert(argv.begin(), {"docker", "exec", "-i", member_container(node.value)});
+            return ssh_arguments(context, *machine, false, root_command(*machine, argv));
+          }};
+}
+
+int import_server(const Invocation& invocation, const ImportOptions& options,
+                  const ClusterContext& context, const View& view, const NodeId& writer) {
+  const auto machines = find_machines(context);
+  if (!machines) return fail(invocation, context.config.cluster, machines.error());
+  live_import::Destination destination{context.config.cluster, context.state_dir};
+  destination.members.push_back(import_member(context, *machines, writer));
+  for (const NodeConfig& node : context.roster) {
+    if (node.role != NodeRole::Arbitrator && node.name != writer)
+      destination.members.push_back(import_member(context, *machines, node.name));
+  }
+  for (const auto& user : context.config.accounts.spec.users)
+    destination.declared_users.insert(user.name);
+  for (const NodeView& node : view.nodes) {
+    if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
+    const protocol::Volume& volume = node.health->volumes.at("mysql");
+    destination.free_space[node.name] = {volume.size.count - volume.used.count};
+  }
+  return live_import::run_live_import(invocation, options, destination);
+}
+
 }  // namespace
 
 int run_command(const Invocation& invocation, const ImportOptions& options) {
+  const bool live = !options.from.empty() || options.status || options.cutover || options.abort;
+  if (!live && options.file.empty()) {
+    return fail(invocation, "", Exit::Usage, "FILE or --from URL is required",
+                {"skep import --help"});
+  }
   auto loaded = load_context(invocation);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
@@ -147,6 +185,7 @@ int run_command(const Invocation& invocation, const ImportOptions& options) {
     return fail(invocation, cluster, Exit::Failed, "no member accepts writes", {"skep status"});
   const auto machine = find_machine(context, view->writer.value);
   if (!machine) return fail(invocation, cluster, machine.error());
+  if (live) return import_server(invocation, options, context, *view, machine->node);
   const auto connect = [&] { return SqlSession::open(context, *machine); };
   return DumpImport{invocation, options, context, *view, connect}.run();
 }

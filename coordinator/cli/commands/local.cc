@@ -142,8 +142,10 @@ int run_command(const Invocation& invocation, const LocalDestroyOptions& /*optio
     }
     // A ledger that remembered the deleted data would refuse to bootstrap a new cluster.
     std::filesystem::remove_all(context.state_dir, ec);
-    return print_local_result(invocation, context, "",
-                              "Destroyed the machines and the state of cluster " + cluster + ".");
+    std::string message = "Destroyed the machines and the state of cluster " + cluster + ".";
+    if (std::filesystem::exists(backup_directory(context.state_dir) + "/config", ec))
+      message += " backups/ remains: run `skep restore` to use it, or delete it to start over.";
+    return print_local_result(invocation, context, "", message);
   });
 }
 

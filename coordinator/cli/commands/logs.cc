@@ -64,8 +64,8 @@ int run_command(const Invocation& invocation, const LogsOptions& options) {
   if (!machine) return fail(invocation, context.config.cluster, machine.error());
   const std::string lines = std::to_string(options.lines);
   std::vector<std::string> argv;
-  if (options.container == "agent") {
-    argv = {"journalctl", "--no-pager", "--unit=skep-agent", "--lines=" + lines};
+  if (options.container == "agent" || options.container == "backup") {
+    argv = {"journalctl", "--no-pager", "--unit=skep-" + options.container, "--lines=" + lines};
     if (options.follow) argv.emplace_back("--follow");
   } else {
     // MariaDB logs to stderr, but a pipe should receive the log.

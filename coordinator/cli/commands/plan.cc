@@ -7,6 +7,7 @@
 
 #include "coordinator/cli/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/backup_setup.h"
 #include "coordinator/cli/certificate_inputs.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
@@ -51,6 +52,8 @@ int run_command(const Invocation& invocation, const PlanOptions& options) {
   if (auto added = add_password_changes(context, priced.plan); !added)
     return fail(invocation, context.config.cluster, added.error());
   if (auto added = add_certificate_change(context, applied.client_tls, priced.plan); !added)
+    return fail(invocation, context.config.cluster, added.error());
+  if (auto added = add_backup_input_changes(context, priced.plan); !added)
     return fail(invocation, context.config.cluster, added.error());
   add_manager_archive_change(context, priced.plan);
   if (auto added = add_registry_changes(context, priced.plan); !added)

@@ -14,6 +14,7 @@ namespace {
 
 std::string describe_origin(const set_aside::Copy& copy) {
   if (copy.name.starts_with(protocol::kResyncedPrefix)) return "skep resync";
+  if (copy.name.starts_with(protocol::kBeforeRestorePrefix)) return "skep restore";
   if (copy.name.starts_with(protocol::kReplacedPrefix)) return "outage recovery";
   return copy.needs_acknowledgement ? "lost vote, not acknowledged" : "lost vote";
 }

@@ -1,6 +1,7 @@
-// skep state export and import: move the ledger, secrets and CA to another machine.
+// skep state export, import and restore: move the ledger, secrets and CA to another machine.
 
 #include <filesystem>
+#include <functional>
 #include <nlohmann/json.hpp>
 
 #include "common/files.h"
@@ -9,6 +10,7 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/passphrase.h"
+#include "coordinator/cli/recovery_key.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
@@ -59,6 +61,41 @@ Result<StateFile> read_state(const StateImportOptions& options) {
   return state;
 }
 
+/// Imports the state that `obtain` returns. `file` is the export or the recovery key.
+int take_over_state(const Invocation& invocation, const std::string& file,
+                    const std::function<Result<StateFile>(const ClusterContext&)>& obtain) {
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const std::string& cluster = context.config.cluster;
+  if (auto allowed = check_state_access(context); !allowed)
+    return fail(invocation, cluster, allowed.error());
+  if (has_ledger(context)) {
+    return refuse(invocation, cluster, Reason::LedgerExists,
+                  "cannot import: " + context.state_dir + " already has a ledger",
+                  {"If it is damaged or outdated, move " + context.state_dir + "/ledger.db* away.",
+                   retry_command(invocation)});
+  }
+  const auto state = obtain(context);
+  if (!state) return fail(invocation, cluster, state.error());
+  if (state->cluster != cluster) {
+    return refuse(invocation, cluster, Reason::ClusterMismatch,
+                  "the state was exported from cluster " + state->cluster + ", but " +
+                      context.file + " describes " + cluster + "; nothing was changed");
+  }
+  auto acquired = acquire_lock_for_change(invocation, context);
+  if (const int* status = std::get_if<int>(&acquired)) return *status;
+  SystemRandom random;
+  const auto term = import_state(context.state_dir, *state, random);
+  if (!term) return fail(invocation, cluster, term.error());
+  return print_state_result(
+      invocation, file, cluster,
+      "Imported the state of " + cluster + " from " + format_rfc3339(state->at) +
+          " (coordinator term " + std::to_string(*term) +
+          "). Once contacted, the nodes stop accepting the previous coordinator.",
+      "skep up");
+}
+
 }  // namespace
 
 int run_command(const Invocation& invocation, const StateExportOptions& options) {
@@ -96,35 +133,14 @@ int run_command(const Invocation& invocation, const StateExportOptions& options)
 }
 
 int run_command(const Invocation& invocation, const StateImportOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  if (auto allowed = check_state_access(context); !allowed)
-    return fail(invocation, cluster, allowed.error());
-  if (has_ledger(context)) {
-    return refuse(invocation, cluster, Reason::LedgerExists,
-                  "cannot import: " + context.state_dir + " already has a ledger",
-                  {"If it is damaged or outdated, move " + context.state_dir + "/ledger.db* away.",
-                   retry_command(invocation)});
-  }
-  const auto state = read_state(options);
-  if (!state) return fail(invocation, cluster, state.error());
-  if (state->cluster != cluster) {
-    return refuse(invocation, cluster, Reason::ClusterMismatch,
-                  options.file + " was exported from cluster " + state->cluster + ", but " +
-                      context.file + " describes " + cluster + "; nothing was changed");
-  }
-  auto acquired = acquire_lock_for_change(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
-  SystemRandom random;
-  const auto term = import_state(context.state_dir, *state, random);
-  if (!term) return fail(invocation, cluster, term.error());
-  return print_state_result(
-      invocation, options.file, cluster,
-      "Imported the state of " + cluster + " (coordinator term " + std::to_string(*term) +
-          "). Once contacted, the nodes stop accepting the previous coordinator.",
-      "skep up");
+  return take_over_state(invocation, options.file,
+                         [&](const ClusterContext&) { return read_state(options); });
+}
+
+int run_command(const Invocation& invocation, const StateRestoreOptions& options) {
+  return take_over_state(invocation, options.recovery_key, [&](const ClusterContext& context) {
+    return fetch_saved_state(context, options.recovery_key);
+  });
 }
 
 }  // namespace skep::coordinator

@@ -1,5 +1,7 @@
 // skep up: creates or updates the cluster to match skep.yaml.
 
+#include "coordinator/cli/commands/up.h"
+
 #include <cerrno>
 #include <cstdlib>
 #include <utility>
@@ -79,6 +81,12 @@ std::optional<Error> find_rejected_engine_settings(const View& view) {
   return std::nullopt;
 }
 
+void print_backup_warnings(const ClusterContext& context, const View& view) {
+  if (context.config.backup.declined) return;
+  for (const ActiveCondition& warning : view.backups.warnings)
+    print_stderr("Warning: " + full_text(warning.message, warning.explanation) + "\n");
+}
+
 /// The password and the CA are in the state directory, which the operator may need sudo to read.
 std::string connect_hint(const Invocation& invocation, const ClusterContext& context,
                          const View& view) {
@@ -103,15 +111,8 @@ std::optional<int> check_in_advance(const Invocation& invocation, const ClusterC
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const UpOptions& options) {
-  auto loaded = load_context(invocation, ConfigWarnings::Show);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  if (!invocation.yes && !stdin_is_terminal()) {
-    return refuse(invocation, context.config.cluster, Reason::ConfirmationRequired,
-                  "`skep up` requires --yes when there is no terminal; nothing was changed",
-                  {"skep plan", retry_command(invocation) + " --yes"});
-  }
+std::variant<Request, int> prepare_up(const Invocation& invocation, const ClusterContext& context,
+                                      const UpOptions& options) {
   if (const auto valid = check_certificate_inputs(context); !valid)
     return fail(invocation, context.config.cluster, valid.error());
   // The coordinator checks the machines that it creates, and hosts whose keys this user cannot
@@ -122,12 +123,26 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
   const bool hosts_checked = checks_here && !context.config.capabilities.manages_machines;
   auto approved = approve_missing_machines(invocation, context, options.order);
   if (const int* status = std::get_if<int>(&approved)) return *status;
-  Request request{.kind = RunKind::Up,
-                  .until = options.until,
-                  .lose_after = options.lose_after,
-                  .approved_orders = std::move(std::get<OrderApproval>(approved)),
-                  .backup_confirmed = options.have_backup,
-                  .skip_checks = options.skip_checks || hosts_checked};
+  return Request{.kind = RunKind::Up,
+                 .until = options.until,
+                 .lose_after = options.lose_after,
+                 .approved_orders = std::move(std::get<OrderApproval>(approved)),
+                 .backup_confirmed = options.have_backup,
+                 .skip_checks = options.skip_checks || hosts_checked};
+}
+
+int run_command(const Invocation& invocation, const UpOptions& options) {
+  auto loaded = load_context(invocation, ConfigWarnings::Show);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  if (!invocation.yes && !stdin_is_terminal()) {
+    return refuse(invocation, context.config.cluster, Reason::ConfirmationRequired,
+                  "`skep up` requires --yes when there is no terminal; nothing was changed",
+                  {"skep plan", retry_command(invocation) + " --yes"});
+  }
+  auto prepared = prepare_up(invocation, context, options);
+  if (const int* status = std::get_if<int>(&prepared)) return *status;
+  Request& request = std::get<Request>(prepared);
 
   // The coordinator knows which confirmations it needs, and asks before it changes anything.
   for (bool removals_confirmed = false;;) {
@@ -147,6 +162,7 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
       return fail(invocation, view.cluster, *rejected);
     } else {
       const int status = print_up_result(invocation, std::get<ChangeResult>(result));
+      if (status == 0 && !invocation.json && view.serving) print_backup_warnings(context, view);
       if (status == 0 && !invocation.json && view.serving && view.changes > 0)
         print(connect_hint(invocation, context, view));
       return status;

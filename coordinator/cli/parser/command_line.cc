@@ -8,6 +8,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/parser/command_table.h"
 #include "coordinator/cli/parser/help.h"
+#include "coordinator/cli/render/credentials.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/spelling.h"
 
@@ -113,6 +114,15 @@ struct RetryArguments {
     add(options.nodes);
     if (options.surplus) add({"--surplus"});
   }
+  void operator()(const RestoreOptions& options) {
+    if (!options.backup.empty()) add({shell_word(options.backup)});
+    if (!options.to_time.empty()) add({"--to-time", shell_word(options.to_time)});
+    if (!options.to_gtid.empty()) add({"--to-gtid", options.to_gtid});
+    if (!options.database.empty())
+      add({"--database", shell_word(options.database), "--as", shell_word(options.as_name)});
+    if (!options.from_cluster.empty()) add({"--from-cluster", options.from_cluster});
+    if (!options.recovery_key.empty()) add({"--recovery-key", shell_word(options.recovery_key)});
+  }
   void operator()(const ResyncOptions& options) {
     add({options.node});
     if (!options.donor.empty()) add({"--from", options.donor});
@@ -121,6 +131,9 @@ struct RetryArguments {
   void operator()(const PauseOptions& options) { add_nodes(options.nodes); }
   void operator()(const ResumeOptions& options) { add_nodes(options.nodes); }
   void operator()(const StateImportOptions& options) { add({options.file}); }
+  void operator()(const StateRestoreOptions& options) {
+    add({"--recovery-key", options.recovery_key});
+  }
   void operator()(const auto& /*other*/) {}
 
   void add(const std::vector<std::string>& more) {

@@ -3,6 +3,42 @@
 #include "coordinator/cli/parser/command_table.h"
 
 namespace skep::coordinator {
+namespace {
+
+void add_import_command(const CommandGroup& group) {
+  auto [app, options] = group.add<ImportOptions>(
+      {.name = "import",
+       .summary = "Load an SQL dump, or move in from a running server",
+       .details = "Checks the dump or the server first, and converts or refuses what Galera would "
+                  "not replicate. A server is copied, and then followed until --cutover.",
+       .examples = {"import all.sql.gz --dry-run", "import shop.sql --database shop",
+                    "import --from mariadb://mover@10.0.0.5", "import --cutover"}});
+  auto* file = app.add_option("FILE", options.file, "The dump, which may be compressed");
+  app.add_option("--database", options.database,
+                 "Create and use this database if the dump selects none")
+      ->option_text("NAME")
+      ->needs(file);
+  auto* dry_run = app.add_flag("--dry-run,--check", options.dry_run, "Check, but change nothing");
+  auto* from = app.add_option("--from", options.from,
+                              "Copy and follow mariadb://USER@HOST[:PORT], or resume")
+                   ->option_text("URL")
+                   ->excludes(file);
+  app.add_option("--password-file", options.password_file, "Read its password instead of asking")
+      ->option_text("FILE")
+      ->excludes(file);
+  app.add_option("--ca-file", options.ca_file, "Require TLS, and verify the server with this CA")
+      ->option_text("FILE")
+      ->needs(from);
+  auto* status = app.add_flag("--status", options.status, "Show the replication lag")
+                     ->excludes(file, from, dry_run);
+  auto* cutover =
+      app.add_flag("--cutover", options.cutover, "Compare checksums, and detach if they are equal")
+          ->excludes(file, from, dry_run, status);
+  app.add_flag("--abort", options.abort, "Detach without comparing. Deletes no data")
+      ->excludes(file, from, dry_run, status, cutover);
+}
+
+}  // namespace
 
 void add_connect_commands(const CommandGroup& group) {
   auto credentials = group.add<CredentialsOptions>(
@@ -26,18 +62,7 @@ void add_connect_commands(const CommandGroup& group) {
   add_optional(sql.app, "-e", sql.options.statement, "Run this statement and exit")
       ->option_text("STATEMENT");
 
-  auto load = group.add<ImportOptions>(
-      {.name = "import",
-       .summary = "Load an SQL dump",
-       .details = "Scans the dump first, and converts or refuses what Galera would not replicate. "
-                  "Asks before it changes existing tables.",
-       .examples = {"import all.sql.gz --dry-run", "import shop.sql --database shop"}});
-  load.app.add_option("FILE", load.options.file, "The dump, which may be compressed")->required();
-  load.app
-      .add_option("--database", load.options.database,
-                  "Create and use this database if the dump selects none")
-      ->option_text("NAME");
-  load.app.add_flag("--dry-run", load.options.dry_run, "Scan the dump, but change nothing");
+  add_import_command(group);
 
   auto ssh = group.add<SshOptions>(
       {.name = "ssh",

@@ -67,7 +67,7 @@ void add_lifecycle_commands(const CommandGroup& group) {
   add_lose_after(up.app, up.options.lose_after);
   add_confirm(up.app, up.options.confirm);
   up.app.add_flag("--have-backup", up.options.have_backup,
-                  "State that you have a backup, as a major upgrade of MariaDB requires");
+                  "Rely on your own backup for a major upgrade of MariaDB");
 
   auto down = group.add<DownOptions>(
       {.name = "down",

@@ -62,7 +62,7 @@ void add_log_commands(const CommandGroup& group) {
       .add_option("--container", logs.options.container,
                   "Which log: db (the default), consul, proxy, keepalived or agent")
       ->option_text("NAME")
-      ->check(CLI::IsMember({"db", "consul", "proxy", "keepalived", "agent"}));
+      ->check(CLI::IsMember({"db", "consul", "proxy", "keepalived", "agent", "backup"}));
   add_lines(logs.app, logs.options.lines);
   logs.app.add_flag("-f,--follow", logs.options.follow, "Keep printing new lines until Ctrl-C");
 

@@ -61,6 +61,45 @@ void add_set_aside_commands(const CommandGroup& group) {
   add_confirm(erase.app, erase.options.confirm);
 }
 
+/// An unset shell variable must not turn a restore into another one.
+std::string reject_empty_value(const std::string& value) {
+  return value.empty() ? "the value is empty" : "";
+}
+
+void add_restore_command(const CommandGroup& group) {
+  auto restore = group.add<RestoreOptions>(
+      {.name = "restore",
+       .summary = "Restore the data from a backup, up to any archived point",
+       .details = "Prepares the restored copy while the cluster keeps serving. Then restarts all "
+                  "members on it, and sets their present data aside. Creates the cluster if it "
+                  "does not exist. Without arguments, restores the latest archived point.",
+       .examples = {"restore", "restore 4f9c21ab --confirm vega",
+                    "restore --to-time 2026-11-23T14:05:00Z",
+                    "restore --to-gtid 700-7000-5120 --database shop --as shop_old"}});
+  RestoreOptions& options = restore.options;
+  const auto add = [&](const char* name, const char* value, std::string& field, const char* help) {
+    return restore.app.add_option(name, field, help)->option_text(value)->check(reject_empty_value);
+  };
+  restore.app.add_option("BACKUP", options.backup, "ID from `skep backup list`")
+      ->check(reject_empty_value);
+  CLI::Option* to_time = add("--to-time", "TIME", options.to_time,
+                             "Stop before the first transaction at or after this time");
+  add("--to-gtid", "GTID", options.to_gtid, "Stop after this transaction")->excludes(to_time);
+  CLI::Option* database = add("--database", "NAME", options.database,
+                              "Recover only this database, next to the live one");
+  database->needs(add("--as", "NEW", options.as_name, "Its new name")->needs(database));
+  add("--from-cluster", "NAME", options.from_cluster, "Read the repository of this other cluster");
+  add("--recovery-key", "FILE", options.recovery_key,
+      "Also recover the users' passwords and the client CA")
+      ->excludes(database);
+  add_optional(restore.app, "--confirm", options.confirm,
+               "Confirm with the cluster name instead of at the prompt")
+      ->option_text("CLUSTER");
+  restore.app.add_flag("--dry-run", options.dry_run, "Show the restore point, but change nothing");
+  add_order(restore.app, options.order);
+  restore.app.add_flag("--skip-checks", options.skip_checks, "Do not check new hosts first");
+}
+
 void add_outage_commands(const CommandGroup& group) {
   auto recover = group.add<RecoverOptions>(
       {.name = "recover",
@@ -130,6 +169,17 @@ void add_lost_state_commands(const CommandGroup& group) {
                   "Read the passphrase of an encrypted export from this file, not the prompt")
       ->option_text("FILE")
       ->check(CLI::ExistingPath);
+
+  auto restore = state.add<StateRestoreOptions>(
+      {.name = "restore",
+       .summary = "Restore Skep's state from the backup repository",
+       .details = "Like `skep state import`, but with the state that Skep saves after each change. "
+                  "If the nodes are lost too, use `skep restore --recovery-key` instead.",
+       .examples = {"state restore --recovery-key recovery.key"}});
+  restore.app
+      .add_option("--recovery-key", restore.options.recovery_key, "Key that `skep up` created")
+      ->option_text("FILE")
+      ->required();
 }
 
 }  // namespace
@@ -137,6 +187,7 @@ void add_lost_state_commands(const CommandGroup& group) {
 void add_recover_commands(const CommandGroup& group) {
   add_consistency_commands(group);
   add_set_aside_commands(group);
+  add_restore_command(group);
   add_outage_commands(group);
   add_lost_state_commands(group);
 }

@@ -107,6 +107,10 @@ std::string conditions_text(const View& view, const Style& style) {
   for (const ActiveCondition& condition : view.verdict.conditions) {
     if (condition.node.empty()) add(view.cluster, condition);
   }
+  for (const ActiveCondition& warning : view.backups.warnings) {
+    add(view.cluster, warning);
+    for (const std::string& fix : warning.explanation.fix) rows.push_back({"", "", "Fix: " + fix});
+  }
   std::string text = rows.empty() ? "" : "\n" + table_text(rows, style);
   if (!commands.empty())
     text += "\n" + hanging_text("", "For details, run " + join(commands, ", ") + ".", style);

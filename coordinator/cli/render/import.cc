@@ -28,6 +28,8 @@ constexpr auto kImportLists = std::to_array<ImportList>({
     {"overwritten", "Existing tables changed", &dump::Findings::overwritten},
 });
 
+}  // namespace
+
 std::string shortened_names(const dump::Findings::Names& names) {
   constexpr std::size_t kMaxShown = 20;
   std::vector<std::string> shown(names.begin(), names.end());
@@ -38,17 +40,19 @@ std::string shortened_names(const dump::Findings::Names& names) {
   return sanitize(join(shown, ", "));
 }
 
-}  // namespace
-
-std::string import_findings_text(const std::string& file, const dump::Findings& findings,
-                                 const Style& style) {
+std::string import_lists_text(const dump::Findings& findings, const Style& style) {
   std::vector<TableRow> rows;
   for (const ImportList& list : kImportLists) {
     const auto& names = findings.*list.names;
     if (!names.empty()) rows.push_back({std::string("  ") + list.label, shortened_names(names)});
   }
+  return rows.empty() ? "" : table_text(rows, style);
+}
+
+std::string import_findings_text(const std::string& file, const dump::Findings& findings,
+                                 const Style& style) {
   return sanitize(file) + ": " + plural(findings.tables.size(), "table") + ", " +
-         format_bytes(findings.size) + " of SQL\n" + (rows.empty() ? "" : table_text(rows, style));
+         format_bytes(findings.size) + " of SQL\n" + import_lists_text(findings, style);
 }
 
 Json import_findings_json(const dump::Findings& findings) {

@@ -12,7 +12,13 @@
 
 namespace skep::coordinator {
 
-/// Returns a summary of the dump, and one row for each kind of finding. Shortens long lists.
+/// Returns "a, b, and 7 more", sanitized.
+std::string shortened_names(const dump::Findings::Names& names);
+
+/// Returns one row for each kind of finding. Shortens long lists.
+std::string import_lists_text(const dump::Findings& findings, const Style& style);
+
+/// Returns a summary of the dump, followed by those rows.
 std::string import_findings_text(const std::string& file, const dump::Findings& findings,
                                  const Style& style);
 

@@ -54,10 +54,23 @@ std::vector<std::string> steps_after_rotation(const RotateParams& params) {
           "skep rotate client-ca --finish  # once all of them have it", renew_export};
 }
 
+std::vector<std::string> steps_after_restore(const View& view) {
+  std::vector<std::string> steps;
+  for (const NodeView& node : view.nodes) {
+    if (node.condition != NodeCondition::Lost && node.condition != NodeCondition::Stopped) continue;
+    steps.push_back("skep up  # once " + configured_name(node.name).value +
+                    " is back: it was absent, and still has the old data");
+  }
+  steps.emplace_back("skep sql  # any scheduled events are disabled: see restoring.md");
+  steps.emplace_back("skep set-aside list  # any old data is kept until you delete it");
+  return steps;
+}
+
 /// Returns what a successful operation leaves for the operator to do.
 std::vector<std::string> remaining_steps(const View& view, const OperationView& operation) {
   if (const auto* rotate = std::get_if<RotateParams>(&operation.params))
     return steps_after_rotation(*rotate);
+  if (std::holds_alternative<RestoreParams>(operation.params)) return steps_after_restore(view);
   if (std::holds_alternative<GiveDiskParams>(operation.params))
     return {"skep up  # waits until the node is serving"};
   if (std::holds_alternative<ResyncParams>(operation.params))

@@ -5,6 +5,8 @@
 
 #include "common/json.h"
 #include "common/machine_name.h"
+#include "common/strings.h"
+#include "coordinator/cli/render/backup_status.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_json.h"
 #include "coordinator/cli/render/operation.h"
@@ -75,6 +77,12 @@ std::string transfers_text(const View& view) {
   return rows.empty() ? "" : "\n" + table_text(rows);
 }
 
+std::string writer_and_backups_text(const View& view, const Style& style) {
+  std::vector<std::string> phrases = backup_headline(view.backups, view.at);
+  if (!view.writer.empty()) phrases.insert(phrases.begin(), "Writer " + view.writer.value);
+  return phrases.empty() ? "" : hanging_text("", join(phrases, " · "), style);
+}
+
 }  // namespace
 
 std::string status_text(const View& view, const Style& style) {
@@ -86,7 +94,7 @@ std::string status_text(const View& view, const Style& style) {
              "Cluster " + view.cluster + ": " + cluster_status_text(view, style),
              "updated " + short_age(data_age(view)) + " ago (" + clock_time(view.at) + " UTC)",
              right_edge(style)) +
-         "\n" + (view.writer.empty() ? "" : "Writer " + view.writer.value + "\n") +
+         "\n" + writer_and_backups_text(view, style) +
          (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
          swarm_headline(view) + security_text(view.security, view.at) +
          (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
@@ -105,6 +113,7 @@ Json status_json(const View& view) {
   document["provider"] = view.provider;
   document["nodes"] = nodes_json(view);
   document["security"] = security_json(view.security);
+  document["backup"] = backup_status_json(view.backups);
   add_swarm_json(view, document);
   const OperationView* operation = current_operation(view);
   document["operation"] = operation == nullptr ? Json() : operation_json(*operation);

@@ -154,6 +154,10 @@ std::string short_age(Duration age) {
   return std::to_string(s / 86'400) + " d";
 }
 
+std::string time_ago(Utc time, Utc now) {
+  return short_age(std::max(now - time, Duration{0})) + " ago";
+}
+
 std::string long_age(Duration age) {
   const auto s = age.count() / 1000;
   if (s < 60) return std::to_string(s) + "s";
@@ -189,26 +193,38 @@ std::string sanitize(std::string_view text) {
   return out;
 }
 
+namespace {
+
+void scrub(std::string& text) {
+  text = sanitize(text);
+}
+
+void scrub_explanation(Explanation& explanation) {
+  scrub(explanation.cause);
+  std::ranges::for_each(explanation.evidence, scrub);
+  std::ranges::for_each(explanation.fix, scrub);
+}
+
+void scrub_condition(ActiveCondition& condition) {
+  scrub(condition.subject);
+  scrub(condition.message);
+  scrub_explanation(condition.explanation);
+}
+
+void scrub_verdict(Verdict& verdict) {
+  scrub(verdict.message);
+  std::ranges::for_each(verdict.conditions, scrub_condition);
+}
+
+}  // namespace
+
 View sanitize_view(View view) {
-  const auto scrub = [](std::string& text) { text = sanitize(text); };
   scrub(view.state_uuid);
   scrub(view.failed_node);
   std::ranges::for_each(view.accounts.changes, scrub);
   std::ranges::for_each(view.accounts.notes, scrub);
-  const auto scrub_explanation = [&scrub](Explanation& explanation) {
-    scrub(explanation.cause);
-    std::ranges::for_each(explanation.evidence, scrub);
-    std::ranges::for_each(explanation.fix, scrub);
-  };
-  const auto scrub_verdict = [&](Verdict& verdict) {
-    scrub(verdict.message);
-    for (ActiveCondition& condition : verdict.conditions) {
-      scrub(condition.subject);
-      scrub(condition.message);
-      scrub_explanation(condition.explanation);
-    }
-  };
   scrub_verdict(view.verdict);
+  std::ranges::for_each(view.backups.warnings, scrub_condition);
   const auto scrub_error = [&](std::optional<Error>& error) {
     if (!error) return;
     scrub(error->message);

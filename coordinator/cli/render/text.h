@@ -55,6 +55,8 @@ std::string table_text(const std::vector<TableRow>& rows, const std::optional<St
 
 /// Returns the largest unit only: "1 s", "3 min", "2 h".
 std::string short_age(Duration age);
+/// Returns "3 min ago". A time from a clock that is ahead counts as now.
+std::string time_ago(Utc time, Utc now);
 /// Returns up to two units: "9s", "3m20s", "2h5m".
 std::string long_age(Duration age);
 /// Returns seconds with one decimal: "1.2 s".

@@ -1,6 +1,7 @@
 // The steps that move one member to a later release series of MariaDB.
 
 #include "coordinator/operations/steps/support.h"
+#include "coordinator/operations/targets.h"
 #include "coordinator/policy/server_settings.h"
 
 namespace skep::coordinator::operations {
@@ -9,6 +10,7 @@ namespace {
 constexpr Duration kPreflightStepTimeout{120'000};
 /// The agent allows six hours for mariadb-upgrade, which may have to rebuild tables.
 constexpr Duration kUpgradeTablesStepTimeout = std::chrono::hours(7);
+constexpr Duration kUpgradeBackupTimeout = std::chrono::hours(48);
 
 const protocol::ServerSettings& upgrade_target(const StepInput& input) {
   return std::get<UpgradeParams>(input.operation.params).to;
@@ -23,6 +25,15 @@ bool is_any_node_upgraded(const StepInput& input) {
 Outcome check_upgrade(const StepInput& input) {
   if (auto waiting = await_serving(input)) return *std::move(waiting);
   return run_task(input, {.kind = protocol::TaskKind::CheckUpgrade}, kPreflightStepTimeout);
+}
+
+/// Restoring this backup is the only way back to the old series.
+Outcome back_up(const StepInput& input) {
+  if (input.node == nullptr) return Failed{unknown_node_error(input.name)};
+  if (auto waiting = await_serving(input)) return *std::move(waiting);
+  const protocol::BackupJobRequest job{.kind = protocol::BackupJobKind::Create};
+  return run_task(input, {.kind = protocol::TaskKind::BackupJob, .job = job},
+                  kUpgradeBackupTimeout);
 }
 
 /// Only a member that is up to date when it stops can be expected to rejoin by IST.

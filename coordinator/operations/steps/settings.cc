@@ -24,6 +24,8 @@ struct Direction {
 Direction direction_of(const Operation& operation) {
   if (const auto* upgrade = std::get_if<UpgradeParams>(&operation.params))
     return {upgrade->from, upgrade->to};
+  if (const auto* restore = std::get_if<RestoreParams>(&operation.params))
+    return {restore->server, restore->server};
   const auto& params = std::get<ReconfigureParams>(operation.params);
   return operation.failure ? Direction{params.to, params.from} : Direction{params.from, params.to};
 }

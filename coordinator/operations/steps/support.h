@@ -20,6 +20,10 @@ std::optional<Error> find_stall(const StepInput& input, const NodeState& node);
 /// Otherwise returns Wait, or Failed once the node has stalled.
 std::optional<Outcome> await_serving(const StepInput& input);
 
+/// Returns nullopt unless `skep down` has stopped the cluster. Otherwise returns Wait if this
+/// command starts its nodes again, and Blocked if it does not. Only for the steps of a restore.
+std::optional<Outcome> await_restart_after_down(const StepInput& input);
+
 /// Describes the nodes, other than the step's own, that are not serving.
 struct OtherNodes {
   const NodeState* coming_up = nullptr;  // One that is making progress.

@@ -13,6 +13,7 @@
 #include "common/machine_name.h"
 #include "common/reason.h"
 #include "coordinator/config/installed_files.h"
+#include "coordinator/providers/local/backup_server.h"
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/disk.h"
 #include "coordinator/providers/local/kvm.h"
@@ -146,7 +147,10 @@ Result<void> LocalProvider::set_up_network(EnvironmentRecord& environment) const
     const std::string address = local::services_listen_address(environment);
     auto packages = local::find_free_port(address, names.first_port, {});
     if (!packages) return std::move(packages).error();
+    auto backups = local::find_free_port(address, names.first_port, {*packages});
+    if (!backups) return std::move(backups).error();
     environment.package_server_port = *packages;
+    environment.backup_server_port = *backups;
     environment.multicast_port = static_cast<std::uint16_t>(names.first_port + 1);
   }
   environment.state_directory = paths_.state;
@@ -183,7 +187,8 @@ Result<ProviderEnvironment> LocalProvider::prepare() {
   return ProviderEnvironment{.private_subnet = environment->subnet,
                              .listen = vm ? "127.0.0.1" : host_address,
                              .dial = host_address,
-                             .el_repository = local::mirror_url(*environment) + "/docker"};
+                             .el_repository = local::mirror_url(*environment) + "/docker",
+                             .backup_repository = local::backup_server_url(*environment)};
 }
 
 Result<Machine> LocalProvider::order(const NodeConfig& wanted, const std::string& /*approval*/) {
@@ -278,7 +283,12 @@ ProviderEnvironment LocalProvider::saved_environment() const {
   const auto environment = existing_environment();
   if (!environment) return {};
   return {.private_subnet = environment->subnet,
-          .el_repository = local::mirror_url(*environment) + "/docker"};
+          .el_repository = local::mirror_url(*environment) + "/docker",
+          .backup_repository = local::backup_server_url(*environment)};
+}
+
+Result<BackupServer> LocalProvider::backup_server() {
+  return local::ensure_backup_login(paths_);
 }
 
 Result<void> LocalProvider::power_off(const NodeId& node) {

@@ -39,6 +39,7 @@ class LocalProvider : public Provider, public MachineControl {
 
   Result<std::vector<Machine>> list() override;
   ProviderEnvironment saved_environment() const override;
+  Result<BackupServer> backup_server() override;
   Result<void> power_off(const NodeId& node) override;
   Result<void> console(const NodeId& node) override;
   Result<void> destroy_all() override;

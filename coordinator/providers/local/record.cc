@@ -17,6 +17,7 @@ void fields(M& m, F&& f) {
   f("machine_kind", m.machine_kind);
   f("subnet", m.subnet);
   f("package_server_port", m.package_server_port);
+  f("backup_server_port", m.backup_server_port);
   f("multicast_port", m.multicast_port);
   f("host_numbers", m.host_numbers);
 }

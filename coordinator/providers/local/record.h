@@ -20,6 +20,7 @@ struct EnvironmentRecord {
   std::string machine_kind;     // "container" or "vm".
   std::string subnet;           // Such as "10.77.3.0/24".
   std::uint16_t package_server_port = 0;
+  std::uint16_t backup_server_port = 0;
   std::uint16_t multicast_port = 0;  // VMs only.
   /// The last byte of each node's address. A number is never given to another node.
   std::map<NodeId, std::uint32_t> host_numbers;

@@ -4,6 +4,7 @@
 
 #include "common/processes.h"
 #include "coordinator/providers/local/argv.h"
+#include "coordinator/providers/local/backup_server.h"
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/network.h"
 #include "coordinator/providers/local/process.h"
@@ -13,9 +14,43 @@
 namespace skep::coordinator::local {
 namespace {
 
-ArgvMatcher package_server_of(const EnvironmentRecord& environment) {
-  return [address = services_listen_address(environment), port = environment.package_server_port](
-             const auto& argv) { return is_package_server(argv, address, port); };
+struct HostService {
+  std::string name;
+  std::string address;
+  std::uint16_t port = 0;
+  ArgvMatcher process;
+};
+
+HostService package_service(const EnvironmentRecord& environment) {
+  const std::string address = services_listen_address(environment);
+  const std::uint16_t port = environment.package_server_port;
+  return {"package server", address, port,
+          [=](const auto& argv) { return is_package_server(argv, address, port); }};
+}
+
+HostService backup_service(const EnvironmentRecord& environment) {
+  const std::string address = services_listen_address(environment);
+  const std::uint16_t port = environment.backup_server_port;
+  return {"backup server", address, port,
+          [=](const auto& argv) { return is_backup_server(argv, address, port); }};
+}
+
+Result<void> start_service(const HostService& service, const std::vector<std::string>& argv,
+                           const std::string& log) {
+  if (!find_process(service.process)) {
+    auto started = start_detached(argv, log);
+    if (!started) return std::move(started).error().within(service.name);
+  }
+  bool listening = false;
+  poll_until(kStartTimeout, [&] {
+    listening = is_port_listening(service.address, service.port);
+    return listening || !find_process(service.process);
+  });
+  // If our process has exited, another program is listening on the port.
+  if (listening && find_process(service.process)) return {};
+  return Error{Code::Unavailable, service.name + " at " + service.address + ":" +
+                                      std::to_string(service.port) +
+                                      " is not accepting connections: " + log_tail(log)};
 }
 
 }  // namespace
@@ -38,29 +73,23 @@ std::string services_listen_address(const EnvironmentRecord& environment) {
 }
 
 Result<void> start_services(const DriverContext& context) {
-  const std::string address = services_listen_address(context.environment);
-  const std::uint16_t port = context.environment.package_server_port;
-  const std::string log = context.paths.local() + "/package-server.log";
-  const ArgvMatcher server = package_server_of(context.environment);
-  if (!find_process(server)) {
-    auto started = start_detached(
-        package_server_argv(context.program, context.cache + "/mirror", address, port), log);
-    if (!started) return std::move(started).error().within("package server");
-  }
-  bool listening = false;
-  poll_until(kStartTimeout, [&] {
-    listening = is_port_listening(address, port);
-    return listening || !find_process(server);
-  });
-  // If our process has exited, another program is listening on the port.
-  if (listening && find_process(server)) return {};
-  return Error{Code::Unavailable, "package server at " + address + ":" + std::to_string(port) +
-                                      " is not accepting connections: " + log_tail(log)};
+  const HostService packages = package_service(context.environment);
+  auto started = start_service(packages,
+                               package_server_argv(context.program, context.cache + "/mirror",
+                                                   packages.address, packages.port),
+                               context.paths.local() + "/package-server.log");
+  if (!started) return started;
+  if (auto login = ensure_backup_login(context.paths); !login) return std::move(login).error();
+  const HostService backups = backup_service(context.environment);
+  return start_service(backups, backup_server_argv(context, backups.address),
+                       context.paths.local() + "/backup-server.log");
 }
 
 Result<void> stop_services(const EnvironmentRecord& environment) {
-  auto stopped = kill_all(package_server_of(environment));
-  if (!stopped) return std::move(stopped).error().within("package server");
+  for (const HostService& service : {package_service(environment), backup_service(environment)}) {
+    auto stopped = kill_all(service.process);
+    if (!stopped) return std::move(stopped).error().within(service.name);
+  }
   return {};
 }
 

@@ -1,4 +1,4 @@
-// Starts and stops the package server that local machines use.
+// Starts and stops the package server and the backup server that local machines use.
 
 #pragma once
 
@@ -15,10 +15,10 @@ Result<void> check_system(const std::string& cache, const std::string& system);
 /// Returns the host's address in the containers' network, or 127.0.0.1 for VMs.
 std::string services_listen_address(const EnvironmentRecord& environment);
 
-/// Starts the server unless it is running, and waits until it accepts connections.
+/// Starts the servers unless they are running, and waits until they accept connections.
 Result<void> start_services(const DriverContext& context);
 
-/// Kills the server. Idempotent.
+/// Kills the servers. Idempotent.
 Result<void> stop_services(const EnvironmentRecord& environment);
 
 }  // namespace skep::coordinator::local

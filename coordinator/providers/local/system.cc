@@ -16,7 +16,8 @@ std::string mirror_key_path(const std::string& cache, const std::string& system)
 
 std::vector<std::string> required_paths(const std::string& cache, const std::string& system) {
   if (is_custom_system(system)) return {system + "/usr/lib/systemd", system + "/usr/sbin/sshd"};
-  std::vector paths{root_file_system(cache, system), mirror_key_path(cache, system)};
+  std::vector paths{root_file_system(cache, system), mirror_key_path(cache, system),
+                    cache + "/restic"};
   if (system == kDefaultSystem) paths.push_back(cache + "/node/vm");
   return paths;
 }

@@ -115,7 +115,8 @@ class VmDriver : public MachineDriver {
 
   /// Returns the ports of the cluster's services and machines, including machines that are off.
   std::vector<std::uint16_t> reserved_ports() const {
-    std::vector<std::uint16_t> ports{context_.environment.package_server_port};
+    std::vector<std::uint16_t> ports{context_.environment.package_server_port,
+                                     context_.environment.backup_server_port};
     for (const auto& [node, host] : context_.environment.host_numbers) {
       const auto other = load_machine(context_.paths, node);
       if (other && *other) ports.push_back((*other)->ssh_port);

@@ -47,6 +47,15 @@ void add_health_problems(const View& view, std::vector<Problem>& problems) {
   }
 }
 
+void add_backup_problems(const View& view, std::vector<Problem>& problems) {
+  for (const ActiveCondition& warning : view.backups.warnings) {
+    problems.push_back({.reason = warning.reason,
+                        .message = warning.message,
+                        .suppressed = !view.serving,
+                        .explanation = warning.explanation});
+  }
+}
+
 }  // namespace
 
 bool is_health_condition(const Problem& problem) {
@@ -104,6 +113,8 @@ std::vector<Problem> find_problems(const View& view) {
                         .impact = node.why.impact});
   }
   add_health_problems(view, problems);
+  // Running without backups is the operator's choice, not an incident.
+  if (view.backups.configured) add_backup_problems(view, problems);
   return problems;
 }
 

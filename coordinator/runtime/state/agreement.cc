@@ -75,9 +75,11 @@ Result<void> check_can_override(const NodeSnapshot& reference, const NodeSnapsho
   std::string objection;
   if (other.state.term > reference.state.term || other.state.epoch > reference.state.epoch ||
       other.state.seqno_reset_epoch > reference.state.seqno_reset_epoch ||
+      other.state.restore_epoch > reference.state.restore_epoch ||
       (reference.state.state_uuid.empty() && !other.state.state_uuid.empty())) {
     objection = " reports a later bootstrap or takeover than ";
   } else if (describes_cluster(other) &&
+             other.state.restore_epoch == reference.state.restore_epoch &&
              protocol::is_older_series(other.spec->galera.series, reference.spec->galera.series)) {
     objection = " has an older release series of MariaDB than ";
   } else {

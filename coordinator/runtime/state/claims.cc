@@ -70,6 +70,7 @@ Claims list_claims(const NodeSnapshot& snapshot) {
       {"coordinator term", std::to_string(state.term)},
       {"Galera history", fmt::format("UUID {}, epoch {}, seqno reset in epoch {}", state.state_uuid,
                                      state.epoch, state.seqno_reset_epoch)},
+      {"epoch of the last restore", std::to_string(state.restore_epoch)},
       {"Galera cluster name", spec.galera.cluster_name},
       {"MariaDB image", spec.galera.image},
       {"MariaDB settings", claim_digest(protocol::encode(settings))},

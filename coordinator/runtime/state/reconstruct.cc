@@ -60,7 +60,11 @@ Result<void> check_same_cluster(const Config& config, const std::vector<NodeSnap
   std::vector<std::string> uuids;
   for (const NodeSnapshot& snapshot : snapshots) {
     ids.push_back(snapshot.state.cluster.value);
-    uuids.push_back(snapshot.state.state_uuid);
+    // agreed_snapshot() reports a node that has missed a restore.
+    const bool missed_restore = std::ranges::any_of(snapshots, [&](const NodeSnapshot& other) {
+      return other.state.restore_epoch > snapshot.state.restore_epoch;
+    });
+    uuids.push_back(missed_restore ? "" : snapshot.state.state_uuid);
     const std::string& name = snapshot.spec ? snapshot.spec->cluster_name : std::string{};
     if (!name.empty() && name != config.cluster) {
       return Error{Code::Refused,
@@ -166,6 +170,7 @@ class StateBuilder {
     set(fact::kTerm, history_.term);
     set(fact::kGeneration, history_.generation);
     set(fact::kEpoch, history_.epoch);
+    if (history_.restore_epoch > 0) set(fact::kRestoreEpoch, history_.restore_epoch);
     set(fact::kAdoptedRevision, history_.credential_revision);
     set(fact::kIncarnation, kAdoptedIncarnation);
     if (!history_.state_uuid.empty()) set(fact::kStateUuid, history_.state_uuid);
@@ -206,8 +211,11 @@ class StateBuilder {
         set(fact::kNotAdopted.of(peer.node), true);
     }
     for (const NodeSnapshot& snapshot : snapshots_) {
-      if (snapshot.spec && !snapshot.state.state_uuid.empty())
+      if (snapshot.state.restore_epoch < history_.restore_epoch) {
+        set(fact::kPredatesRestore.of(snapshot.node), true);
+      } else if (snapshot.spec && !snapshot.state.state_uuid.empty()) {
         add_member(snapshot.node, *snapshot.spec);
+      }
     }
   }
 
@@ -245,6 +253,7 @@ class StateBuilder {
   void add_server_settings() {
     set(fact::kServerSettings, protocol::server_settings(agreed_.galera));
     for (const NodeSnapshot& snapshot : snapshots_) {
+      if (state_.facts.has(fact::kPredatesRestore.of(snapshot.node))) continue;
       if (snapshot.spec && protocol::server_settings(snapshot.spec->galera) !=
                                protocol::server_settings(agreed_.galera))
         set(fact::kNodeSettings.of(snapshot.node),

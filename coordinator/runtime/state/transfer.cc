@@ -52,12 +52,12 @@ Result<void> write_ledger(Ledger& ledger, const StateFile& state) {
 }  // namespace
 
 Result<StateFile> export_state(const std::string& directory, const std::string& cluster,
-                               const Ledger& ledger, Utc now) {
+                               const Ledger& ledger, Utc now, std::size_t max_events) {
   StateFile state{.cluster = cluster,
                   .at = now,
                   .facts = ledger.facts(),
                   .intents = ledger.intents(),
-                  .events = ledger.events({}, kMaxEventsPerResponse)};
+                  .events = ledger.events({}, max_events)};
   if (auto collected = collect_files(directory, "", state); !collected) {
     return std::move(collected).error();
   }

@@ -13,7 +13,8 @@ namespace skep::coordinator {
 
 /// Returns the content of `ledger` and of the exportable files in `directory`.
 Result<StateFile> export_state(const std::string& directory, const std::string& cluster,
-                               const Ledger& ledger, Utc now);
+                               const Ledger& ledger, Utc now,
+                               std::size_t max_events = kMaxEventsPerResponse);
 
 /// Writes `state` into `directory`. The ledger (the coordinator's database) is written last, so an
 /// interrupted import can be repeated. The copy gets a new instance ID and a higher term, which is

@@ -27,6 +27,7 @@ constexpr std::array kBringUpScript{
     Script{"packages", Stage::Prepared,  5000ms },
     Script{"certificates", Stage::Prepared, 0ms },
     Script{"engine",   Stage::Prepared,  2000ms },
+    Script{"restore",  Stage::Prepared,  0ms    },
     Script{"position",   Stage::Prepared,  300ms  },
     Script{"consul",   Stage::Quorate,   1000ms },
     Script{"swarm",    Stage::Swarmed,   500ms  },
@@ -124,8 +125,21 @@ void FakeAgent::run_task() {
   if (!task || (task_ && task_->id == task->id)) return;
   tasks_run.push_back(task->kind);
   task_ = {task->id, protocol::TaskState::Succeeded};
+  if (task->job && task->job->kind == protocol::BackupJobKind::Stage) {
+    const std::string digits = std::to_string(100'000'000'000 + task->id);
+    staged = Database{protocol::DataState::HasState, "7e57da7a-0000-4000-8000-" + digits, 0};
+    task_->job.emplace().position = protocol::Position{staged->uuid, staged->seqno};
+  }
   if (failing_tasks.contains(task->kind))
     task_ = {task->id, protocol::TaskState::Failed, "the task fails", Reason::ChangeFailed};
+}
+
+void FakeAgent::follow_restore() {
+  if (std::exchange(state_.restore_epoch, spec_->restore.epoch) < spec_->restore.epoch) {
+    const bool has_copy = staged && staged->uuid == spec_->galera.state_uuid;
+    set_aside.push_back(std::exchange(database, has_copy ? *staged : Database{}));
+  }
+  if (!spec_->restore.staging) staged.reset();
 }
 
 void FakeAgent::load_script(Tick /*now*/) {
@@ -218,6 +232,10 @@ std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now,
       requests.push_back({identity.domain, identity.key_version,
                           signing_request ? signing_request() : fake_request(key)});
     }
+  }
+  if (reconciler.name == "restore") {
+    follow_restore();
+    reconciler.findings.restore = {staged ? staged->uuid : ""};
   }
   if (reconciler.name == "position") {
     reconciler.findings.position = {.data = database.data,
@@ -328,7 +346,8 @@ std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now,
     const bool same_cluster = entry->database.cluster_name == requested.cluster_name;
     if (entry->is_on() && entry->database.running && entry->database.primary && same_cluster)
       primary = entry;
-    const bool member = entry->database.data == protocol::DataState::HasState;
+    const bool member = entry->database.data == protocol::DataState::HasState &&
+                        entry->state_.restore_epoch == state_.restore_epoch;
     if (member && !(entry->is_on() && (entry->database.running || entry == this))) all_back = false;
     if (member) best = std::max(best, entry->database.seqno);
     members += member ? 1 : 0;

@@ -104,6 +104,8 @@ class FakeAgent {
   const protocol::PersistentState& persistent_state() const { return state_; }
   const std::optional<protocol::NodeSpec>& spec() const { return spec_; }
   Database database;
+  std::optional<Database> staged;   // The copy that a stage job has left.
+  std::vector<Database> set_aside;  // The data from before each restore.
   /// Makes the agent reject specs because it cannot store them.
   bool disk_is_full = false;
   /// Makes every SST to this node fail.
@@ -139,6 +141,7 @@ class FakeAgent {
 
   bool is_behind_gate(const ScriptedReconciler& reconciler) const;
   void run_task();
+  void follow_restore();
   void load_script(Tick now);
   void work(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
   std::string outcome(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);

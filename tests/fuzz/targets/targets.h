@@ -17,6 +17,7 @@ struct Target {
   std::function<bool(std::string_view input)> run;
 };
 
+Target binlog();
 Target certificate_request();
 Target consul_response();
 Target control_request();
@@ -29,6 +30,7 @@ Target sql_packet();
 Target state_export();
 
 inline const std::map<std::string, Target (*)()> kTargets{
+    {"binlog", binlog},
     {"certificate-request", certificate_request},
     {"consul-response", consul_response},
     {"control-request", control_request},

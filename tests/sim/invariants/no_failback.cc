@@ -34,6 +34,8 @@ class NoFailback : public Checker {
     if (tables == nullptr || tables->routing.record == record_) return "";
     const auto before = std::exchange(record_, tables->routing.record);
     ++check_count_;
+    // The first record of restored data is not a move.
+    if (record_.version <= 1) return "";
     if (record_.switchover > before.switchover || world.now - unfit_at_ <= kMaxVerdictAge)
       return "";
     return "the writer moved from " + before.writer.value + " to " + record_.writer.value +

@@ -77,6 +77,7 @@ constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::AdminCommand,         "admin-command",                1,       4},
     {Fault::OperationAborted,     "operation-aborted",            8,      30},
     {Fault::RotationAsked,        "rotation-asked",               1,       4},
+    {Fault::RestoreAsked,         "restore-asked",                1,       4},
 }};
 // clang-format on
 
@@ -96,7 +97,7 @@ bool is_listed(const std::vector<std::string>& kinds, Fault fault) {
 void adjust_for_operations(FaultProfile& profile, Rng& rng, const FaultOptions& options) {
   for (const Fault fault : {Fault::MachineReplaced, Fault::RestartAsked, Fault::ClusterScaled,
                             Fault::ServerReconfigured, Fault::ServerUpgraded, Fault::AdminCommand,
-                            Fault::RotationAsked}) {
+                            Fault::RotationAsked, Fault::RestoreAsked}) {
     std::uint64_t& rate = profile.rates[static_cast<std::size_t>(fault)];
     const Duration duration = rng.between(30s, 200s);
     if (rng.percent(85) && !is_listed(options.boosted, fault)) rate = 0;

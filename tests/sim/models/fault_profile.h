@@ -78,8 +78,9 @@ enum class Fault : std::uint8_t {
   AdminCommand,        ///< A switchover, a resync, or a change of accounts.
   OperationAborted,    ///< At one in N turns during an operation.
   RotationAsked,       ///< `skep rotate`.
+  RestoreAsked,        ///< `skep restore`.
 };
-inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::RotationAsked) + 1;
+inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::RestoreAsked) + 1;
 
 /// Returns the name that the command line uses for the fault.
 std::string_view fault_name(Fault fault);

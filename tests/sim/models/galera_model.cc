@@ -103,7 +103,8 @@ void GaleraModel::stop(const NodeId& node) {
   if (db.arbitrator) return set_phase(node, Phase::Down);
   DataDirectory directory = data(node);
   directory.save_state(db.position, last);
-  if (!db.disconnected) directory.record_state(ServerState::Stopping);
+  if (!db.disconnected)
+    directory.record_state(last ? ServerState::Disconnected : ServerState::Stopping);
   directory.forget_view();
   set_phase(node, Phase::Down);
 }
@@ -133,7 +134,8 @@ std::vector<const Component*> GaleraModel::primaries() const {
   for (const auto& component : components_) {
     const bool alive = std::ranges::any_of(
         members_, [&](const auto& entry) { return entry.second.component == component.get(); });
-    if (component->primary && alive) found.push_back(component.get());
+    if (component->primary && alive && !is_replaced(component->uuid))
+      found.push_back(component.get());
   }
   return found;
 }
@@ -657,6 +659,7 @@ void GaleraModel::reconnect(const NodeId& node) {
   if (member(node).phase != Phase::NotPrimary) return;
   for (const auto& component : components_) {
     if (!component->primary || component->view.empty() || !is_view_intact(*component)) continue;
+    if (component->cluster_name != member(node).cluster_name) continue;
     if (can_connect_to_all(node, *component)) return enter(node, *component);
   }
   if (restore_primary(node)) return;
@@ -762,7 +765,7 @@ void GaleraModel::write_rows() {
       // The originating member has applied the rows. The others may lag.
       if (i == first || env_.rng.percent(70)) apply(writers[i], component->committed);
     }
-    if (!wiping_)
+    if (!wiping_ && !is_replaced(component->uuid))
       acknowledged_[component->uuid] =
           std::max(acknowledged_[component->uuid], component->committed);
     ++changes_;

@@ -157,6 +157,13 @@ class GaleraModel {
   void set_wiping(bool wiping);
   bool is_wiping() const { return wiping_; }
 
+  /// Leaves a restored backup with a new state UUID in the node's staging directory.
+  Position stage_copy(const NodeId& node);
+  /// Records that a restore has replaced every history other than `uuid`. Their commits may be
+  /// lost, and primaries() omits their components, which last until the agents have stopped them.
+  void replace_histories(const std::string& uuid);
+  bool is_replaced(const std::string& uuid) const { return replaced_.contains(uuid); }
+
   /// Records that the operator has accepted the loss of all commits above `seqno`.
   void accept_loss_after(std::int64_t seqno);
 
@@ -373,6 +380,7 @@ class GaleraModel {
   std::vector<Branch> branches_{Branch{}};
   std::map<std::string, std::int64_t> acknowledged_;
   std::map<std::string, ReplicatedTables> tables_;  ///< By state UUID.
+  std::set<std::string> replaced_;
   std::vector<std::string> violations_;
 };
 

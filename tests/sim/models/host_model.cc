@@ -136,6 +136,8 @@ std::string HostModel::describe_leftovers() const {
   for (const auto& [path, texts] : baseline_) {
     if (!texts.contains(file_state(path))) return path + " was not restored";
   }
+  if (is_active("skep-backup.service")) return "the backup service is still running";
+  if (host_.files.text("/etc/skep/backup.json")) return "the backup settings remain";
   if (host_.firewall.ruleset().find("skep") != std::string::npos) return "firewall rules remain";
   if (!host_.firewall.firewalld.permanent.empty()) return "rules remain in firewalld";
   return "";

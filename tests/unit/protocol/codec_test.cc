@@ -303,7 +303,8 @@ using Structs =
                    PositionFindings, ConsulFindings, SwarmFindings, NetworkFindings, FailedTransfer,
                    GaleraFindings, Findings, JoinTokens, DatabaseSpec, GrantSpec, UserSpec,
                    InitScript, AccountsSpec, AccountsResult, EngineVersion, HttpProxySpec,
-                   PackagesFindings>;
+                   PackagesFindings, BackupSpec, RepositoryAccess, BackupJobRequest,
+                   BackupJobResult, BackupStatus, RepositorySummary>;
 TYPED_TEST_SUITE(TableTest, Structs);
 
 TYPED_TEST(TableTest, HasEveryField) {

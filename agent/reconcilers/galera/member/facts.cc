@@ -247,9 +247,10 @@ void read_peer_probes(const protocol::NodeSpec& spec, const PeerProbes& plan,
 void read_replication(Facts& facts) {
   using database::ServerState;
   if (!facts.status) {
-    // Until the start program has run, the file describes the previous run.
-    const bool current = !facts.running() || facts.listens;
-    facts.replication_failed = current && facts.server_state == ServerState::Disconnected;
+    // Until the start program has run, the file describes the previous run. The last member of a
+    // cluster also records Disconnected when it shuts down cleanly.
+    const bool abnormal = facts.running() ? facts.listens : facts.member && facts.member->failed();
+    facts.replication_failed = abnormal && facts.server_state == ServerState::Disconnected;
     facts.outside_primary = facts.listens && database::is_outside_primary(facts.server_state);
     if (facts.outside_primary) facts.too_many_connections = facts.locked_out = false;
     return;

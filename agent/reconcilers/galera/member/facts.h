@@ -21,6 +21,7 @@
 #include "agent/datadir/space.h"
 #include "agent/effects/effect.h"
 #include "agent/reconcilers/galera/member/reload.h"
+#include "agent/reconcilers/shared/crash_counters.h"
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/ids.h"
 #include "common/result.h"
@@ -28,8 +29,6 @@
 
 namespace skep::agent::galera {
 
-/// Stores Crashes. The counters are in /run so that a full system disk cannot prevent a start.
-constexpr std::string_view kCrashesPath = "/run/skep/crashes";
 /// Counts the starts that failed on the port or the network since Docker started.
 constexpr std::string_view kStartAttemptsPath = "/run/skep/port-held";
 /// The Consul service that lists the serving members for other agents. Clients do not use it.

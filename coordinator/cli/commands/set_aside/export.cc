@@ -55,13 +55,17 @@ container --user "$owner" "$image" -c "$server_script" sh "$@"
 
 constexpr const char* kServerScript = R"sh(
 cd /var/lib/mysql || exit
+# After a crash, only the binary log shows which of the last transactions were committed.
+index=$(ls -t | grep '[.]index$' | grep -v relay | head -n 1)
 server() {
   mariadbd --defaults-file=/export.cnf --datadir="$PWD" --skip-networking \
     --socket=/tmp/export.sock --skip-grant-tables --skip-slave-start --max-allowed-packet=1G \
     --net-write-timeout=3600 "$@" >/tmp/export.log 2>&1
 }
 # After a crash, prepared transactions can prevent the start. Rolling them back may end the server.
-{ server || server --tc-heuristic-recover=ROLLBACK || server; } &
+{
+  server ${index:+"--log-bin=${index%.index}"} || server --tc-heuristic-recover=ROLLBACK || server
+} &
 until mariadb --no-defaults --skip-ssl --socket=/tmp/export.sock -e 'DO 1' 2>/dev/null; do
   kill -0 $! 2>/dev/null && sleep 0.5 && continue
   tail /tmp/export.log >&2

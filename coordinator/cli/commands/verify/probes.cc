@@ -61,7 +61,7 @@ std::string observe_script(const Config& config, const NodeId& node) {
   const std::string network = protocol::NetworkSpec{}.name;
   std::string script = "exec 2>&1\n";
   script += section("clock", "for i in 1 2 3 4 5; do date +clock%s%N; done");
-  script += section("galera", sql_command(node, kStatusQuery));
+  script += section("galera", sql_command(node, std::string(kAwaitSynced) + kStatusQuery));
   script += section("raft", "docker exec consul consul operator raft list-peers </dev/null");
   script += section("anonymous", "docker exec consul consul kv get skep/galera/view </dev/null");
   script += section("dns", "getent ahostsv4 mariadb.service.consul </dev/null");
@@ -82,7 +82,8 @@ std::string observe_script(const Config& config, const NodeId& node) {
 }
 
 std::string create_script(const NodeId& node, const std::string& run_id) {
-  return sql_command(node, "CREATE DATABASE IF NOT EXISTS skep_verify;\nCREATE TABLE " +
+  return sql_command(node, std::string(kAwaitSynced) +
+                               "CREATE DATABASE IF NOT EXISTS skep_verify;\nCREATE TABLE " +
                                table_name(run_id) +
                                " (node VARCHAR(64) PRIMARY KEY) ENGINE=InnoDB;");
 }
@@ -112,7 +113,7 @@ std::string count_script(const NodeId& node, const std::string& run_id,
 }
 
 std::string drop_script(const NodeId& node, const std::string& run_id) {
-  return sql_command(node, "DROP TABLE IF EXISTS " + table_name(run_id) + ";");
+  return sql_command(node, kAwaitSynced + ("DROP TABLE IF EXISTS " + table_name(run_id) + ";"));
 }
 
 std::map<std::string, std::string> parse_sections(std::string_view text) {

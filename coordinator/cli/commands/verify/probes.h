@@ -14,6 +14,16 @@
 
 namespace skep::coordinator::verify {
 
+/// Client input that waits up to ten seconds while the member is desynced or catching up. A backup
+/// ends with such a pause, during which the member also rejects DDL.
+inline constexpr const char* kAwaitSynced = R"(SET SESSION wsrep_sync_wait = 0;
+DELIMITER //
+WHILE (@polls := IFNULL(@polls, 0) + 1) <= 100 AND (SELECT VARIABLE_VALUE IN (2, 3)
+  FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'WSREP_LOCAL_STATE')
+DO SET @slept = SLEEP(0.1); END WHILE //
+DELIMITER ;
+)";
+
 /// What a node's own tools reported.
 struct Observation {
   NodeId node;

@@ -1,20 +1,18 @@
 #include "coordinator/cli/commands/verify_data/check.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include "coordinator/cli/change.h"
+#include "coordinator/cli/commands/verify/probes.h"
 #include "coordinator/cli/commands/verify_data/scan.h"
+#include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/policy/data_differences.h"
 
 namespace skep::coordinator::verify_data {
 namespace {
-
-/// Without a terminal, progress is printed this often.
-constexpr Duration kProgressInterval{60'000};
 
 Result<Member> find_synced_member(const ClusterContext& context,
                                   const std::vector<Machine>& machines, const NodeId& node) {
@@ -24,29 +22,12 @@ Result<Member> find_synced_member(const ClusterContext& context,
   Member member{node, [&context, machine] { return SqlSession::open(context, *machine); }};
   const auto session = member.connect();
   if (!session) return session.error();
-  const auto rows =
-      (*session)->query("SET wsrep_sync_wait = 0; SHOW STATUS LIKE 'wsrep_local_state_comment'");
+  const auto rows = (*session)->query(std::string(verify::kAwaitSynced) +
+                                      "SHOW STATUS LIKE 'wsrep_local_state_comment'");
   if (!rows) return rows.error();
   const std::string state = rows->empty() ? "unknown" : rows->front().back();
   if (state != "Synced") return Error{Code::Unavailable, "its Galera state is " + state};
   return member;
-}
-
-Result<Comparison> scan_with_progress(const Invocation& invocation,
-                                      const std::vector<Member>& members) {
-  Canvas canvas;
-  std::optional<Tick> printed_at;
-  auto comparison = scan(members, [&](const std::string& line) {
-    const Tick now = SystemClock().now().tick;
-    if (stderr_is_terminal()) {
-      canvas.draw({ellipsize(sanitize(line), right_edge(progress_style(invocation)))});
-    } else if (!printed_at || now - *printed_at >= kProgressInterval) {
-      printed_at = now;
-      print_stderr(sanitize(line) + "\n");
-    }
-  });
-  canvas.clear();
-  return comparison;
 }
 
 /// Returns false if that failed, after printing the error on stderr.
@@ -80,7 +61,9 @@ std::vector<VerifyCheck> check_data(const Invocation& invocation, const ClusterC
     checks.push_back({"Data", "there is no second member to compare with", checks.empty()});
     return checks;
   }
-  const auto comparison = scan_with_progress(invocation, members);
+  ProgressLine progress(progress_style(invocation));
+  const auto comparison = scan(members, progress.callback());
+  progress.clear();
   if (!comparison) {
     checks.push_back({"Data", "nothing was compared: " + comparison.error().message});
     return checks;

@@ -14,11 +14,6 @@ namespace {
 /// A condition's message names this many tables.
 constexpr std::size_t kMaxNamedTables = 5;
 
-bool has_same_content(const Reading& a, const Reading& b) {
-  if (!a.table || !b.table) return !a.table && !b.table;
-  return a.table->columns == b.table->columns && a.rows == b.rows && a.checksum == b.checksum;
-}
-
 /// Returns whether nothing that a snapshot does not cover has changed between the two readings.
 bool is_stable(const Reading& a, const Reading& b) {
   if (!a.table || !b.table) return !a.table && !b.table;
@@ -59,6 +54,11 @@ std::string describe_difference(const Readings& readings) {
 }
 
 }  // namespace
+
+bool has_same_content(const Reading& a, const Reading& b) {
+  if (!a.table || !b.table) return !a.table && !b.table;
+  return a.table->columns == b.table->columns && a.rows == b.rows && a.checksum == b.checksum;
+}
 
 TableVerdict compare(const Readings& current, const Readings& previous) {
   if (odd_members(group_members(current)).empty()) return TableVerdict::Equal;

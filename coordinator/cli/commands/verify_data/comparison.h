@@ -22,6 +22,9 @@ struct Reading {
   std::uint64_t checksum = 0;
 };
 
+/// Returns whether both lack the table, or have the same columns and rows.
+bool has_same_content(const Reading& a, const Reading& b);
+
 /// One table on all members, which always have the same order.
 using Readings = std::vector<Reading>;
 

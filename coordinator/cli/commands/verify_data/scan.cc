@@ -40,8 +40,52 @@ Result<bool> add_chunk(const std::vector<SqlRow>& result, Reading& reading) {
   return result[0][0] == "0";
 }
 
-/// Fills in the row counts and checksums of `readings`.
-Result<void> read_table(Sessions& readers, const TableName& name, Readings& readings,
+/// Compares pending tables in a new snapshot. A table that cannot be read ends the snapshot.
+Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& comparison,
+                           const OnProgress& on_progress) {
+  auto snapshot = take_snapshot(members);
+  if (!snapshot) return std::move(snapshot).error();
+  const auto listings = snapshot->readers.query(list_tables_sql() + kReleaseTables, kReadTimeout);
+  if (!listings) return listings.error();
+  std::vector<Tables> tables;
+  for (const auto& rows : *listings) tables.push_back(parse_tables(rows));
+  if (comparison.seqno < 0) {
+    comparison.seqno = snapshot->seqno;
+    for (const Tables& listed : tables) {
+      for (const auto& [name, table] : listed) comparison.tables.try_emplace(name);
+    }
+  }
+
+  std::size_t number = 0;
+  for (auto& [name, result] : comparison.tables) {
+    const std::string title = fmt::format("Comparing {} (table {} of {}): ", to_string(name),
+                                          ++number, comparison.tables.size());
+    if (!is_pending(result)) continue;
+    Readings readings = empty_readings(members, tables, name);
+    ++result.attempts;
+    const auto read = read_table(snapshot->readers, name, readings, Pace::Half,
+                                 [&](const std::string& rows) { on_progress(title + rows); });
+    result.error = read ? "" : read.error().message;
+    if (!read) break;
+    result.verdict = compare(readings, result.readings);
+    result.readings = std::move(readings);
+  }
+  return {};
+}
+
+}  // namespace
+
+Readings empty_readings(const std::vector<Member>& members, const std::vector<Tables>& tables,
+                        const TableName& name) {
+  Readings readings;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    readings.push_back({members[i].name});
+    if (tables[i].contains(name)) readings.back().table = tables[i].at(name);
+  }
+  return readings;
+}
+
+Result<void> read_table(Sessions& readers, const TableName& name, Readings& readings, Pace pace,
                         const OnProgress& on_progress) {
   std::vector<std::size_t> unfinished;
   for (std::size_t i = 0; i < readings.size(); ++i) {
@@ -65,49 +109,10 @@ Result<void> read_table(Sessions& readers, const TableName& name, Readings& read
     }
     const Duration took = SystemClock().now().tick - started;
     size = std::clamp(took < kChunkDuration ? size * 2 : size / 2, kMinChunkRows, kMaxChunkRows);
-    std::this_thread::sleep_for(std::min(took, kMaxRest));
+    if (pace == Pace::Half) std::this_thread::sleep_for(std::min(took, kMaxRest));
   }
   return {};
 }
-
-/// Compares pending tables in a new snapshot. A table that cannot be read ends the snapshot.
-Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& comparison,
-                           const OnProgress& on_progress) {
-  auto snapshot = take_snapshot(members);
-  if (!snapshot) return std::move(snapshot).error();
-  const auto listings = snapshot->readers.query(list_tables_sql() + kReleaseTables, kReadTimeout);
-  if (!listings) return listings.error();
-  std::vector<Tables> tables;
-  for (const auto& rows : *listings) tables.push_back(parse_tables(rows));
-  if (comparison.seqno < 0) {
-    comparison.seqno = snapshot->seqno;
-    for (const Tables& listed : tables) {
-      for (const auto& [name, table] : listed) comparison.tables.try_emplace(name);
-    }
-  }
-
-  std::size_t number = 0;
-  for (auto& [name, result] : comparison.tables) {
-    const std::string title = fmt::format("Comparing {} (table {} of {}): ", to_string(name),
-                                          ++number, comparison.tables.size());
-    if (!is_pending(result)) continue;
-    Readings readings;
-    for (std::size_t i = 0; i < members.size(); ++i) {
-      readings.push_back({members[i].name});
-      if (tables[i].contains(name)) readings.back().table = tables[i].at(name);
-    }
-    ++result.attempts;
-    const auto read = read_table(snapshot->readers, name, readings,
-                                 [&](const std::string& rows) { on_progress(title + rows); });
-    result.error = read ? "" : read.error().message;
-    if (!read) break;
-    result.verdict = compare(readings, result.readings);
-    result.readings = std::move(readings);
-  }
-  return {};
-}
-
-}  // namespace
 
 Result<Comparison> scan(const std::vector<Member>& members, const OnProgress& on_progress) {
   Comparison comparison;

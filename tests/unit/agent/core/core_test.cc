@@ -364,6 +364,7 @@ TEST_F(CoreTest, UnitEventsTriggerMountAndTimeReconcilers) {
   node.reconcilers.insert(node.reconcilers.begin(), {"mount", Stage::Prepared});
   node.reconcilers.insert(node.reconcilers.begin(), {"time", Stage::Prepared});
   node.reconcilers.insert(node.reconcilers.begin(), {"firewall", Stage::Prepared});
+  node.reconcilers.insert(node.reconcilers.begin(), {"backup", Stage::Prepared});
   connect_and_assign(Stage::Quorate);
   node.states["mount"] = "missing";
   node.on(UnitEvent{"unrelated.mount", "inactive"});
@@ -373,7 +374,9 @@ TEST_F(CoreTest, UnitEventsTriggerMountAndTimeReconcilers) {
 
   for (const std::string& unit : watched_units()) {
     const bool filters = unit == "firewalld.service" || unit == "nftables.service";
-    const std::string owner = filters ? "firewall" : "time";
+    const std::string owner = unit == "skep-backup.service" ? "backup"
+                              : filters                     ? "firewall"
+                                                            : "time";
     const auto created = node.count("make " + owner);
     node.states[owner] = "missing";
     node.on(UnitEvent{unit, "inactive"});

@@ -28,6 +28,19 @@ TEST(Fencing, AffectsOnlyReconcilersWhoseInputChanged) {
   EXPECT_FALSE(affected_reconcilers(before, after));
 }
 
+TEST(Fencing, RejectsASpecFromBeforeARestoreEvenInANewTerm) {
+  const NodeId self("sw1");
+  protocol::Assign assign{.term = 1, .instance = InstanceId("i"), .generation = 1};
+  assign.spec.node = self;
+  assign.spec.cluster = ClusterId("c");
+  assign.spec.peers = {{.node = self}};
+  assign.spec.restore.epoch = 3;
+  const protocol::PersistentState state = *accept_assign({}, self, assign);
+  assign.term = 2;
+  assign.spec.restore.epoch = 0;
+  EXPECT_EQ(accept_assign(state, self, assign).error().reason, Reason::LedgerOutdated);
+}
+
 TEST(Fencing, RemembersItsLastBootstrapWithinATerm) {
   const NodeId self("sw1");
   protocol::Assign assign{.term = 1, .instance = InstanceId("i"), .generation = 1};

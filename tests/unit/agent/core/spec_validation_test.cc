@@ -45,6 +45,12 @@ TEST_F(SpecValidationTest, RefusesPathsThatEscape) {
                  "../x");
 }
 
+TEST_F(SpecValidationTest, RefusesARepositoryThatRunsAProgram) {
+  expect_refused("backup.repository", spec.backup.repository.location, "rclone:remote");
+  spec.backup.repository.environment["RESTIC_PASSWORD_COMMAND"] = Secret("id");
+  EXPECT_FALSE(validate_spec(spec));
+}
+
 TEST_F(SpecValidationTest, RefusesExtraLinesInFiles) {
   expect_refused("disk.docker_path", spec.disk.docker_path, "/a\nExecStartPre=/bin/id");
   expect_refused("endpoint.virtual_ip", spec.endpoint.virtual_ip, "10.0.0.1\n}");

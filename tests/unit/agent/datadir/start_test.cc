@@ -70,9 +70,14 @@ class StartPlannerTest : public testing::Test {
               return names;
             }};
     fakes::FakeStart program(volume, "", mode);
-    program.amend_facts = [](StartFacts& facts) { facts.server_series = "10.11"; };
+    program.amend_facts = [this](StartFacts& facts) {
+      facts.server_series = "10.11";
+      facts.options = options;
+    };
     while (limit-- > 0) {
       StartAction action = program.step();
+      if (const auto* recover = std::get_if<RecoverPosition>(&action))
+        recovered_with = recover->binary_log;
       if (std::holds_alternative<Launch>(action) || std::holds_alternative<Refuse>(action) ||
           std::holds_alternative<ReportPosition>(action)) {
         return action;
@@ -94,6 +99,13 @@ class StartPlannerTest : public testing::Test {
     return endings;
   }
 
+  void give_member_files(std::string_view names) {
+    files["/data/grastate.dat"] = kValid;
+    for (const std::string& name : split_fields(names)) files["/data/" + name] = "";
+  }
+
+  std::vector<std::string> options;
+  std::string recovered_with;  // The binary log that overrode the options.
   std::map<std::string, std::string> files{{"/data/grastate.dat", kZeroed},
                                            {"/data/ibdata1", to_string(kPosition)}};
 };
@@ -102,6 +114,35 @@ TEST_F(StartPlannerTest, RestoresThePositionIfTheTransferNeverBegan) {
   files["/data/sst_in_progress"] = "";
   files["/data/skep-intact"] = to_string(kPosition) + " " + to_string(kPosition);
   for (const auto& launched : after_every_kill<Launch>()) EXPECT_EQ(launched.position, kPosition);
+}
+
+TEST_F(StartPlannerTest, RecoversWithABinaryLogThatWasTurnedOffAndThenRemovesIt) {
+  give_member_files("ibtmp1 mysql-bin.000007 mysql-bin.index");
+  run(StartMode::Recover, 100);
+  EXPECT_EQ(recovered_with, "mysql-bin");
+  EXPECT_TRUE(files.contains("/data/mysql-bin.index"));
+  for (const auto& launched : after_every_kill<Launch>()) EXPECT_EQ(launched.position, kPosition);
+  EXPECT_FALSE(files.contains("/data/mysql-bin.index"));
+  EXPECT_FALSE(files.contains("/data/mysql-bin.000007"));
+}
+
+TEST_F(StartPlannerTest, KeepsTheFilesOfARenamedBinaryLog) {
+  give_member_files("own.000001 own.index");
+  options = {"log_bin=mysql-bin"};
+  run(StartMode::Server, 100);
+  EXPECT_EQ(recovered_with, "own");
+  EXPECT_FALSE(files.contains("/data/own.index"));
+  EXPECT_TRUE(files.contains("/data/own.000001"));
+}
+
+TEST_F(StartPlannerTest, LeavesConfiguredLogsAlone) {
+  give_member_files("own.000001 own.index a-relay-bin.000001 a-relay-bin.index");
+  for (const char* option : {"log_bin=own", "log_bin=own.log", "relay_log=own"}) {
+    options = {option};
+    run(StartMode::Server, 100);
+    EXPECT_EQ(recovered_with, "") << option;
+    EXPECT_TRUE(files.contains("/data/own.index")) << option;
+  }
 }
 
 TEST_F(StartPlannerTest, JoinsBySstAfterInterruptedDdl) {

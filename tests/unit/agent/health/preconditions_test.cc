@@ -138,6 +138,24 @@ TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
   }
 }
 
+TEST_F(PreconditionsTest, KillsAMemberWithoutSpaceForItsBinaryLogOnlyIfQuorumRemains) {
+  const auto kills = [&](const std::string& blocks, const std::string& path) {
+    answers = {{"--file-system", ToolResult{.out = blocks + " 4096 0 0 " + path + "\n"}}};
+    executed.clear();
+    EXPECT_THAT(run(60s), ElementsAre(Reason::VolumeExhausted));
+    return contains(join(executed, "\n"), "docker kill");
+  };
+  const protocol::DiskSpec& disk = context.spec.disk;
+  EXPECT_FALSE(kills("1000", disk.mysql_path));
+  EXPECT_FALSE(kills("0", disk.docker_path));
+  EXPECT_TRUE(kills("0", disk.mysql_path));
+  member.size = 2;
+  EXPECT_FALSE(kills("0", disk.mysql_path));
+  member.size = 3;
+  context.spec.galera.settings.clear();
+  EXPECT_FALSE(kills("0", disk.mysql_path));
+}
+
 TEST_F(PreconditionsTest, ReportsAThinPoolInWhichDockerCreatesNoContainer) {
   context.spec.disk.storage_driver = protocol::StorageDriver::DeviceMapper;
   const auto with_usage = [&](const std::string& blocks) {

@@ -25,6 +25,23 @@ EffectResult http(int status, std::string body) {
   return EffectResult(HttpResult{status, std::move(body)});
 }
 
+TEST(BackupPauseTest, OnlyAShortPauseDuringABackupCountsAsSynced) {
+  HealthState state;
+  const auto reported = [&](const char* actual, Duration at) {
+    Rows rows;
+    rows.rows.push_back({"wsrep_local_state_comment", actual});
+    rows.rows.push_back({"wsrep_cluster_status", "Primary"});
+    MemberProbe().on_result(rows, state, Tick{} + at);
+    return state.member.state;
+  };
+  EXPECT_EQ(reported("Synced", 0s), "Synced");
+  EXPECT_EQ(reported("Donor/Desynced", 1s), "Donor/Desynced");
+  state.backup.emplace().job.emplace();
+  EXPECT_EQ(reported("Donor/Desynced", 2s), "Synced");
+  EXPECT_EQ(reported("Joined", 9s), "Synced");
+  EXPECT_EQ(reported("Joined", 10s), "Joined");
+}
+
 TEST(Probes, FirstDataMemberWritesTheSentinelBehindAnArbitrator) {
   HealthState state;
   const Rows rows{{{"wsrep_incoming_addresses", ",a:3306,b:3306,"}, {"wsrep_local_index", "1"}}};

@@ -362,6 +362,15 @@ TEST_F(GaleraTest, RemovesDamagedGcacheAfterCrash) {
   EXPECT_FALSE(world.host(1).files.contains(kCache));
 }
 
+TEST_F(GaleraTest, KeepsTheGcacheAfterACleanExitThatWasNotAnnounced) {
+  bring_up();
+  world.host(1).files[kCache] = "intact";
+  world.host(1).database.notify(ServerState::Disconnected);
+  world.host(1).docker.crash("db-sw2", 0);
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(world.host(1).has(kCache));
+}
+
 TEST_F(GaleraTest, ExplainsDamagedDonorGcacheAndRetries) {
   bring_up();
   cluster.galera.members.at("sw2").state = "Joining";

@@ -11,6 +11,9 @@
 
 #include "common/json.h"
 #include "common/strings.h"
+#include "coordinator/cli/render/backup_events.h"
+#include "coordinator/cli/render/backup_job.h"
+#include "coordinator/cli/render/backup_list.h"
 #include "coordinator/cli/render/check.h"
 #include "coordinator/cli/render/credentials.h"
 #include "coordinator/cli/render/diagnosis.h"
@@ -134,6 +137,19 @@ TEST(Schemas, AcceptOperations) {
                        json_envelope("operation show", "vega", kAt,
                                      {{"operation", operation_json(view.operations[0])}})),
             "");
+}
+
+TEST(Schemas, AcceptTheBackupCommands) {
+  const auto accepts = [](const std::string& name, const Json& members) {
+    EXPECT_EQ(violations("backup-" + name, json_envelope(name, "vega", kAt, members)), "");
+  };
+  accepts("create", backup_job_json(NodeId("sw2"), {.phases = {{.name = "copying"}}}));
+  accepts("prune", prune_json({.backups = {{.id = "a"}, {.id = "b", .kept_as = {"last"}}}}));
+  accepts("list", backup_list_json(
+                      {.backups = {{.id = "a"}, {.verification = protocol::ListedVerification{}}},
+                       .ranges = {{.timeline = "t"}}}));
+  accepts("events",
+          backup_events_json({.events = {{.gtid = "g"}, {.before = protocol::RestoreTarget{}}}}));
 }
 
 TEST(Schemas, AcceptCredentials) {

@@ -27,10 +27,11 @@ class OptionsTest : public testing::Test {
     const auto list = [](const std::string&) -> Result<std::vector<std::string>> {
       return std::vector<std::string>{"README", "a.cnf"};
     };
-    const ParsedConfig parsed = parse_config(
-        "skep.yaml",
-        "cluster: vega\nnodes: [a, b, c]\ngalera:\n  settings: {" + settings + "}\n  " + keys,
-        {read, list});
+    const ParsedConfig parsed =
+        parse_config("skep.yaml",
+                     "cluster: vega\nnodes: [a, b, c]\ngalera:\n  settings: {" + settings +
+                         "}\n  " + keys + "\nbackup: " + backup,
+                     {read, list});
     errors = config_warnings_text("skep.yaml", parsed.errors);
     warnings = config_warnings_text("skep.yaml", parsed.warnings);
     return parsed.config.galera.settings;
@@ -42,6 +43,7 @@ class OptionsTest : public testing::Test {
   }
 
   std::map<std::string, std::string> files;
+  std::string backup = "false";
   std::string errors;
   std::string warnings;
 };
@@ -106,6 +108,34 @@ TEST_F(OptionsTest, BinaryLogIsCompleteAndExpires) {
                                                         "binlog_expire_logs_seconds=604800"));
   }
   EXPECT_THAT(parse("log_bin: OFF"), IsEmpty());
+}
+
+TEST_F(OptionsTest, BackupsTurnOnTheBinaryLog) {
+  backup = "{repository: /mnt/backups, binlog: {max_local_size: 128MiB}}";
+  for (const char* settings : {"", "log_bin: true, server_id: 7000, wsrep_gtid_domain_id: 700"}) {
+    EXPECT_THAT(parse(settings),
+                ElementsAre("log_bin=mysql-bin", "log_slave_updates=ON", "wsrep_gtid_mode=ON",
+                            "gtid_domain_id=701", "max_binlog_size=16M",
+                            "binlog_expire_logs_seconds=604800"));
+    EXPECT_EQ(errors, "");
+  }
+  backup = "{repository: /mnt/backups, binlog: {enabled: false}}";
+  EXPECT_THAT(parse("server_id: 5"), ElementsAre("server_id=5"));
+}
+
+TEST_F(OptionsTest, OptionsCannotBreakTheBinlogArchive) {
+  backup = "{repository: /mnt/backups}";
+  for (const char* setting : {"skip-log-bin: ~", "log_bin: other", "log_slave_updates: 0",
+                              "enable-log-bin-compress: ~", "server_id: 5", "encrypt_binlog: 1"}) {
+    parse(setting);
+    EXPECT_THAT(errors, HasSubstr("refused: point-in-time recovery needs")) << setting;
+  }
+  const auto defaults = parse("");
+  EXPECT_EQ(parse_file("[mysqld]\nserver-id=1\nlog-bin=/var/log/bin"), defaults);
+  EXPECT_EQ(errors, "");
+  EXPECT_THAT(warnings, HasSubstr("server_id: ignored"));
+  parse_file("[mysqld]\nencrypt-binlog");
+  EXPECT_THAT(errors, HasSubstr("encrypt_binlog: refused"));
 }
 
 TEST_F(OptionsTest, ComparesFixedOptionsByValue) {

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "coordinator/config/period.h"
 #include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {
@@ -18,7 +19,7 @@ TEST(SecurityConfigTest, IsOnUnlessTurnedOff) {
 TEST(SecurityConfigTest, ChecksTheLifetime) {
   for (const std::string text : {"1m", "36h", "90d"}) {
     const ParsedConfig parsed = parse_security("certificate_lifetime: " + text);
-    EXPECT_EQ(format_lifetime(parsed.config.security.certificate_lifetime), text);
+    EXPECT_EQ(format_period(parsed.config.security.certificate_lifetime), text);
   }
   for (const std::string text : {"0m", "90", "d", "-1d", "821d", "1y", "4294967295d"})
     EXPECT_EQ(parse_security("certificate_lifetime: " + text).errors.size(), 1U) << text;

@@ -96,6 +96,20 @@ TEST_F(RolloutTest, UpgradeNeedsABackupAndCannotBeReversed) {
   EXPECT_EQ(up(), Reason::DowngradeRefused);
 }
 
+TEST_F(RolloutTest, UpgradeTakesABackupFirstAndStopsIfThatFails) {
+  harness.config().backup.enabled = true;
+  galera.series = "11.8";
+  harness.agent(1).failing_tasks = {BackupJob};
+  EXPECT_NE(up(), Reason::None);
+  EXPECT_THAT(specs(&GaleraSpec::series), Each("10.11"));
+
+  harness.agent(1).failing_tasks = {};
+  harness.agent(1).tasks_run = {};
+  EXPECT_EQ(up(), Reason::None);
+  EXPECT_THAT(harness.agent(1).tasks_run,
+              ElementsAre(ValidateSettings, CheckUpgrade, BackupJob, Drain, UpgradeTables));
+}
+
 TEST_F(RolloutTest, UncleanShutdownStopsTheUpgrade) {
   harness.agent(1).stops_cleanly = false;
   EXPECT_EQ(upgrade(), Reason::UncleanShutdown);

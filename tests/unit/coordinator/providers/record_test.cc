@@ -19,6 +19,7 @@ const EnvironmentRecord kEnvironment{.cluster = ClusterId("1a2b3c4d5e6f7081"),
                                      .machine_kind = "container",
                                      .subnet = "10.77.3.0/24",
                                      .package_server_port = 21000,
+                                     .backup_server_port = 21001,
                                      .multicast_port = 21002,
                                      .host_numbers = {{NodeId("sw1"), 11}, {NodeId("sw2"), 12}}};
 

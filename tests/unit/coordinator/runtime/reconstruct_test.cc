@@ -409,5 +409,17 @@ TEST(NodeSnapshotTest, SurvivesCorruptedOutput) {
   }
 }
 
+TEST_F(ReconstructTest, ANodeThatHasMissedARestoreCannotBeTrusted) {
+  nodes[0].state.restore_epoch = nodes[1].state.restore_epoch = 2;
+  nodes[2].state.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-000000000002";
+  EXPECT_EQ(rebuild().error().reason, Reason::NodesDisagree);
+  EXPECT_EQ(rebuild(node(3)).error().reason, Reason::NodesDisagree);
+  const Facts facts = rebuild(node(1))->facts;
+  EXPECT_EQ(facts.get(fact::kStateUuid), kUuid);
+  EXPECT_EQ(facts.get(fact::kRestoreEpoch), 2U);
+  EXPECT_THAT(facts.nodes_with(fact::kPredatesRestore), testing::ElementsAre(node(3)));
+  EXPECT_FALSE(facts.has(fact::kMember.of(node(3))));
+}
+
 }  // namespace reconstruct_test
 }  // namespace skep::coordinator

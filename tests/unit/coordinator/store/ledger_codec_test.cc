@@ -62,8 +62,8 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("title":""}])"},
       {{fact::kMaintenance.of(kNode), Maintenance::Drained}, R"("drained")"},
       {{fact::kTask.of(kNode), protocol::TaskSpec{9, protocol::TaskKind::Reboot, server, server}},
-       R"({"id":9,"kind":"reboot","previous":)" + server_json + R"(,"server":)" + server_json +
-           "}"},
+       R"({"id":9,"job":null,"kind":"reboot","previous":)" + server_json + R"(,"server":)" +
+           server_json + "}"},
       {{fact::kCredential.of("gossip_key"), CredentialState{2, RotationPhase::Retire}},
        R"({"phase":"retire","version":2})"},
       {{fact::kCertificates.of(kNode), std::vector{IssuedCertificate{}}},

@@ -1,0 +1,37 @@
+#include "agent/backup/archive/anchor.h"
+
+#include "agent/backup/archive/binlog_files.h"
+
+namespace skep::backup {
+
+Result<void> anchor_backup(const std::string& data_directory, const std::string& file,
+                           std::uint64_t offset, BackupRecord& backup) {
+  const std::uint32_t newest = binlog_number(file.substr(file.rfind('/') + 1)).value_or(0);
+  std::string imported_gtid;
+  for (std::uint32_t number = newest; number > 0; --number) {
+    std::optional<binlog::Transaction> last;
+    std::string imported_here;
+    const auto visit = [&](const binlog::Transaction& transaction) {
+      if (number == newest && transaction.end > offset) return binlog::Next::Stop;
+      if (transaction.is_of_cluster()) {
+        last = transaction;
+        imported_here.clear();
+      } else if (!transaction.is_local()) {
+        imported_here = to_string(transaction.gtid);
+      }
+      return binlog::Next::Continue;
+    };
+    BinlogPosition position{.file = number};
+    auto read = read_binlog(data_directory, position, {visit});
+    if (!read) return std::move(read).error().within(binlog_name(number));
+    if (imported_gtid.empty()) imported_gtid = imported_here;
+    if (!last) continue;
+    backup.gtid = to_string(last->gtid);
+    backup.fingerprint = last->fingerprint;
+    backup.imported_gtid = imported_gtid;
+    return {};
+  }
+  return Error{Code::NotFound, "the binlogs contain no transaction of the cluster"};
+}
+
+}  // namespace skep::backup

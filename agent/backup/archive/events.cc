@@ -1,0 +1,93 @@
+#include "agent/backup/archive/events.h"
+
+#include <algorithm>
+#include <deque>
+
+#include "agent/backup/archive/segment_reader.h"
+#include "agent/backup/binlog/search.h"
+#include "agent/backup/plan/ranges.h"
+
+namespace skep::backup {
+namespace {
+
+constexpr std::size_t kMaxEventMatches = 1'000;
+
+struct EventMatch {
+  protocol::ArchivedEvent event;
+  std::uint64_t previous = 0;  // The sequence number of the cluster's transaction before it.
+};
+
+/// Returns the last `limit` matches in `segment` that follow the sequence number `after`.
+Result<std::deque<EventMatch>> search_segment(Repository& repository, const SegmentRecord& segment,
+                                              std::uint64_t after,
+                                              const protocol::EventQuery& query,
+                                              std::size_t limit) {
+  const Utc since = std::chrono::floor<std::chrono::seconds>(query.since.value_or(Utc{}));
+  const Utc until = query.until.value_or(Utc::max());
+  std::deque<EventMatch> matches;
+  if (segment.last_time < since || segment.first_time > until) return matches;
+
+  binlog::TransactionSearch search(query.match);
+  std::uint64_t previous = segment.first - 1;
+  binlog::Visitor visitor;
+  visitor.on_event = [&](const binlog::Event& event) { search.add(event); };
+  visitor.on_transaction = [&](const binlog::Transaction& transaction) {
+    const bool in_period = transaction.time >= since && transaction.time <= until;
+    if (auto event = search.match();
+        event && in_period && !transaction.internal && previous >= after) {
+      event->time = transaction.time;
+      event->timeline = segment.timeline;
+      event->gtid = to_string(transaction.gtid);
+      matches.push_back({std::move(*event), previous});
+      if (matches.size() > limit) matches.pop_front();
+    }
+    if (transaction.is_of_cluster()) previous = transaction.gtid.sequence;
+    return binlog::Next::Continue;
+  };
+  if (auto read = read_segment(repository, segment, visitor); !read) return read.error();
+  return matches;
+}
+
+/// Returns the target that restores up to `sequence` in the chain of `segment`, if there is one.
+std::optional<protocol::RestoreTarget> target_at(const Catalog& catalog,
+                                                 const SegmentRecord& segment,
+                                                 std::uint64_t sequence) {
+  for (auto backup = catalog.backups.rbegin(); backup != catalog.backups.rend(); ++backup) {
+    // With imported transactions, a backup is later than its GTID.
+    const std::uint64_t from = sequence_of(backup->gtid) + (backup->imported_gtid.empty() ? 0 : 1);
+    if (from <= sequence && !catalog.failed_verification(*backup) &&
+        chain_of(catalog, *backup) == chain_of(segment) &&
+        sequence < sequence_of(range_of(catalog, *backup).to_gtid)) {
+      return protocol::RestoreTarget{.backup = backup->id(), .to_gtid = gtid_in(segment, sequence)};
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Result<protocol::ArchivedEvents> find_events(Repository& repository, const Catalog& catalog,
+                                             const protocol::EventQuery& query) {
+  const std::size_t limit = std::min<std::size_t>(query.limit, kMaxEventMatches);
+  protocol::ArchivedEvents found;
+  auto segments = essential_segments(catalog);
+  if (!segments.empty()) found.archived_until = segments.back()->last_time;
+  while (!segments.empty() && found.events.size() < limit) {
+    const SegmentRecord& segment = *segments.back();
+    segments.pop_back();
+    // Where two segments overlap, the earlier one reports the matches.
+    const bool continues = !segments.empty() && chain_of(*segments.back()) == chain_of(segment);
+    const std::uint64_t after = continues ? segments.back()->last : 0;
+    auto matches = search_segment(repository, segment, after, query, limit - found.events.size());
+    if (!matches) return matches.error();
+    for (auto match = matches->rbegin(); match != matches->rend(); ++match) {
+      match->event.before = target_at(catalog, segment, match->previous);
+      found.events.push_back(std::move(match->event));
+    }
+  }
+  found.more = found.events.size() == limit;
+  std::ranges::reverse(found.events);
+  return found;
+}
+
+}  // namespace skep::backup

@@ -1,0 +1,15 @@
+// Searches the archived binlogs for a statement or a table name.
+
+#pragma once
+
+#include "agent/backup/repository/repository.h"
+#include "protocol/backup_events.h"
+
+namespace skep::backup {
+
+/// Searches all timelines, newest first, and leaves out writes to Skep's own schema. Fails like
+/// the repository, or with Reason::BinlogArchiveMismatch.
+Result<protocol::ArchivedEvents> find_events(Repository& repository, const Catalog& catalog,
+                                             const protocol::EventQuery& query);
+
+}  // namespace skep::backup

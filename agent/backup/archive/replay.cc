@@ -1,0 +1,86 @@
+#include "agent/backup/archive/replay.h"
+
+#include "agent/backup/archive/segment_reader.h"
+#include "agent/backup/binlog/writer.h"
+#include "agent/backup/plan/ranges.h"
+#include "agent/backup/plan/splice.h"
+#include "agent/backup/repository/pipe_io.h"
+
+namespace skep::backup {
+namespace {
+
+class ReplayStream {
+ public:
+  ReplayStream(Repository& repository, const RestorePlan& plan, int descriptor)
+      : repository_(repository),
+        last_(sequence_of(plan.gtid)),
+        splice_(plan.backup),
+        writer_([descriptor](std::string_view bytes) { return write_fully(descriptor, bytes); }) {}
+
+  Result<void> append(const SegmentRecord& segment) {
+    if (splice_.sequence() >= std::min(segment.last, last_)) return {};
+    auto copied = copy(segment);
+    if (copied || received_) return copied;
+    // A restore can take hours, during which the segment may have been merged into another.
+    const auto catalog = repository_.catalog();
+    if (!catalog) return copied;
+    for (const SegmentRecord* other : essential_segments(*catalog)) {
+      if (chain_of(*other) == chain_of(segment) && other->first <= segment.first &&
+          other->last >= segment.last) {
+        return copy(*other);
+      }
+    }
+    return copied;
+  }
+
+  Result<std::uint64_t> finish() {
+    if (splice_.sequence() != last_) return archive_mismatch("the target's GTID is missing");
+    if (auto flushed = writer_.flush(); !flushed) return flushed.error();
+    return transactions_;
+  }
+
+ private:
+  Result<void> copy(const SegmentRecord& segment) {
+    received_ = false;
+    if (auto entered = splice_.enter(segment); !entered) return entered;
+    binlog::Visitor visitor;
+    visitor.on_format = [this](const std::string& format) {
+      received_ = true;
+      writer_.set_format(format);
+    };
+    visitor.on_bytes = [this](const binlog::Transaction&, std::string_view bytes) {
+      return splice_.next_is_new() ? writer_.write(bytes) : Result<void>{};
+    };
+    visitor.on_transaction = [this](const binlog::Transaction& done) -> Result<binlog::Next> {
+      if (splice_.next_is_new()) ++transactions_;
+      if (auto passed = splice_.pass(done); !passed) return passed.error();
+      return splice_.sequence() < last_ ? binlog::Next::Continue : binlog::Next::Stop;
+    };
+    return read_segment(repository_, segment, visitor);
+  }
+
+  Repository& repository_;
+  std::uint64_t last_;
+  Splice splice_;
+  binlog::Writer writer_;
+  std::uint64_t transactions_ = 0;
+  bool received_ = false;  // The download of the current segment has delivered something.
+};
+
+}  // namespace
+
+Result<std::uint64_t> write_replay(Repository& repository, const RestorePlan& plan, int descriptor,
+                                   const ReplayProgress& progress) {
+  Bytes done;
+  Bytes total;
+  for (const SegmentRecord& segment : plan.segments) total.count += segment.snapshot.size.count;
+  ReplayStream stream(repository, plan, descriptor);
+  for (const SegmentRecord& segment : plan.segments) {
+    if (auto appended = stream.append(segment); !appended) return appended.error();
+    done.count += segment.snapshot.size.count;
+    if (progress) progress(done, total);
+  }
+  return stream.finish();
+}
+
+}  // namespace skep::backup

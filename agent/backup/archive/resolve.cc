@@ -1,0 +1,111 @@
+#include "agent/backup/archive/resolve.h"
+
+#include <algorithm>
+
+#include "agent/backup/archive/segment_reader.h"
+#include "agent/backup/plan/ranges.h"
+#include "agent/backup/plan/splice.h"
+#include "agent/backup/plan/target.h"
+#include "common/reason.h"
+
+namespace skep::backup {
+namespace {
+
+/// The limits of a replay.
+struct ReplayLimit {
+  std::uint64_t last = UINT64_MAX;  // Inclusive.
+  Utc time = Utc::max();            // Exclusive.
+};
+
+Result<void> confirm_connection(Repository& repository, const BackupRecord& backup,
+                                const SegmentRecord& first) {
+  Splice splice(backup);
+  if (auto entered = splice.enter(first); !entered || splice.next_is_new()) return entered;
+  const auto visit = [&](const binlog::Transaction& transaction) -> Result<binlog::Next> {
+    if (auto passed = splice.pass(transaction); !passed) return passed.error();
+    return splice.next_is_new() ? binlog::Next::Stop : binlog::Next::Continue;
+  };
+  return read_segment(repository, first, {visit});
+}
+
+/// Extends `plan` by the transactions of `segment` that are within `limit`.
+Result<void> extend_partly(Repository& repository, const SegmentRecord& segment, ReplayLimit limit,
+                           RestorePlan& plan) {
+  const std::uint64_t reached = sequence_of(plan.gtid);
+  const auto visit = [&](const binlog::Transaction& transaction) {
+    const std::uint64_t sequence = transaction.gtid.sequence;
+    if (!transaction.is_of_cluster() || sequence <= reached) return binlog::Next::Continue;
+    const Utc time = advance_time(plan.time, transaction.time, segment.last_time);
+    if (sequence > limit.last || time >= limit.time) return binlog::Next::Stop;
+    plan.gtid = to_string(transaction.gtid);
+    plan.time = time;
+    return binlog::Next::Continue;
+  };
+  auto result = read_segment(repository, segment, {visit});
+  if (sequence_of(plan.gtid) > reached) plan.segments.push_back(segment);
+  return result;
+}
+
+Result<RestorePlan> plan_from(Repository& repository, const Catalog& catalog,
+                              const BackupRecord& backup, const protocol::RestoreTarget& target) {
+  RestorePlan plan{.backup = backup, .segments = {}, .gtid = backup.gtid, .time = backup.time};
+  ReplayLimit limit;
+  if (target.to_time) {
+    limit.time = std::chrono::floor<std::chrono::seconds>(*target.to_time);
+  } else if (!target.to_gtid.empty()) {
+    limit.last = sequence_of(target.to_gtid);
+  } else if (!target.backup.empty()) {
+    return plan;
+  }
+  const auto path = segments_after(catalog, backup);
+  if (path.empty()) return plan;
+  if (auto found = confirm_connection(repository, backup, *path.front()); !found) {
+    return found.error();
+  }
+  for (const SegmentRecord* segment : path) {
+    if (sequence_of(plan.gtid) == limit.last) break;
+    if (segment->last > limit.last || segment->last_time >= limit.time) {
+      if (auto read = extend_partly(repository, *segment, limit, plan); !read) return read.error();
+      break;
+    }
+    plan.segments.push_back(*segment);
+    plan.gtid = gtid_in(*segment, segment->last);
+    plan.time = std::max(plan.time, segment->last_time);
+  }
+  return plan;
+}
+
+}  // namespace
+
+Result<RestorePlan> resolve_target(Repository& repository, const Catalog& catalog,
+                                   const protocol::RestoreTarget& target) {
+  const auto backups = choose_backups(catalog, target);
+  if (!backups) return backups.error();
+  Result<RestorePlan> plan = RestorePlan{};
+  for (const BackupRecord* backup : *backups) {
+    plan = plan_from(repository, catalog, *backup, target);
+    if (plan || plan.error().reason != Reason::BinlogArchiveMismatch) break;
+  }
+  return plan;
+}
+
+protocol::ResolvedTarget describe_plan(const Catalog& catalog, const RestorePlan& plan) {
+  protocol::ResolvedTarget resolved{
+      .target = {.backup = plan.backup.id(), .to_gtid = plan.segments.empty() ? "" : plan.gtid},
+      .gtid = plan.gtid,
+      .time = plan.time,
+      .backup_time = plan.backup.time,
+      .timeline = plan.backup.position.uuid,
+      .series = plan.backup.series,
+      .data_size = plan.backup.data_size};
+  for (const SegmentRecord& segment : plan.segments) {
+    resolved.binlog_size.count += segment.snapshot.size.count;
+  }
+  if (const OwnerRecord* owner = catalog.owner()) {
+    resolved.owner_name = owner->cluster_name;
+    resolved.owner = owner->cluster;
+  }
+  return resolved;
+}
+
+}  // namespace skep::backup

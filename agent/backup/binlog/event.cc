@@ -1,0 +1,52 @@
+#include "agent/backup/binlog/event.h"
+
+#include <algorithm>
+
+namespace skep::backup::binlog {
+namespace {
+
+std::string_view bytes_at(std::string_view bytes, std::size_t offset,
+                          std::size_t length = std::string_view::npos) {
+  return bytes.substr(std::min(offset, bytes.size()), length);
+}
+
+}  // namespace
+
+// Layout: time (4), type (1), server ID (4), size (4), next position (4), flags (2).
+Event decode_header(std::string_view header) {
+  return {.type = static_cast<EventType>(integer_at<std::uint8_t>(header, 4)),
+          .time = Utc(std::chrono::seconds(integer_at<std::uint32_t>(header, 0))),
+          .server_id = integer_at<std::uint32_t>(header, 5),
+          .size = integer_at<std::uint32_t>(header, 9),
+          .body = {}};
+}
+
+// Layout: thread (4), duration (4), database length (1), error (2), variables length (2),
+// variables, database, NUL, text.
+Statement decode_query(const Event& event) {
+  const std::size_t length = integer_at<std::uint8_t>(event.body, 8);
+  const std::size_t start = std::size_t{13} + integer_at<std::uint16_t>(event.body, 11);
+  return {bytes_at(event.body, start, length), bytes_at(event.body, start + length + 1)};
+}
+
+// Layout: table ID (6), flags (2), and for each of the two names: length (1), name, NUL.
+TableName decode_table_map(const Event& event) {
+  const auto name_at = [&](std::size_t offset) {
+    return bytes_at(event.body, offset + 1, integer_at<std::uint8_t>(event.body, offset));
+  };
+  const std::string_view database = name_at(8);
+  return {database, name_at(8 + database.size() + 2)};
+}
+
+// Layout: sequence number (8), domain (4), flags (1).
+protocol::Gtid decode_gtid(const Event& event) {
+  return {.domain = integer_at<std::uint32_t>(event.body, 8),
+          .server_id = event.server_id,
+          .sequence = integer_at<std::uint64_t>(event.body, 0)};
+}
+
+bool is_standalone(const Event& event) {
+  return (integer_at<std::uint8_t>(event.body, 12) & 1U) != 0;
+}
+
+}  // namespace skep::backup::binlog

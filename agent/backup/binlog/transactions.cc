@@ -1,0 +1,98 @@
+#include "agent/backup/binlog/transactions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "agent/backup/binlog/crc32.h"
+
+namespace skep::backup::binlog {
+namespace {
+
+constexpr std::string_view kOwnSchema = "skep";
+
+/// Collects what the events of one transaction reveal.
+class OpenTransaction {
+ public:
+  OpenTransaction(const Event& gtid, std::uint64_t offset) : standalone_(is_standalone(gtid)) {
+    transaction_.gtid = decode_gtid(gtid);
+    transaction_.time = gtid.time;
+    transaction_.begin = offset;
+  }
+
+  const Transaction& so_far() const { return transaction_; }
+
+  /// Returns true if `event` is the last one.
+  bool add(const Event& event) {
+    switch (event.type) {
+      case EventType::TableMap:
+        rows_time_ = std::max(rows_time_, event.time);
+        if (decode_table_map(event).database != kOwnSchema) transaction_.internal = false;
+        return false;
+      case EventType::Query:
+      case EventType::CompressedQuery: {
+        const std::string_view text = decode_query(event).text;
+        transaction_.internal = false;
+        if (standalone_) statement_crc_ = crc32(text);
+        return standalone_ || text == "COMMIT" || text == "ROLLBACK";
+      }
+      case EventType::Xid:
+        galera_seqno_ = integer_at<std::uint64_t>(event.body, 0);
+        return true;
+      default:
+        return event.type == EventType::XaPrepare;
+    }
+  }
+
+  // Each member writes its own events, and little else is equal: see README.md.
+  const Transaction& finish(std::uint64_t offset) {
+    transaction_.end = offset;
+    transaction_.fingerprint = fmt::format("{}.{}.{:x}", galera_seqno_,
+                                           rows_time_.time_since_epoch().count(), statement_crc_);
+    return transaction_;
+  }
+
+ private:
+  Transaction transaction_;
+  bool standalone_;
+  std::uint64_t galera_seqno_ = 0;
+  Utc rows_time_{};
+  std::uint32_t statement_crc_ = 0;
+};
+
+}  // namespace
+
+Result<Ending> read_transactions(EventReader& events, const Visitor& visitor) {
+  if (visitor.on_format) visitor.on_format(events.format());
+  std::optional<OpenTransaction> open;
+  const Sink sink = [&](std::string_view bytes) {
+    return open && visitor.on_bytes ? visitor.on_bytes(open->so_far(), bytes) : Result<void>{};
+  };
+  while (true) {
+    const auto peeked = events.peek();
+    if (!peeked) return peeked.error();
+    if (!*peeked) return Ending::Input;
+    const Event& event = **peeked;
+    if (open && (event.type == EventType::Gtid || event.type == EventType::Rotate)) {
+      return events.malformed("unfinished transaction");
+    }
+    if (event.type == EventType::Gtid) open.emplace(event, events.offset());
+    if (open && visitor.on_event) visitor.on_event(event);
+    const bool is_last = open && open->add(event);
+
+    const auto complete = events.consume(event, sink);
+    if (!complete) return complete.error();
+    if (!*complete) return Ending::Input;
+    if (event.type == EventType::Rotate) return Ending::Rotated;
+    if (event.type == EventType::Incident && visitor.on_incident) visitor.on_incident();
+    if (!is_last) continue;
+
+    const auto next = visitor.on_transaction(open->finish(events.offset()));
+    if (!next) return next.error();
+    if (*next == Next::Stop) return Ending::Stopped;
+    open.reset();
+  }
+}
+
+}  // namespace skep::backup::binlog

@@ -1,0 +1,53 @@
+// Groups binlog events into transactions. A DDL statement counts as a transaction.
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "agent/backup/binlog/event_reader.h"
+#include "protocol/binlog_settings.h"
+
+namespace skep::backup::binlog {
+
+struct Transaction {
+  protocol::Gtid gtid;
+  Utc time{};               // When its last statement started. Times do not always increase.
+  std::uint64_t begin = 0;  // Offsets in the file.
+  std::uint64_t end = 0;
+  bool internal = true;  // It only changes rows of Skep's own schema.
+  /// The same on all members, and different for another transaction with the same GTID.
+  std::string fingerprint;
+
+  /// A transaction that is neither of these was imported from another server.
+  bool is_of_cluster() const { return gtid.domain == protocol::kClusterGtidDomain; }
+  bool is_local() const { return gtid.domain == protocol::kLocalGtidDomain; }
+};
+
+enum class Next { Continue, Stop };
+
+/// Only `on_transaction` is required. The others are called before it is known whether the
+/// transaction is complete and intact.
+struct Visitor {
+  std::function<Result<Next>(const Transaction&)> on_transaction{};
+  std::function<void(const Event&)> on_event{};
+  /// Receives the bytes of a transaction, of which only `gtid`, `time` and `begin` are valid yet.
+  std::function<Result<void>(const Transaction&, std::string_view)> on_bytes{};
+  /// Receives EventReader::format() before all transactions.
+  std::function<void(const std::string&)> on_format{};
+  /// Is called where the server has noted that it could not log some changes.
+  std::function<void()> on_incident{};
+};
+
+enum class Ending {
+  Stopped,  // By the visitor.
+  Rotated,  // The same server process continued in the next file.
+  Input,    // The input ended, possibly within a transaction.
+};
+
+/// Reads transactions from `events`, after its read_format(). Fails like `events` or `visitor`.
+Result<Ending> read_transactions(EventReader& events, const Visitor& visitor);
+
+}  // namespace skep::backup::binlog

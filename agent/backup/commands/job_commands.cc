@@ -1,0 +1,116 @@
+#include <mutex>
+#include <thread>
+
+#include "agent/backup/commands/commands.h"
+#include "agent/backup/jobs/run_job.h"
+#include "agent/backup/repository/restic_repository.h"
+#include "agent/backup/service/job_spool.h"
+#include "agent/backup/service/json_file.h"
+#include "agent/backup/service/service.h"
+#include "protocol/backup_status.h"
+
+namespace skep::backup {
+namespace {
+
+using protocol::BackupJobRequest;
+using protocol::BackupJobStatus;
+
+constexpr Duration kFollowInterval{100};
+/// Repeating the status shows each side that the other is still there.
+constexpr Duration kFollowRepeatInterval{5'000};
+/// Long enough for the service to restart.
+constexpr Duration kServiceStartTimeout{15'000};
+constexpr Duration kJobProgressInterval{500};
+constexpr std::size_t kMaxJobPhases = 32;
+
+Result<void> await_service(const protocol::BackupSettings& settings) {
+  for (Duration waited{0}; !is_service_alive(settings.paths); waited += kFollowInterval) {
+    if (waited >= kServiceStartTimeout) return protocol::backup_service_down(settings.node);
+    std::this_thread::sleep_for(kFollowInterval);
+  }
+  return {};
+}
+
+/// Prints a job's progress at a limited rate, and times its phases. Thread-safe.
+class ProgressPrinter {
+ public:
+  void report(std::string_view phase, Bytes done, Bytes total) {
+    const std::lock_guard lock(mutex_);
+    const Tick now = update_elapsed();
+    const bool is_new = phases_.empty() || phases_.back().name != phase;
+    if (is_new && phases_.size() < kMaxJobPhases) phases_.push_back({std::string(phase)});
+    if (!is_new && now < printed_at_ + kJobProgressInterval) return;
+    printed_at_ = now;
+    (void)print_json(encode_json(BackupJobStatus{.progress = {std::string(phase), done, total}}));
+  }
+
+  std::vector<protocol::BackupJobPhase> phases() {
+    const std::lock_guard lock(mutex_);
+    update_elapsed();
+    return phases_;
+  }
+
+ private:
+  Tick update_elapsed() {
+    const Tick now = SystemClock().now().tick;
+    if (!phases_.empty()) phases_.back().elapsed += now - updated_at_;
+    updated_at_ = now;
+    return now;
+  }
+
+  std::mutex mutex_;
+  std::vector<protocol::BackupJobPhase> phases_;
+  Tick updated_at_{};
+  Tick printed_at_{};
+};
+
+}  // namespace
+
+Result<void> submit_command(const Invocation& invocation) {
+  const auto request = decode_json_text<BackupJobRequest>(invocation.input);
+  if (!request) return request.error();
+  if (auto alive = await_service(invocation.settings); !alive) return alive;
+  const JobSpool spool(invocation.settings.paths);
+  if (auto queued = spool.submit(*request); !queued) return queued;
+  const auto status = spool.status(request->id);
+  if (!status) return status.error();
+  return status->error ? *status->error : print_json(encode_json(*status));
+}
+
+Result<void> follow_command(const Invocation& invocation) {
+  const JobSpool spool(invocation.settings.paths);
+  BackupJobStatus printed;
+  for (Tick repeat_at{};; std::this_thread::sleep_for(kFollowInterval)) {
+    const auto status = spool.status(invocation.argument);
+    if (!status) return status.error();
+    if (status->error) return *status->error;
+    const Tick now = SystemClock().now().tick;
+    if (*status == printed && now < repeat_at) continue;
+    printed = *status;
+    repeat_at = now + kFollowRepeatInterval;
+    if (auto sent = print_json(encode_json(printed)); !sent || printed.finished()) return sent;
+    if (auto alive = await_service(invocation.settings); !alive) return alive;
+  }
+}
+
+Result<void> cancel_command(const Invocation& invocation) {
+  const auto canceled = JobSpool(invocation.settings.paths).cancel(invocation.argument);
+  return canceled ? print_json(Json::object()) : canceled;
+}
+
+Result<void> run_job_command(const Invocation& invocation) {
+  const auto request = decode_json_text<BackupJobRequest>(invocation.input);
+  if (!request) return request.error();
+  const auto repository = open_repository(invocation.settings);
+  if (!repository) return repository.error();
+  ProgressPrinter progress;
+  auto result = run_job({.settings = invocation.settings,
+                         .request = *request,
+                         .repository = **repository,
+                         .progress = std::bind_front(&ProgressPrinter::report, &progress)});
+  if (!result) return result.error();
+  result->phases = progress.phases();
+  return print_json(encode_json(BackupJobStatus{.result = *result}));
+}
+
+}  // namespace skep::backup

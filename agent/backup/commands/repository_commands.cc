@@ -1,0 +1,60 @@
+#include "agent/backup/archive/events.h"
+#include "agent/backup/archive/resolve.h"
+#include "agent/backup/commands/commands.h"
+#include "agent/backup/plan/listing.h"
+#include "agent/backup/repository/restic_repository.h"
+#include "agent/backup/repository/state_spool.h"
+#include "agent/backup/service/json_file.h"
+
+namespace skep::backup {
+namespace {
+
+Result<void> with_catalog(const Invocation& invocation,
+                          const std::function<Result<void>(Repository&, const Catalog&)>& use) {
+  const auto repository = open_repository(invocation.settings);
+  if (!repository) return repository.error();
+  const auto catalog = (*repository)->catalog();
+  return catalog ? use(**repository, *catalog) : catalog.error();
+}
+
+}  // namespace
+
+Result<void> list_command(const Invocation& invocation) {
+  return with_catalog(invocation, [](Repository& /*repository*/, const Catalog& catalog) {
+    return print_json(encode_json(list_backups(catalog)));
+  });
+}
+
+Result<void> resolve_command(const Invocation& invocation) {
+  const auto target = decode_json_text<protocol::RestoreTarget>(invocation.input);
+  if (!target) return target.error();
+  return with_catalog(invocation, [&](Repository& repository, const Catalog& catalog) {
+    const auto plan = resolve_target(repository, catalog, *target);
+    return plan ? print_json(encode_json(describe_plan(catalog, *plan))) : plan.error();
+  });
+}
+
+Result<void> events_command(const Invocation& invocation) {
+  const auto query = decode_json_text<protocol::EventQuery>(invocation.input);
+  if (!query) return query.error();
+  return with_catalog(invocation, [&](Repository& repository, const Catalog& catalog) {
+    const auto events = find_events(repository, catalog, *query);
+    return events ? print_json(encode_json(*events)) : events.error();
+  });
+}
+
+Result<void> put_state_command(const Invocation& invocation) {
+  const auto state = decode_json_text<protocol::SealedState>(invocation.input);
+  if (!state) return state.error();
+  const auto spooled = spool_state(invocation.settings.paths.spool, *state);
+  return spooled ? print_json(Json::object()) : spooled;
+}
+
+Result<void> get_state_command(const Invocation& invocation) {
+  const auto repository = open_repository(invocation.settings);
+  if (!repository) return repository.error();
+  const auto state = fetch_state(**repository, invocation.argument);
+  return state ? print_json(encode_json(*state)) : state.error();
+}
+
+}  // namespace skep::backup

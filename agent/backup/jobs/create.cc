@@ -1,0 +1,168 @@
+// Streams mariadb-backup into the repository, and then records the backup.
+
+#include <filesystem>
+#include <thread>
+
+#include "agent/backup/archive/anchor.h"
+#include "agent/backup/jobs/jobs.h"
+#include "agent/backup/jobs/mbstream.h"
+#include "agent/backup/jobs/restored_copy.h"
+#include "agent/backup/member/gtid_alignment.h"
+#include "agent/backup/member/member_sql.h"
+#include "agent/backup/plan/listing.h"
+#include "agent/backup/plan/summary.h"
+#include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/scratch/container.h"
+#include "agent/clients/server_state.h"
+#include "common/files.h"
+#include "common/log.h"
+#include "common/reason.h"
+#include "common/strings.h"
+
+namespace skep::backup {
+namespace {
+
+/// mariadb-backup cannot release its locks while its output is blocked.
+constexpr Duration kUploadStallTimeout{120'000};
+constexpr Duration kBackupExitDelay{5'000};
+/// The donor of an IST is finished sooner, and does not need the backup lock.
+constexpr Duration kMaxDonorWait{5'000};
+
+std::vector<std::string> backup_command() {
+  // By default, the member would stay paused for up to a second until the redo log is read again.
+  return {"mariadb-backup", "--backup",          "--galera-info",         "--stream=mbstream",
+          "--user=mysql",   "--target-dir=/tmp", "--log-copy-interval=50"};
+}
+
+Error backup_interrupted(std::string message) {
+  return {Code::Unavailable,
+          std::move(message),
+          Reason::BackupInterrupted,
+          {.fix = {"Run `skep backup create` when `skep status` shows the member as Synced."}}};
+}
+
+Result<void> check_member_synced(const protocol::BackupSettings& settings) {
+  const auto rows = run_sql(settings.paths.socket, {"SHOW STATUS LIKE 'wsrep_local_state'"});
+  if (!rows) return backup_interrupted("the member does not answer: " + rows.error().message);
+  // A member that the operator has desynced still applies all write sets.
+  const std::string state = rows->empty() ? "" : rows->front().back();
+  if (state == "4" || state == "2") return {};
+  return backup_interrupted("the member is not Synced");
+}
+
+std::string member_socket_directory(const protocol::BackupSettings& settings) {
+  return std::filesystem::path(settings.paths.socket).parent_path();
+}
+
+/// Unlike wsrep_local_state, the status file tells a donor from a member that a backup desynced.
+bool is_donor(const protocol::BackupSettings& settings) {
+  const auto status = read_file(member_socket_directory(settings) + "/" +
+                                std::string(agent::database::kStatusFileName));
+  return status && contains(status->value_or(""), R"("state": "DONOR")");
+}
+
+struct BackupRun {
+  const JobContext& job;
+  Bytes expected_size;
+  StreamSummary stream{};
+  Utc time{};  // When the position passed. No transaction in the backup is newer.
+  Tick last_not_donor{};
+
+  Result<void> observe(const StreamSummary& so_far) {
+    const Now now = SystemClock().now();
+    job.progress("copying", so_far.size, so_far.size < expected_size ? expected_size : Bytes{});
+    if (so_far.position) {
+      if (time == Utc{}) time = now.utc;
+      return {};
+    }
+    if (so_far.size.count == 0 || !is_donor(job.settings)) last_not_donor = now.tick;
+    if (now.tick - last_not_donor < kMaxDonorWait) return {};
+    return backup_interrupted("the backup was stopped because an SST is waiting for this member");
+  }
+
+  Result<void> produce(Container& container, int pipe) {
+    const auto tool = container.launch(backup_command());
+    if (!tool) return tool.error();
+    const auto forwarded = forward_mbstream((*tool)->output(), pipe, kUploadStallTimeout,
+                                            [this](const auto& so_far) { return observe(so_far); });
+    const bool cut_off = !forwarded && forwarded.error().code == Code::Corrupt;
+    if (forwarded || (cut_off && (*tool)->exits_within(kBackupExitDelay))) {
+      if (auto ended = (*tool)->wait(); !ended) return explain_backup_failure(ended.error());
+    }
+    if (!forwarded) return forwarded.error();
+    stream = *forwarded;
+    if (stream.position && stream.position->uuid == job.settings.state_uuid) return {};
+    return backup_interrupted("the member has no position in the cluster's history");
+  }
+};
+
+/// Leaves an empty location to the backup node at first, because two processes that initialize it
+/// at the same time would each store a different key.
+Result<Catalog> await_repository(const JobContext& job) {
+  constexpr int kMaxWaits = 20;
+  const Claimant claimant = claimant_of(job.settings);
+  for (int waits = 0; waits < kMaxWaits; ++waits) {
+    auto catalog = job.repository.catalog();
+    if (catalog) {
+      if (const auto claim = decide_claim(*catalog, claimant); claim && !*claim) return catalog;
+      break;
+    }
+    if (catalog.error().reason != Reason::RepositoryNotFound) return catalog;
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+  }
+  return job.repository.claim(claimant);
+}
+
+}  // namespace
+
+Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
+  const protocol::BackupSettings& settings = job.settings;
+  const std::string data = settings.paths.volume + "/data";
+  job.progress("connecting", {}, {});
+  if (auto synced = check_member_synced(settings); !synced) return synced.error();
+  const auto catalog = await_repository(job);
+  if (!catalog) return catalog.error();
+  if (job.request.starts_archive || needs_first_backup(list_backups(*catalog), settings, true)) {
+    // The backup is valid without this. Other members may then be unable to continue its archive.
+    if (const auto aligned = align_gtids(settings, *catalog); !aligned)
+      log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
+  }
+
+  // mariadb-backup keeps the redo log that is written meanwhile in a temporary file.
+  const auto scratch = ScratchDirectory::create(settings.paths.volume, Bytes{});
+  if (!scratch) return scratch.error();
+  const auto container =
+      Container::start(**scratch, {.name = "skep-backup",
+                                   .image = settings.server.image,
+                                   .options = settings.server.settings,
+                                   .member_data = data,
+                                   .member_socket = member_socket_directory(settings)});
+  if (!container) return container.error();
+  BackupRun copy{job, catalog->backups.empty() ? Bytes{} : catalog->backups.back().stream.size};
+  const auto uploaded = job.repository.upload(StreamRecord{}, [&](int pipe) {
+    auto produced = copy.produce(**container, pipe);
+    (*container)->kill();  // After a failure, this releases the member at once.
+    return produced;
+  });
+  if (!uploaded) return (*scratch)->explain(uploaded.error());
+
+  job.progress("recording", {}, {});
+  BackupRecord backup{.stream = *uploaded,
+                      .time = copy.time,
+                      .position = copy.stream.position.value(),
+                      .series = settings.server.series,
+                      .image = settings.server.image,
+                      .data_size = copy.stream.size};
+  const auto& binlog = copy.stream.binlog;
+  const auto anchored =
+      binlog ? anchor_backup(data, binlog->file, binlog->offset, backup) : Result<void>{};
+  if (auto added = job.repository.add(backup); !added) return added.error();
+  auto result = describe_backup(backup);
+  if (!anchored) {
+    result.notes.push_back("Binlogs cannot be replayed on this backup: " +
+                           anchored.error().message);
+  }
+  return result;
+}
+
+}  // namespace skep::backup

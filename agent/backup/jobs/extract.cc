@@ -1,0 +1,148 @@
+// Dumps one database of a restored copy, and loads it into the live cluster under a new name.
+
+#include <filesystem>
+
+#include "agent/backup/jobs/jobs.h"
+#include "agent/backup/jobs/restored_copy.h"
+#include "agent/backup/member/member_sql.h"
+#include "agent/backup/plan/extraction.h"
+#include "common/explanation.h"
+
+namespace skep::backup {
+namespace {
+
+/// The comment of the new database until all rows are loaded.
+constexpr const char* kIncompleteComment = "incomplete skep restore";
+constexpr Duration kSchemaChangeTimeout{600'000};
+
+Result<std::vector<SqlRow>> run_on_member(const JobContext& job, const std::string& statement) {
+  auto rows = run_sql(job.settings.paths.socket,
+                      {"SET NAMES utf8mb4, sql_mode='', max_statement_time=0", statement},
+                      kSchemaChangeTimeout);
+  if (rows) return rows;
+  return Error{rows.error().code,
+               "cannot restore into " + job.request.as_name + ": " + rows.error().message,
+               Reason::BackupToolFailed,
+               {.fix = {"Check the name and `skep status`, then run the command again."}}};
+}
+
+Result<void> check_name_unused(const JobContext& job) {
+  const std::string& name = job.request.as_name;
+  const auto rows = run_on_member(
+      job, "SELECT schema_comment FROM information_schema.schemata WHERE schema_name = " +
+               quote_string(name));
+  if (!rows) return rows.error();
+  if (rows->empty()) return {};
+  Explanation explanation{.cause = "A restore never writes into an existing database.",
+                          .fix = {"Choose another name with --as."}};
+  if (rows->front() == SqlRow{kIncompleteComment}) {
+    explanation.cause = "It is incomplete: an earlier restore into it has not finished.";
+    explanation.fix.push_back("Or remove it in `skep sql`: DROP DATABASE " +
+                              quote_identifier(name));
+  }
+  return refusal(Reason::DatabaseExists, "the database " + name + " already exists", explanation);
+}
+
+Result<Extraction> isolate_database(RestoredCopy& copy, const std::string& database) {
+  if (auto started = copy.start_server(); !started) return started.error();
+  ScratchServer& server = copy.server.value();
+  const auto objects = server.query(extraction_queries(database));
+  if (!objects) return objects.error();
+  Extraction extraction = plan_extraction(database, *objects);
+  if (extraction.collation.empty()) {
+    return refusal(Reason::DatabaseNotInBackup,
+                   "there was no database " + database + " at " + format_rfc3339(copy.result.time),
+                   {.fix = {"Check the name. If it was dropped, find the point before that with",
+                            "`skep backup events --match 'DROP DATABASE'`."}});
+  }
+  if (auto changed = server.query(extraction.statements); !changed) return changed.error();
+  return extraction;
+}
+
+/// Each INSERT is a transaction of about 1 MiB. The dump does not name its database.
+std::vector<std::string> dump_command(const std::string& database, const char* part) {
+  return {"mariadb-dump",
+          part,
+          "--complete-insert",
+          "--skip-triggers",
+          "--skip-add-drop-table",
+          "--skip-add-locks",
+          "--skip-lock-tables",
+          "--skip-disable-keys",
+          "--skip-comments",
+          "--no-autocommit=0",
+          "--dump-history",
+          "--max-allowed-packet=1G",
+          "--default-character-set=utf8mb4",
+          "--",
+          database};
+}
+
+/// `part` is the option of mariadb-dump that selects either the definitions or the rows.
+Result<void> load_dump(const JobContext& job, RestoredCopy& copy, Container& client,
+                       const char* part) {
+  auto load_command = client_command();
+  load_command.push_back("--database=" + job.request.as_name);
+  const auto load = client.launch(load_command);
+  if (!load) return load.error();
+  const auto dump = copy.container->launch(dump_command(job.request.database, part));
+  if (!dump) return dump.error();
+  auto moved = move_stream((*dump)->output(), (*load)->input(),
+                           [&](Bytes done) { job.progress("loading", done, {}); });
+  if (auto dumped = moved ? (*dump)->wait() : Result<void>{}; !dumped) return dumped;
+  if (auto loaded = (*load)->wait(); !loaded) return loaded;
+  return moved;
+}
+
+/// The client has its own container, so that the scratch server cannot reach the member.
+Result<void> load_tables(const JobContext& job, RestoredCopy& copy, const Extraction& extraction) {
+  const auto container = Container::start(
+      *copy.scratch,
+      {.name = "skep-load",
+       .image = job.settings.server.image,
+       .member_socket = std::filesystem::path(job.settings.paths.socket).parent_path()});
+  if (!container) return container.error();
+  if (auto created = load_dump(job, copy, **container, "--no-data"); !created) return created;
+  const auto widened = copy.server.value().query(extraction.widen_floats);
+  if (!widened) return widened.error();
+  return load_dump(job, copy, **container, "--no-create-info");
+}
+
+Result<void> copy_database(const JobContext& job, RestoredCopy& copy) {
+  const auto extraction = isolate_database(copy, job.request.database);
+  if (!extraction) return extraction.error();
+  if (auto fits = copy.scratch->check_fits(extraction->size); !fits) return fits;
+  copy.result.tables = extraction->tables;
+  copy.result.notes = extraction->notes;
+
+  const std::string database = "DATABASE " + quote_identifier(job.request.as_name);
+  const auto created =
+      run_on_member(job, "CREATE " + database + " COLLATE " + quote_string(extraction->collation) +
+                             " COMMENT " + quote_string(kIncompleteComment));
+  if (!created) return created.error();
+  if (auto loaded = load_tables(job, copy, *extraction); !loaded) {
+    (void)run_on_member(job, "DROP " + database);  // Otherwise the comment marks it.
+    return loaded;
+  }
+  const auto completed = run_on_member(job, "ALTER " + database + " COMMENT ''");
+  return completed ? Result<void>{} : completed.error();
+}
+
+}  // namespace
+
+Result<protocol::BackupJobResult> extract_database(const JobContext& job) {
+  job.progress("connecting", {}, {});
+  if (auto unused = check_name_unused(job); !unused) return unused.error();
+  const auto catalog = job.repository.catalog();
+  if (!catalog) return catalog.error();
+  const auto plan = plan_restore(job, *catalog);
+  if (!plan) return plan.error();
+  auto copy = restore_copy(job, plan->backup);
+  if (!copy) return copy.error();
+  if (auto replayed = roll_forward(job, *plan, *copy); !replayed) return replayed.error();
+  job.progress("loading", {}, {});
+  if (auto done = copy_database(job, *copy); !done) return copy->scratch->explain(done.error());
+  return copy->result;
+}
+
+}  // namespace skep::backup

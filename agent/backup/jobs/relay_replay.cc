@@ -1,0 +1,167 @@
+#include "agent/backup/jobs/relay_replay.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <future>
+#include <utility>
+
+#include "agent/backup/archive/replay.h"
+#include "agent/backup/binlog/event_reader.h"
+#include "agent/backup/repository/pipe_io.h"
+#include "common/reason.h"
+#include "common/spawn.h"
+#include "common/strings.h"
+
+namespace skep::backup {
+namespace {
+
+constexpr Bytes kRelayLogSize = mib(64);
+constexpr Bytes kRelayBufferSize = kib(256);
+constexpr const char* kRelayLogName = "relay.000001";
+
+/// Waits up to ten seconds for the replication thread to become idle, and then shows its status.
+/// Waiting in the server is much cheaper than starting a client for each check.
+constexpr const char* kAwaitReplay = R"(
+DELIMITER //
+BEGIN NOT ATOMIC waiting: FOR i IN 1..500 DO
+  DO SLEEP(0.02);
+  IF NOT EXISTS (SELECT 1 FROM information_schema.processlist WHERE command = 'Slave_SQL'
+                 AND IFNULL(state, '') NOT LIKE '%has read all%') THEN LEAVE waiting; END IF;
+END FOR; END //
+SHOW SLAVE STATUS)";
+
+// Columns of SHOW SLAVE STATUS.
+constexpr std::size_t kRelayLogFile = 7;
+constexpr std::size_t kRelayLogPos = 8;
+constexpr std::size_t kSlaveSqlRunning = 11;
+constexpr std::size_t kLastError = 19;
+
+Error replay_failed(ScratchServer& server, const std::string& cause) {
+  Error error{Code::Corrupt,
+              "an archived transaction cannot be applied to the backup",
+              Reason::ReplayFailed,
+              {.cause = "The live data was not changed.",
+               .evidence = {truncated(first_line(cause), 400)},
+               .fix = {"Take a new backup with `skep backup create`.",
+                       "To restore, name a later backup, or stop earlier with --to-gtid."}}};
+  // The rest of the message quotes the statement, which can contain a password.
+  std::string& line = error.explanation.evidence.front();
+  line.resize(std::min(line.size(), line.find(" Query: ")));
+  const auto applied = server.query("SELECT @@gtid_slave_pos");
+  if (!applied) return applied.error();
+  for (const SqlRow& row : *applied) {
+    error.explanation.evidence.push_back("last GTID applied: " + join(row, ""));
+  }
+  return error;
+}
+
+/// Applies the relay log, which has `size` bytes, and leaves the replication thread stopped.
+Result<void> apply_relay_log(ScratchServer& server, std::uint64_t size) {
+  std::string start = "CHANGE MASTER TO RELAY_LOG_FILE='" + std::string(kRelayLogName) +
+                      "', RELAY_LOG_POS=4; START SLAVE SQL_THREAD;";
+  while (true) {
+    const auto rows = server.query(std::exchange(start, "") + kAwaitReplay);
+    if (!rows) return rows.error();
+    const SqlRow status = rows->empty() ? SqlRow{} : rows->front();
+    if (status.size() <= kLastError) return replay_failed(server, "no replication status");
+    if (status[kSlaveSqlRunning] != "Yes") return replay_failed(server, status[kLastError]);
+    if (status[kRelayLogFile] != kRelayLogName || status[kRelayLogPos] == std::to_string(size)) {
+      const auto stopped = server.query("STOP SLAVE");
+      return stopped ? Result<void>{} : stopped.error();
+    }
+  }
+}
+
+struct RelayLog {
+  std::uint64_t size = 0;
+  bool is_last = false;  // The input has ended, possibly within a transaction.
+};
+
+/// Writes transactions until the file reaches kRelayLogSize. `format` is the format description
+/// event that is in force.
+Result<RelayLog> write_relay_log(binlog::EventReader& reader, std::string& format,
+                                 const std::string& path) {
+  const auto file = create_database_file(path, "");
+  if (!file) return file.error();
+  std::string buffer = std::string(binlog::kMagic) + format;
+  RelayLog relay{.size = buffer.size()};
+  while (!relay.is_last) {
+    const auto next = reader.peek();
+    if (!next) return next.error();
+    const std::optional<binlog::Event>& event = *next;
+    relay.is_last = !event;
+    if (!event) break;
+    if (event->type == binlog::EventType::Gtid && relay.size >= kRelayLogSize.count) break;
+    const bool is_format = event->type == binlog::EventType::FormatDescription;
+    if (is_format) format.clear();
+    relay.size += event->size;
+    const auto whole = reader.consume(*event, [&](std::string_view bytes) -> Result<void> {
+      if (is_format) format += bytes;
+      if (buffer.append(bytes).size() < kRelayBufferSize.count) return {};
+      return write_fully(file->get(), std::exchange(buffer, ""));
+    });
+    if (!whole) return whole.error();
+    relay.is_last = !*whole;
+  }
+  if (auto written = write_fully(file->get(), buffer); !written) return written.error();
+  return relay;
+}
+
+/// Applies the binlog from `pipe` in parts. The last part is applied only if `is_complete`.
+Result<void> apply_binlog(int pipe, const std::function<bool()>& is_complete,
+                          const std::string& path, ScratchServer& server) {
+  binlog::EventReader reader([pipe](std::uint64_t, std::span<char> into) -> Result<std::size_t> {
+    const auto size = TEMP_FAILURE_RETRY(::read(pipe, into.data(), into.size()));
+    if (size < 0) return errno_error("read the binlog");
+    return static_cast<std::size_t>(size);
+  });
+  const auto started = reader.read_format();
+  if (!started) return started.error();
+  std::string format = reader.format();
+  for (bool more = *started; more;) {
+    const auto relay = write_relay_log(reader, format, path);
+    if (!relay) return relay.error();
+    more = !relay->is_last;
+    if (!more && !is_complete()) break;
+    if (auto applied = apply_relay_log(server, relay->size); !applied) return applied;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<std::string> replay_server_options() {
+  // A server skips the events that have its own ID.
+  return {"--server-id=4294967295",
+          "--relay-log=/tmp/relay",
+          "--relay-log-purge=OFF",
+          "--relay-log-info-file=/tmp/relay.info",
+          "--master-info-file=/tmp/master.info",
+          "--replicate-ignore-table=mysql.gtid_slave_pos"};
+}
+
+Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan,
+                                  const ScratchDirectory& scratch, ScratchServer& server) {
+  // This leaves the first relay log listed but closed, so that it can be replaced.
+  const auto configured = server.query(
+      "SET GLOBAL gtid_slave_pos=''; CHANGE MASTER TO MASTER_HOST='none', MASTER_USE_GTID=no;"
+      "FLUSH RELAY LOGS");
+  if (!configured) return configured.error();
+  auto pipe = make_pipe();
+  if (!pipe) return pipe.error();
+  const std::shared_future written =
+      std::async(std::launch::async, [&] {
+        const Descriptor output = std::move(pipe->write);
+        return write_replay(job.repository, plan, output.get(), [&](Bytes done, Bytes total) {
+          job.progress("replaying", done, total);
+        });
+      }).share();
+  const auto applied = apply_binlog(
+      pipe->read.get(), [&] { return written.get().value_or(0) > 0; },
+      scratch.temporary() + "/" + kRelayLogName, server);
+  pipe->read.close();
+  written.wait();
+  return applied ? written.get() : applied.error();
+}
+
+}  // namespace skep::backup

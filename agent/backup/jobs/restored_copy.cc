@@ -1,0 +1,131 @@
+#include "agent/backup/jobs/restored_copy.h"
+
+#include "agent/backup/jobs/relay_replay.h"
+#include "agent/backup/plan/backup_files.h"
+#include "agent/backup/plan/ownership.h"
+#include "agent/backup/plan/tool_errors.h"
+#include "common/explanation.h"
+#include "common/files.h"
+#include "common/processes.h"
+
+namespace skep::backup {
+namespace {
+
+/// For the scratch server's redo log, temporary tablespace and relay log.
+constexpr Bytes kServerFilesSize = mib(160);
+
+/// Only the series that made a backup can prepare it. An image that the repository names is never
+/// pulled.
+Result<std::string> choose_image(const protocol::ServerSettings& server,
+                                 const BackupRecord& backup) {
+  if (backup.series == server.series) return server.image;
+  const auto found = run({.argv = {"docker", "image", "inspect", "--", backup.image}});
+  if (found && found->status == 0) return backup.image;
+  return refusal(Reason::BackupImageMissing,
+                 "backup " + backup.id() + " needs MariaDB " + backup.series,
+                 {.cause = "This node does not have the image " + backup.image + ".",
+                  .fix = {"Load that image on the node, or name a backup of MariaDB " +
+                          server.series + " from `skep backup list`."}});
+}
+
+Result<void> download_backup(const JobContext& job, const BackupRecord& backup,
+                             Container& container) {
+  const auto tool = container.launch({"mbstream", "--extract", "--directory=/var/lib/mysql"});
+  if (!tool) return tool.error();
+  auto downloaded = job.repository.download(StreamRecord{backup.stream}, [&](int pipe) {
+    auto moved = move_stream(pipe, (*tool)->input(), [&](Bytes done) {
+      job.progress("downloading", done, backup.stream.size);
+    });
+    return moved || (*tool)->wait() ? moved : (*tool)->wait();
+  });
+  // An interrupted download also makes mbstream fail, which says nothing about the backup.
+  if (downloaded) downloaded = (*tool)->wait();
+  return downloaded ? downloaded : blame_backup(downloaded.error());
+}
+
+/// Applies the redo log. If galera_info is missing, this also writes InnoDB's position to it.
+Result<void> prepare_backup(RestoredCopy& copy) {
+  const std::string directory = copy.scratch->data() + "/";
+  const auto names = info_file_names("galera_info");
+  for (const std::string& name : names) ::unlink((directory + name).c_str());
+  const auto prepared =
+      copy.container->run({"mariadb-backup", "--prepare", "--target-dir=/var/lib/mysql"});
+  if (!prepared) return blame_backup(prepared.error());
+  for (const std::string& name : names) {
+    const auto text = read_file(directory + name, kib(1));
+    if (text && *text) copy.stored = parse_galera_info(**text);
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> RestoredCopy::start_server() {
+  if (server) return {};
+  auto started = ScratchServer::start(*container, *scratch, replay_server_options());
+  if (!started) return started.error();
+  server = std::move(*started);
+  return {};
+}
+
+Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog) {
+  const std::string& from = job.request.from_cluster;
+  const auto allowed = check_may_restore(catalog, from.empty() ? job.settings.cluster_name : from);
+  if (!allowed) return allowed.error();
+  return resolve_target(job.repository, catalog, job.request.target);
+}
+
+Result<RestoredCopy> restore_copy(const JobContext& job, const BackupRecord& backup) {
+  const auto server = job.request.server.value_or(job.settings.server);
+  const auto image = choose_image(server, backup);
+  if (!image) return image.error();
+  auto scratch = ScratchDirectory::create(job.settings.paths.volume,
+                                          {backup.data_size.count + kServerFilesSize.count});
+  if (!scratch) return scratch.error();
+  auto container = Container::start(
+      **scratch, {.name = "skep-scratch", .image = *image, .options = server.settings});
+  if (!container) return container.error();
+  RestoredCopy copy{.scratch = std::move(*scratch),
+                    .container = std::move(*container),
+                    .result = describe_backup(backup)};
+  job.progress("downloading", {}, backup.stream.size);
+  const auto downloaded = download_backup(job, backup, *copy.container);
+  if (!downloaded) return copy.scratch->explain(downloaded.error());
+  job.progress("preparing", {}, {});
+  if (auto done = prepare_backup(copy); !done) return copy.scratch->explain(done.error());
+  return copy;
+}
+
+Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, RestoredCopy& copy) {
+  if (plan.segments.empty()) return {};
+  job.progress("replaying", {}, {});
+  // From any other position, the replay would skip or repeat transactions.
+  if (auto checked = check_position(copy, plan.backup); !checked) return checked;
+  if (auto started = copy.start_server(); !started) return copy.scratch->explain(started.error());
+  const auto replayed = replay_plan(job, plan, *copy.scratch, copy.server.value());
+  if (!replayed) return copy.scratch->explain(replayed.error());
+  copy.result.transactions = *replayed;
+  copy.result.gtid = plan.gtid;
+  copy.result.time = plan.time;
+  return {};
+}
+
+Result<void> check_position(const RestoredCopy& copy, const BackupRecord& backup) {
+  if (copy.stored == backup.position) return {};
+  return damaged_backup("backup " + backup.id() + " is not at its recorded position",
+                        {"recorded: " + to_string(backup.position),
+                         "found: " + (copy.stored ? to_string(*copy.stored) : "no position")});
+}
+
+protocol::BackupJobResult describe_backup(const BackupRecord& backup) {
+  return {.backup = backup.id(),
+          .position = backup.position,
+          .gtid = backup.gtid,
+          .time = backup.time,
+          .series = backup.series,
+          .size = backup.stream.size,
+          .stored = backup.stream.stored,
+          .data_size = backup.data_size};
+}
+
+}  // namespace skep::backup

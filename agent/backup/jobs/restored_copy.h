@@ -1,0 +1,42 @@
+// Restores a backup into the scratch directory: the common part of verify, stage and extract.
+
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "agent/backup/archive/resolve.h"
+#include "agent/backup/jobs/job_context.h"
+#include "agent/backup/scratch/server.h"
+
+namespace skep::backup {
+
+/// Destroying it removes the server, the container and the files.
+struct RestoredCopy {
+  std::unique_ptr<ScratchDirectory> scratch;
+  std::unique_ptr<Container> container;
+  std::optional<ScratchServer> server;       // Unset until something needs it.
+  std::optional<protocol::Position> stored;  // What InnoDB had, before any replay.
+  protocol::BackupJobResult result;
+
+  /// Starts `server` unless it is running.
+  Result<void> start_server();
+};
+
+/// Resolves the job's target, after checking that this cluster may restore from the repository.
+Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog);
+
+/// Downloads and prepares a backup. Fails with Reason::BackupImageMissing or Reason::BackupDamaged.
+Result<RestoredCopy> restore_copy(const JobContext& job, const BackupRecord& backup);
+
+/// Replays the plan's segments on a copy of its backup. Fails like check_position() or
+/// replay_plan().
+Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, RestoredCopy& copy);
+
+/// Fails with Reason::BackupDamaged unless the copy was at the position that `backup` records.
+Result<void> check_position(const RestoredCopy& copy, const BackupRecord& backup);
+
+/// Returns a result with the fields that describe `backup`.
+protocol::BackupJobResult describe_backup(const BackupRecord& backup);
+
+}  // namespace skep::backup

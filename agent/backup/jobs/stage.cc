@@ -1,0 +1,137 @@
+// Turns a restored copy into the data directory from which a new timeline is bootstrapped.
+
+#include <filesystem>
+#include <thread>
+
+#include "agent/backup/jobs/jobs.h"
+#include "agent/backup/jobs/restored_copy.h"
+#include "agent/backup/plan/backup_files.h"
+#include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/repository/pipe_io.h"
+#include "agent/clients/data_files.h"
+#include "agent/clients/server_state.h"
+#include "common/explanation.h"
+#include "common/files.h"
+#include "common/strings.h"
+#include "protocol/binlog_settings.h"
+
+namespace skep::backup {
+namespace {
+
+constexpr int kMaxReadyChecks = 600;
+constexpr Duration kReadyCheckInterval{100};
+
+/// Every member gets this copy by SST, so an enabled event would run on all of them.
+constexpr const char* kResetMemberState =
+    "SET wsrep_on=OFF; SET GLOBAL gtid_slave_pos='';"
+    "UPDATE mysql.event SET status='SLAVESIDE_DISABLED', created=created WHERE status='ENABLED';"
+    "SHOW STATUS LIKE 'wsrep_ready'";
+
+/// Without grastate.dat, Galera founds a cluster with a new UUID. MariaDB stores that in InnoDB and
+/// in mysql.wsrep_cluster, which would otherwise still have the old one. It stores a GTID with it.
+std::vector<std::string> new_cluster_options() {
+  return {"--wsrep-on",
+          "--wsrep-provider=/usr/lib/libgalera_smm.so",
+          "--wsrep-provider-options=gcache.size=4M",
+          "--wsrep-cluster-address=gcomm://",
+          "--wsrep-node-address=127.0.0.1",
+          "--wsrep-gtid-domain-id=" + std::to_string(protocol::kClusterGtidDomain),
+          "--server-id=" + std::to_string(protocol::kClusterServerId),
+          "--binlog-format=ROW"};
+}
+
+Result<void> found_new_cluster(RestoredCopy& copy) {
+  auto server = ScratchServer::start(*copy.container, *copy.scratch, new_cluster_options());
+  if (!server) return server.error();
+  for (int check = 0; check < kMaxReadyChecks; ++check) {
+    const auto rows = server->query(kResetMemberState);
+    if (!rows) return rows.error();
+    if (!rows->empty() && contains(rows->front(), "ON")) return server->stop();
+    std::this_thread::sleep_for(kReadyCheckInterval);
+  }
+  return tool_error("mariadbd", std::nullopt, "Galera did not become ready");
+}
+
+/// Reads the position as the member's start program will, but while the restore can still fail.
+Result<protocol::Position> recover_new_position(RestoredCopy& copy, const BackupRecord& backup) {
+  auto argv = new_cluster_options();
+  argv.insert(argv.begin(), {"mariadbd", "--wsrep-recover", "--log-error=/tmp/recover.log"});
+  if (auto ran = copy.container->run(argv); !ran) return ran.error();
+  const auto log = read_file(copy.scratch->temporary() + "/recover.log");
+  if (!log) return log.error();
+  const std::string text = text_between(log->value_or(""), "Recovered position: ", "\n");
+  const auto position = parse_galera_info(text.substr(0, text.find(',')));
+  if (position && position->uuid != backup.position.uuid) return *position;
+  return damaged_backup("the restored copy did not get a new state UUID");
+}
+
+/// Removes what does not belong in a new data directory, and returns the size of the rest.
+Result<Bytes> remove_leftovers(const std::string& directory) {
+  Bytes size;
+  std::error_code ec;
+  std::filesystem::recursive_directory_iterator entry(directory, ec);
+  while (!ec && entry != end(entry)) {
+    // The directory of a schema can have any name.
+    if (entry->symlink_status(ec).type() == std::filesystem::file_type::regular) {
+      if (entry.depth() == 0 && is_leftover_file(entry->path().filename().string())) {
+        std::filesystem::remove(*entry, ec);
+      } else {
+        size.count += entry->file_size(ec);
+      }
+    }
+    if (!ec) entry.increment(ec);
+  }
+  if (ec) return Error{Code::Unavailable, directory + ": " + ec.message()};
+  return size;
+}
+
+Result<void> publish_copy(RestoredCopy& copy, const BackupRecord& backup, const std::string& to) {
+  if (auto stopped = copy.server ? copy.server->stop() : Result<void>{}; !stopped) return stopped;
+  if (auto founded = found_new_cluster(copy); !founded) return founded;
+  const auto position = recover_new_position(copy, backup);
+  if (!position) return position.error();
+  copy.server.reset();
+  copy.container.reset();
+
+  const std::string data = copy.scratch->data();
+  const auto size = remove_leftovers(data);
+  if (!size) return size.error();
+  copy.result.position = *position;
+  copy.result.data_size = *size;
+  const auto series = create_database_file(data + "/" + std::string(agent::database::kSeriesName),
+                                           backup.series + "\n");
+  if (!series) return series.error();
+  if (auto synced = sync_file_system(data); !synced) return synced;
+  if (::rename(data.c_str(), to.c_str()) != 0) return errno_error(to);
+  return sync_file_system(to);
+}
+
+}  // namespace
+
+Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
+  job.progress("connecting", {}, {});
+  const auto catalog = job.repository.catalog();
+  if (!catalog) return catalog.error();
+  const auto plan = plan_restore(job, *catalog);
+  if (!plan) return plan.error();
+  const BackupRecord& backup = plan->backup;
+  if (backup.series != job.request.server.value_or(job.settings.server).series) {
+    return refusal(Reason::WrongImageSeries,
+                   "backup " + backup.id() + " needs MariaDB " + backup.series,
+                   {.fix = {"Set galera.version to " + backup.series + ", then restore again."}});
+  }
+
+  const auto staged = job.settings.paths.volume + "/" + std::string(agent::database::kStagedName);
+  std::error_code ignored;  // The rename fails if anything is left.
+  std::filesystem::remove_all(staged, ignored);
+  auto copy = restore_copy(job, plan->backup);
+  if (!copy) return copy.error();
+  if (auto replayed = roll_forward(job, *plan, *copy); !replayed) return replayed.error();
+  job.progress("finishing", {}, {});
+  const auto published = publish_copy(*copy, backup, staged);
+  if (!published) return copy->scratch->explain(published.error());
+  if (const OwnerRecord* owner = catalog->owner()) copy->result.owner = owner->cluster;
+  return copy->result;
+}
+
+}  // namespace skep::backup

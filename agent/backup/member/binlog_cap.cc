@@ -1,0 +1,35 @@
+#include "agent/backup/member/binlog_cap.h"
+
+#include <filesystem>
+#include <system_error>
+#include <vector>
+
+#include "agent/backup/member/member_sql.h"
+#include "agent/backup/plan/local_binlogs.h"
+#include "common/strings.h"
+
+namespace skep::backup {
+
+Result<void> cap_local_binlogs(const protocol::BackupSettings& settings) {
+  if (!settings.backup.archive_binlogs) return {};
+  // Otherwise a member that is not Synced would reject or delay these local statements.
+  const std::string local = "SET SESSION wsrep_on = OFF";
+  const auto logs = run_sql(settings.paths.socket, {local, "SHOW BINARY LOGS"});
+  if (!logs) return logs.error();
+  std::vector<Bytes> sizes;
+  for (const SqlRow& log : *logs) {
+    const auto size = log.size() < 2 ? std::nullopt : parse_integer<std::uint64_t>(log[1]);
+    if (!size) return Error{Code::Corrupt, "SHOW BINARY LOGS returned no file size"};
+    sizes.push_back({*size});
+  }
+  std::error_code ignored;  // The available space is then the largest number.
+  const Bytes available{std::filesystem::space(settings.paths.volume, ignored).available};
+  const std::size_t count = binlogs_to_purge(sizes, settings.backup.max_local_binlogs, available);
+  if (count == 0) return {};
+  const auto purged = run_sql(settings.paths.socket,
+                              {local, "PURGE BINARY LOGS TO " + quote_string((*logs)[count][0])});
+  if (!purged) return purged.error();
+  return {};
+}
+
+}  // namespace skep::backup

@@ -1,0 +1,15 @@
+// Limits the disk space of the member's binary logs. MariaDB 10.11 has no setting for that.
+
+#pragma once
+
+#include "common/result.h"
+#include "protocol/backup_settings.h"
+
+namespace skep::backup {
+
+/// Purges the oldest logs as binlogs_to_purge() says, even if they are not archived: a gap in the
+/// archive is better than a full disk. Does nothing unless backups archive the logs. Fails if the
+/// member is not running, or has no binary log yet.
+Result<void> cap_local_binlogs(const protocol::BackupSettings& settings);
+
+}  // namespace skep::backup

@@ -1,0 +1,123 @@
+// The catalog: what a backup repository contains. Each record is one restic snapshot.
+//
+// A timeline is the history of one Galera state UUID. Each restore starts a new one.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "common/ids.h"
+#include "common/time.h"
+#include "common/units.h"
+#include "protocol/position.h"
+
+namespace skep::backup {
+
+/// The ID of a restic snapshot: 64 lower-case hex digits.
+using SnapshotId = Id<struct SnapshotKind>;
+
+/// What restic itself knows about a record. The repository fills it in.
+struct Snapshot {
+  SnapshotId id;
+  Utc time{};    // When the upload started, by the clock of `node`.
+  NodeId node;   // The node that uploaded it.
+  Bytes size;    // The length of the content.
+  Bytes stored;  // What the upload added to the repository, compressed and deduplicated.
+  bool operator==(const Snapshot&) const = default;
+};
+
+/// The output of mariadb-backup. It is not a backup until a BackupRecord refers to it.
+struct StreamRecord {
+  Snapshot snapshot;
+};
+
+/// A complete run of mariadb-backup. Its position is known only when the stream ends, so the
+/// stream and this record are separate snapshots.
+struct BackupRecord {
+  Snapshot snapshot;
+  Snapshot stream;              // The mbstream archive.
+  Utc time{};                   // The moment at which the data is consistent.
+  protocol::Position position;  // Its UUID is the timeline.
+  std::string gtid;             // Of the last transaction included. Empty without binlogs.
+  std::string fingerprint;      // Of that transaction. Empty if it is not known.
+  std::string imported_gtid;    // Of the last imported transaction included, if it follows `gtid`.
+  std::string series;           // Such as "10.11".
+  std::string image;
+  Bytes data_size;  // The disk space that the prepared copy needs.
+
+  /// Returns the name that operators use: the short ID of the stream, which restic accepts too.
+  std::string id() const { return stream.id.value.substr(0, 8); }
+  bool operator==(const BackupRecord&) const = default;
+};
+
+/// A valid binlog file with consecutive, whole transactions of one timeline.
+struct SegmentRecord {
+  Snapshot snapshot;
+  std::string timeline;
+  Utc chain{};  // The time of the backup from which archiving has continued without a gap.
+  std::uint32_t domain = 0;
+  std::uint32_t server_id = 0;  // Of the last transaction.
+  std::uint64_t first = 0;      // GTID sequence numbers, inclusive. Not every one is used.
+  std::uint64_t last = 0;
+  Utc first_time{};  // The earliest event time.
+  Utc last_time{};   // The latest event time in the chain so far: see advance_time().
+  std::string previous_fingerprint;  // Of transaction `first` - 1.
+  std::string last_fingerprint;
+  bool operator==(const SegmentRecord&) const = default;
+};
+
+/// The outcome of a trial restore. A trial that could not run, for lack of space say, has none.
+struct VerificationRecord {
+  Snapshot snapshot;
+  std::string backup;  // BackupRecord::id()
+  bool passed = false;
+  std::string message;  // What was checked, or what is wrong.
+  bool operator==(const VerificationRecord&) const = default;
+};
+
+/// Names the only cluster that may write to the repository.
+struct OwnerRecord {
+  Snapshot snapshot;
+  std::uint64_t number = 0;  // Increases with each takeover, so that no clock decides.
+  std::string cluster_name;
+  ClusterId cluster;
+  std::string timeline;  // The cluster's state UUID at that time.
+  bool operator==(const OwnerRecord&) const = default;
+};
+
+/// The coordinator's state, sealed to the recovery key.
+struct StateRecord {
+  Snapshot snapshot;
+  ClusterId cluster;
+  std::string key_id;  // Identifies the recovery key. It is a hash, and cannot seal or open.
+  Utc time{};          // When the state was exported, by the coordinator's clock.
+  bool operator==(const StateRecord&) const = default;
+};
+
+using Record = std::variant<StreamRecord, BackupRecord, SegmentRecord, VerificationRecord,
+                            OwnerRecord, StateRecord>;
+
+/// Snapshots that Skep did not write, or cannot understand, are not listed and never removed.
+struct Catalog {
+  std::vector<BackupRecord> backups;              // Oldest first.
+  std::vector<SegmentRecord> segments;            // By timeline, `first`, `last`. They may overlap.
+  std::vector<VerificationRecord> verifications;  // Oldest first.
+  std::vector<OwnerRecord> owners;                // The current owner is the last.
+  std::vector<StateRecord> states;                // Oldest first.
+  std::vector<Snapshot> incomplete;               // Streams without a record, and the reverse.
+
+  /// These return null if there is no such record.
+  const BackupRecord* find_backup(std::string_view id) const;
+  const VerificationRecord* last_verification(const BackupRecord& backup) const;
+  const OwnerRecord* owner() const;
+
+  /// Return whether the last verification of `backup` passed, or failed. Without one, neither did.
+  bool verified(const BackupRecord& backup) const;
+  bool failed_verification(const BackupRecord& backup) const;
+};
+
+}  // namespace skep::backup

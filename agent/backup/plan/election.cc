@@ -1,0 +1,54 @@
+#include "agent/backup/plan/election.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "agent/backup/plan/problems.h"
+
+namespace skep::backup {
+namespace {
+
+/// How long each candidate has to take a vacant role before the next one tries.
+constexpr Duration kElectionTurn{4'000};
+
+auto drawbacks_of(const Candidate& candidate, const MemberView& view) {
+  return std::tuple(candidate.no_repository, candidate.cannot_archive, candidate.standby,
+                    candidate.node == view.writer);
+}
+
+}  // namespace
+
+const Candidate* MemberView::find(const NodeId& node) const {
+  const auto found = std::ranges::find(candidates, node, &Candidate::node);
+  return found == candidates.end() ? nullptr : &*found;
+}
+
+std::optional<RoleChange> Election::next(const MemberView& view, const Candidate& self, bool busy,
+                                         Tick now) {
+  if (const Candidate* stored = view.find(self.node); stored == nullptr || *stored != self) {
+    *this = {};
+    return RoleChange::Register;
+  }
+  const auto own = drawbacks_of(self, view);
+  const bool has_better = std::ranges::any_of(
+      view.candidates, [&](const Candidate& other) { return drawbacks_of(other, view) < own; });
+
+  if (view.holder == self.node) {
+    if (vacant_since_ && has_better) keep_until_ = now + slow_retry_delay(++fallbacks_);
+    vacant_since_.reset();
+    if (has_better && !busy && now >= keep_until_) return RoleChange::Resign;
+    return view.absent.empty() ? std::nullopt : std::optional(RoleChange::RemoveAbsent);
+  }
+  if (view.find(view.holder) != nullptr) {
+    *this = {};
+    return std::nullopt;
+  }
+  if (!vacant_since_) vacant_since_ = now;
+  const auto ahead = std::ranges::count_if(view.candidates, [&](const Candidate& other) {
+    return std::pair(drawbacks_of(other, view), other.node) < std::pair(own, self.node);
+  });
+  if (now < *vacant_since_ + kElectionTurn * ahead) return std::nullopt;
+  return RoleChange::Take;
+}
+
+}  // namespace skep::backup

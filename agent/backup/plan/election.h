@@ -1,0 +1,62 @@
+// Chooses the backup node. See "The backup node" in agent/backup/README.md.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/ids.h"
+#include "common/time.h"
+
+namespace skep::backup {
+
+/// What a member's service says about itself. The drawbacks are listed worst first. Being the
+/// writer is the least one.
+struct Candidate {
+  NodeId node;
+  bool no_repository = false;   // It cannot reach the repository.
+  bool cannot_archive = false;  // It has tried to continue the archive, and failed.
+  bool standby = false;         // It is drained or paused.
+  bool operator==(const Candidate&) const = default;
+};
+
+/// What a member in the cluster's Primary view sees.
+struct MemberView {
+  NodeId holder{};  // The recorded backup node. It may be absent.
+  NodeId writer{};
+  std::vector<Candidate> candidates{};  // Those whose member is in the view.
+  std::vector<NodeId> absent{};         // The others.
+  std::string address{};                // Identifies this member in the view.
+  bool synced = true;
+  bool has_binlog = true;
+
+  /// Returns null if `node` is not among the candidates.
+  const Candidate* find(const NodeId& node) const;
+};
+
+enum class RoleChange : std::uint8_t {
+  Register,      // Stores the node's own Candidate.
+  Withdraw,      // Removes it.
+  Take,          // Becomes the backup node, unless the holder has changed since the view.
+  Resign,        // Leaves the role to a better candidate.
+  RemoveAbsent,  // Keeps the others from waiting for members that are still rejoining.
+};
+
+class Election {
+ public:
+  /// Returns what `self` should write, if anything. A node that is `busy` does not resign.
+  ///
+  /// The best candidate takes a vacant role at once. In case its service is dead, each of the
+  /// others follows a few seconds later, and then keeps the role for slow_retry_delay().
+  std::optional<RoleChange> next(const MemberView& view, const Candidate& self, bool busy,
+                                 Tick now);
+
+ private:
+  std::optional<Tick> vacant_since_;
+  Tick keep_until_{};
+  std::uint32_t fallbacks_ = 0;  // How often in a row a better candidate did not take the role.
+};
+
+}  // namespace skep::backup

@@ -1,0 +1,12 @@
+// Summarizes the catalog for `skep backup list`.
+
+#pragma once
+
+#include "agent/backup/plan/catalog.h"
+#include "protocol/backup_list.h"
+
+namespace skep::backup {
+
+protocol::BackupList list_backups(const Catalog& catalog);
+
+}  // namespace skep::backup

@@ -1,0 +1,190 @@
+#include "agent/backup/plan/restic_errors.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "common/strings.h"
+
+namespace skep::backup {
+namespace {
+
+/// How long requests may fail while restic opens the repository, and once work is under way.
+constexpr Duration kOpenRetryLimit{2'000};
+constexpr Duration kTransferRetryLimit{12'000};
+constexpr std::size_t kMaxErrorLines = 4;
+constexpr std::size_t kMaxErrorLineBytes = 400;
+
+/// Source: restic manual, "Scripting".
+constexpr int kExitNoRepository = 10;
+constexpr int kExitLocked = 11;
+constexpr int kExitWrongPassword = 12;
+
+bool mentions(std::string_view text, std::initializer_list<std::string_view> phrases) {
+  const std::string lower = to_lower(text);
+  return std::ranges::any_of(phrases, [&](auto phrase) { return contains(lower, phrase); });
+}
+
+bool mentions_missing_file(std::string_view text) {
+  return mentions(text, {"does not exist", "no such file"});
+}
+
+Reason classify_restic_text(std::string_view text) {
+  using enum Reason;
+  if (mentions(text, {"restic-temp-pack"})) return RepositoryFailed;  // The node's own disk.
+  if (mentions(text, {"(507)", "no space left", "quota exceeded", "minimum free drive",
+                      "cap exceeded"})) {
+    return RepositoryFull;
+  }
+  if (mentions(text, {"x509:", "host key", "host identification"})) return RepositoryUntrusted;
+  if (mentions(text, {"(401)", "(403)", "access denied", "permission denied", "access key id",
+                      "signature we calculated", "no credentials", "read-only file system"})) {
+    return mentions(text, {"remove(<"}) ? RepositoryAppendOnly : RepositoryAccessDenied;
+  }
+  if (mentions(text, {"dial tcp", "timeout", "timed out", "connection re", "connection lost",
+                      "sftp session", "broken pipe", "ssh command exited", ": eof", "(502)",
+                      "(503)", "(504)", "input/output error", "stale file handle"})) {
+    return RepositoryUnreachable;
+  }
+  if (mentions(text, {"ciphertext verification", "invalid data returned", "too short", "(416)",
+                      "not found in repository", "not found in the index", "already contains",
+                      "index is not complete", "packs from index missing", "readfull(<"}) ||
+      (mentions(text, {"load(<"}) && mentions_missing_file(text))) {
+    return RepositoryCorrupted;
+  }
+  return RepositoryFailed;
+}
+
+struct RepositoryProblem {
+  Code code;
+  std::string message;
+  std::string cause;
+  std::vector<std::string> fix;
+};
+
+RepositoryProblem describe_repository_problem(Reason reason) {
+  switch (reason) {
+    case Reason::RepositoryNotFound:
+      return {Code::Refused,
+              "there is no backup repository at this location",
+              "The location is wrong, or the cluster has not made its first backup yet.",
+              {"Check backup.repository in skep.yaml.", "skep backup create  # for a new cluster"}};
+    case Reason::RepositoryUnreachable:
+      return {Code::Unavailable,
+              "the backup repository is unreachable",
+              "Its server is down, or the network does not let the connection through.",
+              {"Check the server, DNS, firewalls and http_proxy. Backups resume by themselves."}};
+    case Reason::RepositoryUntrusted:
+      return {Code::Refused,
+              "the server of the backup repository is not trusted",
+              "Its TLS certificate or SSH host key is unknown, or has changed.",
+              {"Correct backup.ca_file or backup.known_hosts_file, and run `skep up`."}};
+    case Reason::RepositoryAccessDenied:
+      return {Code::Refused,
+              "access to the backup repository is denied",
+              "The login is wrong, or lacks a permission.",
+              {"Correct backup.environment_file or backup.ssh_key_file, and run `skep up`.",
+               "For a mounted path, let the nodes' user skep-backup write to it."}};
+    case Reason::RepositoryPasswordWrong:
+      return {Code::Refused,
+              "the password of the backup repository is wrong",
+              "The repository is encrypted with another password.",
+              {"Put that password in backup.password_file (by default, backup.password).",
+               "skep up  # if the cluster exists"}};
+    case Reason::RepositoryFull:
+      return {Code::Unavailable,
+              "the backup repository is full",
+              "Its disk or quota is exhausted. The existing backups can still be restored.",
+              {"Add space. Even pruning needs a little.",
+               "Lower backup.keep and backup.binlog.keep, then: skep up && skep backup prune"}};
+    case Reason::RepositoryCorrupted:
+      return {Code::Corrupt,
+              "the backup repository is corrupted",
+              "One of its files is damaged or missing. New backups could reuse damaged data.",
+              {"Set backup.repository to an empty location and run `skep up`, or repair it:",
+               "restic check --read-data  # names the damaged files and the repair commands"}};
+    case Reason::RepositoryLocked:
+      return {Code::Unavailable,
+              "the backup repository is locked",
+              "Pruning cannot overlap with other work on the repository.",
+              {"Retry when that work has ended. The lock of a dead node expires in 7 minutes."}};
+    case Reason::RepositoryAppendOnly:
+      return {Code::Refused,
+              "the backup repository does not allow deleting",
+              "It is append-only, or the login may not delete.",
+              {"If that is intended, set `backup.append_only: true` and run `skep up`.",
+               "To prune, allow deleting for as long as `skep backup prune` runs."}};
+    default:
+      return {Code::Unavailable,
+              "restic could not use the backup repository",
+              "",
+              {"Check the log and the free space of the repository's server and of the node."}};
+  }
+}
+
+}  // namespace
+
+Error repository_error(Reason reason, std::vector<std::string> evidence) {
+  const RepositoryProblem problem = describe_repository_problem(reason);
+  return {problem.code, problem.message, reason, {problem.cause, std::move(evidence), problem.fix}};
+}
+
+void ResticErrors::add(std::string_view line, Tick now) {
+  if (give_up_) return;  // The rest is about the interruption.
+  if (contains(line, "operation successful after")) {
+    failing_since_.reset();
+    if (!skipped_) lines_.clear();
+    return;
+  }
+  std::string text(line);
+  if (const auto json = parse_json(line)) {
+    text = json_string(*json, "message") + json_string(*json, "error.message");
+  }
+  if (const std::size_t retry = text.find(" returned error, retrying"); retry != text.npos) {
+    text.erase(retry, text.find(':', retry) - retry);
+    failing_since_ = failing_since_.value_or(now);
+    const Reason reason = classify_restic_text(text);
+    give_up_ = (reason != Reason::RepositoryUnreachable && reason != Reason::RepositoryFailed) ||
+               (contains(text, "<config") && now - started_ >= kOpenRetryLimit) ||
+               now - *failing_since_ >= kTransferRetryLimit;
+  }
+  // After a permanent error, restic waits forever for content that it no longer reads.
+  give_up_ = give_up_ || (text.starts_with("Save(<") && contains(text, ">) failed: "));
+  skipped_ = skipped_ || text.starts_with("Ignoring ") || text.starts_with("unable to remove ") ||
+             text.starts_with("could not load snapshots");
+  text = truncated(text, kMaxErrorLineBytes);
+  std::ranges::replace_if(
+      text, [](char c) { return c < ' ' || c > '~'; }, ' ');
+  if (text.ends_with("@@@")) return;  // The frame of a warning from ssh.
+  if (is_blank(text) || contains(lines_, trim(text))) return;
+  if (lines_.size() == kMaxErrorLines) lines_.erase(lines_.begin() + 1);  // The first is the cause.
+  lines_.push_back(trim(text));
+}
+
+void ResticErrors::add_stall() {
+  if (give_up_) return;
+  give_up_ = true;
+  lines_.emplace_back("the upload timed out; a full root disk on the node also causes this");
+}
+
+Result<void> ResticErrors::outcome(int exit_status) const {
+  if (exit_status == 0 && !skipped_ && !give_up_) return {};
+  const std::string text = join(lines_, "\n");
+  Reason reason = classify_restic_text(text);
+  if (exit_status == kExitNoRepository || contains(text, "bucket does not exist")) {
+    reason = Reason::RepositoryNotFound;
+  }
+  if (exit_status == kExitLocked) reason = Reason::RepositoryLocked;
+  if (exit_status == kExitWrongPassword) reason = Reason::RepositoryPasswordWrong;
+  if (contains(text, "failed to load snapshot") && mentions_missing_file(text)) {
+    return Error{Code::NotFound,
+                 "a snapshot was removed from the backup repository while it was being read",
+                 Reason::RepositoryFailed,
+                 {.evidence = lines_, .fix = {"Run the command again."}}};
+  }
+  if (!lines_.empty()) return repository_error(reason, lines_);
+  return repository_error(reason, {"restic exited with status " + std::to_string(exit_status)});
+}
+
+}  // namespace skep::backup

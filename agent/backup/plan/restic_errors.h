@@ -1,0 +1,48 @@
+// Turns restic's error output into reason codes and remedies.
+//
+// restic has exit statuses for only three causes. The others are recognized by their text, as
+// printed by the bundled version. The text selects a message or ends a retry, and nothing else.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/reason.h"
+#include "common/result.h"
+#include "common/time.h"
+
+namespace skep::backup {
+
+/// Returns the error for one of the Repository* reasons that restic can cause.
+Error repository_error(Reason reason, std::vector<std::string> evidence);
+
+/// Follows the standard error of one run of `restic --json`.
+class ResticErrors {
+ public:
+  explicit ResticErrors(Tick started) : started_(started) {}
+
+  void add(std::string_view line, Tick now);
+
+  /// Records that an upload hangs.
+  void add_stall();
+
+  /// Returns true if restic should be stopped. Left alone, it retries any error for 15 minutes.
+  bool should_give_up() const { return give_up_; }
+
+  /// Returns the outcome of the run. Status 0 is not enough for success, because restic only warns
+  /// about snapshots that it cannot read or remove. A snapshot that does not exist, or no longer
+  /// does, is Code::NotFound.
+  Result<void> outcome(int exit_status) const;
+
+ private:
+  Tick started_;
+  std::optional<Tick> failing_since_;
+  bool give_up_ = false;
+  bool skipped_ = false;
+  std::vector<std::string> lines_;  // The last few.
+};
+
+}  // namespace skep::backup

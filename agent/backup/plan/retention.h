@@ -1,0 +1,29 @@
+// Decides what pruning removes.
+
+#pragma once
+
+#include <vector>
+
+#include "agent/backup/plan/catalog.h"
+#include "protocol/backup_list.h"
+#include "protocol/backup_settings.h"
+
+namespace skep::backup {
+
+struct RetentionPlan {
+  protocol::PruneReport report;
+  std::vector<SnapshotId> snapshots;  // To be removed, in any order.
+
+  bool empty() const { return snapshots.empty(); }
+};
+
+/// Applies `settings.backup.keep` to all timelines together. Days, weeks (from Monday) and months
+/// are in UTC, and count only if they have a backup. Whatever the settings say, these are kept:
+///
+/// - The newest backup and the last verified one, with all binlogs after them.
+/// - The backups and binlogs that are needed to restore any point within `keep.binlogs` of `now`.
+/// - A backup that failed verification, until a later one has passed. It counts for no other rule.
+RetentionPlan plan_retention(const Catalog& catalog, const protocol::BackupSettings& settings,
+                             Utc now);
+
+}  // namespace skep::backup

@@ -1,0 +1,80 @@
+#include "agent/backup/plan/scratch_options.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "protocol/server_settings.h"
+
+namespace skep::backup {
+namespace {
+
+// clang-format off
+constexpr std::string_view kDataOptionPrefixes[] = {
+    "aria_block_size", "aria_encrypt", "character_set_", "collation_",
+    "explicit_defaults_", "file_key_management", "ft_", "innodb_compression_",
+    "innodb_data_file_path", "innodb_default_", "innodb_encrypt", "innodb_file_per_table",
+    "innodb_ft_", "innodb_page_size", "innodb_undo_tablespaces", "lower_case_table_names",
+    "mysql56_temporal_format", "old_mode", "plugin_load", "plugin_maturity", "provider_",
+    "system_versioning_", "thread_stack"};
+// clang-format on
+
+// A failed job starts again from the download, so only the clean shutdown has to reach the disk.
+constexpr std::string_view kScratchOptions = R"([client]
+user=mysql
+socket=/run/mysqld/mysqld.sock
+skip-ssl
+
+[mariadb]
+datadir=/var/lib/mysql
+socket=/run/mysqld/mysqld.sock
+pid_file=/run/mysqld/mysqld.pid
+tmpdir=/tmp
+skip_networking
+skip_name_resolve
+skip_ssl
+skip_log_bin
+skip_log_error
+skip_slave_start
+event_scheduler=OFF
+max_allowed_packet=1G
+net_write_timeout=86400
+character_set_server=utf8mb4
+loose_character_set_collations=
+strict_password_validation=OFF
+aria_pagecache_buffer_size=8M
+key_buffer_size=1M
+innodb_buffer_pool_size=128M
+innodb_buffer_pool_load_at_startup=OFF
+innodb_buffer_pool_dump_at_shutdown=OFF
+innodb_log_file_size=64M
+innodb_flush_log_at_trx_commit=0
+innodb_lock_wait_timeout=3600
+innodb_strict_mode=OFF
+)";
+
+bool is_data_option(std::string_view line) {
+  constexpr std::string_view kLoose = "loose_";
+  if (line.starts_with(kLoose)) line.remove_prefix(kLoose.size());
+  return std::ranges::any_of(kDataOptionPrefixes,
+                             [&](std::string_view prefix) { return line.starts_with(prefix); });
+}
+
+}  // namespace
+
+std::string scratch_option_file(const std::vector<std::string>& member) {
+  std::string text(kScratchOptions);
+  for (const std::string& line : member) {
+    if (is_data_option(line)) text += line + "\n";
+  }
+  return text;
+}
+
+std::string scratch_time_zone(const std::vector<std::string>& member) {
+  const std::string zone = protocol::option_value(member, "default_time_zone").value_or("UTC");
+  // POSIX counts offsets westwards.
+  if (zone.starts_with('+')) return "LOCAL-" + zone.substr(1);
+  if (zone.starts_with('-')) return "LOCAL+" + zone.substr(1);
+  return zone;
+}
+
+}  // namespace skep::backup

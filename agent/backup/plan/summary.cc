@@ -1,0 +1,74 @@
+#include "agent/backup/plan/summary.h"
+
+#include <algorithm>
+
+namespace skep::backup {
+namespace {
+
+using protocol::ListedBackup;
+
+/// Leaves a new cluster's machines to the operator at first.
+constexpr Duration kFirstVerificationDelay = std::chrono::minutes(15);
+/// A record that is further in the future comes from a wrong clock, and must not halt the schedule.
+constexpr Duration kMaxRecordSkew = std::chrono::minutes(10);
+
+std::optional<Utc> next_verification_time(const std::vector<ListedBackup>& backups,
+                                          Duration interval, Utc now) {
+  if (interval <= Duration{0} || backups.empty() || backups.back().verification)
+    return std::nullopt;
+  Utc due = backups.front().time + std::min(interval, kFirstVerificationDelay);
+  for (const ListedBackup& backup : backups) {
+    if (const auto& done = backup.verification; done && done->time <= now + kMaxRecordSkew)
+      due = done->passed ? done->time + interval : done->time;
+  }
+  // It was not overdue while there was nothing to verify.
+  const auto verified = std::find_if(backups.rbegin(), backups.rend(), [](const auto& each) {
+    return each.verification.has_value();
+  });
+  return std::max(due, verified.base()->time);
+}
+
+}  // namespace
+
+Utc next_scheduled_time(const protocol::BackupSchedule& schedule, Utc time) {
+  const Duration interval = schedule.interval;
+  const Duration elapsed = (time.time_since_epoch() - schedule.offset) % interval;
+  return time + interval - (elapsed + interval) % interval;
+}
+
+bool needs_first_backup(const protocol::BackupList& list, const protocol::BackupSettings& settings,
+                        bool archiving) {
+  const std::string& series = settings.server.series;
+  return std::ranges::none_of(list.backups, [&](const ListedBackup& backup) {
+    return backup.timeline == settings.state_uuid && (series.empty() || backup.series == series) &&
+           (!archiving || !backup.gtid.empty());
+  });
+}
+
+protocol::RepositorySummary summarize_repository(const protocol::BackupList& list,
+                                                 const protocol::BackupSettings& settings,
+                                                 Utc now) {
+  protocol::RepositorySummary summary{.backups = static_cast<std::uint32_t>(list.backups.size()),
+                                      .state_time = list.state_time};
+  std::vector<ListedBackup> backups;
+  for (const ListedBackup& backup : list.backups) {
+    if (backup.timeline != settings.state_uuid || backup.time > now + kMaxRecordSkew) continue;
+    summary.last_backup = backups.emplace_back(backup);
+    if (backup.verification && backup.verification->passed) summary.last_verified = backup;
+  }
+  for (const protocol::ListedRange& range : list.ranges) {
+    if (range.timeline != settings.state_uuid) continue;
+    // Older binlogs are missing because they were pruned.
+    if (summary.range && range.from > now - settings.backup.keep.binlogs)
+      summary.last_gap = {summary.range->to, range.from};
+    summary.range = range;
+  }
+  const protocol::BackupSchedule& schedule = settings.backup.schedule;
+  if (schedule.interval > Duration{0})
+    summary.next_backup =
+        backups.empty() ? now : next_scheduled_time(schedule, backups.back().time);
+  summary.next_verification = next_verification_time(backups, schedule.verify_interval, now);
+  return summary;
+}
+
+}  // namespace skep::backup

@@ -1,0 +1,151 @@
+#include "agent/backup/plan/target.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "agent/backup/plan/ranges.h"
+#include "common/explanation.h"
+#include "protocol/binlog_settings.h"
+#include "protocol/gtid.h"
+
+namespace skep::backup {
+namespace {
+
+struct TargetCandidate {
+  const BackupRecord* backup;
+  Chain chain;
+  protocol::ListedRange range;
+};
+
+std::string describe_range(const protocol::ListedRange& range) {
+  return fmt::format("restorable: {} to {} (GTID {} to {})", format_rfc3339(range.from),
+                     format_rfc3339(range.to), range.from_gtid, range.to_gtid);
+}
+
+enum class TargetSide { Before, Within, After };
+
+TargetSide side_of(const protocol::RestoreTarget& target, const protocol::ListedRange& range) {
+  const auto compare = [](auto value, auto from, auto to) {
+    if (value < from) return TargetSide::Before;
+    return value > to ? TargetSide::After : TargetSide::Within;
+  };
+  if (target.to_time) {
+    return compare(std::chrono::floor<std::chrono::seconds>(*target.to_time), range.from, range.to);
+  }
+  return compare(sequence_of(target.to_gtid), sequence_of(range.from_gtid),
+                 sequence_of(range.to_gtid));
+}
+
+Result<void> check_target_form(const protocol::RestoreTarget& target) {
+  if (target.to_gtid.empty()) return {};
+  const auto gtid = protocol::parse_gtid(target.to_gtid);
+  if (!gtid || target.to_time) {
+    return Error{Code::Invalid, "the target must be either a time or a GTID such as 700-7000-42"};
+  }
+  if (gtid->domain == protocol::kClusterGtidDomain) return {};
+  return refusal(Reason::RestoreTargetOutOfRange, "cannot restore to GTID " + target.to_gtid,
+                 {fmt::format("The cluster's GTIDs start with {}.", protocol::kClusterGtidDomain),
+                  {},
+                  {"Find the GTID with: skep backup events --match TEXT"}});
+}
+
+Error no_such_backup(const Catalog& catalog, const protocol::RestoreTarget& target) {
+  if (catalog.backups.empty()) {
+    return refusal(Reason::BackupNotFound, "the repository contains no backup",
+                   {"", {}, {"Check backup.repository in skep.yaml."}});
+  }
+  return refusal(Reason::BackupNotFound,
+                 target.backup.empty() ? "every backup has failed its verification"
+                                       : "the repository contains no backup " + target.backup,
+                 {"", {}, {"Name one of the backups that `skep backup list` shows."}});
+}
+
+Error target_out_of_range(const Catalog& catalog, const protocol::RestoreTarget& target) {
+  auto ranges = restorable_ranges(catalog);
+  std::string message = "cannot restore to ";
+  message += target.to_time ? format_rfc3339(*target.to_time) : "GTID " + target.to_gtid;
+  if (const BackupRecord* named = catalog.find_backup(target.backup)) {
+    message += " from backup " + target.backup;
+    ranges.assign(named->fingerprint.empty() ? 0 : 1, range_of(catalog, *named));
+  }
+  Explanation explanation{"It is in a gap, for which there are no archived binlogs.",
+                          {},
+                          {"Choose a restorable point or a backup from `skep backup list`."}};
+  std::set<TargetSide> sides;
+  for (const protocol::ListedRange& range : ranges) {
+    explanation.evidence.push_back(describe_range(range));
+    sides.insert(side_of(target, range));
+  }
+  if (sides.empty()) {
+    explanation.cause = "There are no archived binlogs to replay.";
+  } else if (!sides.contains(TargetSide::After)) {
+    explanation.cause = "It is before the earliest restorable point.";
+  } else if (!sides.contains(TargetSide::Before)) {
+    explanation.cause = "It is after the last archived transaction.";
+    explanation.fix.emplace_back("For the latest restorable point, name no backup and no target.");
+  }
+  return refusal(Reason::RestoreTargetOutOfRange, message, explanation);
+}
+
+Result<void> check_one_history(const std::vector<TargetCandidate>& candidates,
+                               const std::string& gtid) {
+  Explanation explanation{
+      "GTIDs can repeat after a restore or a gap. Name the backup to start from.", {}, {}};
+  std::set<Chain> chains;
+  for (const auto& [backup, chain, range] : candidates) {
+    if (!chains.insert(chain).second) continue;
+    explanation.evidence.push_back(
+        fmt::format("backup {}, {}", backup->id(), describe_range(range)));
+    explanation.fix.push_back(fmt::format("skep restore {} --to-gtid {}", backup->id(), gtid));
+  }
+  if (chains.size() == 1) return {};
+  return refusal(Reason::RestoreTargetAmbiguous, "GTID " + gtid + " occurs more than once",
+                 explanation);
+}
+
+/// Keeps the candidates that reach the latest point.
+void keep_latest(std::vector<TargetCandidate>& candidates) {
+  const TargetCandidate latest = *std::ranges::max_element(
+      candidates, {}, [](const TargetCandidate& candidate) { return candidate.range.to; });
+  std::erase_if(candidates, [&](const TargetCandidate& candidate) {
+    return candidate.chain != latest.chain || candidate.range.to_gtid != latest.range.to_gtid;
+  });
+}
+
+}  // namespace
+
+Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
+                                                        const protocol::RestoreTarget& target) {
+  if (auto valid = check_target_form(target); !valid) return valid.error();
+  std::vector<TargetCandidate> candidates;
+  for (const BackupRecord& backup : catalog.backups) {
+    if (target.backup.empty() ? !catalog.failed_verification(backup)
+                              : backup.id() == target.backup) {
+      candidates.push_back({&backup, chain_of(catalog, backup), range_of(catalog, backup)});
+    }
+  }
+  if (candidates.empty()) return no_such_backup(catalog, target);
+  std::ranges::reverse(candidates);
+
+  if (target.to_time || !target.to_gtid.empty()) {
+    std::erase_if(candidates, [&](const TargetCandidate& candidate) {
+      return candidate.backup->fingerprint.empty() ||
+             side_of(target, candidate.range) != TargetSide::Within;
+    });
+    if (candidates.empty()) return target_out_of_range(catalog, target);
+  } else {
+    keep_latest(candidates);
+  }
+  if (!target.to_gtid.empty()) {
+    if (auto unique = check_one_history(candidates, target.to_gtid); !unique) return unique.error();
+  }
+  std::vector<const BackupRecord*> backups;
+  for (const TargetCandidate& candidate : candidates) {
+    if (candidate.chain == candidates.front().chain) backups.push_back(candidate.backup);
+  }
+  return backups;
+}
+
+}  // namespace skep::backup

@@ -1,0 +1,21 @@
+// Chooses the backup from which a restore target can be reached.
+
+#pragma once
+
+#include <vector>
+
+#include "agent/backup/plan/catalog.h"
+#include "common/result.h"
+#include "protocol/backup_target.h"
+
+namespace skep::backup {
+
+/// Returns the backups that lead to `target`, newest first. There is at least one. A backup that
+/// failed verification is used only if `target` names it.
+///
+/// Fails with Reason::BackupNotFound, Reason::RestoreTargetOutOfRange or
+/// Reason::RestoreTargetAmbiguous and shows what can be restored, or with Code::Invalid.
+Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
+                                                        const protocol::RestoreTarget& target);
+
+}  // namespace skep::backup

@@ -1,0 +1,73 @@
+#include "agent/backup/plan/verification.h"
+
+#include <set>
+
+#include "agent/backup/plan/ranges.h"
+#include "agent/backup/plan/tool_errors.h"
+#include "common/explanation.h"
+#include "common/strings.h"
+
+namespace skep::backup {
+namespace {
+
+constexpr std::size_t kMaxSampleSegments = 3;
+constexpr Bytes kSampleSize = mib(64);
+constexpr std::size_t kMaxReportedTables = 10;
+
+}  // namespace
+
+Result<BackupRecord> choose_backup_to_verify(const Catalog& catalog, const std::string& id) {
+  if (catalog.backups.empty()) {
+    return refusal(Reason::BackupNotFound, "the repository has no backup",
+                   {.fix = {"Take one with `skep backup create`."}});
+  }
+  if (id.empty()) return catalog.backups.back();
+  if (const BackupRecord* backup = catalog.find_backup(id)) return *backup;
+  return refusal(Reason::BackupNotFound, "the repository has no backup " + id,
+                 {.fix = {"Choose one from `skep backup list`."}});
+}
+
+std::vector<SegmentRecord> sample_segments(const Catalog& catalog, const BackupRecord& backup) {
+  std::vector<SegmentRecord> sample;
+  Bytes size;
+  for (const SegmentRecord* segment : segments_after(catalog, backup)) {
+    sample.push_back(*segment);
+    size.count += segment->snapshot.size.count;
+    if (sample.size() == kMaxSampleSegments || size >= kSampleSize) break;
+  }
+  return sample;
+}
+
+std::string check_statements(const std::vector<SqlRow>& tables) {
+  std::string sql;
+  for (const SqlRow& table : tables) {
+    if (table.size() != 2) continue;
+    sql += "CHECK TABLE " + quote_identifier(table[0]) + "." + quote_identifier(table[1]) + ";\n";
+  }
+  return sql;
+}
+
+Result<void> judge_check_report(const std::vector<SqlRow>& report) {
+  std::set<std::string> damaged;
+  std::vector<std::string> evidence;
+  for (const SqlRow& row : report) {  // Table, Op, Msg_type, Msg_text
+    if (row.size() != 4 || to_lower(row[2]) != "error") continue;
+    if (damaged.insert(row[0]).second && evidence.size() < kMaxReportedTables) {
+      evidence.push_back(row[0] + ": " + row[3]);
+    }
+  }
+  if (damaged.empty()) return {};
+  Error error = damaged_backup("the backup has " + plural(damaged.size(), "damaged table"),
+                               std::move(evidence));
+  error.explanation.fix.emplace_back(
+      "If CHECK TABLE also fails on the member that made it, run `skep resync NODE` first.");
+  return error;
+}
+
+bool counts_against_backup(const Error& error, bool downloaded) {
+  return error.reason == Reason::BackupDamaged || error.reason == Reason::ReplayFailed ||
+         error.reason == Reason::BinlogArchiveMismatch ||
+         (error.reason == Reason::RepositoryCorrupted && !downloaded);
+}
+
+}  // namespace skep::backup

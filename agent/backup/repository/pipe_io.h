@@ -1,0 +1,26 @@
+// Reads and writes blocking descriptors. System errors are Code::Unavailable.
+
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "common/result.h"
+#include "common/units.h"
+
+namespace skep::backup {
+
+/// Returns an error with `what` and the text of errno.
+Error errno_error(std::string_view what);
+
+Result<void> write_fully(int descriptor, std::string_view bytes);
+
+/// Passes the input to `sink` in pieces, until it ends or `sink` fails.
+Result<void> read_chunks(int descriptor, const std::function<Result<void>(std::string_view)>& sink);
+
+/// Returns a function that reads a descriptor into `text`, and fails with Code::Corrupt if there is
+/// more than `max`.
+std::function<Result<void>(int)> collect_into(std::string& text, Bytes max);
+
+}  // namespace skep::backup

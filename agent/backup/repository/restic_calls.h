@@ -1,0 +1,26 @@
+// The three ways to run restic. All of them fail like ResticErrors::outcome().
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agent/backup/plan/restic_setup.h"
+#include "agent/backup/repository/repository.h"
+
+namespace skep::backup {
+
+/// Runs a command with little output, and returns that.
+Result<std::string> run_restic(const ResticSetup& setup, const std::vector<std::string>& arguments);
+
+/// Passes a command's output to `consume`, as Repository::download() describes. If the command
+/// fails without any output, `consume` is not called.
+Result<void> read_from_restic(const ResticSetup& setup, const std::vector<std::string>& arguments,
+                              const Consumer& consume);
+
+/// Runs `restic backup` as Repository::upload() describes, and returns its summary. `produce` is
+/// called only once restic has opened and locked the repository.
+Result<std::string> write_to_restic(const ResticSetup& setup, std::vector<std::string> arguments,
+                                    const Producer& produce);
+
+}  // namespace skep::backup

@@ -1,0 +1,55 @@
+// One running restic process.
+
+#pragma once
+
+#include <sys/types.h>
+
+#include <atomic>
+#include <future>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "agent/backup/plan/restic_setup.h"
+#include "common/descriptor.h"
+#include "common/result.h"
+
+namespace skep::backup {
+
+/// Descriptors for restic to inherit. Each is /dev/null if it is -1.
+struct ResticStreams {
+  int output = -1;   // Standard output.
+  int content = -1;  // Descriptor 3.
+  int commit = -1;   // Descriptor 4.
+};
+
+/// restic is interrupted if it keeps retrying or stalls, and if the thread that started it ends.
+class ResticProcess {
+ public:
+  static Result<std::unique_ptr<ResticProcess>> start(const ResticSetup& setup,
+                                                      const std::vector<std::string>& arguments,
+                                                      ResticStreams streams);
+
+  /// Takes charge of the child `pid`, whose standard error can be read from `errors`.
+  /// `content` is a copy of ResticStreams::content.
+  ResticProcess(pid_t pid, Descriptor errors, Descriptor content);
+  ResticProcess(const ResticProcess&) = delete;
+  ResticProcess& operator=(const ResticProcess&) = delete;
+  ~ResticProcess() { interrupt(); }
+
+  /// Gives restic a few seconds to remove its lock and exit, and then kills it. Does not block.
+  void interrupt() { interrupted_ = true; }
+
+  /// Waits for the end, and returns ResticErrors::outcome(). Call it at most once.
+  Result<void> wait() { return outcome_.get(); }
+
+ private:
+  Result<void> supervise(pid_t pid);
+
+  Descriptor errors_;
+  Descriptor content_;
+  std::atomic<bool> interrupted_ = false;
+  std::future<Result<void>> outcome_;  // Last, so that its thread is joined first.
+};
+
+}  // namespace skep::backup

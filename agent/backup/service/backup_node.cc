@@ -1,0 +1,121 @@
+#include "agent/backup/service/backup_node.h"
+
+#include <algorithm>
+
+#include "agent/backup/plan/listing.h"
+#include "agent/backup/plan/retention.h"
+#include "agent/backup/plan/summary.h"
+
+namespace skep::backup {
+namespace {
+
+using protocol::BackupActivity;
+
+/// Only the catalog shows what other nodes have added, or that another cluster has taken over.
+constexpr Duration kCatalogLifetime = std::chrono::minutes(5);
+/// A job starts only on a catalog that is newer than this.
+constexpr Duration kFreshCatalogAge{60'000};
+
+}  // namespace
+
+BackupNode::BackupNode(const protocol::BackupSettings& settings, Repository& repository,
+                       Problems& problems, const Clock& clock)
+    : settings_(settings),
+      repository_(repository),
+      problems_(problems),
+      clock_(clock),
+      archiver_(repository, settings.paths.volume + "/data", settings.state_uuid),
+      scheduler_(clock.now()) {}
+
+bool BackupNode::read_catalog() {
+  invalidate_catalog();
+  if (!problems_.may_try(BackupActivity::Repository, clock_.now().tick)) return false;
+  auto catalog = repository_.claim(claimant_of(settings_));
+  const Now now = clock_.now();
+  problems_.record(BackupActivity::Repository, catalog ? Result<void>{} : catalog.error(), now);
+  if (!catalog) return false;
+  catalog_ = std::move(*catalog);
+  catalog_read_at_ = now.tick;
+  prunable_ = !plan_retention(catalog_, settings_, now.utc).empty();
+  return true;
+}
+
+void BackupNode::archive(const MemberView& view) {
+  const Tick start = clock_.now().tick;
+  const bool due = start >= archive_at_ && problems_.may_try(BackupActivity::Archive, start);
+  if (catalog_read_at_ && !due) return;
+  const bool stale = !catalog_read_at_ || start >= *catalog_read_at_ + kCatalogLifetime ||
+                     problems_.find(BackupActivity::Archive) != nullptr;
+  if (stale && !read_catalog()) return;
+
+  const Now now = clock_.now();
+  archive_at_ = std::chrono::floor<std::chrono::seconds>(start) + kArchiveInterval;
+  has_binlog_ = settings_.backup.archive_binlogs && view.has_binlog;
+  const auto has_gtid = [&](const BackupRecord& backup) {
+    return backup.position.uuid == settings_.state_uuid && !backup.gtid.empty();
+  };
+  if (has_binlog_ && std::ranges::any_of(catalog_.backups, has_gtid)) {
+    if (!archiving_since_) archiving_since_ = now.utc;
+    const auto archived = archiver_.step(catalog_, now);
+    problems_.record(BackupActivity::Archive, archived, clock_.now());
+  } else {
+    archiving_since_.reset();
+    problems_.forget(BackupActivity::Archive);
+  }
+  gap_confirmed_ = gap_confirmed_ && has_gap();
+  summarize();
+}
+
+bool BackupNode::has_gap() const {
+  const protocol::BackupProblem* problem = problems_.find(BackupActivity::Archive);
+  return problem != nullptr && problem->reason == Reason::BinlogGap;
+}
+
+void BackupNode::summarize() {
+  const Utc now = clock_.now().utc;
+  const protocol::BackupList list = list_backups(catalog_);
+  needs_first_backup_ = needs_first_backup(list, settings_, has_binlog_);
+  summary_ = summarize_repository(list, settings_, now);
+  auto& range = summary_->range;
+  if (range && !has_gap())
+    range->to = std::max(range->to, archiver_.status().complete_until.value_or(Utc{}));
+  if (gap_confirmed_) summary_->last_gap = {.from = range ? range->to : now};
+}
+
+void BackupNode::schedule(const MemberView& view) {
+  if (!catalog_read_at_) return;
+  if (has_gap() && !std::exchange(gap_confirmed_, true)) summarize();
+  const Now now = clock_.now();
+  const auto job = scheduler_.next({.settings = settings_,
+                                    .view = view,
+                                    .summary = *summary_,
+                                    .needs_first_backup = needs_first_backup_,
+                                    .prunable = prunable_,
+                                    .now = now,
+                                    .segments = catalog_.segments.size()});
+  if (!job) return;
+  if (now.tick > *catalog_read_at_ + kFreshCatalogAge) return invalidate_catalog();
+  if (const auto queued = JobSpool(settings_.paths).submit(*job); !queued)
+    scheduler_.on_finished(*job, queued, now);
+}
+
+void BackupNode::flush() {
+  if (archiving_since_ && problems_.list().empty()) (void)archiver_.flush(catalog_, clock_.now());
+}
+
+void BackupNode::on_finished(const FinishedJob& job) {
+  scheduler_.on_finished(job.request, job.outcome, clock_.now());
+  invalidate_catalog();
+}
+
+void BackupNode::add_status(protocol::BackupStatus& status) const {
+  status.is_backup_node = true;
+  status.repository = summary_;
+  if (archiving_since_) {
+    const Utc complete_until = archiver_.status().complete_until.value_or(*archiving_since_);
+    status.archive_lag = std::max(Duration{0}, clock_.now().utc - complete_until);
+  }
+  std::ranges::copy(scheduler_.problems(), std::back_inserter(status.problems));
+}
+
+}  // namespace skep::backup

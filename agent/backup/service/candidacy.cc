@@ -1,0 +1,135 @@
+#include "agent/backup/service/candidacy.h"
+
+#include "agent/backup/jobs/run_job.h"
+#include "common/log.h"
+
+namespace skep::backup {
+namespace {
+
+using protocol::BackupActivity;
+
+/// Shorter failures of the tables are normal while a member starts, stops or is backed up.
+constexpr Duration kTableFailureGrace{60'000};
+/// Once another member has archived for this long, the archive ends within this one's binlogs.
+constexpr Duration kArchiveRecoveryTime{60'000};
+constexpr Duration kRepositoryProbeInterval{15'000};
+
+/// Returns whether another node might succeed where this one has failed.
+bool depends_on_node(Reason reason) {
+  using enum Reason;
+  return reason == RepositoryUnreachable || reason == RepositoryNotMounted ||
+         reason == RepositoryUntrusted || reason == RepositoryAccessDenied ||
+         reason == RepositoryFailed;
+}
+
+Error table_error(const NodeId& node, const Error& cause) {
+  return {Code::Unavailable,
+          node.value + " cannot take part in choosing the backup node",
+          Reason::BackupNodeUnknown,
+          {.cause = "Its member fails the statements on the tables in the schema `skep`.",
+           .evidence = {cause.message},
+           .fix = {"skep why " + node.value}}};
+}
+
+}  // namespace
+
+Candidate Candidacy::self() const {
+  const protocol::BackupProblem* problem = problems_.find(BackupActivity::Repository);
+  return {.node = settings_.node,
+          .no_repository = problem != nullptr && depends_on_node(problem->reason),
+          .cannot_archive = archive_stalled_at_.has_value(),
+          .standby = settings_.standby};
+}
+
+void Candidacy::step(bool busy) {
+  const Candidate published = self();
+  const auto settled = update_role(busy);
+  table_problems_.record(BackupActivity::Service,
+                         settled ? Result<void>{} : table_error(settings_.node, settled.error()),
+                         clock_.now());
+  // Archiving needs only files, so it continues while the member does not answer.
+  if (backup_node_) backup_node_->archive(*view_);
+  if (!self().no_repository) {
+    last_summary_.reset();
+  } else if (backup_node_ && backup_node_->summary()) {
+    last_summary_ = backup_node_->summary();
+  }
+  reassess_drawbacks();
+  if (backup_node_ && !busy && settled.value_or(false) && self() == published)
+    backup_node_->schedule(*view_);
+}
+
+Result<bool> Candidacy::update_role(bool busy) {
+  auto view = tables_.read();
+  if (!view) return view.error();
+  view_ = std::move(*view);
+  if (!view_) election_ = {};
+  const auto change =
+      view_ ? election_.next(*view_, self(), busy, clock_.now().tick) : std::nullopt;
+  set_role(view_ && view_->holder == settings_.node);
+  if (!change) return true;
+  if (change == RoleChange::Resign) backup_node_->flush();
+  if (auto written = tables_.write(*change, *view_, self()); !written) return written.error();
+  if (change == RoleChange::Resign) set_role(false);
+  return false;
+}
+
+void Candidacy::set_role(bool has_role) {
+  if (has_role == backup_node_.has_value()) return;
+  log::info(has_role ? "backup_role_taken" : "backup_role_ended");
+  if (has_role) {
+    backup_node_.emplace(settings_, repository_, problems_, clock_);
+    return;
+  }
+  if (!view_) backup_node_->flush();  // There may be no successor.
+  backup_node_.reset();
+  problems_.forget(BackupActivity::Archive);
+}
+
+void Candidacy::reassess_drawbacks() {
+  const Tick now = clock_.now().tick;
+  if (backup_node_) {
+    const protocol::BackupProblem* problem = problems_.find(BackupActivity::Archive);
+    if (problem != nullptr && (problem->reason == Reason::BinlogGap || problem->failures > 1))
+      archive_stalled_at_ = now;
+    if (problem == nullptr && backup_node_->is_connected()) archive_stalled_at_.reset();
+    return;
+  }
+  if (archive_stalled_at_) {
+    const Candidate* holder = view_ ? view_->find(view_->holder) : nullptr;
+    if (holder == nullptr || holder->cannot_archive) archive_stalled_at_ = now;
+    if (now >= *archive_stalled_at_ + kArchiveRecoveryTime) archive_stalled_at_.reset();
+  }
+  if (!self().no_repository) return problems_.forget(BackupActivity::Repository);
+  if (now < probe_at_) return;
+  const auto catalog = repository_.catalog();
+  probe_at_ = clock_.now().tick + kRepositoryProbeInterval;
+  // An empty location does not show that the node could write there.
+  if (!catalog && catalog.error().reason == Reason::RepositoryNotFound) return;
+  problems_.record(BackupActivity::Repository, catalog ? Result<void>{} : catalog.error(),
+                   clock_.now());
+}
+
+void Candidacy::withdraw() {
+  if (view_) (void)tables_.write(RoleChange::Withdraw, *view_, self());
+}
+
+void Candidacy::flush() {
+  if (backup_node_) return backup_node_->flush();
+  if (const auto view = tables_.read(); !view || !*view)
+    (void)flush_archive(repository_, settings_);
+}
+
+protocol::BackupStatus Candidacy::status() const {
+  protocol::BackupStatus status{.problems = problems_.list()};
+  const protocol::BackupProblem* tables = table_problems_.find(BackupActivity::Service);
+  if (tables != nullptr && clock_.now().utc >= tables->since + kTableFailureGrace) {
+    status.problems.push_back(*tables);
+  } else if (backup_node_) {
+    backup_node_->add_status(status);
+  }
+  if (!status.repository) status.repository = last_summary_;
+  return status;
+}
+
+}  // namespace skep::backup

@@ -1,0 +1,58 @@
+#include "agent/clients/backup_service.h"
+
+#include <algorithm>
+
+#include "agent/clients/database.h"
+#include "agent/clients/service_users.h"
+#include "agent/effects/results.h"
+#include "common/json_codec.h"
+#include "protocol/fields.h"
+#include "protocol/server_settings.h"
+
+namespace skep::agent::backup_service {
+
+bool is_wanted(const protocol::NodeSpec& spec) {
+  return spec.backup.enabled() && !spec.down && !spec.is_arbitrator();
+}
+
+protocol::BackupSettings settings_of(const protocol::NodeSpec& spec) {
+  if (!is_wanted(spec)) return {};
+  const auto members = std::ranges::count_if(
+      spec.peers, [](const protocol::Peer& peer) { return !peer.arbitrator && !peer.excluded; });
+  protocol::BackupSettings settings{.backup = spec.backup,
+                                    .cluster_name = spec.cluster_name,
+                                    .cluster = spec.cluster,
+                                    .node = spec.node,
+                                    .state_uuid = spec.galera.state_uuid,
+                                    .server = protocol::server_settings(spec.galera),
+                                    .members = static_cast<std::uint32_t>(members),
+                                    .standby = spec.self().drained || spec.paused,
+                                    .user = kBackupUser,
+                                    .paths = {.bundle = "/opt/skep",
+                                              .cache = kCacheDirectory,
+                                              .spool = kSpoolDirectory,
+                                              .run = kRunDirectory,
+                                              .volume = spec.disk.mysql_path,
+                                              .socket = std::string(database::kSocket)}};
+  for (const auto& [name, value] : proxy_environment(spec.http_proxy, {spec.private_subnet}))
+    settings.proxy_environment[name] = Secret(value);
+  return settings;
+}
+
+RunTool submit_job(const protocol::BackupJobRequest& request) {
+  return {.argv = {protocol::kBackupProgram, "submit"}, .input = dump_json(encode_json(request))};
+}
+
+Result<protocol::BackupJobStatus> read_job_status(const EffectResult& result) {
+  const auto tool = as<ToolResult>(result);
+  if (!tool) return tool.error();
+  const auto json = parse_json(tool->out);
+  if (json) return decode_json<protocol::BackupJobStatus>(*json);
+  return tool->status == 0 ? json.error() : tool_output(result).error();
+}
+
+RunTool cancel_job(const std::string& id) {
+  return {.argv = {protocol::kBackupProgram, "cancel", id}};
+}
+
+}  // namespace skep::agent::backup_service

@@ -1,0 +1,38 @@
+// Keeps skep-backup.service and its settings on each data member. See README.md.
+
+#pragma once
+
+#include "agent/clients/backup_service.h"
+#include "agent/reconcile/context.h"
+#include "agent/reconcile/reconciler.h"
+
+namespace skep::agent::backup_service {
+
+inline constexpr const char* kUnitPath = "/etc/systemd/system/skep-backup.service";
+
+class BackupReconciler : public Reconciler {
+ public:
+  explicit BackupReconciler(const Context& context) : settings_(settings_of(context.spec)) {}
+
+  std::string_view name() const override { return protocol::reconciler::kBackup; }
+  protocol::Stage stage() const override { return protocol::Stage::Prepared; }
+  bool is_independent() const override { return true; }
+  bool is_tolerable(const Error& /*error*/,
+                    std::span<const EffectResult> /*results*/) const override {
+    return true;
+  }
+  std::optional<Duration> retry_interval() const override { return 30s; }
+
+  std::vector<Effect> probes() const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
+
+  /// A health probe verifies that the service works (agent/health/backup_probe.h).
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
+
+ private:
+  protocol::BackupSettings settings_;
+};
+
+}  // namespace skep::agent::backup_service

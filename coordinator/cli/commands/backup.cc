@@ -1,0 +1,133 @@
+// skep backup: creates, lists, verifies and prunes backups, and searches the binlog archive.
+
+#include <functional>
+
+#include "common/json_codec.h"
+#include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/backup_client.h"
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/render/backup_events.h"
+#include "coordinator/cli/render/backup_job.h"
+#include "coordinator/cli/render/backup_list.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/cli/time_argument.h"
+#include "coordinator/model/json_output.h"
+#include "coordinator/policy/backup_spec.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// A search may have to download the whole archive.
+constexpr Duration kEventSearchTimeout = std::chrono::hours(12);
+
+struct BackupOutput {
+  std::string text;
+  Json json;
+};
+
+using BackupAction = std::function<Result<BackupOutput>(const BackupClient&, const Config&)>;
+
+/// Connects to `node`, or to the most suitable one if it is empty, and prints what `action`
+/// returns.
+int with_backup_client(const Invocation& invocation, const std::string& node,
+                       const BackupAction& action) {
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const std::string& cluster = context.config.cluster;
+  if (list_backup_settings(applied_config(context).backup) !=
+      list_backup_settings(context.config.backup))
+    print_stderr("skep: the nodes do not have the changes to `backup` yet. Run `skep up`.\n");
+  auto client = BackupClient::connect(invocation, context);
+  if (!client) return fail(invocation, cluster, client.error());
+  if (!node.empty()) {
+    if (auto selected = client->select(node); !selected) return client->fail(selected.error());
+  }
+  const auto output = action(*client, context.config);
+  if (!output) return client->fail(output.error());
+  if (!invocation.json) return print_or_fail(output->text);
+  print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc, output->json));
+  return 0;
+}
+
+template <typename Answer>
+Result<Answer> flush_and_query(const BackupClient& client, const BackupCall& call) {
+  client.flush();
+  const auto document = client.query(call);
+  if (!document) return document.error();
+  return decode_json<Answer>(*document);
+}
+
+Result<protocol::EventQuery> make_event_query(const BackupEventsOptions& options) {
+  protocol::EventQuery query{.match = options.match, .limit = options.limit};
+  for (const auto& [text, bound] :
+       {std::pair(options.since, &query.since), std::pair(options.until, &query.until)}) {
+    if (text.empty()) continue;
+    const auto time = parse_time_argument(text, SystemClock().now().utc);
+    if (!time) return time.error();
+    *bound = *time;
+  }
+  if (query.until && query.since > query.until)
+    return Error{Code::Invalid, "--since is later than --until"};
+  return query;
+}
+
+}  // namespace
+
+int run_command(const Invocation& invocation, const BackupCreateOptions& options) {
+  const auto create = [](const BackupClient& client, const Config&) -> Result<BackupOutput> {
+    const auto result = client.run({.kind = protocol::BackupJobKind::Create});
+    if (!result) return result.error();
+    return BackupOutput{backup_created_text(client.node(), *result),
+                        backup_job_json(client.node(), *result)};
+  };
+  return with_backup_client(invocation, options.node, create);
+}
+
+int run_command(const Invocation& invocation, const BackupVerifyOptions& options) {
+  const auto check = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
+    const auto result =
+        client.run({.kind = protocol::BackupJobKind::Verify, .target = {.backup = options.backup}});
+    if (!result) return result.error();
+    return BackupOutput{backup_verified_text(client.node(), *result),
+                        backup_job_json(client.node(), *result)};
+  };
+  return with_backup_client(invocation, options.node, check);
+}
+
+int run_command(const Invocation& invocation, const BackupPruneOptions& options) {
+  const auto prune = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
+    const auto result =
+        client.run({.kind = protocol::BackupJobKind::Prune, .dry_run = options.dry_run});
+    if (!result) return result.error();
+    return BackupOutput{prune_text(result->pruned), prune_json(result->pruned)};
+  };
+  return with_backup_client(invocation, "", prune);
+}
+
+int run_command(const Invocation& invocation, const BackupListOptions& /*options*/) {
+  const auto read = [&](const BackupClient& client, const Config& config) -> Result<BackupOutput> {
+    const auto list = flush_and_query<protocol::BackupList>(client, {.arguments = {"list"}});
+    if (!list) return list.error();
+    const Utc now = SystemClock().now().utc;
+    return BackupOutput{backup_list_text(*list, config.cluster, now, result_style(invocation)),
+                        backup_list_json(*list)};
+  };
+  return with_backup_client(invocation, "", read);
+}
+
+int run_command(const Invocation& invocation, const BackupEventsOptions& options) {
+  const auto query = make_event_query(options);
+  if (!query) return fail(invocation, "", query.error());
+  const std::string restore = retry_command({.command = "restore", .config = invocation.config});
+  const auto search = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
+    const auto found = flush_and_query<protocol::ArchivedEvents>(
+        client, {{"events"}, dump_json(encode_json(*query)), kEventSearchTimeout});
+    if (!found) return found.error();
+    return BackupOutput{backup_events_text(*found, restore, result_style(invocation)),
+                        backup_events_json(*found)};
+  };
+  return with_backup_client(invocation, "", search);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,27 @@
+// skep import --from, --status, --cutover and --abort. See README.md.
+
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/commands/live_import/compatibility.h"
+#include "coordinator/cli/commands/live_import/member.h"
+
+namespace skep::coordinator::live_import {
+
+/// The cluster that receives the import.
+struct Destination {
+  std::string cluster;
+  std::string state_dir;
+  Members members{};
+  std::set<std::string> declared_users{};
+  FreeSpace free_space{};
+};
+
+/// Prints the result or the error, and returns the exit status.
+int run_live_import(const Invocation& invocation, const ImportOptions& options,
+                    const Destination& destination);
+
+}  // namespace skep::coordinator::live_import

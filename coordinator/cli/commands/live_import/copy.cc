@@ -1,0 +1,119 @@
+#include "coordinator/cli/commands/live_import/copy.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/explanation.h"
+#include "common/strings.h"
+#include "coordinator/cli/commands/import/loader.h"
+#include "coordinator/cli/commands/live_import/rows.h"
+
+namespace skep::coordinator::live_import {
+namespace {
+
+/// An INSERT is at most this large, unless it has only one row.
+constexpr Bytes kBatchSize = kib(512);
+
+constexpr const char* kDdlMarker = R"(
+SELECT SUM(VARIABLE_VALUE) FROM information_schema.GLOBAL_STATUS
+  WHERE VARIABLE_NAME RLIKE '^COM_(CREATE|ALTER|DROP|RENAME|GRANT|REVOKE)(?!_TEMPORARY)')";
+
+constexpr const char* kStartSnapshot = R"(
+START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY;
+SAVEPOINT started;
+SELECT BINLOG_GTID_POS(
+    MAX(IF(VARIABLE_NAME = 'BINLOG_SNAPSHOT_FILE', VARIABLE_VALUE, NULL)),
+    MAX(IF(VARIABLE_NAME = 'BINLOG_SNAPSHOT_POSITION', VARIABLE_VALUE, NULL)))
+  FROM information_schema.SESSION_STATUS)";
+
+/// Releases the metadata locks, which would block DDL on the source.
+constexpr const char* kReleaseTable = "ROLLBACK TO SAVEPOINT started;\n";
+
+// A value that the source holds must be stored as it is, even if it breaks a rule.
+constexpr const char* kLoadSettings =
+    "SET foreign_key_checks = 0, check_constraint_checks = 0,"
+    " sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';\n";
+
+Result<void> copy_table(SqlSession& source, SqlSession& target, const verify_data::TableName& name,
+                        const verify_data::Table& table, const OnProgress& on_progress) {
+  const std::string prefix = insert_prefix(name, table);
+  std::string batch;
+  std::uint64_t count = 0;
+  const auto flush = [&]() -> Result<void> {
+    on_progress(fmt::format("{} of about {} rows", count, std::max(count, table.estimated_rows)));
+    if (batch.empty()) return {};
+    return target.send(prefix + std::exchange(batch, {}) + ";\n", kLongTimeout);
+  };
+  const auto add = [&](const SqlRow& row) -> Result<void> {
+    const auto literal = row_literal(table, row);
+    if (!literal) return literal.error();
+    if (batch.size() + literal->size() > kBatchSize.count) {
+      if (auto sent = flush(); !sent) return sent;
+    }
+    batch.append(batch.empty() ? "" : ",").append(*literal);
+    ++count;
+    return {};
+  };
+  const std::string select = select_rows_sql(name, table) + kReleaseTable;
+  if (auto read = source.for_each_row(select, add, kLongTimeout); !read) return read;
+  if (auto sent = flush(); !sent) return sent;
+  if (auto stored = target.receive(kLongTimeout); !stored) return std::move(stored).error();
+  return {};
+}
+
+Result<void> copy_rows(SqlSession& source, const SourceSnapshot& snapshot, const Member& member,
+                       const OnProgress& on_progress) {
+  const auto target = member.connect();
+  if (!target) return target.error();
+  if (auto sent = (*target)->send(kLoadSettings); !sent) return sent;
+  if (auto sent = source.send("SET character_set_results = binary;\n"); !sent) return sent;
+  std::size_t number = 0;
+  for (const auto& [name, table] : snapshot.tables) {
+    const std::string title = fmt::format("Copying {} (table {} of {}): ", to_string(name),
+                                          ++number, snapshot.tables.size());
+    auto copied = copy_table(source, **target, name, table,
+                             [&](const std::string& rows) { on_progress(title + rows); });
+    if (!copied) return std::move(copied).error().within("cannot copy " + to_string(name));
+  }
+  return source.send("COMMIT;\n");
+}
+
+}  // namespace
+
+Result<std::string> read_ddl_marker(SqlSession& source) {
+  return source.query_value(kDdlMarker);
+}
+
+Result<SourceSnapshot> start_snapshot(SqlSession& source, const std::string& ddl_marker) {
+  const auto gtids = source.query_value(kStartSnapshot, kLongTimeout);
+  if (!gtids) return gtids.error();
+  auto position = GtidPosition::parse(*gtids);
+  if (!position) return std::move(position).error().within("the position of the snapshot");
+  const auto tables = source.query(verify_data::list_tables_sql(), kLongTimeout);
+  if (!tables) return tables.error();
+  const auto marker = read_ddl_marker(source);
+  if (!marker) return marker.error();
+  if (*marker != ddl_marker) {
+    return refusal(Reason::ImportSourceBusy,
+                   "the source's definitions changed while they were read; nothing was changed",
+                   {.fix = {"Repeat the command while nobody changes tables or accounts there."}});
+  }
+  return SourceSnapshot{std::move(*position), verify_data::parse_tables(*tables)};
+}
+
+Result<void> copy_snapshot(SqlSession& source, const SourceSnapshot& snapshot,
+                           const Definitions& definitions, const Member& member,
+                           const OnProgress& on_progress) {
+  on_progress("Creating tables");
+  if (auto made = member.execute(definitions.before_rows, kLongTimeout); !made) return made;
+  if (auto copied = copy_rows(source, snapshot, member, on_progress); !copied) return copied;
+  on_progress("Creating triggers, events and accounts");
+  if (auto made = member.execute(definitions.after_rows, kLongTimeout); !made) return made;
+  if (auto loaded = load_accounts(definitions.scan, [&] { return member.connect(); }); !loaded)
+    return std::move(loaded).error();
+  return {};
+}
+
+}  // namespace skep::coordinator::live_import

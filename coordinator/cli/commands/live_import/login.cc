@@ -1,0 +1,61 @@
+#include "coordinator/cli/commands/live_import/login.h"
+
+#include <utility>
+
+#include "common/files.h"
+#include "common/strings.h"
+#include "coordinator/cli/passphrase.h"
+
+namespace skep::coordinator::live_import {
+namespace {
+
+/// The file has two lines: the URL and the password.
+std::string password_path(const std::string& state_dir) {
+  return state_dir + "/import.password";
+}
+
+/// The URL must match, so that editing the record cannot send the password to another server.
+Secret saved_password(const Source& source, const std::string& state_dir) {
+  const auto text = read_file(password_path(state_dir));
+  const auto lines = split_lines(text ? text->value_or("") : "");
+  return Secret(lines.size() == 2 && lines[0] == source.url() ? lines[1] : "");
+}
+
+Secret find_password(const Source& source, const ImportOptions& options,
+                     const std::string& state_dir) {
+  if (!options.password_file.empty()) return first_line_of_file(options.password_file);
+  if (!source.password.empty()) return source.password;
+  if (Secret saved = saved_password(source, state_dir); !saved.empty()) return saved;
+  return prompt_without_echo(("Password for " + source.url() + ": ").c_str());
+}
+
+}  // namespace
+
+Result<Source> complete_login(Source source, const ImportOptions& options,
+                              const std::string& state_dir) {
+  if (!options.ca_file.empty()) {
+    const auto text = read_file(options.ca_file, mib(1));
+    source.ca = text ? text->value_or("") : "";
+    if (!contains(source.ca, "BEGIN CERTIFICATE") || contains(source.ca, "PRIVATE KEY"))
+      return Error{Code::Invalid, options.ca_file + " must be a file of PEM certificates only"};
+  }
+  source.password = find_password(source, options, state_dir);
+  if (source.password.empty()) {
+    return Error{Code::Invalid, options.password_file.empty()
+                                    ? "the source's password is missing; pass --password-file FILE"
+                                    : "cannot read a password from " + options.password_file};
+  }
+  if (auto valid = check_password(source.password); !valid) return std::move(valid).error();
+  return source;
+}
+
+Result<void> save_password(const Source& source, const std::string& state_dir) {
+  return replace_file(password_path(state_dir),
+                      source.url() + "\n" + source.password.reveal() + "\n", 0600);
+}
+
+Result<void> forget_password(const std::string& state_dir) {
+  return remove_file(password_path(state_dir));
+}
+
+}  // namespace skep::coordinator::live_import

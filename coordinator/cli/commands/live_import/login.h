@@ -1,0 +1,20 @@
+// Obtains the source's password and CA. The password is kept in the state directory until the end.
+
+#pragma once
+
+#include <string>
+
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/commands/live_import/source.h"
+
+namespace skep::coordinator::live_import {
+
+/// Adds --ca-file and the password to `source`. The password comes from --password-file, the URL,
+/// save_password() or a prompt, in that order. Fails with Code::Invalid.
+Result<Source> complete_login(Source source, const ImportOptions& options,
+                              const std::string& state_dir);
+
+Result<void> save_password(const Source& source, const std::string& state_dir);
+Result<void> forget_password(const std::string& state_dir);
+
+}  // namespace skep::coordinator::live_import

@@ -1,0 +1,26 @@
+// The state of the import. It is a row in the cluster, so it survives the loss of any member.
+
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "coordinator/cli/commands/live_import/member.h"
+
+namespace skep::coordinator::live_import {
+
+struct Record {
+  Source source{};                    // Its password is not stored.
+  std::set<std::string> databases{};  // Those that the copy writes to.
+  std::set<std::string> unrelated{};  // The cluster's other databases.
+  bool copied = false;
+  bool restored = false;  // Set on reading if the row comes from a backup.
+};
+
+/// Returns nullopt if no import is in progress.
+Result<std::optional<Record>> read_record(const Member& member);
+Result<void> write_record(const Member& member, const Record& record);
+Result<void> remove_record(const Member& member);
+
+}  // namespace skep::coordinator::live_import

@@ -1,0 +1,33 @@
+// The results of a live import. The JSON follows packaging/schema/import-live.json. Pure.
+
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "common/json.h"
+#include "coordinator/cli/commands/live_import/cutover.h"
+#include "coordinator/cli/commands/live_import/replica.h"
+#include "coordinator/cli/commands/live_import/server_facts.h"
+#include "coordinator/cli/render/text.h"
+#include "coordinator/dump/findings.h"
+
+namespace skep::coordinator::live_import {
+
+struct Report {
+  std::string text;
+  Json fields = Json::object();
+};
+
+/// Describes a source that has passed the checks. `findings` may be null.
+Report source_report(const Source& source, const ServerFacts& facts, const dump::Findings* findings,
+                     const Style& style);
+
+Report no_import_report();
+Report dry_run_report();
+Report copying_report(const Source& source);
+Report following_report(const Source& source, const Replica& replica);
+Report cutover_report(const Source& source, const FinalState& state);
+Report abort_report(const Record& record);
+
+}  // namespace skep::coordinator::live_import

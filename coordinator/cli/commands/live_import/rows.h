@@ -1,0 +1,24 @@
+// The SQL that copies the rows of a table exactly. mariadb-dump would round FLOAT values. Pure.
+
+#pragma once
+
+#include <string>
+
+#include "common/result.h"
+#include "coordinator/cli/commands/verify_data/tables.h"
+
+namespace skep::coordinator::live_import {
+
+std::string quote_table(const verify_data::TableName& name);
+
+/// Selects two fields for each column: whether it is NULL, and its value. The session must have
+/// character_set_results = binary.
+std::string select_rows_sql(const verify_data::TableName& name, const verify_data::Table& table);
+
+/// Returns "INSERT INTO ... VALUES ".
+std::string insert_prefix(const verify_data::TableName& name, const verify_data::Table& table);
+
+/// Returns "(...)" for a row of select_rows_sql(). Fails with Code::Corrupt for any other row.
+Result<std::string> row_literal(const verify_data::Table& table, const SqlRow& row);
+
+}  // namespace skep::coordinator::live_import

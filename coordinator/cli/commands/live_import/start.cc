@@ -1,0 +1,130 @@
+#include "coordinator/cli/commands/live_import/start.h"
+
+#include <utility>
+
+#include "coordinator/cli/commands/import/loader.h"
+#include "coordinator/cli/commands/live_import/copy.h"
+#include "coordinator/cli/commands/live_import/follow.h"
+
+namespace skep::coordinator::live_import {
+namespace {
+
+struct Start {
+  const Members& members;
+  const StartRequest& request;
+  const OnProgress& on_progress;
+  SqlSession& session;  // On the source.
+  Record record = request.previous.value_or(Record{});
+  ServerFacts source{};
+  ServerFacts cluster{};
+
+  const Member& writer() const { return members.front(); }
+
+  Result<void> refuse_if_any(const Obstacles& obstacles) const {
+    if (obstacles.empty()) return {};
+    return incompatible(request.source.address(), obstacles);
+  }
+
+  Result<void> read_both_sides() {
+    const auto member = writer().connect();
+    if (!member) return member.error();
+    auto ours = read_settings(**member);
+    if (!ours) return std::move(ours).error();
+    auto theirs = read_settings(session);
+    if (!theirs) return std::move(theirs).error();
+    cluster = std::move(*ours);
+    source = std::move(*theirs);
+    if (auto usable = refuse_if_any(check_access(source, cluster)); !usable) return usable;
+    if (auto read = read_contents(**member, cluster); !read) return read;
+    return read_contents(session, source);
+  }
+
+  Result<void> check() {
+    const auto replicas = read_replicas(members);
+    if (!replicas) return replicas.error();
+    if (auto read = read_both_sides(); !read) return read;
+    Obstacles obstacles = check_replication(source, cluster);
+    for (const Replica& replica : *replicas) {
+      if (!replica.has_other_source) continue;
+      obstacles.push_back({replica.node.value + " is already a replica of another server",
+                           "Remove that connection with STOP SLAVE and RESET SLAVE ALL."});
+    }
+    if (record.copied) return refuse_if_any(obstacles);
+    // The tables of an interrupted copy are replaced, which also frees their space.
+    for (const std::string& name : record.databases) cluster.occupied.erase(name);
+    for (Obstacle& obstacle :
+         check_contents(source, cluster, request.previous ? FreeSpace{} : request.free_space))
+      obstacles.push_back(std::move(obstacle));
+    return refuse_if_any(obstacles);
+  }
+
+  Result<Definitions> convert_definitions() const {
+    auto target = read_import_target([this] { return writer().connect(); });
+    if (!target) return std::move(target).error();
+    target->declared_users = request.declared_users;
+    auto definitions = read_definitions(writer(), request.source, source, std::move(*target));
+    if (!definitions) return definitions;
+    Obstacles obstacles;
+    for (const std::string& text : definitions->scan.findings.refusals) {
+      // The line number refers to a dump that the operator never sees.
+      obstacles.push_back({text.starts_with("line ") ? text.substr(text.find(": ") + 2) : text,
+                           "Change or drop these objects on the source."});
+    }
+    if (auto usable = refuse_if_any(obstacles); !usable) return std::move(usable).error();
+    return definitions;
+  }
+
+  Result<void> record_databases() {
+    record.unrelated.clear();
+    for (const auto& [name, collation] : source.databases) record.databases.insert(name);
+    for (const auto& [name, collation] : cluster.databases) {
+      if (!record.databases.contains(name)) record.unrelated.insert(name);
+    }
+    return write_record(writer(), record);
+  }
+
+  Result<void> copy() {
+    const auto ddl_marker = read_ddl_marker(session);
+    if (!ddl_marker) return ddl_marker.error();
+    const auto definitions = convert_definitions();
+    if (!definitions) return definitions.error();
+    const auto snapshot = start_snapshot(session, *ddl_marker);
+    if (!snapshot) return snapshot.error();
+    auto done = request.on_checked(source, &definitions->scan.findings);
+    if (request.dry_run) return done;
+    if (done) done = record_databases();
+    if (done) done = copy_snapshot(session, *snapshot, *definitions, writer(), on_progress);
+    if (done) done = set_position(members, snapshot->position);
+    return done;
+  }
+
+  Result<std::optional<Replica>> run() {
+    record.source = request.source;
+    auto done = check();
+    if (done) done = record.copied ? request.on_checked(source, nullptr) : copy();
+    if (!done) return std::move(done).error();
+    if (request.dry_run) return std::optional<Replica>();
+
+    record.copied = true;
+    if (auto written = write_record(writer(), record); !written) return written.error();
+    const auto follower = start_following(members, record);
+    if (!follower) return follower.error();
+    const auto position = read_binlog_position(session);
+    if (!position) return position.error();
+    auto replica = catch_up(*follower, record.source, *position, on_progress);
+    if (!replica) return std::move(replica).error();
+    return std::optional(std::move(*replica));
+  }
+};
+
+}  // namespace
+
+Result<std::optional<Replica>> start_import(const Members& members, const StartRequest& request,
+                                            const OnProgress& on_progress) {
+  on_progress("Checking " + request.source.address());
+  const auto session = members.front().connect_to(request.source);
+  if (!session) return session.error();
+  return Start{members, request, on_progress, **session}.run();
+}
+
+}  // namespace skep::coordinator::live_import

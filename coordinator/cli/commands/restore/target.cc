@@ -1,0 +1,57 @@
+#include "coordinator/cli/commands/restore/target.h"
+
+#include <fmt/format.h>
+
+#include "common/explanation.h"
+#include "common/json_codec.h"
+#include "coordinator/cli/render/text.h"
+#include "coordinator/cli/time_argument.h"
+#include "protocol/gtid.h"
+
+namespace skep::coordinator::restoring {
+
+Result<protocol::RestoreTarget> parse_target(const RestoreOptions& options, Utc now) {
+  protocol::RestoreTarget target{.backup = options.backup, .to_gtid = options.to_gtid};
+  if (!options.to_gtid.empty() && !protocol::parse_gtid(options.to_gtid))
+    return Error{Code::Invalid, "--to-gtid: expected one GTID, such as 700-7000-5120"};
+  if (options.to_time.empty()) return target;
+  auto time = parse_time_argument(options.to_time, now);
+  if (!time) return std::move(time).error().within("--to-time");
+  target.to_time = *time;
+  return target;
+}
+
+Result<protocol::ResolvedTarget> resolve_target(const BackupClient& client,
+                                                const protocol::RestoreTarget& target,
+                                                const std::string& cluster,
+                                                const std::string& from_cluster) {
+  const bool replays = target.backup.empty() || target.to_time || !target.to_gtid.empty();
+  if (replays && from_cluster.empty()) client.flush();
+  const auto output =
+      client.query({.arguments = {"resolve"}, .input = dump_json(encode_json(target))});
+  if (!output) return output.error();
+  auto point = decode_json<protocol::ResolvedTarget>(*output);
+  const std::string& expected = from_cluster.empty() ? cluster : from_cluster;
+  if (!point || point->owner_name == expected) return point;
+  const std::string owner = sanitize(point->owner_name);
+  return refusal(
+      Reason::RepositoryOfOtherCluster,
+      "the repository belongs to cluster " + owner + ", not " + expected + ". Nothing was changed",
+      {.fix = {"Correct backup.repository in skep.yaml.",
+               "Or, to copy that cluster's data into this one, add --from-cluster " + owner}});
+}
+
+std::string target_text(const protocol::ResolvedTarget& point) {
+  std::vector<TableRow> rows{
+      {"", "Data as of",
+       format_rfc3339(point.time) + (point.gtid.empty() ? "" : ", GTID " + sanitize(point.gtid))},
+      {"", "Backup",
+       sanitize(fmt::format("{} of {}, MariaDB {}, {}", point.target.backup,
+                            format_rfc3339(point.backup_time), point.series,
+                            format_bytes(point.data_size)))}};
+  if (point.binlog_size.count > 0)
+    rows.push_back({"", "Binlogs", "up to " + format_bytes(point.binlog_size)});
+  return table_text(rows);
+}
+
+}  // namespace skep::coordinator::restoring

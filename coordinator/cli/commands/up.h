@@ -1,0 +1,18 @@
+// The part of `skep up` that `skep restore` needs to create a cluster.
+
+#pragma once
+
+#include <variant>
+
+#include "coordinator/cli/cluster_context.h"
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/model/request.h"
+
+namespace skep::coordinator {
+
+/// Checks the inputs and new hosts, and has the price of new machines approved. Returns the request
+/// to run, or the exit status after an error has been printed.
+std::variant<Request, int> prepare_up(const Invocation& invocation, const ClusterContext& context,
+                                      const UpOptions& options);
+
+}  // namespace skep::coordinator

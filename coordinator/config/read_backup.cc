@@ -1,0 +1,124 @@
+// Reads the `backup` section.
+
+#include "common/strings.h"
+#include "coordinator/config/period.h"
+#include "coordinator/config/readers.h"
+
+namespace skep::coordinator::config {
+namespace {
+
+constexpr std::uint64_t kMaxKeptBackups = 1'000;
+constexpr Duration kMaxBinlogRetention = std::chrono::days(365);
+constexpr Bytes kMinLocalBinlogSize = mib(64);
+
+/// Returns what is wrong with a location, or "". Never quotes it, because it may have a password.
+std::string find_location_defect(const std::string& location) {
+  if (location.starts_with('/'))
+    return contains(location + "/", "/../") ? "the path must not contain `..`" : "";
+  const std::string kind = location.substr(0, location.find(':') + 1);
+  const std::string rest = location.substr(kind.size());
+  const bool is_http = rest.starts_with("http://") || rest.starts_with("https://");
+  const std::string address = contains(location, "://") ? rest.substr(rest.find("//") + 2) : rest;
+  if (kind != "s3:" && kind != "sftp:" && kind != "rest:") {
+    return "expected s3:https://HOST/BUCKET, sftp:USER@HOST:PATH, rest:https://HOST/PATH, or the "
+           "absolute path of a share that every data node has mounted";
+  }
+  if (address.find_first_of("-/:@") == 0 || address.empty() || contains(address, "@-") ||
+      contains(address, " "))
+    return "the address is not valid";
+  if (kind == "sftp:") {
+    const auto at = address.find('@');
+    if (at != address.find_first_of("@:") || address.find_first_of(":/", at) == std::string::npos)
+      return "expected sftp:USER@HOST:PATH or sftp://USER@HOST:PORT/PATH, without a password";
+    return "";
+  }
+  if (contains(address, "@")) return "must not contain a login; put it in backup.environment_file";
+  if (kind == "rest:") return is_http ? "" : "expected rest:https://HOST/PATH";
+  if (rest.starts_with("//") || split(address, '/').size() < 2)
+    return "expected the endpoint and a bucket, such as s3:https://s3.amazonaws.com/BUCKET";
+  return "";
+}
+
+void read_backup_repository(Section& section, const Tree& whole, Config& config) {
+  BackupConfig& backup = config.backup;
+  const auto reject = [&](const char* key, const std::string& message) {
+    const Tree* value = section.find(key);
+    section.add_error(value == nullptr ? whole : *value, key, message);
+  };
+  section.read_string("repository", backup.repository);
+  section.read_string("password_file", backup.password_file);
+  section.read_bool("append_only", backup.append_only);
+  std::string defect;
+  if (section.find("repository") != nullptr) {
+    defect = find_location_defect(backup.repository);
+  } else if (!config.capabilities.on_this_computer) {
+    defect = "missing; say where backups go, such as s3:https://s3.example.com/BUCKET";
+  }
+  if (!defect.empty()) reject("repository", defect);
+
+  const bool sftp = backup.repository.starts_with("sftp:");
+  const bool http = backup.repository.starts_with("s3:") || backup.repository.starts_with("rest:");
+  const auto read_path = [&](const char* key, std::string& path, bool applies) {
+    section.read_string(key, path);
+    if (!defect.empty()) return;
+    if (!applies && !path.empty()) reject(key, "has no effect with this kind of repository");
+    if (applies && sftp && path.empty()) reject(key, "missing; an SFTP repository needs it");
+  };
+  read_path("environment_file", backup.environment_file, http);
+  read_path("ca_file", backup.ca_file, http);
+  read_path("ssh_key_file", backup.ssh_key_file, sftp);
+  read_path("known_hosts_file", backup.known_hosts_file, sftp);
+}
+
+void read_retention(Section section, protocol::BackupRetention& keep) {
+  const auto read = [&](const char* key, std::uint64_t min, std::uint32_t& count) {
+    section.read_number(key, min, kMaxKeptBackups,
+                        [&](std::uint64_t n) { count = static_cast<std::uint32_t>(n); });
+  };
+  read("last", 1, keep.last);
+  read("daily", 0, keep.daily);
+  read("weekly", 0, keep.weekly);
+  read("monthly", 0, keep.monthly);
+  section.report_unknown_keys();
+}
+
+void read_binlog(Section section, BackupConfig& backup) {
+  section.read_bool("enabled", backup.binlog.enabled);
+  section.read_bytes("max_local_size", kMinLocalBinlogSize, backup.binlog.max_local_size);
+  const Tree* keep = section.find("keep");
+  std::string text;
+  if (keep != nullptr && section.read_scalar(*keep, section.full_key("keep"), text)) {
+    const Duration period = parse_period(text).value_or(Duration{0});
+    if (period > Duration{0} && period <= kMaxBinlogRetention) {
+      backup.keep.binlogs = period;
+    } else {
+      section.add_error(*keep, "keep",
+                        "\"" + text + "\" is not a time from 1m to 365d, such as 7d");
+    }
+  }
+  section.report_unknown_keys();
+}
+
+}  // namespace
+
+void read_backup(Section& top, Config& config) {
+  BackupConfig& backup = config.backup;
+  const Tree* value = top.find("backup");
+  if (value != nullptr && value->kind != Tree::Kind::Map) {
+    backup.declined = value->text == "false";
+    if (!backup.declined)
+      top.add_error(*value, "backup", "expected false, or a map such as {repository: LOCATION}");
+    return;
+  }
+  backup.enabled = value != nullptr || config.capabilities.on_this_computer;
+  backup.binlog.enabled = backup.enabled;
+  if (value == nullptr) return;
+  Section section = top.section("backup");
+  read_backup_repository(section, *value, config);
+  read_backup_schedule(section, backup.schedule);
+  read_retention(section.section("keep"), backup.keep);
+  read_binlog(section.section("binlog"), backup);
+  section.report_unknown_keys();
+}
+
+}  // namespace skep::coordinator::config

@@ -1,0 +1,78 @@
+// `skep restore`: replaces the data of all members with a backup (policy/restore.h).
+
+#include "coordinator/policy/restore.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "common/explanation.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/model/routing.h"
+#include "coordinator/operations/definitions.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/server_settings.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+/// Returns the node on which to stage the copy, or null. The writer is spared that load.
+const NodeState* choose_staging_node(const PolicyInput& input,
+                                     const std::optional<NodeId>& writer) {
+  const auto rank = [&](const NodeState& node) {
+    const ReconcilerStatus* volume = node.reconciler(protocol::reconciler::kRestore);
+    return std::tuple(volume != nullptr && volume->ready_generation > 0,
+                      node.health->engine_responsive, !is_excluded(input.state, node.name),
+                      node.name != writer);
+  };
+  const NodeState* best = nullptr;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.arbitrator || node.phase != Phase::Online || !node.health) continue;
+    if (is_detached(input.state, node.name) || is_retiring(input.state, node.name)) continue;
+    if (best == nullptr || rank(node) > rank(*best)) best = &node;
+  }
+  return best;
+}
+
+}  // namespace
+
+Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
+  using enum StepKind;
+  if (is_down_in_progress(input.state)) {
+    return refusal(Reason::ClusterStopped, "`skep down` is unfinished. Nothing was changed",
+                   {.fix = {"skep down"}});
+  }
+  const auto writer = current_writer(input.fleet, input.now.tick);
+  const NodeState* staging = choose_staging_node(input, writer);
+  if (staging == nullptr) {
+    return refusal(Reason::NodeUnreachable, "no data node is reachable. Nothing was changed",
+                   {.fix = {"skep up  # starts machines that are off"}});
+  }
+  const NodeId& source = staging->name;
+
+  Plan result{.title = "Restore backup " + params.target.backup,
+              .steps = {{CheckRestore, source}},
+              .is_repair = unfinished_restore(input.state) == nullptr};
+  if (node_settings(input.state, source) != params.server)
+    append_steps(result.steps, source, {ValidateSettings});
+  append_steps(result.steps, source, {StageRestore});
+  append_steps(result.steps, writer.value_or(source), {DrainCluster, FlushArchive});
+  append_steps(result.steps, source, {CommitRestore, StartRestored});
+  if (input.config.accounts.spec != protocol::AccountsSpec{} || input.state.has(fact::kHasAccounts))
+    append_steps(result.steps, source, {ReapplyAccounts});
+  if (input.fleet.nodes.size() > 1) result.steps.push_back({JoinRestored});
+  return result;
+}
+
+/// Before the switch, the agent deletes the staged copy. After it nothing can be undone, but a
+/// blocked restore must be able to end, so that another one can start.
+Result<Steps> unwind(const PolicyInput& /*input*/, const Operation& operation,
+                     const RestoreParams&) {
+  if (std::ranges::none_of(operation.steps, is_committed) || operation.obstacle) return Steps{};
+  return refusal(Reason::OperationIrreversible,
+                 "the restore cannot be aborted: the cluster has switched to the restored data",
+                 {.fix = {"skep operation resume",
+                          "skep restore --to-time TIME  # afterwards, to go to another point"}});
+}
+
+}  // namespace skep::coordinator::operations

@@ -1,0 +1,155 @@
+// The steps of a restore up to its switch. They fail rather than block, because a restore that
+// continued by itself at some later time would discard the writes made until then.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "common/machine_name.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/serving.h"
+#include "coordinator/operations/steps/support.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/restore.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+/// Long enough for an agent to reconnect, and for Galera to drop a member that has just died.
+constexpr Duration kRestoreObstacleTimeout{20'000};
+/// The job fails by itself if the repository stops answering.
+constexpr Duration kStageStepTimeout = std::chrono::hours(72);
+/// Clients are locked out during the drain and the flush.
+constexpr Duration kLockoutStepTimeout{30'000};
+/// The share of a volume that must remain free for a joiner's logs and gcache.
+constexpr std::uint64_t kRestoreReservePercent = 10;
+
+const RestoreParams& restore_params(const StepInput& input) {
+  return std::get<RestoreParams>(input.operation.params);
+}
+
+Failed fail_unchanged(Error error) {
+  error.explanation.evidence.emplace_back("The present data was not changed.");
+  return {std::move(error)};
+}
+
+/// Returns nullopt once the cluster can be restored, and the step's node has Docker and its volume.
+std::optional<Outcome> await_restorable(const StepInput& input) {
+  if (input.node == nullptr) return fail_unchanged(unknown_node_error(input.name));
+  if (auto stopped = await_restart_after_down(input)) return stopped;
+  if (auto obstacle = find_restore_obstacle(input)) {
+    if (input.elapsed <= kRestoreObstacleTimeout) return Wait{obstacle->message};
+    return fail_unchanged(*std::move(obstacle));
+  }
+  if (input.node->phase == Phase::Online && input.node->is_ready(protocol::reconciler::kRestore))
+    return std::nullopt;
+  auto stall = find_stall(input, *input.node);
+  if (stall && input.elapsed > kRestoreObstacleTimeout) return fail_unchanged(*std::move(stall));
+  return Wait{describe_node(*input.node)};
+}
+
+/// The stage job has checked its own volume.
+std::optional<Error> check_joiner_space(const StepInput& input, Bytes copy) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (&node == input.node || node.arbitrator || node.phase != Phase::Online) continue;
+    if (!node.health || !node.health->volumes.contains("mysql")) continue;
+    const auto [size, used] = node.health->volumes.at("mysql");
+    const std::uint64_t available = size.count - std::min(size, used).count;
+    const std::uint64_t needed = copy.count + size.count / 100 * kRestoreReservePercent;
+    if (size.count == 0 || available >= needed) continue;
+    const std::string name = configured_name(node.name).value;
+    return refusal(
+        Reason::NoSpaceToSetAside, name + " has no space for the restored data next to its own",
+        {.evidence = {fmt::format("{} MiB free, {} MiB needed", available >> 20U, needed >> 20U)},
+         .fix = {"skep set-aside list " + name + "  # delete copies that you no longer need",
+                 "Or enlarge the mysql volume (see `disks` in `man skep.yaml`).",
+                 "Or give up the present data first, with `skep down --wipe-data`."}});
+  }
+  return std::nullopt;
+}
+
+/// Runs a task that only matters on a working member, and whose failure does not stop a restore.
+Outcome try_on_old_member(const StepInput& input, protocol::TaskSpec task, Duration timeout) {
+  if (input.node == nullptr || !accepts_queries(*input.node, input.state.get(fact::kStateUuid)))
+    return Done{};
+  Outcome outcome = run_task(input, std::move(task), timeout);
+  if (std::holds_alternative<Failed>(outcome)) return Done{};
+  return outcome;
+}
+
+bool concerns_old_data(const OperationParams& params) {
+  return std::holds_alternative<UpgradeParams>(params) ||
+         std::holds_alternative<ReconfigureParams>(params) ||
+         std::holds_alternative<ResyncParams>(params);
+}
+
+}  // namespace
+
+/// Also withdraws the task of a suspended operation, which would be taken for this one's.
+Outcome check_restore(const StepInput& input) {
+  if (auto waiting = await_restorable(input)) return *std::move(waiting);
+  Put put;
+  for (const NodeId& node : input.state.facts.nodes_with(fact::kTask))
+    put.facts.unset(fact::kTask.of(node));
+  return Done{{std::move(put)}};
+}
+
+/// Has the node download the backup and replay the archive, and records the copy's position.
+Outcome stage_restore(const StepInput& input) {
+  if (input.node == nullptr) return fail_unchanged(unknown_node_error(input.name));
+  if (auto stopped = await_restart_after_down(input)) return *std::move(stopped);
+  const RestoreParams& params = restore_params(input);
+  protocol::TaskSpec task{.kind = protocol::TaskKind::BackupJob};
+  task.job = protocol::BackupJobRequest{.kind = protocol::BackupJobKind::Stage,
+                                        .target = params.target,
+                                        .from_cluster = params.from_cluster,
+                                        .server = params.server};
+  Outcome outcome = run_task(input, std::move(task), kStageStepTimeout);
+  if (auto* failed = std::get_if<Failed>(&outcome)) return fail_unchanged(std::move(failed->error));
+  if (!std::holds_alternative<Done>(outcome)) return outcome;
+
+  const auto copy = input.node->health->task->job.value_or(protocol::BackupJobResult{});
+  const auto position = copy.position.value_or(protocol::Position{});
+  if (!protocol::is_uuid(position.uuid) || !position.usable() ||
+      position.uuid == input.state.get(fact::kStateUuid)) {
+    return fail_unchanged(
+        {Code::Corrupt, "the restored copy has no new state UUID", Reason::TaskFailed});
+  }
+  if (auto full = check_joiner_space(input, copy.data_size)) return fail_unchanged(*full);
+  return Done{{Put{{{fact::kStagedPosition, position}}}}};
+}
+
+/// Closes all proxies, and lets the writer's clients finish so that their commits get archived.
+Outcome drain_cluster(const StepInput& input) {
+  if (!is_draining_for_restore(input.state)) return Record{};
+  return try_on_old_member(input, {.kind = protocol::TaskKind::Drain},
+                           input.config.client.drain_timeout + kLockoutStepTimeout);
+}
+
+/// Archives the old data's last transactions, so that a later restore can return to them.
+Outcome flush_archive(const StepInput& input) {
+  protocol::TaskSpec task{.kind = protocol::TaskKind::BackupJob};
+  task.job = protocol::BackupJobRequest{.kind = protocol::BackupJobKind::Flush};
+  return try_on_old_member(input, std::move(task), kLockoutStepTimeout);
+}
+
+/// Repeats the checks, confirms that the copy is still there, and switches to it.
+Outcome commit_restore(const StepInput& input) {
+  if (auto waiting = await_restorable(input)) return *std::move(waiting);
+  const protocol::Report& report = input.node->reconciler(protocol::reconciler::kRestore)->report;
+  if (report.findings.restore.staged_uuid != input.state.get(fact::kStagedPosition).uuid) {
+    if (input.elapsed <= kFailureTimeout) return Wait{"looking for the restored copy"};
+    return fail_unchanged({Code::Unavailable,
+                           "the restored copy is no longer on " + input.name.value,
+                           Reason::StagedCopyLost,
+                           {.fix = {"Run the same `skep restore` command again."}}});
+  }
+  Done done{switch_to_staged_copy(input, restore_params(input), input.name)};
+  for (const Operation& other : input.state.get(fact::kOperations)) {
+    if (concerns_old_data(other.params)) done.superseded.push_back(other.id);
+  }
+  return done;
+}
+
+}  // namespace skep::coordinator::operations

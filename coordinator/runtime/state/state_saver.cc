@@ -1,0 +1,109 @@
+#include "coordinator/runtime/state/state_saver.h"
+
+#include <utility>
+
+#include "common/explanation.h"
+#include "common/files.h"
+#include "common/log.h"
+#include "common/sha256.h"
+#include "coordinator/model/roster.h"
+#include "coordinator/runtime/state/sealing.h"
+#include "coordinator/runtime/state/transfer.h"
+
+namespace skep::coordinator {
+namespace {
+
+constexpr Duration kStateCheckInterval{30'000};
+constexpr Duration kFinalDeliveryTimeout{5'000};
+constexpr std::size_t kSavedEvents = 1'000;
+constexpr const char* kSavedDigestFile = "/saved-state.sha256";
+
+/// Ignores what changes all the time and is learned again from the nodes. Includes the date,
+/// because a node can be lost before it has uploaded the state.
+std::string durable_digest(StateFile state) {
+  state.at = std::chrono::floor<std::chrono::days>(state.at);
+  FactUpdates ignored{{fact::kHighestSeqno, kUnset},
+                      {fact::kGeneration, kUnset},
+                      {fact::kRequestNumber, kUnset},
+                      {fact::kRequestHolder, kUnset},
+                      {fact::kSubmittedRequest, kUnset}};
+  for (const NodeId& node : state.facts.nodes_with(fact::kLastSeen)) {
+    ignored.add({fact::kLastSeen.of(node), kUnset});
+    ignored.add({fact::kLastStage.of(node), kUnset});
+  }
+  state.facts.apply(ignored);
+  return sha256(encode(state));
+}
+
+std::vector<NodeConfig> state_recipients(const View& view, const Config& roster) {
+  std::vector<NodeConfig> nodes;
+  for (const NodeView& node : view.nodes) {
+    const NodeConfig* machine = find_in_roster(roster.nodes, node.name);
+    if (machine != nullptr && !node.arbitrator && node.stage == protocol::Stage::Serving &&
+        node.condition == NodeCondition::None && node.maintenance == Maintenance::None) {
+      nodes.push_back(*machine);
+    }
+  }
+  return nodes;
+}
+
+void log_unsaved_state(const Result<void>& result) {
+  if (!result) log::warn("state_not_saved", {{"error", one_line(result.error())}});
+}
+
+}  // namespace
+
+StateSaver::StateSaver(const Config& config, std::string directory, const Ledger& ledger,
+                       Deliver deliver)
+    : config_(config),
+      directory_(std::move(directory)),
+      ledger_(ledger),
+      deliver_(std::move(deliver)) {}
+
+void StateSaver::observe(const View& view, Now now) {
+  checked_at_ = checked_at_.value_or(now.tick);
+  if (now.tick - *checked_at_ < kStateCheckInterval || !await_delivery(Duration{0})) return;
+  checked_at_ = now.tick;
+  log_unsaved_state(deliver_if_changed(view, now.utc));
+}
+
+void StateSaver::finish(const View& view, Now now) {
+  if (view.interrupted || !await_delivery(kFinalDeliveryTimeout)) return;
+  log_unsaved_state(deliver_if_changed(view, now.utc));
+  await_delivery(kFinalDeliveryTimeout);
+}
+
+bool StateSaver::await_delivery(Duration timeout) {
+  if (!delivery_.valid()) return true;
+  if (delivery_.wait_for(timeout) != std::future_status::ready) return false;
+  log_unsaved_state(delivery_.get());
+  return true;
+}
+
+Result<void> StateSaver::deliver_if_changed(const View& view, Utc now) {
+  if (!config_.backup.enabled) return {};
+  const auto nodes = state_recipients(view, resolve_roster(config_, ledger_.facts()));
+  const auto key = read_file(directory_ + kSealingKeyFile);
+  if (!key) return key.error();
+  if (!*key || nodes.empty()) return {};
+  auto state = export_state(directory_, view.cluster, ledger_, now, 0);
+  if (!state) return std::move(state).error();
+  const std::string digest = durable_digest(*state);
+  if (const auto saved = read_file(directory_ + kSavedDigestFile); saved && *saved == digest) {
+    return {};
+  }
+  state->events = ledger_.events({}, kSavedEvents);
+  auto sealed = seal_state(*state, Secret(**key));
+  if (!sealed) return std::move(sealed).error();
+  delivery_ = std::async(std::launch::async, [this, nodes, digest, box = std::move(*sealed)] {
+    Result<void> delivered;
+    for (const NodeConfig& node : nodes) {
+      delivered = deliver_(node, box, cancel_);
+      if (delivered || cancel_) break;
+    }
+    return delivered ? replace_file(directory_ + kSavedDigestFile, digest) : delivered;
+  });
+  return {};
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,156 @@
+// The decisions and stream handling of the jobs that make and restore backups.
+
+#include <fcntl.h>
+#include <gtest/gtest.h>
+
+#include "agent/backup/jobs/mbstream.h"
+#include "agent/backup/plan/extraction.h"
+#include "agent/backup/plan/scratch_options.h"
+#include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/plan/verification.h"
+#include "agent/backup/repository/pipe_io.h"
+#include "common/reason.h"
+#include "common/spawn.h"
+#include "common/strings.h"
+
+namespace skep::backup::jobs_test {
+namespace {
+
+constexpr const char* kBackupPosition = "e6ab775d-05d6-11f2-8067-621ac0559f6b:29";
+
+std::string number(std::uint64_t value, int size) {
+  std::string bytes;
+  for (int i = 0; i < size; ++i, value >>= 8U) bytes += static_cast<char>(value & 0xffU);
+  return bytes;
+}
+
+std::string chunk(char type, const std::string& path) {
+  return "XBSTCK01" + number(0, 1) + type + number(path.size(), 4) + path;
+}
+
+std::string payload(const std::string& path, const std::string& content) {
+  return chunk('P', path) + number(content.size(), 8) + number(0, 12) + content;
+}
+
+Result<StreamSummary> forward(const std::string& input, std::string& output,
+                              int capacity = 1 << 20) {
+  Pipe from = make_pipe().value();
+  Pipe to = make_pipe().value();
+  ::fcntl(to.write.get(), F_SETPIPE_SZ, capacity);
+  EXPECT_TRUE(write_fully(from.write.get(), input));
+  from.write.close();
+  auto summary = forward_mbstream(from.read.get(), to.write.get(), Duration{0},
+                                  [](const StreamSummary&) { return Result<void>{}; });
+  to.write.close();
+  EXPECT_TRUE(collect_into(output, mib(1))(to.read.get()));
+  return summary;
+}
+
+TEST(Mbstream, PassesEveryByteAndReadsThePosition) {
+  for (const std::string prefix : {"xtrabackup_", "mariadb_backup_"}) {
+    const std::string forged = payload(prefix + "binlog_info", "forged.000001\t4\t\n");
+    const std::string input =
+        chunk('S', "a") + number(7, 8) + chunk('R', "a") + number(1, 4) + "b" + chunk('D', "b") +
+        payload(prefix + "galera_info", std::string(kBackupPosition) + " 700\n") +
+        payload(prefix + "binlog_info", "mysql-bin.000003\t379\t700-7000-26\n") +
+        payload("app/t.ibd", forged) + chunk('E', "app/t.ibd");
+    std::string output;
+    const StreamSummary summary = forward(input, output).value();
+    EXPECT_EQ(output, input);
+    EXPECT_EQ(summary.size.count, input.size());
+    EXPECT_EQ(to_string(summary.position.value()), kBackupPosition);
+    EXPECT_EQ(summary.binlog.value().file, "mysql-bin.000003");
+    EXPECT_EQ(summary.binlog.value().offset, 379U);
+  }
+}
+
+TEST(Mbstream, RejectsEveryTruncatedChunk) {
+  const std::string whole = payload("ibdata1", "pages");
+  for (std::size_t size = 1; size < whole.size(); ++size) {
+    std::string output;
+    EXPECT_FALSE(forward(whole.substr(0, size), output)) << size;
+  }
+}
+
+TEST(Mbstream, StopsWhenTheUploadStalls) {
+  std::string output;
+  const auto summary = forward(payload("ibdata1", std::string(20'000, 'x')), output, 4096);
+  ASSERT_FALSE(summary);
+  EXPECT_EQ(summary.error().code, Code::TimedOut);
+}
+
+bool marks_backup(std::optional<int> status, std::string_view log) {
+  return counts_against_backup(blame_backup(tool_error("mariadbd", status, log)), true);
+}
+
+TEST(Verification, BlamesTheBackupOnlyForItsOwnFaults) {
+  EXPECT_TRUE(marks_backup(1, "[ERROR] InnoDB: Database page corruption"));
+  EXPECT_TRUE(marks_backup(134, ""));
+  EXPECT_FALSE(marks_backup(137, ""));
+  EXPECT_FALSE(marks_backup(127, "sh: mariadbd: not found"));
+  EXPECT_FALSE(marks_backup(std::nullopt, ""));
+  EXPECT_FALSE(marks_backup(1, "write failed: No space left on device"));
+  EXPECT_FALSE(counts_against_backup({.reason = Reason::RepositoryUnreachable}, false));
+  EXPECT_FALSE(counts_against_backup({.reason = Reason::DiskTooSmall}, false));
+  EXPECT_TRUE(counts_against_backup({.reason = Reason::RepositoryCorrupted}, false));
+  EXPECT_FALSE(counts_against_backup({.reason = Reason::RepositoryCorrupted}, true));
+}
+
+TEST(Verification, ReportsEachDamagedTableOnce) {
+  std::vector<SqlRow> report{{"mysql.db", "check", "warning", "1 client is using the table"},
+                             {"mysql.db", "check", "status", "OK"}};
+  EXPECT_TRUE(judge_check_report(report));
+  report.push_back({"app.t", "check", "Error", "Tablespace is missing"});
+  report.push_back({"app.t", "check", "error", "Corrupt"});
+  const auto judged = judge_check_report(report);
+  ASSERT_FALSE(judged);
+  EXPECT_EQ(join(judged.error().explanation.evidence, "|"), "app.t: Tablespace is missing");
+}
+
+TEST(BackupFailure, NamesItsCause) {
+  const auto reason = [](std::string_view log) {
+    return explain_backup_failure(tool_error("mariadb-backup", 1, log)).reason;
+  };
+  EXPECT_EQ(reason("Was only able to copy log from 1 to 2, not 3; try increasing "
+                   "innodb_log_file_size\nmariabackup: Stopping log copying thread."),
+            Reason::BackupRedoOverrun);
+  EXPECT_EQ(reason("failed to execute query BACKUP STAGE BLOCK_DDL: Deadlock found"),
+            Reason::BackupInterrupted);
+  EXPECT_EQ(reason("Starting BACKUP STAGE START\nError: cannot read ./app/t.ibd"),
+            Reason::BackupToolFailed);
+}
+
+TEST(ScratchOptions, TakeOverOnlyWhatConcernsTheData) {
+  EXPECT_EQ(scratch_option_file({"log_bin=mysql-bin", "event_scheduler=ON", "init_file=/x",
+                                 "lower_case_table_names=1", "loose_innodb_page_size=8K"}),
+            scratch_option_file({}) + "lower_case_table_names=1\nloose_innodb_page_size=8K\n");
+  EXPECT_EQ(scratch_time_zone({"default_time_zone=+02:00"}), "LOCAL-02:00");
+}
+
+TEST(StagedCopy, KeepsOnlyTheDatabase) {
+  for (const char* name : {"mysql-bin.000003", "skep-intact", "xtrabackup_info", "master.info"}) {
+    EXPECT_TRUE(is_leftover_file(name)) << name;
+  }
+  for (const char* name : {"aria_log.00000001", "ibdata1", "undo001", "grastate.dat"}) {
+    EXPECT_FALSE(is_leftover_file(name)) << name;
+  }
+}
+
+TEST(Extraction, RemovesLinksToLiveData) {
+  const Extraction plan = plan_extraction("shop", {{"database", "shop", "utf8mb4_bin"},
+                                                   {"table", "t", "16384"},
+                                                   {"view", "v`", "NULL"},
+                                                   {"external foreign key", "t", "fk"},
+                                                   {"sequence default", "t", "id"},
+                                                   {"sequence default", "v`", "id"},
+                                                   {"trigger", "audited", "0"}});
+  EXPECT_EQ(plan.tables, 1U);
+  EXPECT_TRUE(
+      plan.statements.ends_with("DROP VIEW `v```;\nALTER TABLE `t` DROP FOREIGN KEY `fk`;\n"
+                                "ALTER TABLE `t` ALTER `id` DROP DEFAULT;\n"));
+  EXPECT_TRUE(contains(plan.notes.at(0), "1 trigger, 1 view"));
+  EXPECT_EQ(plan_extraction("shop", {}).collation, "");
+}
+
+}  // namespace
+}  // namespace skep::backup::jobs_test

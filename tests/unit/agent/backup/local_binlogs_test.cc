@@ -1,0 +1,33 @@
+#include "agent/backup/plan/local_binlogs.h"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace skep::backup {
+namespace local_binlogs_test {
+
+TEST(LocalBinlogsTest, PurgesTheOldestLogsAboveTheLimit) {
+  const std::vector sizes(10, mib(10));
+  EXPECT_EQ(binlogs_to_purge(sizes, mib(100), gib(1)), 0U);
+  EXPECT_EQ(binlogs_to_purge(sizes, mib(75), gib(1)), 3U);
+  EXPECT_EQ(binlogs_to_purge({}, mib(75), gib(1)), 0U);
+}
+
+TEST(LocalBinlogsTest, UsesNoMoreThanItLeavesFree) {
+  EXPECT_EQ(binlogs_to_purge(std::vector(10, mib(10)), gib(1), mib(20)), 4U);
+}
+
+TEST(LocalBinlogsTest, KeepsOneOversizedLogWhileThereIsSpace) {
+  const std::vector sizes{mib(10), mib(500), mib(1)};
+  EXPECT_EQ(binlogs_to_purge(sizes, mib(100), gib(1)), 1U);
+  EXPECT_EQ(binlogs_to_purge(sizes, mib(100), mib(0)), 2U);
+}
+
+TEST(LocalBinlogsTest, AlignsWellAboveWhatAnyMemberCanHaveReached) {
+  EXPECT_EQ(aligned_sequence(40, 45), 200'000U);
+  EXPECT_EQ(aligned_sequence(200'000, 999'999), 1'300'000U);
+}
+
+}  // namespace local_binlogs_test
+}  // namespace skep::backup

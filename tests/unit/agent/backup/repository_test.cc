@@ -1,0 +1,120 @@
+#include <gmock/gmock.h>
+
+#include <nlohmann/json.hpp>
+
+#include "agent/backup/plan/restic_setup.h"
+#include "agent/backup/repository/state_spool.h"
+#include "common/json.h"
+#include "common/strings.h"
+#include "tests/fakes/fake_repository.h"
+#include "tests/support/temp_directory.h"
+
+namespace skep::backup::repository_test {
+
+using namespace std::chrono_literals;
+
+Reason reason_of(const auto& result) {
+  return result ? Reason::None : result.error().reason;
+}
+
+TEST(OwnershipTest, OnlyARestoreTakesOverAndOnlyOnce) {
+  FakeRepository repository;
+  repository.initialized = false;
+  const auto claim = [&](const char* name, const char* id, const char* timeline, std::string from) {
+    return reason_of(repository.claim({name, ClusterId(id), timeline, std::move(from)}));
+  };
+  EXPECT_EQ(claim("vega", "a", "t1", ""), Reason::None);
+  const BackupRecord backup{.stream = *repository.add(StreamRecord{}),
+                            .position = {std::string(protocol::kZeroUuid)}};
+  ASSERT_TRUE(repository.add(backup));
+  EXPECT_EQ(claim("vega", "a", "t2", backup.id()), Reason::None);
+  EXPECT_EQ(claim("lyra", "b", "t3", backup.id()), Reason::RepositoryOfOtherCluster);
+  EXPECT_EQ(claim("vega", "b", "t3", ""), Reason::RepositoryAwaitsRestore);
+  EXPECT_EQ(claim("vega", "b", "t3", "ffffffff"), Reason::RepositoryAwaitsRestore);
+  EXPECT_EQ(claim("vega", "b", "t3", backup.id()), Reason::None);
+  EXPECT_EQ(claim("vega", "a", "t2", backup.id()), Reason::RepositoryTakenOver);
+  EXPECT_EQ(claim("vega", "a", "t4", backup.id()), Reason::None);
+}
+
+TEST(CatalogParserTest, ReadsOwnSnapshotsInAnyPiecesAndIgnoresOthers) {
+  const std::string message = R"(a, "b" %2C }{ \)";
+  const auto tags = split(join(encode_tags(VerificationRecord{.message = message}), ","), ',');
+  auto repaired = tags;
+  repaired.emplace_back("repaired");
+  Json snapshots = Json::array();
+  for (const auto& each :
+       {tags, repaired, split("photos", ','), split("skep-binlog,last=x", ',')}) {
+    snapshots.push_back({{"id", std::string(64, 'a')}, {"tags", each}});
+  }
+  CatalogParser parser;
+  for (const char c : dump_json(snapshots)) ASSERT_TRUE(parser.add({&c, 1}));
+  const Catalog catalog = std::move(parser).finish();
+  ASSERT_EQ(catalog.verifications.size(), 1U);
+  EXPECT_EQ(catalog.verifications[0].message, message);
+  EXPECT_TRUE(catalog.segments.empty());
+  EXPECT_FALSE(CatalogParser().add(R"([{"id": "--all"}])"));
+}
+
+TEST(ResticErrorsTest, ToleratesShortOutagesOnly) {
+  const char* failure = "Save(<data/1>) returned error, retrying after 1s: dial tcp: refused";
+  ResticErrors errors(Tick{});
+  errors.add(failure, Tick(10s));
+  errors.add("Save(<data/1>) operation successful after 1 retries", Tick(11s));
+  EXPECT_TRUE(errors.outcome(0));
+  errors.add(failure, Tick(60s));
+  EXPECT_FALSE(errors.should_give_up());
+  errors.add(failure, Tick(75s));
+  EXPECT_TRUE(errors.should_give_up());
+  EXPECT_EQ(reason_of(errors.outcome(130)), Reason::RepositoryUnreachable);
+}
+
+TEST(ResticErrorsTest, GivesUpAfterAPermanentErrorInAnUpload) {
+  ResticErrors errors(Tick{});
+  errors.add("Save(<data/1>) failed: write /mnt/data/1: no space left on device", Tick{});
+  EXPECT_TRUE(errors.should_give_up());
+  EXPECT_EQ(reason_of(errors.outcome(130)), Reason::RepositoryFull);
+}
+
+TEST(ResticSetupTest, KeepsSecretsOutOfArgumentsAndEnvironment) {
+  const Secret secret("hunter2");
+  for (const char* location : {"s3:host/bucket", "rest:https://host/", "sftp:user@host:/srv"}) {
+    const protocol::RepositoryAccess access{
+        location,
+        secret,
+        {{"AWS_SECRET_ACCESS_KEY", secret}, {"RESTIC_REST_PASSWORD", secret}},
+        secret};
+    const ResticSetup setup = make_restic_setup({.backup = {.repository = access}});
+    EXPECT_FALSE(contains(join(setup.argv, " ") + join(setup.environment, " "), "hunter2"));
+  }
+}
+
+TEST(ResticSetupTest, APathNeedsAMountOfItsOwn) {
+  const char* mounts =
+      "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n"
+      "2 1 8:16 / /opt/mysql rw - xfs /dev/sdb rw\n"
+      "3 1 0:50 / /mnt/share rw - nfs4 nas:/share rw\n";
+  EXPECT_TRUE(check_own_mount("/mnt/share/vega", "/opt/mysql", mounts));
+  EXPECT_FALSE(check_own_mount("/mnt/shared", "/opt/mysql", mounts));
+  EXPECT_FALSE(check_own_mount("/opt/mysql/backups", "/opt/mysql", mounts));
+}
+
+TEST(StateSpoolTest, UploadsTheNewestStateOnceTheClusterOwnsTheRepository) {
+  const test::TempDirectory spool;
+  const protocol::BackupSettings settings{.cluster_name = "vega", .cluster = ClusterId("a")};
+  FakeRepository repository;
+  protocol::SealedState state{settings.cluster, "key", Utc(1s), "old"};
+  ASSERT_TRUE(spool_state(spool.path(), state));
+  EXPECT_FALSE(upload_spooled_state(spool.path(), repository, settings));
+  EXPECT_TRUE(has_spooled_state(spool.path()));
+  EXPECT_EQ(reason_of(fetch_state(repository, "key")), Reason::StateNotInRepository);
+
+  state.box = "new";
+  ASSERT_TRUE(spool_state(spool.path(), state));
+  ASSERT_TRUE(repository.claim(claimant_of(settings)));
+  ASSERT_TRUE(upload_spooled_state(spool.path(), repository, settings));
+  EXPECT_FALSE(has_spooled_state(spool.path()));
+  EXPECT_EQ(fetch_state(repository, "key").value(), state);
+  EXPECT_EQ(reason_of(fetch_state(repository, "other")), Reason::RecoveryKeyMismatch);
+}
+
+}  // namespace skep::backup::repository_test

@@ -1,0 +1,130 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "agent/backup/plan/scheduler.h"
+#include "agent/backup/plan/summary.h"
+
+namespace skep::backup {
+namespace schedule_test {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::IsEmpty;
+using Kind = protocol::BackupJobKind;
+
+constexpr Utc kMidnight{std::chrono::days(20'000)};
+
+class ScheduleTest : public testing::Test {
+ protected:
+  /// Returns the jobs that ran, each with its time since kMidnight.
+  std::vector<std::string> run(Duration time) {
+    std::vector<std::string> jobs;
+    for (const Tick end = now.tick + time; now.tick < end; now = {now.tick + 10s, now.utc + 10s}) {
+      auto summary = summarize_repository(list, settings, now.utc);
+      if (open_gap) summary.last_gap.emplace();
+      const auto job = scheduler.next(
+          {settings, view, summary, needs_first_backup(list, settings, true), prunable, now});
+      if (!job) continue;
+      jobs.push_back(format_duration(now.utc - kMidnight) + " " +
+                     std::string(to_string(job->kind)));
+      scheduler.on_finished(*job, perform(job->kind), now);
+    }
+    return jobs;
+  }
+
+  Result<void> perform(Kind kind) {
+    if (failing.contains(kind)) return Error{Code::Unavailable, "no"};
+    if (kind == Kind::Verify) list.backups.back().verification = {now.utc, true};
+    if (kind == Kind::Create) {
+      list.backups.push_back({.time = now.utc,
+                              .timeline = settings.state_uuid,
+                              .gtid = "700-7000-1",
+                              .series = settings.server.series});
+    }
+    return {};
+  }
+
+  protocol::BackupSettings settings{.state_uuid = "a", .server = {.series = "10.11"}};
+  MemberView view{.candidates = {{NodeId("sw1")}}};
+  protocol::BackupList list;
+  Now now{Tick(1h), kMidnight};
+  Scheduler scheduler{now};
+  std::set<Kind> failing;
+  bool prunable = false;
+  bool open_gap = false;
+};
+
+TEST_F(ScheduleTest, BacksUpDailyAndVerifiesWeekly) {
+  EXPECT_THAT(run(30h),
+              ElementsAre("0:10 create", "15:10 verify", "2:00:00 create", "26:00:00 create"));
+  EXPECT_EQ(summarize_repository(list, settings, now.utc).next_verification,
+            kMidnight + 168h + 15min + 10s);
+}
+
+TEST_F(ScheduleTest, MakesUpForMissedBackupsOnceAndPrunes) {
+  run(1h);
+  now.utc += 75h;
+  prunable = true;
+  EXPECT_THAT(run(1h), ElementsAre("76:00:00 create", "76:00:10 prune"));
+  settings.backup.repository.append_only = true;
+  EXPECT_THAT(run(24h), ElementsAre("98:00:00 create"));
+}
+
+TEST_F(ScheduleTest, MergesHourlyAndFreesThatSpaceAfterTheNextBackup) {
+  run(30min);
+  list.ranges.push_back({.timeline = "a"});
+  EXPECT_THAT(run(2h),
+              ElementsAre("1:00:00 merge", "2:00:00 create", "2:00:10 prune", "2:00:20 merge"));
+}
+
+TEST_F(ScheduleTest, TheFirstBackupWaitsForAMissingMemberButNotForever) {
+  settings.members = 2;
+  EXPECT_THAT(run(10min), ElementsAre("5:00 create"));
+}
+
+TEST_F(ScheduleTest, ANewSeriesOrTimelineGetsABackup) {
+  run(1h);
+  settings.server.series = "11.8";
+  EXPECT_THAT(run(5min), ElementsAre("1:00:00 create"));
+  settings.state_uuid = "b";
+  EXPECT_THAT(run(5min), ElementsAre("1:05:00 create"));
+}
+
+TEST_F(ScheduleTest, RetriesWithBackoffAndReportsUntilItSucceeds) {
+  failing = {Kind::Create};
+  EXPECT_THAT(run(3min), ElementsAre("0:10 create", "0:40 create", "1:40 create"));
+  EXPECT_EQ(scheduler.problems().at(0).failures, 3U);
+  failing.clear();
+  EXPECT_THAT(run(3min), ElementsAre("3:40 create"));
+  EXPECT_THAT(scheduler.problems(), IsEmpty());
+}
+
+TEST_F(ScheduleTest, AFailingVerificationDoesNotHoldUpBackups) {
+  failing = {Kind::Verify};
+  EXPECT_THAT(run(3h), testing::Contains("2:00:00 create"));
+}
+
+TEST_F(ScheduleTest, AGapThatStaysOpenGetsFewerAndFewerBackups) {
+  run(3h);
+  open_gap = true;
+  EXPECT_THAT(run(3min), ElementsAre("3:00:00 create", "3:00:30 create", "3:01:30 create"));
+}
+
+TEST_F(ScheduleTest, StartsNothingWhilePausedOrWithoutASchedule) {
+  settings.standby = true;
+  EXPECT_THAT(run(3h), IsEmpty());
+  settings.standby = false;
+  settings.backup.schedule.interval = 0s;
+  EXPECT_THAT(run(3h), IsEmpty());
+}
+
+TEST_F(ScheduleTest, ABackupFromTheFutureDoesNotHaltTheSchedule) {
+  run(1min);
+  list.backups[0].time += 1000h;
+  EXPECT_THAT(run(1min), ElementsAre("1:00 create"));
+}
+
+}  // namespace schedule_test
+}  // namespace skep::backup
