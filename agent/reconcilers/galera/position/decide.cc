@@ -36,10 +36,12 @@ Explanation recovery_advice(const protocol::NodeSpec& spec) {
 std::optional<database::Position> logged_position(const Facts& facts) {
   if (auto own = database::recovered_position(facts.recovery_log)) return own;
   constexpr std::string_view kMarker = "WSREP: Recovered position: ";
-  const std::string last = last_log_line(facts);
-  const std::size_t at = last.find(kMarker);
-  if (at == std::string::npos) return std::nullopt;
-  return database::parse_position(last.substr(at + kMarker.size()));
+  std::string text;
+  for (const std::string& line : facts.recovery_log) {
+    const std::size_t at = line.find(kMarker);
+    if (at != std::string::npos) text = line.substr(at + kMarker.size());
+  }
+  return database::parse_position(text.substr(0, text.find(',')));  // A GTID may follow.
 }
 
 Result<Decision> handle_exit(const Facts& facts, const protocol::NodeSpec& spec) {

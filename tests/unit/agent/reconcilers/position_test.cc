@@ -343,10 +343,13 @@ TEST(PositionLogTest, FallsBackToMariaDbLogLine) {
   facts.data.kind = datadir::Kind::Member;
   facts.config = database::config_text(desired.spec, desired.host);
   facts.recovery = {.status = "exited", .labels = {{std::string(database::kGenerationLabel), "1"}}};
-  facts.recovery_log = {"4:44:24 0 [Note] WSREP: Recovered position: " + at};
-  const auto decision = decide(facts, desired);
-  ASSERT_TRUE(decision);
-  EXPECT_EQ(std::get<Change>(*decision).description, "save the recovered position " + at);
+  for (const char* gtid : {"", ",0-0-0", ",700-7000-54"}) {
+    facts.recovery_log = {"4:44:24 0 [Note] WSREP: Recovered position: " + at + gtid,
+                          "4:44:24 0 [Note] InnoDB: Rolled back recovered transaction 91"};
+    const auto decision = decide(facts, desired);
+    ASSERT_TRUE(decision) << gtid;
+    EXPECT_EQ(std::get<Change>(*decision).description, "save the recovered position " + at);
+  }
 }
 
 }  // namespace position_test
