@@ -12,14 +12,16 @@ inline constexpr const char* kUnitPath = "/etc/systemd/system/skep-backup.servic
 
 class BackupReconciler : public Reconciler {
  public:
-  explicit BackupReconciler(const Context& context) : settings_(settings_of(context.spec)) {}
+  explicit BackupReconciler(const Context& context)
+      : settings_(settings_of(context.spec)), down_(context.spec.down) {}
 
   std::string_view name() const override { return protocol::reconciler::kBackup; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   bool is_independent() const override { return true; }
+  /// A teardown must not finish while the node still has the repository's password.
   bool is_tolerable(const Error& /*error*/,
                     std::span<const EffectResult> /*results*/) const override {
-    return true;
+    return !down_;
   }
   std::optional<Duration> retry_interval() const override { return 30s; }
 
@@ -33,6 +35,7 @@ class BackupReconciler : public Reconciler {
 
  private:
   protocol::BackupSettings settings_;
+  bool down_;
 };
 
 }  // namespace skep::agent::backup_service
