@@ -50,8 +50,8 @@ target_link_libraries(skep_coordinator_runtime
   PUBLIC skep_providers skep_store
   PRIVATE CURL::libcurl OpenSSL::Crypto PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
 
-skep_library(skep_cli cli/*.cc cli/commands/*.cc cli/commands/*/*.cc cli/parser/*.cc
-  EXCLUDE cli/main.cc)
+skep_library(skep_cli cli/*.cc cli/commands/*.cc cli/commands/*/*.cc cli/inputs/*.cc
+  cli/nodes/*.cc cli/parser/*.cc EXCLUDE cli/main.cc)
 target_link_libraries(skep_cli PUBLIC skep_coordinator_runtime skep_dump skep_render
   PRIVATE CLI11::CLI11)
 

@@ -14,7 +14,7 @@
 #include "coordinator/config/limits.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/options/rules.h"
-#include "coordinator/policy/security_settings.h"
+#include "coordinator/policy/security/security_settings.h"
 #include "coordinator/policy/swarm/swarm.h"
 #include "coordinator/providers/registry.h"
 

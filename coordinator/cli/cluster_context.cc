@@ -14,7 +14,7 @@
 #include "common/reason.h"
 #include "common/strings.h"
 #include "coordinator/cli/cluster_reader.h"
-#include "coordinator/cli/service_inputs.h"
+#include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/limits.h"

@@ -4,9 +4,9 @@
 #include <functional>
 
 #include "common/json_codec.h"
-#include "coordinator/cli/backup_program.h"
+#include "coordinator/cli/nodes/backup_program.h"
 #include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/runtime/state/state_saver.h"
 #include "coordinator/ssh/bundle.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/accounts.h"
+#include "coordinator/policy/security/accounts.h"
 
 namespace skep::coordinator {
 namespace {

@@ -13,7 +13,7 @@
 #include "coordinator/model/report.h"
 #include "coordinator/model/routing.h"
 #include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator {

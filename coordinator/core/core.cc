@@ -8,7 +8,7 @@
 #include "coordinator/health/backups.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/model/critical_path.h"
-#include "coordinator/policy/data_differences.h"
+#include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/view_builder.h"
 #include "coordinator/policy/why.h"

@@ -9,7 +9,7 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/rebuild.h"
+#include "coordinator/policy/recovery/rebuild.h"
 
 namespace skep::coordinator {
 namespace {

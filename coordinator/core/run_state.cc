@@ -6,7 +6,7 @@
 #include "common/explanation.h"
 #include "coordinator/model/roster.h"
 #include "coordinator/policy/node_number.h"
-#include "coordinator/policy/security_settings.h"
+#include "coordinator/policy/security/security_settings.h"
 
 namespace skep::coordinator {
 namespace {

@@ -7,8 +7,8 @@
 #include "common/explanation.h"
 #include "common/strings.h"
 #include "coordinator/health/expiry.h"
-#include "coordinator/policy/certificate_profile.h"
-#include "coordinator/policy/certificates.h"
+#include "coordinator/policy/security/certificate_profile.h"
+#include "coordinator/policy/security/certificates.h"
 
 namespace skep::coordinator {
 namespace {

@@ -1,4 +1,4 @@
-// Has certificates signed and CAs renewed when policy/certificates.h says so. This happens just
+// Has certificates signed and CAs renewed when policy/security/certificates.h says so. This happens just
 // before specs are built, so that no spec pairs a new role or CA with an old certificate.
 
 #pragma once

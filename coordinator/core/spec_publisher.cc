@@ -9,11 +9,11 @@
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan.h"
-#include "coordinator/policy/plan_recover.h"
-#include "coordinator/policy/rebuild.h"
-#include "coordinator/policy/restore.h"
-#include "coordinator/policy/revocation.h"
-#include "coordinator/policy/rotation.h"
+#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/rebuild.h"
+#include "coordinator/policy/recovery/restore.h"
+#include "coordinator/policy/security/revocation.h"
+#include "coordinator/policy/security/rotation.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {

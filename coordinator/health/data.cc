@@ -5,7 +5,7 @@
 #include <map>
 
 #include "common/machine_name.h"
-#include "coordinator/policy/data_differences.h"
+#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator {
 

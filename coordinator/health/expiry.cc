@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "coordinator/policy/certificate_profile.h"
-#include "coordinator/policy/client_tls.h"
+#include "coordinator/policy/security/certificate_profile.h"
+#include "coordinator/policy/security/client_tls.h"
 #include "coordinator/policy/pause.h"
 
 namespace skep::coordinator {

@@ -13,9 +13,9 @@
 #include "coordinator/health/usability.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/pause.h"
-#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/planned_maintenance.h"
-#include "coordinator/policy/restore.h"
+#include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {

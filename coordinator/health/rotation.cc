@@ -4,8 +4,8 @@
 
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/policy/revocation.h"
-#include "coordinator/policy/rotation.h"
+#include "coordinator/policy/security/revocation.h"
+#include "coordinator/policy/security/rotation.h"
 
 namespace skep::coordinator {
 

@@ -1,6 +1,6 @@
-// `skep restore`: replaces the data of all members with a backup (policy/restore.h).
+// `skep restore`: replaces the data of all members with a backup (policy/recovery/restore.h).
 
-#include "coordinator/policy/restore.h"
+#include "coordinator/policy/recovery/restore.h"
 
 #include <algorithm>
 #include <tuple>
@@ -10,7 +10,7 @@
 #include "coordinator/model/routing.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/server_settings.h"
 
 namespace skep::coordinator::operations {

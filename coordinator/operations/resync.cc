@@ -1,6 +1,6 @@
 // `skep resync`: replaces a member's data with a copy from a donor, and keeps the old data.
 
-#include "coordinator/policy/resync.h"
+#include "coordinator/policy/recovery/resync.h"
 
 #include "common/explanation.h"
 #include "coordinator/operations/definitions.h"

@@ -7,7 +7,7 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/policy/node_number.h"
-#include "coordinator/policy/revocation.h"
+#include "coordinator/policy/security/revocation.h"
 
 namespace skep::coordinator::operations {
 namespace {

@@ -1,12 +1,12 @@
-// `skep rotate`: replaces credentials that the cluster itself uses. See policy/rotation.h.
+// `skep rotate`: replaces credentials that the cluster itself uses. See policy/security/rotation.h.
 
 #include "common/explanation.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/client_tls.h"
-#include "coordinator/policy/rotation.h"
+#include "coordinator/policy/security/client_tls.h"
+#include "coordinator/policy/security/rotation.h"
 #include "coordinator/policy/stop_order.h"
 #include "coordinator/policy/swarm/swarm.h"
 

@@ -3,7 +3,7 @@
 #include "common/explanation.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/accounts.h"
+#include "coordinator/policy/security/accounts.h"
 
 namespace skep::coordinator::operations {
 

@@ -6,7 +6,7 @@
 #include "coordinator/model/report.h"
 #include "coordinator/model/routing.h"
 #include "coordinator/policy/permit.h"
-#include "coordinator/policy/restore.h"
+#include "coordinator/policy/recovery/restore.h"
 
 namespace skep::coordinator {
 namespace {

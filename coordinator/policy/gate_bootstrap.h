@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "coordinator/model/policy_input.h"
-#include "coordinator/policy/divergence.h"
+#include "coordinator/policy/recovery/divergence.h"
 #include "coordinator/policy/positions.h"
 
 namespace skep::coordinator {

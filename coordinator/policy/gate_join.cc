@@ -11,9 +11,9 @@
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_bootstrap.h"
-#include "coordinator/policy/plan_recover.h"
-#include "coordinator/policy/restore.h"
-#include "coordinator/policy/resync.h"
+#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/restore.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/stop_order.h"
 #include "protocol/reconciler_names.h"
 

@@ -8,7 +8,7 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/model/roster.h"
-#include "coordinator/policy/certificate_profile.h"
+#include "coordinator/policy/security/certificate_profile.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/view_builder.h"

@@ -11,7 +11,7 @@
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/drain.h"
 #include "coordinator/policy/preconditions.h"
-#include "coordinator/policy/resync.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "coordinator/model/serving.h"
-#include "coordinator/policy/restore.h"
+#include "coordinator/policy/recovery/restore.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {

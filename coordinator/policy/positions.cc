@@ -1,7 +1,7 @@
 #include "coordinator/policy/positions.h"
 
-#include "coordinator/policy/divergence.h"
-#include "coordinator/policy/restore.h"
+#include "coordinator/policy/recovery/divergence.h"
+#include "coordinator/policy/recovery/restore.h"
 
 namespace skep::coordinator {
 

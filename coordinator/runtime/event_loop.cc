@@ -19,7 +19,7 @@
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/pki/operator_certificate.h"
 #include "coordinator/pki/repository_access.h"
-#include "coordinator/policy/client_tls.h"
+#include "coordinator/policy/security/client_tls.h"
 #include "coordinator/runtime/checked_install.h"
 #include "coordinator/store/identity.h"
 #include "protocol/codec.h"

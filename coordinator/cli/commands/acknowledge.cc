@@ -5,7 +5,7 @@
 #include "coordinator/cli/commands/set_aside/copies.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/policy/data_differences.h"
+#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator {
 namespace {

@@ -16,7 +16,7 @@
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/client_certificate.h"
 #include "coordinator/pki/credential_store.h"
-#include "coordinator/policy/client_tls.h"
+#include "coordinator/policy/security/client_tls.h"
 
 namespace skep::coordinator {
 namespace {

@@ -12,7 +12,7 @@
 #include "coordinator/cli/commands/limits.h"
 #include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/known_secrets.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/render/diagnosis.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/version.h"

@@ -5,7 +5,7 @@
 #include "common/reason.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/ssh/agent_session.h"

@@ -8,7 +8,7 @@
 #include "common/json.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"

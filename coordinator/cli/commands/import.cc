@@ -12,7 +12,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/import/loader.h"
 #include "coordinator/cli/commands/live_import/command.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
 

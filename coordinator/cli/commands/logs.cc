@@ -11,7 +11,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/known_secrets.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/render/redactor.h"
 #include "coordinator/cli/terminal.h"
 

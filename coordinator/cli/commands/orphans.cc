@@ -12,7 +12,7 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/providers/usage.h"

@@ -11,7 +11,7 @@
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/host_checks.h"
+#include "coordinator/cli/nodes/host_checks.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/parser/command_line.h"
 #include "coordinator/cli/purchase.h"

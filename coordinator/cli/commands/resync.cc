@@ -1,6 +1,6 @@
 // skep resync: replaces a member's data with a copy from another member.
 
-#include "coordinator/policy/resync.h"
+#include "coordinator/policy/recovery/resync.h"
 
 #include <fmt/format.h>
 

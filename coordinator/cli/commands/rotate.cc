@@ -9,7 +9,7 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/keyring.h"
-#include "coordinator/policy/rotation.h"
+#include "coordinator/policy/security/rotation.h"
 
 namespace skep::coordinator {
 namespace {

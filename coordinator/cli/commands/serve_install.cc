@@ -13,7 +13,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/serve_install/move_state.h"
 #include "coordinator/cli/commands/serve_install/program.h"
-#include "coordinator/cli/service_inputs.h"
+#include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/runtime/service/installation.h"

@@ -6,7 +6,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/set_aside/copies.h"
 #include "coordinator/cli/commands/set_aside/export.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {

@@ -8,7 +8,7 @@
 #include <cstring>
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {

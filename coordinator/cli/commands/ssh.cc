@@ -1,7 +1,7 @@
 // skep ssh: opens a root shell or runs a command on a node.
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {

@@ -11,7 +11,7 @@
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/status_summary.h"
-#include "coordinator/policy/resync.h"
+#include "coordinator/policy/recovery/resync.h"
 
 namespace skep::coordinator {
 namespace {

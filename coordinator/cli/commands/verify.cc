@@ -16,7 +16,7 @@
 #include "coordinator/cli/commands/verify/managers.h"
 #include "coordinator/cli/commands/verify/probes.h"
 #include "coordinator/cli/commands/verify_data/check.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/cluster_state.h"

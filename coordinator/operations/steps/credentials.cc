@@ -7,10 +7,10 @@
 #include "coordinator/model/limits.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/certificates.h"
+#include "coordinator/policy/security/certificates.h"
 #include "coordinator/policy/pause.h"
-#include "coordinator/policy/plan_recover.h"
-#include "coordinator/policy/rotation.h"
+#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/security/rotation.h"
 
 namespace skep::coordinator::operations {
 namespace {

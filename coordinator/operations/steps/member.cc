@@ -12,9 +12,9 @@
 #include "coordinator/policy/drain.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
-#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/preconditions.h"
-#include "coordinator/policy/resync.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::coordinator::operations {

@@ -11,7 +11,7 @@
 #include "coordinator/model/serving.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/restore.h"
+#include "coordinator/policy/recovery/restore.h"
 
 namespace skep::coordinator::operations {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "coordinator/model/roster.h"
 #include "coordinator/model/swarm_kind.h"
-#include "coordinator/policy/certificates.h"
+#include "coordinator/policy/security/certificates.h"
 #include "coordinator/policy/server_roles.h"
 
 namespace skep::coordinator {

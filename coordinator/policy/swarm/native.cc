@@ -7,8 +7,8 @@
 #include "coordinator/policy/creation.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/plan_quorum_recovery.h"
-#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/recovery/plan_quorum_recovery.h"
+#include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {

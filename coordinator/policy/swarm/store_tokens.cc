@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "coordinator/policy/certificates.h"
+#include "coordinator/policy/security/certificates.h"
 
 namespace skep::coordinator {
 namespace {

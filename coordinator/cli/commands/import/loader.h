@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/result.h"
-#include "coordinator/cli/sql_session.h"
+#include "coordinator/cli/nodes/sql_session.h"
 #include "coordinator/dump/converter.h"
 #include "coordinator/dump/dump_file.h"
 

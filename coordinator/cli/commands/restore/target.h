@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "coordinator/cli/backup_client.h"
+#include "coordinator/cli/nodes/backup_client.h"
 #include "coordinator/cli/commands/commands.h"
 #include "protocol/backup_target.h"
 

@@ -5,7 +5,7 @@
 #include "common/files.h"
 #include "common/reason.h"
 #include "coordinator/cli/commands/serve_install/filesystem.h"
-#include "coordinator/cli/service_inputs.h"
+#include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/state_directory.h"
 
 namespace skep::coordinator {

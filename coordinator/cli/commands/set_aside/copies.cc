@@ -8,7 +8,7 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/cluster_reader.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/model/status_summary.h"

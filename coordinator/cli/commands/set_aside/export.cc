@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 
 namespace skep::coordinator::set_aside {
 namespace {

@@ -3,7 +3,7 @@
 #include <future>
 
 #include "common/strings.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/ssh/argv.h"

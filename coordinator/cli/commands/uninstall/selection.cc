@@ -6,7 +6,7 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/uninstall/hosts.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/model/roster.h"
 
 namespace skep::coordinator::uninstall {

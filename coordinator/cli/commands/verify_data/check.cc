@@ -9,7 +9,7 @@
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/policy/data_differences.h"
+#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::verify_data {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "common/machine_name.h"
 #include "common/strings.h"
-#include "coordinator/policy/data_differences.h"
+#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::verify_data {
 namespace {

@@ -1,4 +1,4 @@
-#include "coordinator/cli/certificate_inputs.h"
+#include "coordinator/cli/inputs/certificate_inputs.h"
 
 #include <gmock/gmock.h>
 

@@ -29,7 +29,7 @@
 #include "coordinator/cli/invocation.h"
 #include "coordinator/cli/parser/command_line.h"
 #include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/remote.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/cluster_state.h"

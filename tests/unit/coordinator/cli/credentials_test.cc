@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "coordinator/cli/account_inputs.h"
+#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/runtime/state/state_file.h"
 #include "tests/support/temp_directory.h"
 

@@ -6,7 +6,7 @@
 
 #include "common/files.h"
 #include "common/strings.h"
-#include "coordinator/cli/account_inputs.h"
+#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/parser/command_line.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/state_directory.h"

@@ -1,4 +1,4 @@
-#include "coordinator/cli/service_inputs.h"
+#include "coordinator/cli/inputs/service_inputs.h"
 
 #include <gtest/gtest.h>
 

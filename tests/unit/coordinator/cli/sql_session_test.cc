@@ -1,4 +1,4 @@
-#include "coordinator/cli/sql_session.h"
+#include "coordinator/cli/nodes/sql_session.h"
 
 #include <gmock/gmock.h>
 

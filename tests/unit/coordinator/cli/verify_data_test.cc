@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "coordinator/cli/commands/verify_data/comparison.h"
-#include "coordinator/policy/data_differences.h"
+#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::verify_data {
 namespace {

@@ -1,4 +1,4 @@
-#include "coordinator/cli/workloads.h"
+#include "coordinator/cli/nodes/workloads.h"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "coordinator/policy/accounts.h"
+#include "coordinator/policy/security/accounts.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

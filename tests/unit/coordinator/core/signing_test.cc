@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "coordinator/health/expiry.h"
-#include "coordinator/policy/certificates.h"
+#include "coordinator/policy/security/certificates.h"
 #include "tests/fakes/coordinator/bring_up.h"
 #include "tests/fakes/coordinator/fake_credentials.h"
 

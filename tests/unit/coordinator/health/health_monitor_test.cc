@@ -14,7 +14,7 @@
 #include "coordinator/model/condition.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/transfer.h"
-#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/recovery/plan_recover.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

@@ -1,4 +1,4 @@
-#include "coordinator/policy/resync.h"
+#include "coordinator/policy/recovery/resync.h"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 #include "coordinator/model/keyring.h"
-#include "coordinator/policy/revocation.h"
-#include "coordinator/policy/rotation.h"
+#include "coordinator/policy/security/revocation.h"
+#include "coordinator/policy/security/rotation.h"
 #include "tests/unit/coordinator/operations/membership_fixture.h"
 
 namespace skep::coordinator {

@@ -1,4 +1,4 @@
-#include "coordinator/policy/client_tls.h"
+#include "coordinator/policy/security/client_tls.h"
 
 #include <gmock/gmock.h>
 

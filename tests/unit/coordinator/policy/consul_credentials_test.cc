@@ -1,4 +1,4 @@
-#include "coordinator/policy/consul_credentials.h"
+#include "coordinator/policy/security/consul_credentials.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

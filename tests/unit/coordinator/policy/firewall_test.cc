@@ -1,4 +1,4 @@
-#include "coordinator/policy/firewall.h"
+#include "coordinator/policy/security/firewall.h"
 
 #include <gmock/gmock.h>
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "coordinator/policy/certificate_profile.h"
+#include "coordinator/policy/security/certificate_profile.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

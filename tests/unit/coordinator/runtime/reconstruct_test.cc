@@ -11,7 +11,7 @@
 #include "coordinator/pki/authority.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/plan_quorum_recovery.h"
+#include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/policy/stop_order.h"
 #include "coordinator/runtime/state/adopted_credentials.h"
 #include "protocol/codec.h"

@@ -1,0 +1,122 @@
+#include "coordinator/policy/security/rotation.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "coordinator/model/enrollment.h"
+#include "coordinator/model/keyring.h"
+#include "coordinator/model/report.h"
+#include "coordinator/policy/security/certificates.h"
+#include "coordinator/policy/security/client_tls.h"
+#include "coordinator/policy/security/revocation.h"
+#include "coordinator/policy/stop_order.h"
+
+namespace skep::coordinator {
+namespace {
+
+Error awaiting(const NodeState& node, std::string_view what) {
+  return {Code::TimedOut,
+          node.name.value + ": waiting for " + std::string(what),
+          Reason::AwaitingCredentials,
+          {.fix = {"skep why " + node.name.value}}};
+}
+
+std::optional<Error> find_unapplied_credential(const PolicyInput& input, const NodeState& node) {
+  namespace name = protocol::reconciler;
+  if (!node.sent || node.sent->credential_revision != credential_revision(input.state.facts))
+    return awaiting(node, "its new credentials");
+  for (const char* reconciler : {name::kCertificates, name::kConsul, name::kSwarm, name::kGalera}) {
+    if (auto error = find_unapplied_spec(node, reconciler)) return error;
+  }
+  const auto& pending = node.reconciler(name::kCertificates)->report.findings.certificates.pending;
+  if (!pending.empty() || !has_current_certificates(input, node))
+    return awaiting(node, "its new certificates");
+  if (!has_current_passwords(node)) return awaiting(node, "MariaDB to accept the passwords");
+  const protocol::SwarmFindings& swarm = node.swarm_findings();
+  if (node.server && (swarm.ca_version < node.sent->swarm.ca_version ||
+                      swarm.token_version < node.sent->swarm.token_version)) {
+    return awaiting(node, "the swarm to replace its credentials");
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<Credential> phased_credentials(RotationScope scope) {
+  using enum Credential;
+  switch (scope) {
+    case RotationScope::Certificates:
+      return {NodeKeys};
+    case RotationScope::Ca:
+      return {EngineCa, ConsulCa, GaleraCa, NodeKeys};
+    case RotationScope::Gossip:
+      return {GossipKey};
+    case RotationScope::Passwords:
+      return {Passwords, ConsulTokens};
+    case RotationScope::All:
+      return {EngineCa, ConsulCa, GaleraCa, NodeKeys, GossipKey, Passwords, ConsulTokens};
+    case RotationScope::ClientCa:
+      return {ClientCa};
+    case RotationScope::Swarm:
+    case RotationScope::AgentKeys:
+      break;
+  }
+  return {};
+}
+
+bool needs_rolling_restart(RotationScope scope) {
+  using enum RotationScope;
+  return scope == Certificates || scope == Ca || scope == All;
+}
+
+bool is_unsettled(const ClusterState& state, Credential kind) {
+  if (kind == Credential::ConsulTokens && has_exposed_tokens(state)) return false;
+  return credential_state(state.facts, kind).phase != RotationPhase::Settled;
+}
+
+std::optional<RotationScope> unfinished_scope(const ClusterState& state) {
+  using enum RotationScope;
+  const auto count_unsettled = [&](RotationScope scope) {
+    return std::ranges::count_if(phased_credentials(scope),
+                                 [&](Credential kind) { return is_unsettled(state, kind); });
+  };
+  const auto total = count_unsettled(All);
+  if (total == 0) return std::nullopt;
+  for (const RotationScope scope : {Gossip, Passwords, Certificates, Ca}) {
+    if (count_unsettled(scope) == total) return scope;
+  }
+  return All;
+}
+
+bool is_rotating(const ClusterState& state) {
+  const Operation* operation = current_operation(state);
+  return operation != nullptr && std::holds_alternative<RotateParams>(operation->params);
+}
+
+std::optional<Error> find_unapplied_spec(const NodeState& node, std::string_view reconciler) {
+  const ReconcilerStatus* status = node.reconciler(reconciler);
+  if (status == nullptr || !node.sent) return awaiting(node, reconciler);
+  const protocol::Report& report = status->problem();
+  if (report.outdated || report.generation < node.assign.generation)
+    return awaiting(node, reconciler);
+  // A reconciler that is ready but gives a reason has left a change undone.
+  if (report.reason != Reason::None) return timeout_error(report).within(node.name.value);
+  if (report.state != protocol::ReconcilerState::Ready) return awaiting(node, reconciler);
+  return std::nullopt;
+}
+
+std::optional<LaggingNode> find_lagging_node(const PolicyInput& input) {
+  std::optional<LaggingNode> lagging;
+  for (const NodeState& node : input.fleet.nodes) {
+    // A future machine gets the credentials of its time. One that awaits adoption has some already.
+    if (is_unenrolled(input.state, node.name) && !input.state.has(fact::kAdoptionPending)) continue;
+    if (node.phase != Phase::Online) return LaggingNode{&node, awaiting(node, "its agent")};
+    auto error = find_unapplied_credential(input, node);
+    if (error && (!lagging || lagging->error.reason == Reason::AwaitingCredentials))
+      lagging = {&node, std::move(*error)};
+  }
+  return lagging;
+}
+
+}  // namespace skep::coordinator
