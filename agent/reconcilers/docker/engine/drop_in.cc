@@ -14,6 +14,15 @@ constexpr const char* kDeleteStaleBridgePorts =
     " >/run/skep/former-ports'\n"
     "ExecStartPost=-/usr/bin/xargs -r -n 1 -a /run/skep/former-ports ip link delete\n";
 
+// Kills the containerd tasks that have the same ID and PID before and after the start. Docker has
+// lost track of those, and could never start their containers again (README.md).
+constexpr const char* kDeleteOrphanedTasks =
+    "ExecStartPre=-/bin/sh -c 'timeout 10 ctr -n moby tasks list | tail -n +2 | tr -s \" \""
+    " >/run/skep/former-tasks'\n"
+    "ExecStartPost=-/bin/sh -c 'timeout 10 ctr -n moby tasks list | tr -s \" \""
+    " | grep -Fxf /run/skep/former-tasks | cut -d \" \" -f 1"
+    " | xargs -r -n 1 timeout 10 ctr -n moby tasks delete --force'\n";
+
 // Gives Docker four times the CPU share of a busy database (README.md). Without a CPU cgroup the
 // kernel schedules by autogroup, where nice -6 has the same effect (sched(7)).
 constexpr const char* kRaiseCpuPriority =
@@ -32,7 +41,7 @@ std::string drop_in(const std::string& program, const Desired& desired) {
   text += "EnvironmentFile=-" + paths.environment + "\n";
   // The unit's own ExecReload only sends a signal, so give Docker time to act on it.
   text += "ExecReload=/bin/sleep 1\n";
-  return text + kDeleteStaleBridgePorts + kRaiseCpuPriority;
+  return text + kDeleteOrphanedTasks + kDeleteStaleBridgePorts + kRaiseCpuPriority;
 }
 
 Secret environment_file(const protocol::NodeSpec& spec) {
