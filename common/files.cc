@@ -40,16 +40,6 @@ Result<void> sync_directory(const std::string& directory) {
   return {};
 }
 
-Result<void> write_all(int descriptor, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t written = ::write(descriptor, text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return errno_error("write");
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return {};
-}
-
 /// A new file gets its directory's SELinux label, which the programs that maintain the old file may
 /// not be allowed to write. Does nothing if the old file has no label or the policy forbids it.
 void copy_security_label(const std::string& from, int to) {
@@ -98,6 +88,23 @@ Result<std::optional<std::string>> read_file(const std::string& path, Bytes max)
       return Error{Code::Invalid, path + ": larger than " + format_bytes(max)};
     }
   }
+}
+
+Result<std::string> read_required_file(const std::string& path) {
+  auto text = read_file(path);
+  if (!text) return std::move(text).error();
+  if (!*text) return Error{Code::NotFound, path + ": no such file"};
+  return std::move(**text);
+}
+
+Result<void> write_all(int descriptor, std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t written = ::write(descriptor, text.data(), text.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return errno_error("write");
+    text.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return {};
 }
 
 Result<void> replace_file(const std::string& path, std::string_view text, std::uint32_t mode,

@@ -20,6 +20,12 @@ namespace skep {
 /// is larger than `max`, or is a pipe or device, which could block forever.
 Result<std::optional<std::string>> read_file(const std::string& path, Bytes max = mib(16));
 
+/// Like read_file(), but fails with Code::NotFound if the file does not exist.
+Result<std::string> read_required_file(const std::string& path);
+
+/// Writes all of `text` to a blocking descriptor, even if a signal interrupts the write.
+Result<void> write_all(int descriptor, std::string_view text);
+
 /// Creates or replaces a file atomically and syncs it to disk. Readers see either the old or the
 /// new content, also after a power cut. Creates missing parents and keeps the SELinux label.
 Result<void> replace_file(const std::string& path, std::string_view text, std::uint32_t mode = 0644,

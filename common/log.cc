@@ -61,7 +61,7 @@ void error(std::string_view event, Fields fields) {
 
 void to_stderr() {
   install_logger(
-      std::make_shared<spdlog::logger>(kName, std::make_shared<spdlog::sinks::stderr_sink_st>()));
+      std::make_shared<spdlog::logger>(kName, std::make_shared<spdlog::sinks::stderr_sink_mt>()));
 }
 
 void to_file(const std::string& path) {

@@ -1,7 +1,7 @@
 // Structured logging. Each entry is one line: an event name followed by key=value fields (logfmt).
 //
 // Name events in the past tense ("agent_started"), and log each once, in the code that handles it.
-// Use error() only if the operator must act.
+// Use error() only if the operator must act. Any thread may log.
 
 #pragma once
 

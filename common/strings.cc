@@ -70,6 +70,12 @@ std::string trim_right(std::string_view text) {
   return std::string(text);
 }
 
+std::string without_quotes(std::string_view text) {
+  const bool quoted = text.size() >= 2 && text.front() == text.back() &&
+                      (text.front() == '"' || text.front() == '\'');
+  return std::string(quoted ? text.substr(1, text.size() - 2) : text);
+}
+
 std::string truncated(std::string_view text, std::size_t max_bytes) {
   std::size_t end = max_bytes;
   for (int i = 0; i < kMaxContinuationBytes && end > 0 && is_continuation_byte(text, end); ++i) {
@@ -99,6 +105,11 @@ std::string to_upper(std::string_view text) {
     if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
   }
   return result;
+}
+
+bool mentions_any(std::string_view text, std::initializer_list<std::string_view> phrases) {
+  const std::string lower = to_lower(text);
+  return std::ranges::any_of(phrases, [&](auto phrase) { return contains(lower, phrase); });
 }
 
 bool is_blank(std::string_view text) {

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <concepts>
 #include <cstddef>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -42,6 +43,9 @@ std::string trim(std::string_view text, std::string_view characters = kWhitespac
 /// Removes whitespace from the end of `text`.
 std::string trim_right(std::string_view text);
 
+/// Removes one pair of single or double quotes that encloses all of `text`.
+std::string without_quotes(std::string_view text);
+
 /// Returns the first `max_bytes` of `text`, or slightly fewer to avoid splitting a UTF-8 character.
 std::string truncated(std::string_view text, std::size_t max_bytes);
 
@@ -58,6 +62,12 @@ bool is_blank(std::string_view text);
 /// Returns true if `text` consists of one or more decimal digits.
 bool is_digits(std::string_view text);
 
+/// Returns true if `c` is an ASCII letter, a digit or one of `others`.
+constexpr bool is_letter_digit_or(std::string_view others, char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+         others.find(c) != std::string_view::npos;
+}
+
 /// Returns a count followed by a regular noun: "1 node", "3 nodes".
 std::string plural(std::integral auto count, std::string_view noun) {
   return std::to_string(count).append(" ").append(noun).append(count == 1 ? "" : "s");
@@ -67,6 +77,9 @@ std::string plural(std::integral auto count, std::string_view noun) {
 inline bool contains(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
+
+/// Returns true if `text` contains one of the lowercase `phrases`, in any case.
+bool mentions_any(std::string_view text, std::initializer_list<std::string_view> phrases);
 
 /// Returns true if one of `items` equals `item`.
 inline bool contains(const std::vector<std::string>& items, std::string_view item) {

@@ -104,7 +104,8 @@ struct BackupStatus {
   bool alive = false;  // The service has reported recently. If not, only `problems` is set.
   bool is_backup_node = false;
   std::optional<RunningBackupJob> job{};
-  /// Only on the backup node, once it has read the repository.
+  /// Set on the backup node once it has read the repository. A former backup node repeats its last
+  /// summary for as long as it cannot reach the repository.
   std::optional<RepositorySummary> repository{};
   /// Only on the backup node, with binlogs: the time since the archive last had every transaction
   /// of the applications. It is below 10 s in a healthy cluster, busy or idle.

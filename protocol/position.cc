@@ -32,4 +32,9 @@ std::optional<Position> parse_position(std::string_view text) {
   return Position{.uuid = std::string(uuid), .seqno = *seqno};
 }
 
+std::string recovered_position_text(std::string_view log) {
+  const std::string text = text_between(log, "WSREP: Recovered position: ", "\n");
+  return text.substr(0, text.find_first_of(", "));
+}
+
 }  // namespace skep::protocol

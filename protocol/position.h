@@ -32,6 +32,10 @@ std::string to_string(const Position& position);
 /// Parses "UUID:SEQNO". Returns nullopt for anything else, including surrounding white space.
 std::optional<Position> parse_position(std::string_view text);
 
+/// Returns the first "UUID:SEQNO" that `mariadbd --wsrep-recover` reports in `log`, or "". The GTID
+/// that may follow is left out, because it is not reliable (binlog.md).
+std::string recovered_position_text(std::string_view log);
+
 /// The last Primary view (membership with a quorum) that a member saved in its gvwstate.dat.
 struct SavedView {
   std::uint64_t number = 0;

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "common/strings.h"
+
 namespace skep::protocol {
 
 /// The member lost a consistency vote: inconsistent.N or inconsistent.N-TABLE.
@@ -21,8 +23,7 @@ inline constexpr std::string_view kAcknowledgedSuffix = "+acknowledged";
 
 /// Returns whether the character is safe in a path, a shell command and a terminal.
 constexpr bool is_set_aside_character(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-         c == '.' || c == '-';
+  return is_letter_digit_or("._-", c);
 }
 
 /// Returns whether an entry of the MariaDB volume is data that was set aside.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/clients/json.h"
 #include "agent/effects/results.h"
 
 namespace skep::agent::consul {
@@ -19,18 +20,13 @@ CallConsul put(const Secret& token, std::string path, std::string body) {
   return {.method = "PUT", .path = std::move(path), .body = std::move(body), .token = token};
 }
 
-JsonDocument parse_body(const EffectResult& result) {
-  const auto body = http_body(result);
-  return JsonDocument(body ? body->value_or("") : "");
-}
-
 bool is_denied(const EffectResult& result) {
   const auto* http = result ? std::get_if<HttpResult>(&*result) : nullptr;
   return http != nullptr && http->status == 403;
 }
 
 std::optional<bool> has_instances(const EffectResult& result) {
-  const JsonDocument document = parse_body(result);
+  const JsonDocument document = parse_json_body(result);
   const auto instances = document.root().elements();
   if (!document.root().is_array() || !std::ranges::all_of(instances, &Json::is_object))
     return std::nullopt;

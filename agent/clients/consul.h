@@ -22,9 +22,6 @@ bool is_cluster_service(std::string_view name);
 CallConsul get(const Secret& token, std::string path);
 CallConsul put(const Secret& token, std::string path, std::string body = {});
 
-/// The document is empty if the request failed, as it does with status 500 without a leader.
-JsonDocument parse_body(const EffectResult& result);
-
 /// Returns whether Consul rejected the request's token.
 bool is_denied(const EffectResult& result);
 

@@ -6,6 +6,8 @@
 #include <bit>
 #include <type_traits>
 
+#include "agent/effects/results.h"
+
 namespace skep::agent {
 namespace {
 
@@ -90,6 +92,11 @@ bool Json::is_array() const {
 }
 bool Json::is_text() const {
   return as<std::string_view>().has_value();
+}
+
+JsonDocument parse_json_body(const EffectResult& result) {
+  const auto body = http_body(result);
+  return JsonDocument(body ? body->value_or("") : "");
 }
 
 }  // namespace skep::agent

@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "agent/effects/effect.h"
+
 namespace skep::agent {
 
 /// Refers to a value in a JsonDocument. The document must outlive it.
@@ -59,5 +61,9 @@ class JsonDocument {
   std::unique_ptr<Parser> parser_;
   Json root_;
 };
+
+/// Parses the body of a 2xx response. The document is empty if the request failed, as it does while
+/// Consul or the swarm has no leader.
+JsonDocument parse_json_body(const EffectResult& result);
 
 }  // namespace skep::agent

@@ -47,7 +47,7 @@ std::string share_directory() {
   return program.substr(0, program.rfind('/')) + "/../share";
 }
 
-/// Returns the version and build id, such as "0.1.0+4b549beaae1b". The coordinator compares this
+/// Returns the version and build id, such as "1.0.0+4b549beaae1b". The coordinator compares this
 /// with its own bundle to decide whether to reinstall the agent.
 std::string version_string() {
   auto id = read_file(share_directory() + "/../build-id");
@@ -75,12 +75,10 @@ int report_failure(const Error& error) {
 }
 
 /// Returns the content of a file without trailing newlines. A missing file is an error.
-Result<std::string> read_required_file(const std::string& path) {
-  auto text = read_file(path);
-  if (!text) return std::move(text).error();
-  if (!*text) return Error{Code::NotFound, path + ": no such file"};
-  while (!(*text)->empty() && (**text).back() == '\n') (**text).pop_back();
-  return std::move(**text);
+Result<std::string> read_trimmed_file(const std::string& path) {
+  auto text = read_required_file(path);
+  while (text && text->ends_with('\n')) text->pop_back();
+  return text;
 }
 
 Result<Started> load_startup_event(const Paths& paths) {
@@ -100,13 +98,13 @@ struct Enrollment {
 };
 
 Result<Enrollment> load_enrollment(const Paths& paths) {
-  auto text = read_required_file(paths.config());
+  auto text = read_trimmed_file(paths.config());
   if (!text) return std::move(text).error();
   auto config = parse_config(*text);
   if (!config) return std::move(config).error();
-  auto public_key = read_required_file(paths.public_key());
+  auto public_key = read_trimmed_file(paths.public_key());
   if (!public_key) return std::move(public_key).error();
-  auto secret_key = read_required_file(paths.secret_key());
+  auto secret_key = read_trimmed_file(paths.secret_key());
   if (!secret_key) return std::move(secret_key).error();
   return Enrollment{std::move(*config), {std::move(*public_key), Secret(std::move(*secret_key))}};
 }

@@ -11,10 +11,7 @@
 namespace skep::agent::spec_formats {
 
 inline bool is_alphanumeric_or(std::string_view punctuation, std::string_view text) {
-  return std::ranges::all_of(text, [&](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           punctuation.find(c) != std::string_view::npos;
-  });
+  return std::ranges::all_of(text, [&](char c) { return is_letter_digit_or(punctuation, c); });
 }
 
 inline bool is_line(std::string_view text) {

@@ -1,6 +1,7 @@
 #include "agent/health/docker_probe.h"
 
 #include "agent/clients/docker.h"
+#include "agent/clients/json.h"
 #include "agent/health/limits.h"
 
 namespace skep::agent {

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "agent/clients/json.h"
 #include "common/strings.h"
 #include "protocol/manager.h"
 

@@ -21,10 +21,4 @@ class Probe {
   virtual Duration on_result(const EffectResult& result, HealthState& state, Tick now) const = 0;
 };
 
-/// Parses the body of an HTTP response. The document is empty if the request failed.
-inline JsonDocument parse_json_body(const EffectResult& result) {
-  const auto body = http_body(result);
-  return JsonDocument(body ? body->value_or("") : "");
-}
-
 }  // namespace skep::agent

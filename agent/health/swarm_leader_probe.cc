@@ -1,5 +1,6 @@
 #include "agent/health/swarm_leader_probe.h"
 
+#include "agent/clients/json.h"
 #include "agent/health/limits.h"
 
 namespace skep::agent {

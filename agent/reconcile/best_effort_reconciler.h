@@ -27,8 +27,6 @@ class BestEffortReconciler : public Reconciler {
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
   Findings findings(std::span<const EffectResult> results) const override;
 
  private:

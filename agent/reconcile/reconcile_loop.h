@@ -83,8 +83,8 @@ class ReconcileLoop {
   protocol::Stage stage() const;
   /// Returns whether the node is serving, all reconcilers are ready and none is due.
   bool is_converged(Tick now) const;
-  /// Returns whether the Consul, network or Galera reconciler has been refused or has failed
-  /// repeatedly since it was last ready.
+  /// Returns whether the Consul or network reconciler has been refused or has failed repeatedly
+  /// since it was last ready.
   bool is_stuck() const;
   /// Returns a status line for systemd: the stage and the first reconciler that is not ready.
   std::string describe() const;
@@ -95,6 +95,10 @@ class ReconcileLoop {
   Duration clock_offset() const;
 
  private:
+  /// The number of passes that may make changes without becoming ready before backoff applies.
+  /// Without it, a container that exits right after its start would be restarted in a tight loop.
+  static constexpr std::uint32_t kMaxImmediateRetries = 3;
+
   /// The status and schedule of one reconciler. It survives when the reconcilers are rebuilt.
   struct Slot {  // NOLINT(clang-analyzer-optin.performance.Padding): one for each reconciler.
     std::string name;
@@ -144,6 +148,8 @@ class ReconcileLoop {
   Slot* active_slot();
   Slot* next_due(Tick now);
   void build_reconcilers(Tick now);
+
+  // These are defined in reconcile_pass.cc.
   void start_pass(Slot& slot, Tick now);
   bool withhold_for_permit(Tick now);
   bool withhold_for_pause();

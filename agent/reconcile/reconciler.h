@@ -142,9 +142,9 @@ class Reconciler {
 
   /// Returns the probes for verify(). May be empty only if decide() already observes the outcome
   /// independently of the tool that made the change.
-  virtual std::vector<Effect> verification_probes() const = 0;
+  virtual std::vector<Effect> verification_probes() const { return {}; }
   /// Checks the results of verification_probes(). An error fails the pass, which is retried.
-  virtual Result<void> verify(std::span<const EffectResult> results) const = 0;
+  virtual Result<void> verify(std::span<const EffectResult> /*results*/) const { return {}; }
 
   struct Evaluation {
     Result<Decision> decision;

@@ -62,16 +62,6 @@ Result<Descriptor> listen_on(const std::string& path) {
   return listening;
 }
 
-bool write_all(int descriptor, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return false;
-    bytes.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
-}
-
 /// Copies the available bytes. Returns false if either side has closed.
 bool forward_bytes(int from, int to) {
   std::array<char, 16384> buffer;

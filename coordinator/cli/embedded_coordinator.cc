@@ -5,8 +5,8 @@
 
 #include "common/json_codec.h"
 #include "coordinator/cli/nodes/backup_program.h"
-#include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/nodes/remote.h"
+#include "coordinator/cli/provider_factory.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/runtime/state/state_saver.h"
 #include "coordinator/ssh/bundle.h"

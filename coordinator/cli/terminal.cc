@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/files.h"
 #include "common/json.h"
 #include "common/strings.h"
 #include "common/time.h"
@@ -45,16 +46,6 @@ Style terminal_style(const Invocation& invocation, int descriptor) {
   return {.color = ::isatty(descriptor) == 1 && !disabled, .width = terminal_width(descriptor)};
 }
 
-bool write_all(int descriptor, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t written = ::write(descriptor, text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return false;
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
-}
-
 int report_error(const Invocation& invocation, const std::string& cluster, Exit exit, Error error,
                  const std::vector<std::string>& fix) {
   error.explanation.fix.insert(error.explanation.fix.end(), fix.begin(), fix.end());
@@ -69,7 +60,7 @@ int report_error(const Invocation& invocation, const std::string& cluster, Exit 
 }  // namespace
 
 bool print(std::string_view text) {
-  return write_all(STDOUT_FILENO, text);
+  return write_all(STDOUT_FILENO, text).has_value();
 }
 void print_json(const Json& document) {
   print(dump_json(document, 2) + "\n");
@@ -81,7 +72,7 @@ int print_or_fail(std::string_view text) {
   return static_cast<int>(Exit::Failed);
 }
 void print_stderr(std::string_view text) {
-  write_all(STDERR_FILENO, text);
+  (void)write_all(STDERR_FILENO, text);
 }
 
 Style result_style(const Invocation& invocation) {
@@ -136,7 +127,13 @@ int refuse(const Invocation& invocation, const std::string& cluster, Reason reas
 }
 
 int refuse_unconfirmed(const Invocation& invocation, const std::string& cluster,
-                       const std::string& option) {
+                       const std::string& option, const Confirmation& given) {
+  if (given && !given->empty()) {
+    return refuse(
+        invocation, cluster, Reason::ConfirmationRequired,
+        "not confirmed: expected " + option + ", but got \"" + *given + "\". Nothing was changed",
+        {"Check that this is what you mean to do to cluster " + cluster + ", then correct it."});
+  }
   return refuse(invocation, cluster, Reason::ConfirmationRequired,
                 "not confirmed; nothing was changed", {"Confirm at the prompt, or pass " + option});
 }

@@ -8,12 +8,12 @@
 #include "common/explanation.h"
 #include "common/limits.h"
 #include "common/time.h"
+#include "coordinator/core/call_scheduler.h"
 #include "coordinator/model/donor.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/report.h"
 #include "coordinator/model/routing.h"
 #include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator {
@@ -301,13 +301,16 @@ bool AgentSessions::detect_silent_agents() {
     }
     phase_changed = phase_changed || node.phase != before;
   }
-  if (run_.request().maintains() && run_.uses_relay() && run_.listening()) reconnect_relays();
+  const bool monitoring = run_.request().maintains() || run_.request().watch;
+  if (monitoring && run_.uses_relay() && run_.listening()) reconnect_relays();
   return phase_changed;
 }
 
-/// A relayed agent cannot reconnect by itself, so the service keeps reopening its relay.
+/// A relayed agent cannot reconnect by itself, so a long run keeps reopening its relay.
 void AgentSessions::reconnect_relays() {
   for (NodeState& node : run_.fleet().nodes) {
+    // A read-only run records a relay that has ended as a failed call, and makes no other calls.
+    if (node.phase == Phase::Online && !run_.may_write()) mark_call_succeeded(node.calls);
     const bool silent = node.phase != Phase::Online && node.phase != Phase::Refused;
     const bool enrolled =
         has_agent(run_.state(), node.name) && !run_.state().has(fact::kEnrollmentDue.of(node.name));

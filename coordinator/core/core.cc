@@ -6,10 +6,11 @@
 #include "coordinator/core/image_delivery.h"
 #include "coordinator/core/signing.h"
 #include "coordinator/health/backups.h"
+#include "coordinator/health/database.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/model/critical_path.h"
-#include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/plan.h"
+#include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/view_builder.h"
 #include "coordinator/policy/why.h"
 
@@ -197,7 +198,9 @@ View Core::view(Now now) const {
   View view = build_view(input, run_.events(), run_.started_at());
   view.verdict = monitor_.cluster_health(run_.fleet(), now.tick);
   for (NodeView& node : view.nodes) {
-    node.verdict = monitor_.node_health(*run_.fleet().find(node.name), now.tick);
+    const NodeState& state = *run_.fleet().find(node.name);
+    node.verdict = monitor_.node_health(state, now.tick);
+    node.database = build_database_view(state, node.verdict);
     explain_verdict(node);
   }
   view.backups = assess_backups(run_.fleet(), run_.config().backup.enabled, now.utc);

@@ -12,7 +12,7 @@
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/drain.h"
 #include "coordinator/policy/permit.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/outage.h"
 #include "coordinator/policy/spec_builder.h"
 
 namespace skep::coordinator {

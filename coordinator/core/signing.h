@@ -1,5 +1,5 @@
-// Has certificates signed and CAs renewed when policy/security/certificates.h says so. This happens just
-// before specs are built, so that no spec pairs a new role or CA with an old certificate.
+// Has certificates signed and CAs renewed when policy/security/certificates.h says so. This happens
+// just before specs are built, so that no spec pairs a new role or CA with an old certificate.
 
 #pragma once
 

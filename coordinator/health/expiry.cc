@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "coordinator/policy/pause.h"
 #include "coordinator/policy/security/certificate_profile.h"
 #include "coordinator/policy/security/client_tls.h"
-#include "coordinator/policy/pause.h"
 
 namespace skep::coordinator {
 namespace {

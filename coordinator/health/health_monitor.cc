@@ -4,6 +4,7 @@
 
 #include "coordinator/health/data.h"
 #include "coordinator/health/expiry.h"
+#include "coordinator/health/flow_control.h"
 #include "coordinator/health/host.h"
 #include "coordinator/health/managers.h"
 #include "coordinator/health/member.h"
@@ -13,8 +14,9 @@
 #include "coordinator/health/usability.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/pause.h"
-#include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/planned_maintenance.h"
+#include "coordinator/policy/recovery/outage.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/stop_order.h"
 
@@ -142,6 +144,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_set_aside_data(node, conditions);
     check_data_report(node, input.state, conditions);
     check_certificate_expiry(input, node, conditions);
+    check_slow_member(input.fleet, node, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.info(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
       continue;
@@ -175,6 +178,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
       quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
     if (expected.members > 0 && !is_draining_for_restore(input.state))
       check_writer(input.fleet, now, conditions);
+    check_flow_control(input.fleet, conditions);
     check_outage(input, conditions);
     check_supplied_certificate(input, conditions);
     check_authorities(input, keyring, conditions);

@@ -22,7 +22,6 @@ constexpr Duration kFailureResetWait{40'000};
 /// slowest legitimate step, a package transaction, may take 30 minutes.
 constexpr Duration kReconcileProgressTimeout{2'100'000};
 
-using namespace std::string_view_literals;
 using protocol::ReconcilerState;
 using protocol::Stage;
 

@@ -129,7 +129,4 @@ static_assert(always_handles_hello_and_refusal());
 std::string_view to_string(Phase phase);
 std::string_view to_string(PhaseEvent event);
 
-/// Returns the transitions as text, one a line, for the golden test.
-std::string format_phase_table();
-
 }  // namespace skep::coordinator

@@ -10,7 +10,7 @@
 #include "coordinator/model/routing.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/server_settings.h"
 
 namespace skep::coordinator::operations {

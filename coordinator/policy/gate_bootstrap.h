@@ -13,8 +13,8 @@
 #include <string_view>
 
 #include "coordinator/model/policy_input.h"
-#include "coordinator/policy/recovery/divergence.h"
 #include "coordinator/policy/positions.h"
+#include "coordinator/policy/recovery/divergence.h"
 
 namespace skep::coordinator {
 

@@ -11,7 +11,7 @@
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_bootstrap.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/gate_recovery.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/stop_order.h"

@@ -8,9 +8,9 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/model/roster.h"
-#include "coordinator/policy/security/certificate_profile.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
+#include "coordinator/policy/security/certificate_profile.h"
 #include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator {

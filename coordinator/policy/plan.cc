@@ -26,6 +26,7 @@
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/recovery/rebuild.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/security/revocation.h"
 #include "coordinator/policy/security/security_settings.h"

@@ -11,7 +11,8 @@
 #include "coordinator/model/roster.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/gate_recovery.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/stop_order.h"
 

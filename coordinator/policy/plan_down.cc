@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/positions.h"
+#include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/recovery/rebuild.h"
 #include "coordinator/policy/stop_order.h"
 

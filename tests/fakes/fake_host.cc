@@ -53,11 +53,6 @@ FakeHost::FakeHost() {
   };
 }
 
-void FakeHost::clear_faults() {
-  hanging_.clear();
-  garbled_.clear();
-}
-
 EffectResult FakeHost::execute(const agent::Effect& effect) {
   ++effects_;
   return std::visit(

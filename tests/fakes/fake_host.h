@@ -38,7 +38,6 @@ class FakeHost {
 
   void hang(const std::string& tool) { hanging_.insert(tool); }
   void garble(const std::string& tool) { garbled_.insert(tool); }
-  void clear_faults();
 
   /// Returns the changes made so far, in order, such as "pvcreate /dev/vdb1" or "write /etc/hosts".
   const std::vector<std::string>& changes() const { return changes_; }

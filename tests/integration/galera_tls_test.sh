@@ -4,15 +4,9 @@
 set -u
 [ "${1:-}" = inside ] || exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" inside
 . "$(dirname "$0")/../support/checks"
-. "$root/tests/support/roots"
+. "$root/tests/support/loopback_members"
 . "$root/tests/e2e/probes/galera"
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/skep
-work=$(mktemp -d)
-trap 'umount --lazy "$work" && rmdir "$work"' EXIT
-mount -t tmpfs none "$work"
-ip link set lo up
 series=${SKEP_TEST_MARIADB:-11.8}
-search_path=$(grep -o 'PATH=/[^"]*' "$root/agent/clients/sst_guard.h")
 cluster=(127.0.1.1 my_wsrep_cluster)
 
 certify() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@" 2> /dev/null; }
@@ -23,28 +17,12 @@ issue() { # DIRECTORY ISSUER TRUSTED_AUTHORITY...
   (cd "$work" && cat "${@:3}" > "$1/ca.pem" && chmod 644 "$1"/*)
 }
 create() { # MEMBER ISSUER
-  local program
-  make_root "$1"
-  issue "$1/root/tls" "$2" old new
-  issue "$1/root/client" other other
-  for program in skep/start usr/local/sbin/wsrep_sst_{mariabackup,rsync,mysqldump}; do
-    install -D "${BUILD:-$root/build-tests}/bin/skep-db-start" "$work/$1/root/$program"
-  done
-  cat > "$work/$1/root/etc/mysql/conf.d/skep.cnf" <<END
-[mariadb]
-bind-address=127.0.1.$1
-innodb_log_file_size=16M
-binlog_format=ROW
+  create_member "$1" <<END
 ssl_ca=/client/ca.pem
 ssl_cert=/client/cert.pem
 ssl_key=/client/key.pem
-wsrep_on=ON
 wsrep_provider=/usr/lib/libgalera_smm.so
 loose_plugin_wsrep_provider=OFF
-wsrep_cluster_address=gcomm://127.0.1.1
-wsrep_node_address=127.0.1.$1
-wsrep_sst_method=mariabackup
-wsrep_sst_auth=mysql:
 wsrep_provider_options="gmcast.listen_addr=ssl://127.0.1.$1:4567;gcache.size=8M;socket.ssl=yes;\
 socket.ssl_ca=/tls/ca.pem;socket.ssl_cert=/tls/cert.pem;socket.ssl_key=/tls/key.pem"
 [sst]
@@ -56,13 +34,13 @@ tkey=/tls/key.pem
 [sst_joiner]
 sockopt=forever,interval=0.01
 END
+  issue "$1/root/tls" "$2" old new
+  issue "$1/root/client" other other
 }
 start() { # MEMBER ORDER
   echo "$2 1" > "$work/$1/root/skep/control/token"
-  env -i "$search_path" "SKEP_SERIES=$series" chroot "$work/$1/root" /skep/start \
-    > "$work/$1/log" 2>&1 &
+  run_member "$1" "$series" > "$work/$1/log" 2>&1 &
 }
-sql() { chroot "$work/$1/root" mariadb -NBe "$2" 2> /dev/null; }
 has_row() { prints planted-value sql "$1" "SELECT v FROM t.t"; }
 handshake() { sleep 1 | timeout 5 openssl s_client -connect "$@" 2>&1; }
 

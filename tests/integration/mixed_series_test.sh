@@ -7,43 +7,22 @@ if [ "${1:-}" != inside ]; then
   "$root/packaging/images/build" --mariadb 10.11 || exit
   exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" inside
 fi
-. "$root/tests/support/roots"
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/skep
-work=$(mktemp -d)
-trap 'umount --lazy "$work" && rmdir "$work"' EXIT
-mount -t tmpfs none "$work"
-ip link set lo up
-search_path=$(grep -o 'PATH=/[^"]*' "$root/agent/clients/sst_guard.h")
+. "$root/tests/support/loopback_members"
 declare -A series pid
 
 create() { # MEMBER SERIES
-  local member=$work/$1/root program
   series[$1]=$2
   [ -d "$work/$2" ] || unpack skep/mariadb "$2" "$work/$2"
   ln -sfn "$2" "$work/image"
-  make_root "$1"
-  for program in skep/start usr/local/sbin/wsrep_sst_mariabackup; do
-    install -D "${BUILD:-$root/build-tests}/bin/skep-db-start" "$member/$program"
-  done
-  cat > "$member/etc/mysql/conf.d/skep.cnf" <<END
-[mariadb]
-bind-address=127.0.1.$1
-innodb_log_file_size=16M
-binlog_format=ROW
-wsrep_on=ON
+  create_member "$1" <<END
 wsrep_provider=/usr/lib/galera/libgalera_smm.so
-wsrep_cluster_address=gcomm://127.0.1.1
-wsrep_node_address=127.0.1.$1
-wsrep_sst_method=mariabackup
-wsrep_sst_auth=mysql:
 wsrep_provider_options="gmcast.listen_addr=tcp://127.0.1.$1:4567;gcache.size=8M;pc.weight=$((4 - $1));pc.recovery=false"
 [sst]
 sst-syslog=-1
 END
 }
-run() { env -i "$search_path" "SKEP_SERIES=${series[$1]}" chroot "$work/$1/root" /skep/start "${@:2}"; }
+run() { run_member "$1" "${series[$1]}" "${@:2}"; }
 start() { run "$1" > "$work/$1/log" 2>&1 & pid[$1]=$!; }
-sql() { chroot "$work/$1/root" mariadb -NBe "$2" 2> /dev/null; }
 has_rows() { prints "$2" sql "$1" "SELECT COUNT(*) FROM t.t"; }
 insert() { sql 1 "INSERT INTO t.t (v) VALUES (REPEAT('x', 1000000))"; }
 

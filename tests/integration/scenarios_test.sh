@@ -53,7 +53,7 @@ runs() { # MEMBER; records the exit status if the member has exited
     [ -n "${pid[$1]:-}" ] || return 1
     kill -0 "${pid[$1]}" 2>/dev/null && return 0
     wait "${pid[$1]}"
-    end[$1]="ended $?" pid[$1]=
+    end[$1]="exited $?" pid[$1]=
     return 1
 }
 kill_all() { # MEMBER...; kills them and their children simultaneously
@@ -161,7 +161,7 @@ galera_alter() {
     for n in "$@"; do await_value 1 alters "$n" || return; done
 }
 galera_alters() { sql "$1" "$slow_change_runs"; }
-galera_part() { local n; for n in "$@"; do ip link set "p$n" down; done; }
+galera_partition() { local n; for n in "$@"; do ip link set "p$n" down; done; }
 galera_heal() { local n; for n in 1 2 3; do ip link set "p$n" up; done; }
 # Starts a cluster of N members. It is bootstrapped only once; later scenarios start from a copy of
 # the data directories that was taken after killing all members.
@@ -207,7 +207,7 @@ galera_see() {
     # shellcheck disable=SC2086
     set -- "$1" $state
     if [ $# -lt 4 ]; then
-        if [ -e "$(data "$1")/sst_in_progress" ]; then echo receives; else echo waits; fi
+        if [ -e "$(data "$1")/sst_in_progress" ]; then echo receiving; else echo waiting; fi
     elif [ "$3" = Primary ]; then echo "$4 of $2"
     else echo "$3"; fi
 }
@@ -220,8 +220,8 @@ galera_history() {
     esac
 }
 # The SST script also runs for IST, but only during a real SST does it wait for a stream.
-galera_took() { if grep -q "Waiting for SST streaming to complete" "$(log "$1")"; then echo all; else echo missed; fi; }
-galera_says() { if grep -qF -- "$wanted" "$(log "$1")"; then echo "$wanted"; else tail -n 1 "$(log "$1")"; fi; }
+galera_transfer() { if grep -q "Waiting for SST streaming to complete" "$(log "$1")"; then echo SST; else echo IST; fi; }
+galera_logged() { if grep -qF -- "$wanted" "$(log "$1")"; then echo "$wanted"; else tail -n 1 "$(log "$1")"; fi; }
 galera_control() { cat "$(control "$1")/$2" 2>/dev/null || echo none; }
 galera_saved() {
     local file
@@ -230,16 +230,16 @@ galera_saved() {
     if grep -q '^seqno: *-1$' "$file"; then printf 'unknown, '; else printf 'known, '; fi
     if grep -q '^safe_to_bootstrap: 1$' "$file"; then echo safe; else echo unsafe; fi
 }
-galera_view() { if [ -e "$(data "$1")/gvwstate.dat" ]; then echo kept; else echo none; fi; }
+galera_view() { if [ -e "$(data "$1")/gvwstate.dat" ]; then echo saved; else echo none; fi; }
 galera_recovers() {
     case $(position "$1") in
-    00000000-*) echo nobody ;;
+    00000000-*) echo zero ;;
     "$first":*) echo first ;;
     *) echo other ;;
     esac
 }
 galera_ahead() { if [ "$(position "$1" | cut -d: -f2)" -gt "$(position "$wanted" | cut -d: -f2)" ]; then echo "$wanted"; else echo "not ahead"; fi; }
-galera_level() { if [ "$(position "$1")" = "$(position "$wanted")" ]; then echo "$wanted"; else echo "not level"; fi; }
+galera_equal() { if [ "$(position "$1")" = "$(position "$wanted")" ]; then echo "$wanted"; else echo "not equal"; fi; }
 galera_resolve() {
     local n limit=$((SECONDS + 10))
     case $1 in
@@ -282,8 +282,8 @@ consul_resign() {
     n=$(consul_resolve "$1")
     ip netns exec "m$n" curl -sf --max-time 10 -X DELETE "http://127.0.0.1:8500/v1/operator/raft/peer?address=10.99.0.$n:8300" && consul_kill "$n"
 }
-consul_kept() { consul_api "$1" 'kv/trial?raw'; }
-consul_alone() {
+consul_get() { consul_api "$1" 'kv/trial?raw'; }
+consul_recover() {
     printf '[{"id": "%s", "address": "10.99.0.%s:8300", "non_voter": false}]' "$(cat "$work/data/$1/node-id")" "$1" >"$work/data/$1/raft/peers.json"
 }
 consul_resolve() {

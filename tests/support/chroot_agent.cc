@@ -63,8 +63,7 @@ ChrootAgent::ChrootAgent(NodeId node)
   check_step(::bind(notify_socket_.get(), address, sizeof name) == 0, "bind");
 
   router_ = std::move(*protocol::bind_router("ipc://" + paths_.relay(), keys_));
-  const agent::Config config{node_, cluster_, "ipc:///run/skep/relay.sock", keys_.public_key,
-                             "10.77.0.11"};
+  const agent::Config config{node_, cluster_, "ipc:///run/skep/relay.sock", keys_.public_key};
   check_step(agent::enroll(config, paths_, "[Unit]\n").has_value(), "enroll");
   std::string key = **read_file(paths_.public_key());
   key.pop_back();

@@ -59,8 +59,7 @@ Result<protocol::Position> recover_new_position(RestoredCopy& copy, const Backup
   if (auto ran = copy.container->run(argv); !ran) return ran.error();
   const auto log = read_file(copy.scratch->temporary() + "/recover.log");
   if (!log) return log.error();
-  const std::string text = text_between(log->value_or(""), "Recovered position: ", "\n");
-  const auto position = parse_galera_info(text.substr(0, text.find(',')));
+  const auto position = parse_galera_info(protocol::recovered_position_text(log->value_or("")));
   if (position && position->uuid != backup.position.uuid) return *position;
   return damaged_backup("the restored copy did not get a new state UUID");
 }

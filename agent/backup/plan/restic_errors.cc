@@ -21,36 +21,31 @@ constexpr int kExitNoRepository = 10;
 constexpr int kExitLocked = 11;
 constexpr int kExitWrongPassword = 12;
 
-bool mentions(std::string_view text, std::initializer_list<std::string_view> phrases) {
-  const std::string lower = to_lower(text);
-  return std::ranges::any_of(phrases, [&](auto phrase) { return contains(lower, phrase); });
-}
-
 bool mentions_missing_file(std::string_view text) {
-  return mentions(text, {"does not exist", "no such file"});
+  return mentions_any(text, {"does not exist", "no such file"});
 }
 
 Reason classify_restic_text(std::string_view text) {
   using enum Reason;
-  if (mentions(text, {"restic-temp-pack"})) return RepositoryFailed;  // The node's own disk.
-  if (mentions(text, {"(507)", "no space left", "quota exceeded", "minimum free drive",
-                      "cap exceeded"})) {
+  if (mentions_any(text, {"restic-temp-pack"})) return RepositoryFailed;  // The node's own disk.
+  if (mentions_any(text, {"(507)", "no space left", "quota exceeded", "minimum free drive",
+                          "cap exceeded"})) {
     return RepositoryFull;
   }
-  if (mentions(text, {"x509:", "host key", "host identification"})) return RepositoryUntrusted;
-  if (mentions(text, {"(401)", "(403)", "access denied", "permission denied", "access key id",
-                      "signature we calculated", "no credentials", "read-only file system"})) {
-    return mentions(text, {"remove(<"}) ? RepositoryAppendOnly : RepositoryAccessDenied;
+  if (mentions_any(text, {"x509:", "host key", "host identification"})) return RepositoryUntrusted;
+  if (mentions_any(text, {"(401)", "(403)", "access denied", "permission denied", "access key id",
+                          "signature we calculated", "no credentials", "read-only file system"})) {
+    return mentions_any(text, {"remove(<"}) ? RepositoryAppendOnly : RepositoryAccessDenied;
   }
-  if (mentions(text, {"dial tcp", "timeout", "timed out", "connection re", "connection lost",
-                      "sftp session", "broken pipe", "ssh command exited", ": eof", "(502)",
-                      "(503)", "(504)", "input/output error", "stale file handle"})) {
+  if (mentions_any(text, {"dial tcp", "timeout", "timed out", "connection re", "connection lost",
+                          "sftp session", "broken pipe", "ssh command exited", ": eof", "(502)",
+                          "(503)", "(504)", "input/output error", "stale file handle"})) {
     return RepositoryUnreachable;
   }
-  if (mentions(text, {"ciphertext verification", "invalid data returned", "too short", "(416)",
-                      "not found in repository", "not found in the index", "already contains",
-                      "index is not complete", "packs from index missing", "readfull(<"}) ||
-      (mentions(text, {"load(<"}) && mentions_missing_file(text))) {
+  if (mentions_any(text, {"ciphertext verification", "invalid data returned", "too short", "(416)",
+                          "not found in repository", "not found in the index", "already contains",
+                          "index is not complete", "packs from index missing", "readfull(<"}) ||
+      (mentions_any(text, {"load(<"}) && mentions_missing_file(text))) {
     return RepositoryCorrupted;
   }
   return RepositoryFailed;

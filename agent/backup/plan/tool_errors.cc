@@ -17,18 +17,13 @@ constexpr int kFirstShellStatus = 126;
 constexpr int kAbortedStatus = 128 + 6;
 constexpr int kSegfaultStatus = 128 + 11;
 
-bool log_mentions(std::string_view log, std::initializer_list<std::string_view> phrases) {
-  const std::string lower = to_lower(log);
-  return std::ranges::any_of(phrases, [&](auto phrase) { return contains(lower, phrase); });
-}
-
 /// Returns the first errors, which name the cause, or else the last line.
 std::vector<std::string> tool_evidence(std::string_view log) {
   auto lines = split_lines(log);
   std::erase_if(lines, is_blank);
   std::vector<std::string> evidence;
   for (std::string& line : lines) {
-    const bool relevant = log_mentions(line, {"error ", "error:", "[error]", "failed ",
+    const bool relevant = mentions_any(line, {"error ", "error:", "[error]", "failed ",
                                               "failed:", "innodb_log_file_size", "corrupt"});
     if (!relevant && (!evidence.empty() || &line != &lines.back())) continue;
     std::ranges::replace_if(
@@ -44,7 +39,7 @@ std::vector<std::string> tool_evidence(std::string_view log) {
 Error tool_error(std::string_view program, std::optional<int> status, std::string_view log) {
   const bool crashed = status == kAbortedStatus || status == kSegfaultStatus;
   const bool stopped = !status || (*status >= kFirstShellStatus && !crashed);
-  const bool starved = log_mentions(log, {"no space left", "error 28", "cannot allocate memory",
+  const bool starved = mentions_any(log, {"no space left", "error 28", "cannot allocate memory",
                                           "out of memory", "too many open files"});
   Error error{stopped || starved ? Code::Unavailable : Code::Invalid,
               std::string(program),
@@ -70,12 +65,12 @@ Error explain_backup_failure(Error error) {
   if (error.code != Code::Invalid) return error;
   Explanation& explanation = error.explanation;
   const std::string log = join(explanation.evidence, "\n");
-  if (log_mentions(log, {"innodb_log_file_size", "was only able to copy log"})) {
+  if (mentions_any(log, {"innodb_log_file_size", "was only able to copy log"})) {
     error.reason = Reason::BackupRedoOverrun;
     explanation.cause = "The member overwrote its redo log faster than the backup could copy it.";
     explanation.fix = {"Raise innodb_log_file_size under galera.settings and run `skep up`,",
                        "or run `skep backup create` at a time with fewer writes."};
-  } else if (log_mentions(log, {"backup stage", "ddl", "lost connection", "has gone away"})) {
+  } else if (mentions_any(log, {"backup stage", "ddl", "lost connection", "has gone away"})) {
     error.reason = Reason::BackupInterrupted;
     explanation.cause = "A schema change conflicted with the backup, or the member stopped.";
     explanation.fix = {"Run `skep backup create` again."};

@@ -131,9 +131,8 @@ protocol::Position recover_position(const std::string& data, const std::string& 
   const auto result = run_offline(std::move(argv));
   std::set<std::string> found;
   for (const std::string& line : split_lines(result.log)) {
-    const std::string text = text_between(line, "WSREP: Recovered position: ", " ");
-    // The GTID that may follow is not reliable, and the server does not need it (binlog.md).
-    if (!text.empty()) found.insert(text.substr(0, text.find(',')));
+    const std::string text = protocol::recovered_position_text(line);
+    if (!text.empty()) found.insert(text);
   }
   if (result.succeeded && found.size() == 1) {
     if (const auto position = protocol::parse_position(*found.begin())) return *position;

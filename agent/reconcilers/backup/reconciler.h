@@ -10,6 +10,8 @@ namespace skep::agent::backup_service {
 
 inline constexpr const char* kUnitPath = "/etc/systemd/system/skep-backup.service";
 
+/// Needs no verify(), because a health probe verifies that the service works
+/// (agent/health/backup_probe.h).
 class BackupReconciler : public Reconciler {
  public:
   explicit BackupReconciler(const Context& context)
@@ -28,10 +30,6 @@ class BackupReconciler : public Reconciler {
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// A health probe verifies that the service works (agent/health/backup_probe.h).
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::BackupSettings settings_;

@@ -8,6 +8,7 @@
 
 namespace skep::agent::certificates {
 
+/// Needs no verify(), because the probes already validate the installed files.
 class CertificatesReconciler : public Reconciler {
  public:
   explicit CertificatesReconciler(const Context& context)
@@ -25,10 +26,6 @@ class CertificatesReconciler : public Reconciler {
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
   Findings findings(std::span<const EffectResult> results) const override;
-
-  /// The probes already validate the installed files.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   std::vector<Target> targets_;

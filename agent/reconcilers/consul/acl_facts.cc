@@ -3,6 +3,8 @@
 #include <array>
 
 #include "agent/clients/consul.h"
+#include "agent/clients/json.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::consul {
 namespace {
@@ -16,7 +18,7 @@ bool is_acl_id(const std::string& text) {
 
 AclListing read_listing(std::span<const EffectResult> results) {
   AclListing listing{.denied = is_denied(results[0])};
-  const JsonDocument tokens = parse_body(results[0]);
+  const JsonDocument tokens = parse_json_body(results[0]);
   for (const Json& entry : tokens.root().elements()) {
     const std::string id = entry["AccessorID"].text();
     if (!is_acl_id(id)) continue;
@@ -26,14 +28,14 @@ AclListing read_listing(std::span<const EffectResult> results) {
     for (const Json& link : entry["Policies"].elements())
       token.policies.push_back(link["Name"].text());
   }
-  const JsonDocument policies = parse_body(results[1]);
+  const JsonDocument policies = parse_json_body(results[1]);
   for (const Json& entry : policies.root().elements()) {
     if (const std::string id = entry["ID"].text(); is_acl_id(id))
       listing.policies[entry["Name"].text()] = {id, entry["Description"].text()};
   }
-  listing.accessor_id = parse_body(results[2]).root()["AccessorID"].text();
+  listing.accessor_id = parse_json_body(results[2]).root()["AccessorID"].text();
   listing.complete = policies.root().is_array() && listing.tokens.contains(listing.accessor_id);
-  const JsonDocument services = parse_body(results[3]);
+  const JsonDocument services = parse_json_body(results[3]);
   listing.other_services = !services.is_json();
   for (const auto& [name, tags] : services.root().members()) {
     if (!is_cluster_service(name)) listing.other_services = true;

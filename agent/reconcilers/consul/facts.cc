@@ -83,13 +83,13 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
 }
 
 void read_local_agent(std::span<const EffectResult> results, Facts& facts) {
-  const JsonDocument leader = parse_body(results[kLeader]);
+  const JsonDocument leader = parse_json_body(results[kLeader]);
   facts.responsive = leader.root().is_text();
   facts.leader = raft_address(leader.root());
-  const JsonDocument self = parse_body(results[kSelf]);
+  const JsonDocument self = parse_json_body(results[kSelf]);
   if (self.root().is_object()) facts.loaded_revision = self.root()["Meta"][kRevisionKey].text();
   facts.has_other_tokens = is_denied(results[kSelf]);
-  const JsonDocument members = parse_body(results[kMembers]);
+  const JsonDocument members = parse_json_body(results[kMembers]);
   for (const Json& member : members.root().elements()) {
     const auto status = member["Status"].number();
     if (status == kAlive) facts.nodes_alive.push_back(member["Addr"].text());
@@ -98,18 +98,18 @@ void read_local_agent(std::span<const EffectResult> results, Facts& facts) {
     if (status == kAlive) facts.servers_alive.push_back(member["Addr"].text());
     if (status == kFailed) facts.servers_failed.push_back(member["Addr"].text());
   }
-  const JsonDocument peers = parse_body(results[kRaftPeers]);
+  const JsonDocument peers = parse_json_body(results[kRaftPeers]);
   for (const Json& peer : peers.root().elements()) facts.raft_peers.push_back(raft_address(peer));
   std::erase(facts.raft_peers, "");
 }
 
 void read_cluster(std::span<const EffectResult> results, Facts& facts) {
-  const JsonDocument raft = parse_body(results[kRaftConfiguration]);
+  const JsonDocument raft = parse_json_body(results[kRaftConfiguration]);
   for (const Json& server : raft.root()["Servers"].elements()) {
     if (server["Voter"].flag() == true) facts.voters.push_back(raft_address(server["Address"]));
   }
   std::erase(facts.voters, "");
-  const JsonDocument node = parse_body(results[kCatalogNode]);
+  const JsonDocument node = parse_json_body(results[kCatalogNode]);
   facts.token_rejected = is_denied(results[kCatalogNode]);
   facts.in_catalog = node.root().is_object();
   for (std::size_t i = 0; i < kServiceIds.size(); ++i) {
@@ -147,7 +147,7 @@ std::vector<Effect> probes(const protocol::ConsulSpec& spec) {
 
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results, const std::string& node,
                                      const protocol::ConsulSpec& spec) {
-  if (raft_address(parse_body(results[kLeader]).root()).empty()) return {};
+  if (raft_address(parse_json_body(results[kLeader]).root()).empty()) return {};
   std::vector<Effect> all{get({}, "/v1/operator/raft/configuration"),
                           get(spec.acl.node_token, "/v1/catalog/node/" + node)};
   for (const char* id : kServiceIds)
@@ -175,7 +175,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
 }
 
 Result<std::vector<std::string>> read_catalog(const EffectResult& result) {
-  const JsonDocument nodes = parse_body(result);
+  const JsonDocument nodes = parse_json_body(result);
   if (!nodes.root().is_array()) {
     return Error{Code::Unavailable, "cannot read Consul's catalog"};
   }

@@ -29,8 +29,6 @@ class ErasureReconciler : public Reconciler {
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   Result<Decision> next_step(std::span<const EffectResult> results) const;

@@ -8,6 +8,7 @@
 
 namespace skep::agent::proxy {
 
+/// Needs no verify(), because decide() already queries HAProxy itself.
 class ProxyReconciler : public Reconciler {
  public:
   explicit ProxyReconciler(const Context& context)
@@ -26,10 +27,6 @@ class ProxyReconciler : public Reconciler {
     if (!facts) return facts.error();
     return proxy::decide(*facts, spec_, cores_);
   }
-
-  /// decide() already queries HAProxy itself.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::NodeSpec spec_;

@@ -12,12 +12,12 @@
 #include "common/machine_name.h"
 #include "common/random.h"
 #include "common/reason.h"
-#include "coordinator/cli/inputs/backup_setup.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/inputs/backup_setup.h"
+#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/state_directory.h"
@@ -126,7 +126,7 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
   const std::string phrase = "adopt " + cluster;
   if (options.confirm != cluster &&
       !prompt_for_phrase("The nodes will stop accepting the previous coordinator.", phrase)) {
-    return refuse_unconfirmed(invocation, cluster, "--confirm " + cluster);
+    return refuse_unconfirmed(invocation, cluster, "--confirm " + cluster, options.confirm);
   }
   auto acquired = acquire_lock_for_change(invocation, context);
   if (const int* status = std::get_if<int>(&acquired)) return *status;

@@ -4,8 +4,8 @@
 
 #include "common/json_codec.h"
 #include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/nodes/backup_client.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/nodes/backup_client.h"
 #include "coordinator/cli/render/backup_events.h"
 #include "coordinator/cli/render/backup_job.h"
 #include "coordinator/cli/render/backup_list.h"

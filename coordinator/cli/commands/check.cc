@@ -6,13 +6,13 @@
 #include <nlohmann/json.hpp>
 
 #include "common/strings.h"
-#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/inputs/backup_setup.h"
 #include "coordinator/cli/inputs/certificate_inputs.h"
-#include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/host_checks.h"
 #include "coordinator/cli/inputs/image_inputs.h"
+#include "coordinator/cli/nodes/host_checks.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/state_directory.h"

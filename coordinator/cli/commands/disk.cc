@@ -4,8 +4,8 @@
 
 #include "common/reason.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/nodes/remote.h"
+#include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/ssh/agent_session.h"
@@ -89,7 +89,7 @@ int run_command(const Invocation& invocation, const DiskGiveOptions& options) {
   const std::string& identifier = disk_identifier(*disk);
   const std::string phrase = "give " + identifier + " " + format_bytes(disk->size);
   if (!confirm_disk_grant(options, *disk, phrase)) {
-    return refuse_unconfirmed(invocation, cluster, "--serial " + identifier);
+    return refuse_unconfirmed(invocation, cluster, "--serial " + identifier, options.serial);
   }
   return run_operation(invocation, context, {.operation = GiveDiskParams{node->name, identifier}});
 }

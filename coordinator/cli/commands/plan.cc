@@ -5,19 +5,19 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/inputs/backup_setup.h"
-#include "coordinator/cli/inputs/certificate_inputs.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/inputs/account_inputs.h"
+#include "coordinator/cli/inputs/backup_setup.h"
+#include "coordinator/cli/inputs/certificate_inputs.h"
 #include "coordinator/cli/inputs/image_inputs.h"
 #include "coordinator/cli/inputs/manager_archive.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/roster.h"
-#include "coordinator/policy/security/accounts.h"
 #include "coordinator/policy/pending_changes.h"
+#include "coordinator/policy/security/accounts.h"
 #include "coordinator/policy/setting_changes.h"
 #include "protocol/server_settings.h"
 

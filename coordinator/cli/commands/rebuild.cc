@@ -7,16 +7,16 @@
 
 #include "common/random.h"
 #include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/inputs/certificate_inputs.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/host_checks.h"
+#include "coordinator/cli/inputs/certificate_inputs.h"
 #include "coordinator/cli/inputs/image_inputs.h"
+#include "coordinator/cli/nodes/host_checks.h"
+#include "coordinator/cli/nodes/workloads.h"
 #include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/cli/nodes/workloads.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/model/status_summary.h"
 
@@ -76,8 +76,9 @@ std::optional<int> confirm_rebuild(const Invocation& invocation, const RebuildOp
   if (plan.resumes || (harmless && invocation.yes && !options.confirm)) return std::nullopt;
   const std::string phrase = "rebuild " + cluster;
   if (confirm_phrase(options.confirm, "This cannot be undone.", phrase)) return std::nullopt;
-  return refuse_unconfirmed(
-      invocation, cluster, harmless && !options.confirm ? "--yes" : "--confirm \"" + phrase + "\"");
+  return refuse_unconfirmed(invocation, cluster,
+                            harmless && !options.confirm ? "--yes" : "--confirm \"" + phrase + "\"",
+                            options.confirm);
 }
 
 }  // namespace

@@ -137,7 +137,8 @@ std::optional<int> confirm_replace(const Invocation& invocation, const ReplaceOp
   const std::string phrase =
       replace_phrase(view.cluster, options.nodes.all ? "all" : join(options.nodes.names, " "));
   if (confirm_phrase(options.confirm, "This cannot be undone.", phrase)) return std::nullopt;
-  return refuse_unconfirmed(invocation, view.cluster, "--confirm \"" + phrase + "\"");
+  return refuse_unconfirmed(invocation, view.cluster, "--confirm \"" + phrase + "\"",
+                            options.confirm);
 }
 
 /// Without a serving member, the operation only removes the old machine. `skep up` does the rest.

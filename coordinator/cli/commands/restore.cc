@@ -7,13 +7,14 @@
 
 #include "common/explanation.h"
 #include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/inputs/backup_inputs.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/restore/database.h"
 #include "coordinator/cli/commands/restore/params.h"
 #include "coordinator/cli/commands/up.h"
-#include "coordinator/cli/operation_client.h"
+#include "coordinator/cli/inputs/backup_inputs.h"
 #include "coordinator/cli/inputs/recovery_key.h"
+#include "coordinator/cli/operation_client.h"
+#include "coordinator/cli/render/backup_status.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
@@ -21,13 +22,6 @@
 
 namespace skep::coordinator {
 namespace {
-
-/// Returns whether the archive is known to lead from a backup to the present data.
-bool is_archiving(const BackupView& backups) {
-  if (!backups.repository || !backups.repository->range || !backups.archive_lag) return false;
-  const auto& gap = backups.repository->last_gap;
-  return (!gap || gap->to) && *backups.archive_lag < std::chrono::seconds(30);
-}
 
 /// Methods that return an int, or an optional one, have printed the result or the error.
 struct ClusterRestore {
@@ -69,11 +63,7 @@ struct ClusterRestore {
     }
     const auto params = plan();
     if (!params) return fail(invocation, cluster, params.error());
-    if (!view.writer.empty() && !is_archiving(view.backups)) {
-      print_stderr(
-          "Warning: the repository may not hold the present data, or not all of it. To be able to\n"
-          "return to that data with `skep restore`, run `skep backup create` first.\n\n");
-    }
+    print_stderr(unarchived_data_warning(view));
     if (const auto status = confirm()) return *status;
     return run(*params);
   }
@@ -159,7 +149,7 @@ struct ClusterRestore {
                        " and disconnects all clients. The present data is set aside on each node."
                  : "This creates the cluster " + cluster + " with that data.";
     if (confirm_phrase(options.confirm, question, cluster)) return std::nullopt;
-    return refuse_unconfirmed(invocation, cluster, "--confirm " + cluster);
+    return refuse_unconfirmed(invocation, cluster, "--confirm " + cluster, options.confirm);
   }
 
   Result<void> check_recovery_key() const {

@@ -70,7 +70,7 @@ int run_command(const Invocation& invocation, const SetAsideDeleteOptions& optio
   const std::string phrase = "delete " + copy->name;
   if (!confirm_phrase(options.confirm,
                       "This permanently deletes " + subject + ". It may hold unique rows.", phrase))
-    return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"");
+    return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"", options.confirm);
   if (auto deleted = set_aside::delete_copy(context, *copy); !deleted)
     return fail(invocation, cluster, deleted.error());
   return set_aside::print_inventory(invocation, context, {.copies = {*copy}},

@@ -10,12 +10,13 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/cancellation.h"
-#include "coordinator/cli/inputs/certificate_inputs.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/inputs/certificate_inputs.h"
 #include "coordinator/cli/nodes/host_checks.h"
 #include "coordinator/cli/purchase.h"
+#include "coordinator/cli/render/backup_status.h"
 #include "coordinator/cli/render/check.h"
 #include "coordinator/cli/render/credentials.h"
 #include "coordinator/cli/state_directory.h"
@@ -44,7 +45,8 @@ std::optional<int> confirm_removals(const Invocation& invocation, const UpOption
           : "Removing a node takes its host out of the cluster permanently.";
   const std::string phrase = "remove " + join(names, " ") + " from " + view.cluster;
   if (confirm_phrase(options.confirm, question, phrase)) return std::nullopt;
-  return refuse_unconfirmed(invocation, view.cluster, "--confirm \"" + phrase + "\"");
+  return refuse_unconfirmed(invocation, view.cluster, "--confirm \"" + phrase + "\"",
+                            options.confirm);
 }
 
 /// With another account's credentials, Skep would forget machines that are still being billed.
@@ -79,12 +81,6 @@ std::optional<Error> find_rejected_engine_settings(const View& view) {
     }
   }
   return std::nullopt;
-}
-
-void print_backup_warnings(const ClusterContext& context, const View& view) {
-  if (context.config.backup.declined) return;
-  for (const ActiveCondition& warning : view.backups.warnings)
-    print_stderr("Warning: " + full_text(warning.message, warning.explanation) + "\n");
 }
 
 /// The password and the CA are in the state directory, which the operator may need sudo to read.
@@ -162,9 +158,9 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
       return fail(invocation, view.cluster, *rejected);
     } else {
       const int status = print_up_result(invocation, std::get<ChangeResult>(result));
-      if (status == 0 && !invocation.json && view.serving) print_backup_warnings(context, view);
-      if (status == 0 && !invocation.json && view.serving && view.changes > 0)
-        print(connect_hint(invocation, context, view));
+      if (status != 0 || invocation.json || !view.serving) return status;
+      if (!context.config.backup.declined) print_stderr(backup_warnings_text(view.backups));
+      if (view.changes > 0) print(connect_hint(invocation, context, view));
       return status;
     }
   }

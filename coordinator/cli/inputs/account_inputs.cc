@@ -22,13 +22,6 @@ Error account_input_error(const std::string& key, const std::string& message) {
   return {Code::Invalid, key + ": " + message, Reason::AccountInputUnavailable};
 }
 
-Result<std::string> read_input_file(const std::string& path) {
-  auto text = read_file(path);
-  if (!text) return std::move(text).error();
-  if (!*text) return Error{Code::NotFound, path + ": no such file"};
-  return std::move(**text);
-}
-
 /// Errors do not quote the command's output, which may contain the password.
 Result<std::string> run_password_command(const std::vector<std::string>& argv) {
   auto result = skep::run({.argv = argv, .inherit_environment = true});
@@ -45,7 +38,7 @@ Result<std::string> run_password_command(const std::vector<std::string>& argv) {
 
 Result<Secret> read_password(const std::string& key, const PasswordSource& source) {
   const auto text =
-      source.file.empty() ? run_password_command(source.command) : read_input_file(source.file);
+      source.file.empty() ? run_password_command(source.command) : read_required_file(source.file);
   if (!text) return account_input_error(key, text.error().message);
   Secret password(trim(first_line(*text), "\r"));
   if (password.empty()) return account_input_error(key, "the password is empty");
@@ -62,7 +55,7 @@ Result<AccountInputs> read_account_inputs(const AccountsConfig& accounts) {
   const std::string key = "galera.init_scripts";
   std::size_t total = 0;
   for (const auto& [name, path] : accounts.script_paths) {
-    auto text = read_input_file(path);
+    auto text = read_required_file(path);
     if (!text) return account_input_error(key, text.error().message);
     if (text->find('\0') != std::string::npos || text->starts_with("#!"))
       return account_input_error(key, name + " is not SQL text; load a dump with `skep import`");

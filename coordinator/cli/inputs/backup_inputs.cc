@@ -56,12 +56,6 @@ Result<Secret> read_backup_password(const ClusterContext& context) {
   return text.error();
 }
 
-std::string without_quotes(const std::string& value) {
-  const bool quoted = value.size() >= 2 && value.front() == value.back() &&
-                      (value.front() == '"' || value.front() == '\'');
-  return quoted ? value.substr(1, value.size() - 2) : value;
-}
-
 }  // namespace
 
 Result<void> require_backups(const ClusterContext& context) {

@@ -11,7 +11,8 @@ namespace {
 constexpr const char* kWorkloadsScript = R"sh(
 set -e
 systemctl -q is-active docker || { echo 'Docker is not running' >&2; exit 1; }
-timeout 10 docker ps --all --format 'container {{.Names}} {{.Label "skep.config"}}'
+timeout 10 docker ps --all \
+  --format 'container {{.Names}} {{.Label "skep.config"}}{{.Label "skep.backup-job"}}'
 volumes=$(timeout 10 docker volume ls --format '{{.Name}} {{.Mountpoint}}')
 echo "$volumes" | while read -r name path; do
   if [ ${#name} != 64 ] || [ -n "$(ls -A "$path" 2>&1)" ]; then echo "volume $name"; fi

@@ -15,8 +15,7 @@ namespace {
 
 /// Returns whether `c` needs no quoting, both in a URL (RFC 3986, 2.3) and in a shell.
 bool is_unreserved(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-         c == '_' || c == '.';
+  return is_letter_digit_or("._-", c);
 }
 
 std::string percent_encoded(const std::string& text) {

@@ -60,7 +60,8 @@ std::int64_t best_candidate_seqno(const View& view, const std::vector<NodeId>& m
   return best;
 }
 
-/// Returns true if every node with the best seqno stopped during DDL. See policy/recovery/divergence.h.
+/// Returns true if every node with the best seqno stopped during DDL. See
+/// policy/recovery/divergence.h.
 bool is_schema_change_uncertain(const View& view, const std::vector<NodeId>& missing) {
   return std::ranges::none_of(
       view.nodes, [&, best = best_candidate_seqno(view, missing)](const NodeView& node) {

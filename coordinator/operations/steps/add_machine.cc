@@ -13,7 +13,7 @@
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/permit.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/spec_builder.h"
 
 namespace skep::coordinator::operations {

@@ -2,8 +2,8 @@
 
 #include "common/explanation.h"
 #include "coordinator/operations/steps/support.h"
-#include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/permit.h"
+#include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/recovery/resync.h"
 
 namespace skep::coordinator::operations {

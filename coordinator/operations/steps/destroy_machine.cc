@@ -11,7 +11,7 @@
 #include "coordinator/operations/steps/removal_support.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator::operations {

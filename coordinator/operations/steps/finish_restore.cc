@@ -6,11 +6,11 @@
 #include "coordinator/model/serving.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/security/accounts.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/permit.h"
 #include "coordinator/policy/plan_bootstrap.h"
 #include "coordinator/policy/recovery/restore.h"
+#include "coordinator/policy/security/accounts.h"
 
 namespace skep::coordinator::operations {
 namespace {

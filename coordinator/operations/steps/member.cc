@@ -12,8 +12,8 @@
 #include "coordinator/policy/drain.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
-#include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/preconditions.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/resync.h"
 #include "protocol/reconciler_names.h"
 

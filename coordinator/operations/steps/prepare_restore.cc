@@ -72,9 +72,10 @@ std::optional<Error> check_joiner_space(const StepInput& input, Bytes copy) {
 /// Runs a task that only matters on a working member, and whose failure does not stop a restore.
 Outcome try_on_old_member(const StepInput& input, protocol::TaskSpec task, Duration timeout) {
   if (input.node == nullptr || !accepts_queries(*input.node, input.state.get(fact::kStateUuid)))
-    return Done{};
+    return Done{.state = StepState::Skipped, .cause = "the member is not serving"};
   Outcome outcome = run_task(input, std::move(task), timeout);
-  if (std::holds_alternative<Failed>(outcome)) return Done{};
+  if (const auto* failed = std::get_if<Failed>(&outcome))
+    return Done{.state = StepState::Failed, .cause = failed->error.message};
   return outcome;
 }
 

@@ -11,7 +11,7 @@
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 
 namespace skep::coordinator::operations {
 namespace {

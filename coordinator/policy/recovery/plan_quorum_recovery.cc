@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "coordinator/model/servers.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/outage.h"
 #include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {

@@ -6,7 +6,7 @@
 #include "common/explanation.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/pause.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/security/rotation.h"
 #include "coordinator/policy/stop_order.h"
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "coordinator/policy/security/certificate_profile.h"
 #include "coordinator/policy/pause.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/recovery_state.h"
+#include "coordinator/policy/security/certificate_profile.h"
 #include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator {

@@ -7,8 +7,9 @@
 #include "coordinator/policy/creation.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/gate_join.h"
+#include "coordinator/policy/plan.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
-#include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {

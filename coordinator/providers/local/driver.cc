@@ -15,16 +15,6 @@
 #include "coordinator/providers/ssh_keys.h"
 
 namespace skep::coordinator::local {
-namespace {
-
-Result<std::string> read_required_file(const std::string& path) {
-  auto text = read_file(path);
-  if (!text) return std::move(text).error();
-  if (!*text) return Error{Code::NotFound, path + ": no such file"};
-  return std::move(**text);
-}
-
-}  // namespace
 
 std::uint32_t host_number(const DriverContext& context, const NodeId& node) {
   const auto found = context.environment.host_numbers.find(node);

@@ -23,12 +23,6 @@ Error bad_credentials(const std::string& problem) {
   return {Code::Denied, "credentials: " + problem, Reason::CredentialsUnavailable};
 }
 
-std::string_view unquoted(std::string_view text) {
-  const bool quoted = text.size() >= 2 && text.front() == text.back() &&
-                      (text.front() == '"' || text.front() == '\'');
-  return quoted ? text.substr(1, text.size() - 2) : text;
-}
-
 /// A line break would allow HTTP header injection.
 bool is_single_line(const std::string& text) {
   return std::ranges::none_of(
@@ -70,7 +64,7 @@ Result<Credentials> parse_credentials(std::string_view text, const std::string& 
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     const auto equals = line.find('=');
     if (equals == std::string_view::npos) continue;
-    values[trim(line.substr(0, equals))] = std::string(unquoted(trim(line.substr(equals + 1))));
+    values[trim(line.substr(0, equals))] = without_quotes(trim(line.substr(equals + 1)));
   }
   Credentials found;
   if (const auto iam = values.find("iam_api_key"); iam != values.end() && !iam->second.empty()) {

@@ -76,7 +76,6 @@ void FakeSoftLayer::count_call(Tick now) {
   ++calls_;
   std::erase_if(last_second_, [&](Tick at) { return now - at >= Duration{1000}; });
   last_second_.push_back(now);
-  peak_calls_ = std::max<std::uint64_t>(peak_calls_, last_second_.size());
 }
 
 /// Polling repeats the same URL, so caching saves most of the parsing.

@@ -119,7 +119,6 @@ class FakeSoftLayer {
                          const std::string& user_data, Tick now);
   std::uint64_t calls() const { return calls_; }
   std::uint64_t orders() const { return orders_; }
-  std::uint64_t peak_calls_per_second() const { return peak_calls_; }
   const std::map<std::int64_t, FakeKey>& keys() const { return keys_; }
   std::uint64_t max_calls_per_second = 0;  // 0 means no limit.
   std::string bearer;               // An IAM token that is accepted in addition to the API key.
@@ -151,7 +150,6 @@ class FakeSoftLayer {
   std::uint64_t orders_ = 0;
   std::map<std::string, query::Target> targets_;  // A cache of parsed URLs.
   std::vector<Tick> last_second_;
-  std::uint64_t peak_calls_ = 0;
 };
 
 }  // namespace skep::fakes

@@ -39,7 +39,7 @@ class ConsulDriver : public Driver {
           (void)model_.call(NodeId(id), {.method = "DELETE", .path = "/v1/operator/raft/peer"});
           killed_ = id;
           model_.kill(NodeId(id));
-        } else if (step.verb == "alone") {
+        } else if (step.verb == "recover") {
           hosts_.at(id).files().write("/var/lib/skep/consul/raft/peers.json", "[]");
         } else {
           return Error{Code::Invalid, "unknown action"};
@@ -52,7 +52,7 @@ class ConsulDriver : public Driver {
   Result<std::string> observe(const Step& step, const std::string& id) override {
     if (step.verb == "see") return state(id);
     if (step.verb == "voters") return std::to_string(voters(id));
-    if (step.verb == "kept") return get(id, "/v1/kv/trial");
+    if (step.verb == "get") return get(id, "/v1/kv/trial");
     return Error{Code::Invalid, "unknown expectation"};
   }
 

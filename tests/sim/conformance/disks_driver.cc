@@ -99,7 +99,7 @@ class DisksDriver : public Driver {
     if (step.verb == "see") return describe_device(arguments.size() > 1 ? arguments[1] : kDisk);
     if (step.verb == "pass") return run_pass(arguments.at(1));
     if (step.verb == "next") return next_change(arguments.at(1));
-    if (step.verb == "ends") return exit_status(drop_first(arguments, 1));
+    if (step.verb == "exits") return exit_status(drop_first(arguments, 1));
     if (step.verb == "volumes") return volumes();
     return Error{Code::Invalid, "unknown expectation"};
   }

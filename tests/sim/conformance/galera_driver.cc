@@ -49,7 +49,7 @@ class GaleraDriver : public Driver {
                   .on_exit =
                       [&member](int code) {
                         member.running = false;
-                        member.exit_state = "ended " + std::to_string(code);
+                        member.exit_state = "exited " + std::to_string(code);
                       },
                   .on_log = [&member](const std::string& line) { member.log.push_back(line); },
                   .kill = [] {},
@@ -64,7 +64,7 @@ class GaleraDriver : public Driver {
     if (step.verb == "insert") return insert(arguments.at(0), std::stoi(arguments.at(1)));
     if (step.verb == "token") return token(step);
     if (step.verb == "forget") return forget(arguments.at(0), arguments.at(1));
-    if (step.verb == "part") return partition({arguments.begin(), arguments.end()});
+    if (step.verb == "partition") return partition({arguments.begin(), arguments.end()});
     if (step.verb == "heal") return partition({});
     static const std::map<std::string, void (GaleraDriver::*)(const std::string&)> kVerbs{
         {"start", &GaleraDriver::start}, {"start-with-noted", &GaleraDriver::start_with_noted},
@@ -95,13 +95,13 @@ class GaleraDriver : public Driver {
     if (step.verb == "see") return state(id);
     if (step.verb == "rows") return std::to_string(directory(id).rows() - base_);
     if (step.verb == "history") return history(id);
-    if (step.verb == "took") return took(id);
-    if (step.verb == "says") return says(id, step.expected);
+    if (step.verb == "transfer") return transfer_kind(id);
+    if (step.verb == "logged") return logged(id, step.expected);
     if (step.verb == "control") return control(id, step.arguments.at(1));
     if (step.verb == "saved") return saved(id);
-    if (step.verb == "view") return std::string(directory(id).view() ? "kept" : "none");
+    if (step.verb == "view") return std::string(directory(id).view() ? "saved" : "none");
     if (step.verb == "recovers") return recovers(id);
-    if (step.verb == "ahead" || step.verb == "level") return compare(step, id);
+    if (step.verb == "ahead" || step.verb == "equal") return compare(step, id);
     return Error{Code::Invalid, "unknown expectation"};
   }
 
@@ -179,7 +179,7 @@ class GaleraDriver : public Driver {
   void stop(const std::string& id) {
     model_.stop(NodeId(id));
     members_.at(id).running = false;
-    members_.at(id).exit_state = "ended 0";
+    members_.at(id).exit_state = "exited 0";
   }
   void kill(const std::string& id) {
     model_.kill(NodeId(id));
@@ -196,7 +196,7 @@ class GaleraDriver : public Driver {
     const Member& member = members_.at(id);
     if (!member.running) return member.exit_state;
     const auto status = model_.status(NodeId(id));
-    if (!status) return directory(id).is_transfer_in_progress() ? "receives" : "waits";
+    if (!status) return directory(id).is_transfer_in_progress() ? "receiving" : "waiting";
     if (status->at("wsrep_cluster_status") != "Primary") return "non-Primary";
     return status->at("wsrep_local_state_comment") + " of " + status->at("wsrep_cluster_size");
   }
@@ -208,14 +208,14 @@ class GaleraDriver : public Driver {
     return uuid == kZeroUuid ? "none" : uuid == first_uuid_ ? "first" : "other";
   }
 
-  std::string took(const std::string& id) {
-    const bool all = std::ranges::any_of(members_.at(id).log, [](const std::string& line) {
+  std::string transfer_kind(const std::string& id) {
+    const bool sst = std::ranges::any_of(members_.at(id).log, [](const std::string& line) {
       return line.find("wsrep_sst_") != std::string::npos;
     });
-    return all ? "all" : "missed";
+    return sst ? "SST" : "IST";
   }
 
-  std::string says(const std::string& id, const std::string& text) {
+  std::string logged(const std::string& id, const std::string& text) {
     const auto& log = members_.at(id).log;
     const bool found = std::ranges::any_of(
         log, [&](const std::string& line) { return line.find(text) != std::string::npos; });
@@ -243,7 +243,7 @@ class GaleraDriver : public Driver {
   }
   std::string recovers(const std::string& id) {
     const Position found = position(id);
-    return found.uuid == kZeroUuid ? "nobody" : found.uuid == first_uuid_ ? "first" : "other";
+    return found.uuid == kZeroUuid ? "zero" : found.uuid == first_uuid_ ? "first" : "other";
   }
   std::string compare(const Step& step, const std::string& id) {
     const auto order = position(id).seqno <=> position(step.expected).seqno;

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 constexpr Duration kDefaultTimeout{90'000};
 constexpr Duration kPollInterval{100};
 
-/// Matches a prefix of whole words: "ended 64" matches "ended", but "of 12" does not match "of 1".
+/// Matches whole leading words: "exited 64" matches "exited", but "of 12" does not match "of 1".
 bool matches(const std::string& observed, const std::string& expected) {
   if (!observed.starts_with(expected)) return false;
   return observed.size() == expected.size() ||

@@ -16,11 +16,6 @@ constexpr Duration kStartAllTimeout{60'000};
 
 enum ResultIndex : std::uint8_t { kListing, kAttempts, kOverlay, kFirstContainer };
 
-JsonDocument parse_response(const EffectResult& result) {
-  const auto body = http_body(result);
-  return JsonDocument(body ? body->value_or("") : "");
-}
-
 /// A successful start clears the error, so a container that was stopped afterwards has none.
 bool failed_to_attach(const Json& container, const docker::Network& network) {
   const std::string policy = container["HostConfig"]["RestartPolicy"]["Name"].text();
@@ -40,7 +35,7 @@ std::vector<Effect> ApplicationsReconciler::probes() const {
 
 std::vector<Effect> ApplicationsReconciler::follow_up_probes(
     std::span<const EffectResult> results) const {
-  const JsonDocument listing = parse_response(results[kListing]);
+  const JsonDocument listing = parse_json_body(results[kListing]);
   const std::vector<Json> exited = listing.root().elements();
   if (!active_ || exited.empty()) return {};
   std::vector<Effect> all{ReadFile{.path = kAttemptsPath}, docker::inspect_network(network_)};
@@ -59,7 +54,7 @@ Result<Decision> ApplicationsReconciler::decide(std::span<const EffectResult> re
   std::vector<std::string> names;
   std::string attempts;
   for (const EffectResult& result : results.subspan(kFirstContainer)) {
-    const JsonDocument document = parse_response(result);
+    const JsonDocument document = parse_json_body(result);
     const Json container = document.root();
     const std::string id = container["Id"].text();
     const std::string name = trim(container["Name"].text(), "/");

@@ -8,6 +8,7 @@
 
 namespace skep::agent::applications {
 
+/// Needs no verify(), because the node's health does not depend on whether an application runs.
 class ApplicationsReconciler : public Reconciler {
  public:
   explicit ApplicationsReconciler(const Context& context)
@@ -27,10 +28,6 @@ class ApplicationsReconciler : public Reconciler {
   /// If there are any, reads the earlier attempts, and inspects the network and each container.
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// Whether an application runs is no concern of the node's.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   std::string network_;

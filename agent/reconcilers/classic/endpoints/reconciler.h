@@ -8,6 +8,7 @@
 
 namespace skep::agent::endpoints {
 
+/// Needs no verify(), because decide() reads the store and Docker makes the removals.
 class EndpointsReconciler : public Reconciler {
  public:
   explicit EndpointsReconciler(const Context& context) : spec_(context.spec) {}
@@ -23,10 +24,6 @@ class EndpointsReconciler : public Reconciler {
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// No verification is needed, because decide() reads the store and Docker makes the removals.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::NodeSpec spec_;

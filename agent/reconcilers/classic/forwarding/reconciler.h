@@ -8,6 +8,7 @@
 
 namespace skep::agent::forwarding {
 
+/// Needs no verify(), because the network reconciler verifies that the overlay carries traffic.
 class ForwardingReconciler : public Reconciler {
  public:
   explicit ForwardingReconciler(const Context& context) : spec_(context.spec) {}
@@ -32,10 +33,6 @@ class ForwardingReconciler : public Reconciler {
     if (!facts) return facts.error();
     return *facts ? forwarding::decide(**facts, spec_) : Satisfied{};
   }
-
-  /// The network reconciler verifies that the overlay carries traffic.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::NodeSpec spec_;

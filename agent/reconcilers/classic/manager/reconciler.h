@@ -7,6 +7,7 @@
 
 namespace skep::agent::manager {
 
+/// Needs no verify(), because the health monitor queries the manager itself.
 class ManagerReconciler : public Reconciler {
  public:
   explicit ManagerReconciler(const Context& context) : spec_(context.spec) {}
@@ -23,10 +24,6 @@ class ManagerReconciler : public Reconciler {
     if (!facts) return facts.error();
     return manager::decide(*facts, spec_);
   }
-
-  /// The health monitor queries the manager itself.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::NodeSpec spec_;

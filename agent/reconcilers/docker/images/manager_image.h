@@ -9,6 +9,7 @@
 
 namespace skep::agent::images {
 
+/// Needs no verify(), because the manager's reconciler verifies the image by running it.
 class ManagerImageReconciler : public Reconciler {
  public:
   explicit ManagerImageReconciler(const Context& context);
@@ -23,10 +24,6 @@ class ManagerImageReconciler : public Reconciler {
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// The manager's reconciler verifies the image by running it.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   Desired desired_;  // Has no image if there is nothing to do now.

@@ -13,6 +13,7 @@
 
 namespace skep::agent::images {
 
+/// Needs no verify(), because the other reconcilers verify the result.
 class SettingsReconciler : public Reconciler {
  public:
   explicit SettingsReconciler(const Context& context);
@@ -25,10 +26,6 @@ class SettingsReconciler : public Reconciler {
   }
   /// Obtains the new images, then removes the applied spec so that the new one takes effect.
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// The other reconcilers verify the result.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   ImagesReconciler images_;

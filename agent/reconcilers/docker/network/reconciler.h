@@ -8,6 +8,7 @@
 
 namespace skep::agent::network {
 
+/// Needs no verify(), because decide() already requires a response from a peer.
 class NetworkReconciler : public Reconciler {
  public:
   explicit NetworkReconciler(const Context& context);
@@ -20,10 +21,6 @@ class NetworkReconciler : public Reconciler {
   Result<Decision> decide(std::span<const EffectResult> results) const override {
     return evaluate(results).decision;
   }
-
-  /// No verification is needed, because decide() already requires a response from a peer.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   Findings findings(std::span<const EffectResult> results) const override {
     return *evaluate(results).findings;

@@ -1,11 +1,14 @@
 #include "agent/reconcilers/docker/swarm/decide.h"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <nlohmann/json.hpp>
+#include <string_view>
+#include <utility>
 
 #include "agent/reconcilers/docker/swarm/address_pool.h"
+#include "agent/reconcilers/docker/swarm/node_list.h"
+#include "agent/reconcilers/docker/swarm/pending.h"
+#include "agent/reconcilers/docker/swarm/requests.h"
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/time.h"
 
@@ -14,40 +17,15 @@ namespace {
 
 /// Docker retries a lost session at least every 8 s. After this long, it will never reconnect.
 constexpr Duration kSessionTimeout{60'000};
-/// Docker's longest backoff when it restarts a failed swarm component by itself.
-constexpr Duration kSwarmRestartTimeout{30'000};
 /// Generous: managers see a new worker immediately, and elect a leader within seconds.
 constexpr Duration kPromotionTimeout{120'000};
 
 // Docker waits 20 s for a join, then continues it in the background.
 constexpr Duration kJoinTimeout{30'000};
 constexpr Duration kInitTimeout{30'000};
-constexpr Duration kLeaveTimeout{30'000};
 // Short, because a member without quorum writes nothing, and ignores signals while connecting.
 constexpr std::uint32_t kMemberGraceSeconds = 30;
 constexpr std::string_view kPort = ":2377";
-
-Change post(std::string description, std::string path, const nlohmann::json& body,
-            Duration timeout) {
-  return {.description = std::move(description),
-          .effect = CallDocker{.method = "POST",
-                               .path = std::move(path),
-                               .body = body.is_null() ? "" : body.dump(),
-                               .timeout = timeout}};
-}
-
-/// Marks a change to the swarm's node list. It does not affect this node, so a paused node makes it
-/// too. It can fail harmlessly if another manager was faster.
-Change node_list_change(const std::string& entry_id, Change change) {
-  change.publish_only = true;
-  change.reprobe_on_failure = true;
-  change.retry_key = std::get<CallDocker>(change.effect).method + " " + entry_id;
-  return change;
-}
-
-Change leave(std::string description) {
-  return post(std::move(description), "/swarm/leave?force=true", nlohmann::json(), kLeaveTimeout);
-}
 
 Change init(std::string description, const Desired& desired, nlohmann::json body) {
   body["ListenAddr"] = desired.address + std::string(kPort);
@@ -92,95 +70,6 @@ Result<Decision> init_or_join(const Facts& facts, const Desired& desired) {
                {"RemoteAddrs", others},
                {"JoinToken", desired.swarm.join_token.reveal()}},
               kJoinTimeout);
-}
-
-/// Includes `skep ssh`, so that pasting it cannot dissolve a swarm on the operator's machine.
-std::string leave_command(const Desired& desired) {
-  return "skep ssh " + desired.node + " -- docker swarm leave --force";
-}
-
-/// Converts the date after `marker`, such as "Mon, 21 Jun 2026 01:41:00 UTC", to the format of
-/// docker::seconds_between(). Returns an empty string if there is none.
-std::string timestamp_after(const std::string& text, std::string_view marker) {
-  constexpr std::string_view kMonths = "JanFebMarAprMayJunJulAugSepOctNovDec";
-  const std::size_t at = text.find(marker);
-  if (at == std::string::npos) return "";
-  int day = 0;
-  int year = 0;
-  std::array<char, 4> name{};
-  std::array<char, 9> time{};
-  const int read = std::sscanf(text.c_str() + at + marker.size(), "%*3s, %2d %3s %4d %8s", &day,
-                               name.data(), &year, time.data());
-  const std::size_t month = kMonths.find(name.data());
-  if (read != 4 || month == std::string_view::npos) return "";
-  return std::to_string(year) + "-" + std::to_string(month / 3 + 1) + "-" + std::to_string(day) +
-         "T" + time.data();
-}
-
-/// If swarm fails while Docker starts, for example on a full disk, Docker never retries it (moby,
-/// daemon/cluster/noderunner.go). If MariaDB is running, swarm did start once and Docker does
-/// retry, so a restart would only stop MariaDB.
-Wait await_swarm_restart(const Facts& facts, const Desired& desired) {
-  const std::string failure = "Docker's swarm component failed (" + facts.info.swarm_error + ")";
-  const Explanation advice{
-      .fix = {"If this persists, check that Docker's disk has free space.",
-              "If it does and other managers are running, make this node rejoin: " +
-                  leave_command(desired)}};
-  // Without `progress`, so that the timeout below starts only when the member has stopped.
-  if (facts.member && facts.member->running()) {
-    return {.reason = Reason::SwarmComponentFailed,
-            .message = failure + "; Docker will retry",
-            .explanation = advice};
-  }
-  const std::string seconds = std::to_string(kSwarmRestartTimeout / std::chrono::seconds(1));
-  return {.reason = Reason::SwarmComponentFailed,
-          .message = failure + "; Docker will be restarted after " + seconds + " s",
-          .explanation = advice,
-          .on_timeout =
-              TimeoutAction{kSwarmRestartTimeout,
-                            restart_docker("restart Docker: its swarm component did not start")},
-          .progress = {facts.info.swarm_error}};
-}
-
-/// Handles a swarm that failed on its certificate's validity period. The clock may have been wrong
-/// only briefly, at boot.
-std::optional<Decision> check_certificate(const Facts& facts, const Desired& desired) {
-  const std::string& error = facts.info.swarm_error;
-  const auto since_begin =
-      docker::seconds_between(timestamp_after(error, " not valid before "), facts.info.system_time);
-  const auto since_end =
-      docker::seconds_between(timestamp_after(error, " not valid after "), facts.info.system_time);
-  if (since_begin && *since_begin < 0) {
-    return Wait{
-        .reason = Reason::SwarmCertificateNotYetValid,
-        .message = "the swarm certificate is not valid yet; waiting for the clock to be corrected"};
-  }
-  if (since_end && *since_end >= 0) {
-    return Wait{.reason = Reason::SwarmCertificateExpired,
-                .message = "the swarm certificate expired while this node was offline",
-                .explanation = {.fix = {"Leave the swarm, and the node will rejoin: " +
-                                        leave_command(desired)}}};
-  }
-  if (!since_begin && !since_end) return std::nullopt;
-  return restart_docker("restart Docker: it started while the clock was wrong");
-}
-
-/// The node is still joining, is a member without quorum, or has a failed swarm component.
-Result<Decision> handle_pending_or_error(const Facts& facts, const Desired& desired) {
-  const std::string& error = facts.info.swarm_error;
-  if (facts.is_member()) {
-    if (auto decision = check_certificate(facts, desired)) return *std::move(decision);
-    if (facts.info.swarm_state == "error") return await_swarm_restart(facts, desired);
-    return Wait{.reason = Reason::AwaitingSwarmQuorum,
-                .message = "waiting for a quorum of swarm managers" +
-                           (error.empty() ? "" : " (" + error + ")")};
-  }
-  if (facts.info.swarm_state == "error") {
-    return leave("leave the swarm after a failed join: " + error);
-  }
-  return Wait{
-      .reason = Reason::SwarmJoinPending,
-      .message = "waiting for the swarm join to complete" + (error.empty() ? "" : ": " + error)};
 }
 
 Change record_recovery(const Desired& desired, QuorumRecoveryState state) {
@@ -286,29 +175,6 @@ Result<void> check_membership(const Facts& facts, const Desired& desired) {
   return {};
 }
 
-/// The entry is down, so demoting it can only help quorum.
-Change demote_stale_entry(const StaleEntry& entry) {
-  return node_list_change(
-      entry.id, post("demote a stale swarm entry",
-                     "/nodes/" + entry.id + "/update?version=" + std::to_string(entry.version),
-                     {{"Role", "worker"}, {"Availability", "active"}}, kLeaveTimeout));
-}
-
-/// Removes the entry once it has left Raft. Only the node whose addresses it holds waits for that;
-/// other managers leave it for a later pass.
-std::optional<Decision> remove_stale_entry(const StaleEntry& entry) {
-  if (!entry.votes) {
-    return node_list_change(
-        entry.id,
-        {.description = "remove a stale swarm entry",
-         .effect = CallDocker{.method = "DELETE", .path = "/nodes/" + entry.id + "?force=true"}});
-  }
-  if (!entry.own) return std::nullopt;
-  return Wait{.reason = Reason::StaleSwarmEntry,
-              .message = "waiting for this node's stale swarm entry to be demoted",
-              .recheck_after = Duration(500)};
-}
-
 Change record_membership(const std::string& cluster) {
   return {.description = "record membership of swarm " + cluster,
           .effect = ReplaceFile{.path = std::string(kMemberPath), .text = cluster + "\n"}};
@@ -355,49 +221,6 @@ Result<Decision> reconcile_worker(const Facts& facts, const Desired& desired) {
                 .on_timeout = restart_for_lost_session(kPromotionTimeout)};
   }
   return Satisfied{};
-}
-
-/// Demotes a manager that is down and should no longer be one, since it counts against quorum. An
-/// unlisted third manager is kept until it has a replacement: two managers would tolerate no
-/// failure either, and its name may just be misspelled in skep.yaml.
-std::optional<Change> demote_departed_manager(const Facts& facts, const Desired& desired) {
-  const auto named = std::ranges::count_if(
-      desired.managers, [](const auto& entry) { return entry.second && !entry.first.empty(); });
-  const bool keeps_third = facts.managers == 3 && named == 2;
-  for (const PeerNode& entry : facts.down_managers) {
-    const bool rejoined = std::ranges::any_of(
-        facts.others, [&](const PeerNode& other) { return other.address == entry.address; });
-    const auto role = desired.managers.find(entry.address);
-    const bool stays = !rejoined && (role == desired.managers.end() ? keeps_third : role->second);
-    if (!entry.manager || entry.address.empty() || stays) continue;
-    Change change = post("demote the departed swarm manager " + entry.address,
-                         "/nodes/" + entry.id + "/update?version=" + std::to_string(entry.version),
-                         {{"Role", "worker"}, {"Availability", entry.availability}}, kLeaveTimeout);
-    return node_list_change(entry.id, std::move(change));
-  }
-  return std::nullopt;
-}
-
-/// A live manager must not be demoted while another is down: a manager with an older spec could
-/// demote a second one at the same time.
-bool all_managers_reachable(const Facts& facts) {
-  const auto others = std::ranges::count_if(facts.others, &PeerNode::reachable);
-  return 1 + static_cast<std::size_t>(others) >= facts.managers;
-}
-
-/// Promotes or demotes a live node whose role differs from the spec.
-std::optional<Change> assign_role(const Facts& facts, const Desired& desired) {
-  for (const PeerNode& other : facts.others) {
-    const auto role = desired.managers.find(other.address);
-    if (role == desired.managers.end() || role->second == other.manager) continue;
-    if (other.manager && !all_managers_reachable(facts)) continue;
-    const std::string name = role->second ? "manager" : "worker";
-    Change change = post("make " + other.address + " a " + name + " of the swarm",
-                         "/nodes/" + other.id + "/update?version=" + std::to_string(other.version),
-                         {{"Role", name}, {"Availability", other.availability}}, kLeaveTimeout);
-    return node_list_change(other.id, std::move(change));
-  }
-  return std::nullopt;
 }
 
 Wait await_ready_manager(const Facts& facts) {

@@ -12,12 +12,6 @@ namespace {
 
 constexpr std::size_t kFirstFollowUp = 6;
 
-/// The document is empty if the request failed, as it does on a worker or without a leader.
-JsonDocument parse_body(const EffectResult& result) {
-  const auto body = http_body(result);
-  return JsonDocument(body ? body->value_or("") : "");
-}
-
 std::string node_hostname(const Json& node) {
   return node["Description"]["Hostname"].text();
 }
@@ -139,7 +133,7 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
   const auto info = docker::read_info(results[0]);
   if (info) listed.info = *info;
   if (may_stop_member(listed, recovery)) return {docker::inspect_container(member)};
-  read_nodes(parse_body(results[3]).root().elements(), {}, listed);
+  read_nodes(parse_json_body(results[3]).root().elements(), {}, listed);
   std::vector<Effect> dials;
   bool demotion_pending = false;
   for (const PeerNode& other : listed.others) {
@@ -174,7 +168,7 @@ Result<Facts> read(std::span<const EffectResult> results,
     facts.member = std::move(*container);
   }
 
-  const JsonDocument result = parse_body(results[2]);
+  const JsonDocument result = parse_json_body(results[2]);
   const Json swarm = result.root();
   facts.cluster = swarm.is_object() ? swarm["ID"].text() : facts.info.swarm_cluster;
   const bool worker = facts.info.swarm_state == "active" && !facts.info.swarm_manager;
@@ -183,7 +177,7 @@ Result<Facts> read(std::span<const EffectResult> results,
   facts.join_worker = Secret(swarm["JoinTokens"]["Worker"].text());
   if (swarm.is_object()) facts.credentials = read_credentials(swarm, **http_body(results[2]));
 
-  const JsonDocument nodes = parse_body(results[3]);
+  const JsonDocument nodes = parse_json_body(results[3]);
   facts.has_leader = nodes.root().is_array();
   read_nodes(nodes.root().elements(), removed, facts);
   if (!inspected_member) read_dials(follow_ups, facts);

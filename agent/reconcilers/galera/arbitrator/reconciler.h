@@ -9,6 +9,7 @@
 
 namespace skep::agent::arbitrator {
 
+/// Needs no verify(), because decide() reads the view that garbd itself has saved.
 class ArbitratorReconciler : public Reconciler {
  public:
   explicit ArbitratorReconciler(const Context& context) : spec_(context.spec) {}
@@ -18,10 +19,6 @@ class ArbitratorReconciler : public Reconciler {
   std::vector<Effect> probes() const override { return arbitrator::probes(spec_); }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
   Findings findings(std::span<const EffectResult> results) const override;
-
-  /// Nothing is left to verify: decide() reads the view that garbd itself has saved.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::NodeSpec spec_;

@@ -43,6 +43,9 @@ Result<Decision> supervise(const Facts& facts, const Desired& desired);
 /// Returns whether the spec names this node as the bootstrap node of its epoch.
 bool is_bootstrap_node(const Desired& desired);
 
+/// Returns whether this is the bootstrap node and it has not started in this epoch yet.
+bool is_bootstrap_due(const Facts& facts, const Desired& desired);
+
 /// Returns whether the start program rejected this epoch's bootstrap, leaving the data unchanged.
 bool bootstrap_was_refused(const Facts& facts, const Desired& desired);
 
@@ -54,9 +57,6 @@ bool may_bootstrap(const Facts& facts, const Desired& desired);
 /// serves, so that evicted members learn of it (last_view.h). While Consul has no leader, the view
 /// is saved locally instead.
 std::optional<Change> publish_view(const Facts& facts, const Desired& desired);
-
-/// Returns whether the member may restore its saved view after a full outage.
-bool may_restore_view(const Facts& facts, const Desired& desired);
 
 /// Returns the operator's steps for a node that has another cluster's data.
 Explanation rejoin_advice(const protocol::NodeSpec& spec);

@@ -5,17 +5,17 @@
 #include <span>
 
 #include "agent/clients/consul.h"
+#include "agent/clients/json.h"
 #include "agent/datadir/start_exit.h"
 #include "agent/effects/results.h"
+#include "agent/reconcilers/galera/member/log_summary.h"
 #include "agent/reconcilers/galera/member/peer_port.h"
+#include "agent/reconcilers/galera/member/view_peers.h"
 #include "common/strings.h"
 
 namespace skep::agent::galera {
 namespace {
 
-// Enough for a complete join, including its state transfer.
-constexpr std::uint32_t kLogLines = 400;
-constexpr Duration kStatusTimeout{3'000};
 constexpr Duration kDialTimeout{500};
 // Indexes into the results of probes().
 constexpr std::size_t kStartedEpoch = 2;
@@ -117,26 +117,6 @@ Result<void> read_docker(std::span<const EffectResult> results, Facts& facts) {
   return {};
 }
 
-bool log_contains(std::span<const std::string> lines, std::string_view marker) {
-  return std::ranges::any_of(
-      lines, [marker](const std::string& line) { return line.find(marker) != std::string::npos; });
-}
-
-std::string client_address(const protocol::NodeSpec& spec, const protocol::Peer& peer) {
-  return peer.private_address + ":" + std::to_string(spec.galera.client_port);
-}
-
-std::string strip_port(const std::string& address) {
-  return address.substr(0, address.rfind(':'));
-}
-
-/// A machine that was removed from the cluster has no overlay access, so nobody waits for it. If a
-/// new peer has its address, evicted_peers() covers that peer.
-void forget_removed_peers(const protocol::NodeSpec& spec, View& view) {
-  for (const protocol::Peer& peer : spec.removed_peers)
-    std::erase(view.evicted, client_address(spec, peer));
-}
-
 LastView last_view(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   LastView view{.self = client_address(spec, spec.self()), .epoch = spec.galera.epoch};
   const auto started_epoch = file_text(results[kStartedEpoch]);
@@ -151,50 +131,6 @@ LastView last_view(const protocol::NodeSpec& spec, std::span<const EffectResult>
   if (view.published) forget_removed_peers(spec, *view.published);
   return view;
 }
-
-/// Returns the peers at `addresses` that are no longer in skep.yaml. They have no node name.
-std::vector<protocol::Peer> unlisted_peers(const protocol::NodeSpec& spec, const Names& addresses) {
-  std::vector<protocol::Peer> all;
-  for (const std::string& address : addresses) {
-    const auto matches = [&](const protocol::Peer& peer) {
-      return client_address(spec, peer) == address;
-    };
-    if (std::ranges::any_of(spec.peers, matches)) continue;
-    all.push_back({.private_address = strip_port(address)});
-  }
-  return all;
-}
-
-}  // namespace
-
-bool has_unlisted_member(const protocol::NodeSpec& spec, const LastView& view) {
-  if (!view.published) return false;
-  return !unlisted_peers(spec, view.published->addresses).empty() ||
-         !unlisted_peers(spec, view.published->evicted).empty();
-}
-
-std::vector<protocol::Peer> evicted_peers(const protocol::NodeSpec& spec, const LastView& view) {
-  if (!view.is_current()) return {};
-  std::vector<protocol::Peer> all = unlisted_peers(spec, view.published->evicted);
-  std::ranges::copy_if(spec.peers, std::back_inserter(all), [&](const protocol::Peer& peer) {
-    return !peer.excluded && !view.published->has(client_address(spec, peer));
-  });
-  return all;
-}
-
-std::vector<protocol::Peer> view_peers(const protocol::NodeSpec& spec, const LastView& view) {
-  if (!view.saved || view.saved->members == 1 || view.is_evicted()) return {};
-  const bool known = view.is_current();
-  std::vector<protocol::Peer> all;
-  if (known) all = unlisted_peers(spec, view.published->addresses);
-  std::ranges::copy_if(spec.peers, std::back_inserter(all), [&](const protocol::Peer& peer) {
-    if (peer.node == spec.node || peer.arbitrator) return false;
-    return known ? view.published->has(client_address(spec, peer)) : !peer.excluded;
-  });
-  return all;
-}
-
-namespace {
 
 /// The probes of other nodes, in the order of their results.
 struct PeerProbes {
@@ -386,7 +322,7 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   if (auto service = http_body(results[kRegistered]); service)
     facts.registered = service->has_value();
   facts.registered_token_version =
-      consul::parse_body(results[kRegistered]).root()["Meta"]["token_version"].text();
+      parse_json_body(results[kRegistered]).root()["Meta"]["token_version"].text();
   auto start_attempts = read_attempts(results[14], results[15]);
   if (!start_attempts) return std::move(start_attempts).error();
   facts.start_attempts = std::move(*start_attempts);
@@ -426,90 +362,8 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   return facts;
 }
 
-RunSql status_query() {
-  return {
-      .socket = std::string(database::kSocket),
-      .statements = {"SET SESSION wsrep_sync_wait=0",
-                     "SELECT VARIABLE_NAME, VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
-                     " WHERE VARIABLE_NAME IN ('WSREP_LOCAL_STATE_COMMENT',"
-                     " 'WSREP_CLUSTER_STATUS', 'WSREP_CLUSTER_STATE_UUID',"
-                     " 'WSREP_CLUSTER_SIZE', 'WSREP_LAST_COMMITTED', 'WSREP_READY',"
-                     " 'WSREP_INCOMING_ADDRESSES', 'WSREP_APPLIER_THREAD_COUNT',"
-                     " 'WSREP_CLUSTER_WEIGHT', 'HANDLER_WRITE', 'HANDLER_UPDATE',"
-                     " 'HANDLER_DELETE', 'INNODB_PAGES_READ', 'INNODB_PAGES_CREATED',"
-                     " 'INNODB_ONLINEDDL_PCT_PROGRESS')"
-                     " UNION ALL SELECT VARIABLE_NAME, VARIABLE_VALUE"
-                     " FROM information_schema.GLOBAL_VARIABLES"
-                     " WHERE VARIABLE_NAME IN ('WSREP_SST_METHOD', 'WSREP_SST_DONOR',"
-                     " 'PROXY_PROTOCOL_NETWORKS')"},
-      .timeout = kStatusTimeout};
-}
-
-Result<Status> read_status(const EffectResult& result) {
-  auto rows = as<Rows>(result);
-  if (!rows) return std::move(rows).error();
-  Status status;
-  for (const auto& row : rows->rows) {
-    if (row.size() != 2)
-      return Error{Code::Corrupt, "the wsrep status query did not return two columns"};
-    std::string name = row[0];
-    std::transform(name.begin(), name.end(), name.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    if (name == "wsrep_local_state_comment") status.state = row[1];
-    if (name == "wsrep_cluster_status") status.cluster_status = row[1];
-    if (name == "wsrep_cluster_state_uuid") status.state_uuid = row[1];
-    if (name == "wsrep_ready") status.ready = row[1] == "ON";
-    if (name == "proxy_protocol_networks") status.proxy_networks = row[1];
-    if (name == "wsrep_sst_method") status.transfer_method = row[1];
-    if (name == "wsrep_sst_donor") status.donors = row[1];
-    if (name == "wsrep_incoming_addresses")
-      status.members = garbd::parse_incoming_addresses(row[1]);
-    if (name == "wsrep_applier_thread_count")
-      status.appliers = parse_integer<std::uint32_t>(row[1]);
-    if (name == "wsrep_cluster_weight") parse(row[1], status.weight);
-    if (name.starts_with("handler_")) {
-      status.rows_changed += parse_integer<std::uint64_t>(row[1]).value_or(0);
-    }
-    if (name.starts_with("innodb_")) {
-      status.ddl_progress += parse_integer<std::uint64_t>(row[1]).value_or(0);
-    }
-    if (name == "wsrep_cluster_size") parse(row[1], status.size);
-    if (name == "wsrep_last_committed") parse(row[1], status.last_committed);
-  }
-  if (status.state.empty())
-    return Error{Code::Corrupt, "MariaDB reports no wsrep state; check that wsrep_on is set"};
-  return status;
-}
-
 std::string serialize(const Crashes& crashes) {
   return std::to_string(crashes.consecutive) + " " + crashes.finished_at + "\n";
-}
-
-std::string describe_phase(const std::vector<std::string>& log) {
-  struct Row {
-    std::string_view marker;
-    std::string_view description;
-  };
-  // clang-format off
-  constexpr Row kTable[] = {  // See galera.md 1.4. The last matching log line wins.
-      {"skep-db-start: accepted the token bootstrap-empty", "initializing the database"},
-      {"skep-db-start: starting mariadbd",  "starting"},
-      {"gcomm: connecting to group",        "connecting to the other members"},
-      {"restore pc from disk successfully", "waiting for the last Primary Component's members"},
-      {"State transfer required",           "requesting a state transfer"},
-      {"No donor candidates",               "waiting for a free donor"},
-      {"Running: 'wsrep_sst_",              "receiving a full copy from a donor (SST)"},
-      {"Receiving IST",                     "receiving missed transactions from a donor (IST)"},
-      {"IST received",                      "finishing its state transfer"},
-      {"Shifting JOINER -> JOINED",         "catching up with the cluster"},
-  };
-  // clang-format on
-  for (auto line = log.rbegin(); line != log.rend(); ++line) {
-    for (const Row& row : kTable) {
-      if (line->find(row.marker) != std::string::npos) return std::string(row.description);
-    }
-  }
-  return log.size() < kLogLines ? "recovering its position" : "joining the cluster";
 }
 
 bool ignores_signals(const Facts& facts) {
@@ -525,16 +379,6 @@ bool is_connecting(const Facts& facts) {
   // view can be receiving one.
   const bool receives_sst = facts.data.sst_in_progress && !facts.view.is_evicted();
   return ignores_signals(facts) && connecting && !facts.data.open && !receives_sst;
-}
-
-std::optional<protocol::TransferKind> transfer_kind(const std::vector<std::string>& log) {
-  // Check for SST first, because it also logs an IST (galera.md 10.6).
-  if (log_contains(log, "Running: 'wsrep_sst_") && log_contains(log, "--role 'joiner'"))
-    return protocol::TransferKind::Sst;
-  if (log_contains(log, "Receiving IST") || log_contains(log, "IST received"))
-    return protocol::TransferKind::Ist;
-  if (!log.empty() && log.size() < kLogLines) return protocol::TransferKind::None;
-  return std::nullopt;
 }
 
 }  // namespace skep::agent::galera

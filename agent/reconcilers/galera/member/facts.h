@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "agent/clients/database.h"
-#include "agent/clients/garbd.h"
 #include "agent/clients/last_view.h"
 #include "agent/clients/server_state.h"
 #include "agent/datadir/contents.h"
@@ -21,6 +20,7 @@
 #include "agent/datadir/space.h"
 #include "agent/effects/effect.h"
 #include "agent/reconcilers/galera/member/reload.h"
+#include "agent/reconcilers/galera/member/status.h"
 #include "agent/reconcilers/shared/crash_counters.h"
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/ids.h"
@@ -38,48 +38,6 @@ struct Crashes {
   std::uint32_t consecutive = 0;
   std::string finished_at;  // The exit time of the last crash that was counted.
 };
-
-/// The member's wsrep status variables (galera.md 1.5).
-struct Status {
-  std::string state;  // "Synced"
-  std::string cluster_status;
-  std::string state_uuid;
-  std::uint32_t size = 0;
-  std::int64_t last_committed = -1;
-  bool ready = false;
-  std::string transfer_method;                  // wsrep_sst_method
-  std::string donors{};                         // wsrep_sst_donor
-  garbd::ViewMembers members;                   // wsrep_incoming_addresses
-  std::optional<std::uint32_t> appliers;        // Running applier threads.
-  std::optional<std::string> proxy_networks{};  // proxy_protocol_networks
-  /// The total weight of the current Primary Component, or 0 outside one. Unlike cluster_status, it
-  /// does not lag during IST.
-  std::uint32_t weight = 0;
-  /// The number of rows written, updated or deleted. Unlike the seqno, it shows progress within one
-  /// long write set.
-  std::uint64_t rows_changed = 0;
-  /// A sum of InnoDB counters that move during an in-place ALTER. Only its changes have meaning.
-  std::uint64_t ddl_progress = 0;
-
-  /// Returns whether the member accepts queries. A donor keeps serving during a state transfer.
-  bool is_serving() const {
-    return (state == "Synced" || state == "Donor/Desynced") && cluster_status == "Primary" && ready;
-  }
-  /// Returns whether the member is outside a Primary Component. False for joiners, which can report
-  /// "non-Primary" throughout an IST.
-  bool lacks_quorum() const { return cluster_status != "Primary" && !state.starts_with("Join"); }
-};
-
-/// Returns whether the published view names a current or evicted member that is not in skep.yaml.
-bool has_unlisted_member(const protocol::NodeSpec& spec, const LastView& view);
-
-/// Returns the peers outside the published view, including those no longer in skep.yaml. Empty
-/// unless that view is this member's saved view.
-std::vector<protocol::Peer> evicted_peers(const protocol::NodeSpec& spec, const LastView& view);
-
-/// Returns the other members of the saved view, all of which are needed to restore it. If they are
-/// unknown, returns all peers. Empty if there is no saved view or this member was evicted.
-std::vector<protocol::Peer> view_peers(const protocol::NodeSpec& spec, const LastView& view);
 
 /// Peers grouped by the state of their client port. Entries are node names, or else addresses.
 struct Ports {
@@ -170,14 +128,7 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
 /// An unresponsive MariaDB, Consul or peer is not an error.
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results);
 
-RunSql status_query();
-/// Parses the result of status_query(). Fails with the query's error, or with Code::Corrupt.
-Result<Status> read_status(const EffectResult& result);
-
 std::string serialize(const Crashes& crashes);
-
-/// Describes a starting member's progress from its log, for display after "MariaDB is ".
-std::string describe_phase(const std::vector<std::string>& log);
 
 /// Returns whether the member has yet to open its socket. Until then it ignores SIGTERM and has
 /// committed nothing. False for a member that closed its socket to shut down.
@@ -185,8 +136,5 @@ bool ignores_signals(const Facts& facts);
 
 /// Returns whether the member is waiting for other members, before opening InnoDB (galera.md 1.4).
 bool is_connecting(const Facts& facts);
-
-/// Returns how the member joined, or nullopt if the log no longer reaches back to its start.
-std::optional<protocol::TransferKind> transfer_kind(const std::vector<std::string>& log);
 
 }  // namespace skep::agent::galera

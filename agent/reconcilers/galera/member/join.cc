@@ -5,6 +5,7 @@
 #include "agent/clients/consul.h"
 #include "agent/clients/haproxy.h"
 #include "agent/reconcilers/galera/member/decide.h"
+#include "agent/reconcilers/galera/member/log_summary.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -51,8 +52,8 @@ Wait await_agent_login(const Desired& desired) {
           "allows.",
       .fix = {"On " + desired.spec.node.value + ", open a client: docker exec -it -u mysql " +
                   database::container_name(desired.spec) + " mariadb",
-              "Then run: ALTER USER root@localhost IDENTIFIED VIA unix_socket OR "
-              "mysql_native_password USING PASSWORD('...');"}};
+              "Then run: ALTER USER root@localhost IDENTIFIED VIA unix_socket;",
+              "This also removes the password of that account."}};
   return wait;
 }
 

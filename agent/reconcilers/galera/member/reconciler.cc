@@ -4,6 +4,8 @@
 
 #include "agent/clients/client_path.h"
 #include "agent/effects/results.h"
+#include "agent/reconcilers/galera/member/log_summary.h"
+#include "agent/reconcilers/galera/member/saved_view.h"
 
 namespace skep::agent::galera {
 namespace {

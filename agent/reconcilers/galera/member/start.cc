@@ -1,31 +1,17 @@
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <iterator>
-#include <string_view>
+#include <utility>
 
-#include "agent/datadir/start_exit.h"
 #include "agent/datadir/token.h"
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/inconsistency.h"
+#include "agent/reconcilers/galera/member/last_exit.h"
+#include "agent/reconcilers/galera/member/saved_view.h"
 #include "agent/reconcilers/shared/overlay_waits.h"
-#include "common/strings.h"
 
 namespace skep::agent::galera {
 namespace {
 
 using protocol::BootstrapMode;
-
-// A crash after this much uptime is not part of a crash loop.
-constexpr std::int64_t kStableUptimeSeconds = 600;
-constexpr std::int64_t kMaxBackoffSeconds = 30;
-constexpr std::uint32_t kMaxBackoffDoublings = 5;
-constexpr Duration kPeerRecheckInterval{300};
-
-/// Returns whether this is the bootstrap node and it has not started in this epoch yet.
-bool is_bootstrap_due(const Facts& facts, const Desired& desired) {
-  return is_bootstrap_node(desired) && facts.started_epoch < desired.spec.galera.epoch;
-}
 
 /// Returns whether the cluster's first bootstrap began here and failed before its UUID was known.
 bool first_bootstrap_was_interrupted(const Facts& facts, const Desired& desired) {
@@ -36,39 +22,6 @@ bool first_bootstrap_was_interrupted(const Facts& facts, const Desired& desired)
 bool must_force_sst(const Facts& facts, const Desired& desired) {
   const auto& galera = desired.spec.galera;
   return galera.force_sst && facts.started_epoch < galera.epoch && !is_bootstrap_node(desired);
-}
-
-bool start_was_refused(const Facts& facts) {
-  if (!facts.member || facts.member->status != "exited") return false;
-  return datadir::is_refusal(facts.member->exit_code);
-}
-
-/// Returns the log line that best explains an exit. mariadbd's last error is always "Aborting", so
-/// the error before it is used.
-std::string last_error(const Facts& facts) {
-  if (facts.log.empty()) return "no log output";
-  const auto mentions = [](std::string_view text) {
-    return [text](const std::string& line) { return line.find(text) != std::string::npos; };
-  };
-  if (start_was_refused(facts)) return facts.log.back();
-  const auto end = std::find_if(facts.log.rbegin(), facts.log.rend(), mentions("[ERROR] Aborting"));
-  if (end == facts.log.rend()) return facts.log.back();
-  const auto cause = std::find_if(std::next(end), facts.log.rend(), mentions("[ERROR] "));
-  return cause == facts.log.rend() ? facts.log.back() : *cause;
-}
-
-/// Describes why the container is not running. Docker reports death by signal N as 128 + N.
-std::string describe_exit(const docker::Container& member) {
-  constexpr int kSignalBase = 128;
-  constexpr int kSigkill = 9;
-  constexpr int kMaxSignal = 64;
-  if (!member.failed()) return "MariaDB is stopped";
-  const int number = member.exit_code - kSignalBase;
-  if (number <= 0 || number > kMaxSignal) {
-    return fmt::format("MariaDB exited with code {}", member.exit_code);
-  }
-  return fmt::format("MariaDB {} (signal {})", number == kSigkill ? "was killed" : "crashed",
-                     number);
 }
 
 std::string token(const Facts& facts, const Desired& desired) {
@@ -86,44 +39,6 @@ std::string token(const Facts& facts, const Desired& desired) {
                              galera.epoch > 0 && facts.started_epoch <= galera.epoch &&
                              !is_bootstrap_node(desired);
   return may_use_rsync ? serialize(Token{Order::JoinRsync, galera.epoch}) : "";
-}
-
-/// Returns the restart delay after this many consecutive crashes.
-std::int64_t backoff_seconds(std::uint32_t consecutive) {
-  if (consecutive <= 1) return 0;
-  return std::min(kMaxBackoffSeconds,
-                  std::int64_t{1} << std::min(consecutive - 2, kMaxBackoffDoublings));
-}
-
-/// Counts the last crash, then waits out the backoff. A bootstrap is not delayed, because the
-/// entire cluster is waiting for it, unless the image is wrong and a retry cannot help.
-std::optional<Decision> back_off_after_crash(const Facts& facts, const Desired& desired) {
-  const docker::Container& member = *facts.member;
-  if (!member.failed()) return std::nullopt;
-  // A new configuration may be the fix, so it is tried at once.
-  if (member.config() != database::config_fingerprint(desired.spec, desired.host))
-    return std::nullopt;
-  const Crashes before = facts.crashes.value_or(Crashes{});
-  if (before.finished_at != member.finished_at) {
-    const auto uptime = docker::seconds_between(member.started_at, member.finished_at);
-    const bool was_stable = uptime && *uptime >= kStableUptimeSeconds;
-    const Crashes now{.consecutive = was_stable ? 1 : before.consecutive + 1,
-                      .finished_at = member.finished_at};
-    return Change{.description = "record that " + describe_exit(member),
-                  .effect = ReplaceFile{.path = std::string(kCrashesPath), .text = serialize(now)}};
-  }
-  const bool urgent = is_bootstrap_due(facts, desired) &&
-                      member.exit_code != exit_code(datadir::StartExit::WrongSeries);
-  const std::int64_t backoff = urgent ? 0 : backoff_seconds(before.consecutive);
-  const auto elapsed = docker::seconds_between(member.finished_at, facts.info.system_time);
-  if (!elapsed || *elapsed < 0 || *elapsed >= backoff) return std::nullopt;
-  return Wait{.reason = Reason::MemberCrashLoop,
-              .message = fmt::format(
-                  "{} and has failed {} times in a row; restarting in {} s. Its log says: {}",
-                  describe_exit(member), before.consecutive, backoff - *elapsed, last_error(facts)),
-              .explanation = {.fix = {"Check the log: skep logs " + desired.spec.node.value +
-                                      " --container db"}},
-              .recheck_after = std::chrono::seconds(std::min<std::int64_t>(backoff - *elapsed, 5))};
 }
 
 /// Refuses a start that could destroy data. A refused bootstrap is retried only in a new epoch.
@@ -267,159 +182,6 @@ std::optional<Decision> remove_unusable_container(const Facts& facts, const Desi
   return std::nullopt;
 }
 
-/// Returns whether the saved view lacks some of the cluster's nodes.
-bool has_partial_view(const Facts& facts, const Desired& desired) {
-  return facts.view.saved->members < desired.spec.peers.size() ||
-         has_unlisted_member(desired.spec, facts.view);
-}
-
-/// With an arbitrator, no view is ever restored (../arbitrator/README.md).
-bool has_arbitrator(const Desired& desired) {
-  return std::ranges::any_of(desired.spec.peers, &protocol::Peer::arbitrator);
-}
-
-/// Returns whether members of the saved view still serve, and will soon drop this one.
-bool awaits_eviction(const Facts& facts) {
-  return facts.others_serve && !facts.view_peers.open.empty();
-}
-
-/// Any member with a saved view may have been evicted since, so Consul must be checked first. A
-/// partial view is restored only if a member served in it (last_view.h). A bootstrap skips both
-/// checks.
-std::optional<Wait> await_restorable_view(const Facts& facts, const Desired& desired) {
-  const LastView& view = facts.view;
-  if (!view.saved || is_bootstrap_due(facts, desired)) return std::nullopt;
-  if (!view.consul_available) {
-    return Wait{
-        .reason = Reason::AwaitingConsulLeader,
-        .message = "waiting for a Consul leader, to check whether MariaDB can restart safely",
-        .recheck_after = kPeerRecheckInterval};
-  }
-  // The waits below end when a Primary Component publishes a newer view.
-  if (may_restore_view(facts, desired)) return std::nullopt;
-  const std::string fix =
-      "If no member is serving, bring all nodes online and run `skep up` to bootstrap from the "
-      "highest seqno.";
-  if (facts.data.kind == datadir::Kind::InterruptedDdl) {
-    return Wait{
-        .reason = Reason::SchemaChangeInterrupted,
-        .message = "MariaDB stopped during a schema change; waiting to join a Primary Component",
-        .explanation = {.cause = "Its schema may differ from the other members', so it cannot "
-                                 "restore the cluster by itself.",
-                        .fix = {fix}},
-        .recheck_after = kPeerRecheckInterval};
-  }
-  if (has_arbitrator(desired)) {
-    if (awaits_eviction(facts)) return std::nullopt;  // await_view_peers() holds the start.
-    return Wait{.reason = Reason::AwaitingPrimary,
-                .message = "MariaDB is waiting to join a Primary Component",
-                .explanation = {.cause = "A cluster with an arbitrator cannot restart by itself.",
-                                .fix = {fix}},
-                .recheck_after = kPeerRecheckInterval};
-  }
-  return Wait{
-      .reason = Reason::SavedViewNotServed,
-      .message = "MariaDB may lack the latest transactions; waiting to join a Primary Component",
-      .explanation = {.cause = fmt::format("It was last in a component of size {} in which no "
-                                           "member is known to have been Synced.",
-                                           view.saved->members),
-                      .fix = {fix}},
-      .recheck_after = kPeerRecheckInterval};
-}
-
-/// Without its saved view, the member can only join an existing Primary Component.
-Change discard_saved_view(const Desired& desired) {
-  return {.description = "discard the outdated saved view (gvwstate.dat)",
-          .effect = RemoveFile{database::data_directory(desired.spec) + "/" +
-                               std::string(database::kSavedViewName)}};
-}
-
-/// A member starts with its saved view only after the other members of that view have stopped
-/// (last_view.h). Waiting for an unreachable one costs nothing, since the view cannot be restored
-/// without it. Waiting to be evicted even saves time, because the cluster rejects the member until
-/// then: it was Synced 9 s after a crash instead of 16 to 26 s.
-std::optional<Wait> await_view_peers(const Facts& facts, const Desired& desired) {
-  const Ports& ports = facts.view_peers;
-  if (is_bootstrap_due(facts, desired)) return std::nullopt;
-  // This needs a timeout: no new view is published if no agent can query its member.
-  if (awaits_eviction(facts)) {
-    return Wait{.reason = Reason::AwaitingEviction,
-                .message = describe_exit(*facts.member) +
-                           ". It will restart once the other members have dropped it",
-                .recheck_after = kPeerRecheckInterval,
-                .on_timeout = TimeoutAction{.timeout = kIsolationTimeout,
-                                            .change = discard_saved_view(desired)}};
-  }
-  if (!ports.unreachable.empty()) {
-    return Wait{
-        .reason = Reason::SavedViewPeersUnreachable,
-        .message = fmt::format(
-            "MariaDB cannot start until a Primary Component exists or these nodes respond: {}",
-            fmt::join(ports.unreachable, " ")),
-        .recheck_after = kPeerRecheckInterval};
-  }
-  if (ports.open.empty()) return std::nullopt;
-  return Wait{.reason = Reason::SavedViewPeersRunning,
-              .message = fmt::format(
-                  "waiting for MariaDB on {} to stop, so that all members restart together",
-                  fmt::join(ports.open, " ")),
-              .explanation = {.cause = "A member that kept running without quorum may lack the "
-                                       "latest transactions. Its agent stops it automatically.",
-                              .fix = {"If that node is paused, run `skep resume " +
-                                      ports.open.front() + "`."}},
-              .recheck_after = kPeerRecheckInterval};
-}
-
-/// Waits until all evicted members have stopped. An unreachable one is killed by its own agent
-/// within the timeout (join.cc).
-std::optional<Wait> await_evicted_peers(const Facts& facts, const Desired& desired,
-                                        const Change& start) {
-  const std::vector<protocol::Peer> others = evicted_peers(desired.spec, facts.view);
-  const bool waits = !facts.evicted_peers.open.empty() || !facts.evicted_peers.unreachable.empty();
-  if (!waits || is_bootstrap_due(facts, desired)) return std::nullopt;
-  std::string names;
-  bool all_listed = true;
-  for (const protocol::Peer& peer : others) {
-    all_listed = all_listed && !peer.node.empty();
-    names +=
-        (names.empty() ? "" : " ") + (peer.node.empty() ? peer.private_address : peer.node.value);
-  }
-  const std::string message = "waiting for the evicted member on " + names + " to stop";
-  const std::string cause =
-      "The cluster continued without that member. Restarting while it runs would discard the "
-      "transactions committed since.";
-  if (facts.evicted_peers.open.empty()) {
-    const Duration timeout =
-        kIsolatedPeerTimeout + (desired.spec.consul.store.enabled ? kClusterStoreDelay : 0ms);
-    return Wait{.reason = Reason::EvictedPeerUnreachable,
-                .message = message + "; it is unreachable, so MariaDB will start after " +
-                           plural(timeout / std::chrono::minutes(1), "minute"),
-                .explanation = {.cause = cause},
-                .recheck_after = kPeerRecheckInterval,
-                .on_timeout = TimeoutAction{.timeout = timeout, .change = start},
-                .progress = {names}};
-  }
-  const std::string fix =
-      all_listed ? "Its agent stops it automatically. If the node is paused, run `skep resume " +
-                       names + "`."
-                 : "Add that node to skep.yaml again, so that its agent stops it.";
-  return Wait{.reason = Reason::EvictedPeerRunning,
-              .message = message,
-              .explanation = {.cause = cause, .fix = {fix}},
-              .recheck_after = kPeerRecheckInterval};
-}
-
-/// Starting now would keep the members of the last view from restoring it (last_view.h).
-std::optional<Wait> await_primary(const Facts& facts, const Desired& desired, const Change& start) {
-  if (!facts.view.can_only_join() || facts.others_serve || is_bootstrap_due(facts, desired)) {
-    return std::nullopt;
-  }
-  return Wait{.reason = Reason::AwaitingPrimary,
-              .message = "waiting for the other members to restore the Primary Component",
-              .recheck_after = kPeerRecheckInterval,
-              .on_timeout = TimeoutAction{.timeout = kIsolatedPeerTimeout, .change = start}};
-}
-
 Change create_member(const Facts& facts, const Desired& desired) {
   const std::string name = database::container_name(desired.spec);
   // On a global network, an endpoint of this name may be another machine's.
@@ -437,16 +199,14 @@ Change create_member(const Facts& facts, const Desired& desired) {
 
 }  // namespace
 
-bool may_restore_view(const Facts& facts, const Desired& desired) {
-  if (has_arbitrator(desired)) return false;
-  if (facts.data.kind == datadir::Kind::InterruptedDdl && !facts.running()) return false;
-  return facts.view.saved && (!has_partial_view(facts, desired) || facts.view.was_served());
-}
-
 bool is_bootstrap_node(const Desired& desired) {
   const auto& galera = desired.spec.galera;
   return galera.bootstrap_node == desired.spec.node &&
          galera.bootstrap_mode != BootstrapMode::None && galera.epoch > 0;
+}
+
+bool is_bootstrap_due(const Facts& facts, const Desired& desired) {
+  return is_bootstrap_node(desired) && facts.started_epoch < desired.spec.galera.epoch;
 }
 
 bool bootstrap_was_refused(const Facts& facts, const Desired& desired) {

@@ -35,13 +35,11 @@ Explanation recovery_advice(const protocol::NodeSpec& spec) {
 /// because a busy Docker daemon can lose the start program's line on stdout.
 std::optional<database::Position> logged_position(const Facts& facts) {
   if (auto own = database::recovered_position(facts.recovery_log)) return own;
-  constexpr std::string_view kMarker = "WSREP: Recovered position: ";
   std::string text;
   for (const std::string& line : facts.recovery_log) {
-    const std::size_t at = line.find(kMarker);
-    if (at != std::string::npos) text = line.substr(at + kMarker.size());
+    if (const auto found = protocol::recovered_position_text(line); !found.empty()) text = found;
   }
-  return database::parse_position(text.substr(0, text.find(',')));  // A GTID may follow.
+  return database::parse_position(text);
 }
 
 Result<Decision> handle_exit(const Facts& facts, const protocol::NodeSpec& spec) {

@@ -10,6 +10,7 @@
 
 namespace skep::agent::position {
 
+/// Needs no verify(), because the probes already read the files directly.
 class PositionReconciler : public Reconciler {
  public:
   explicit PositionReconciler(const Context& context);
@@ -18,10 +19,6 @@ class PositionReconciler : public Reconciler {
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> probes() const override { return position::probes(desired_.spec); }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// No verification is needed, because the probes already read the files directly.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   Findings findings(std::span<const EffectResult> results) const override;
 

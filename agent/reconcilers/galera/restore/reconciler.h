@@ -8,6 +8,7 @@
 
 namespace skep::agent::restore {
 
+/// Needs no verify(), because the probes already read the files directly.
 class RestoreReconciler : public Reconciler {
  public:
   explicit RestoreReconciler(const Context& context)
@@ -20,10 +21,6 @@ class RestoreReconciler : public Reconciler {
     return restore::follow_up_probes(spec_, results);
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// No verification is needed, because the probes already read the files directly.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   Findings findings(std::span<const EffectResult> results) const override;
 

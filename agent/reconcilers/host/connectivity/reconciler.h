@@ -8,6 +8,7 @@
 
 namespace skep::agent::connectivity {
 
+/// Needs no verify(), because this reconciler changes nothing.
 class ConnectivityReconciler : public Reconciler {
  public:
   explicit ConnectivityReconciler(const Context& context);
@@ -19,10 +20,6 @@ class ConnectivityReconciler : public Reconciler {
     return connectivity::follow_up_probes(spec_, results);
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// No verification is needed, because this reconciler changes nothing.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::NodeSpec spec_;

@@ -7,6 +7,7 @@
 
 namespace skep::agent::firewall {
 
+/// Needs no verify(), because decide() reads the rules back, and the other nodes test the ports.
 class FirewallReconciler : public Reconciler {
  public:
   explicit FirewallReconciler(const Context& context) : spec_(context.spec), host_(context.host) {}
@@ -21,10 +22,6 @@ class FirewallReconciler : public Reconciler {
   /// A new node opens no port without its rules. One that has joined must be able to come back.
   bool is_tolerable(const Error& error, std::span<const EffectResult> results) const override;
   std::optional<Duration> retry_interval() const override { return 15s; }
-
-  /// decide() reads the rules back, and the other nodes test the ports.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   bool restricts() const { return spec_.firewall.enabled && !spec_.down; }

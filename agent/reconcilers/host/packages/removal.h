@@ -25,8 +25,6 @@ class RemovalReconciler : public Reconciler {
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   /// Other results may lie between those of probes() and those of follow_up_probes().
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   std::vector<std::string> candidates(std::span<const EffectResult> results) const;

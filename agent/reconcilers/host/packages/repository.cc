@@ -34,11 +34,10 @@ Repository docker_repository(const Desired& desired) {
       (desired.repository.empty() ? "https://download.docker.com" : desired.repository) +
       "/linux/" + repository_directory(desired.host);
   const std::string key = desired.repository_key.empty() ? base + "/gpg" : desired.repository_key;
-  if (desired.backend == Backend::Apt)
-    return {base, base + "/dists/" + desired.host.os_codename + "/InRelease", key};
+  if (desired.backend == Backend::Apt) return {base, key};
   const std::string url =
       base + "/" + std::to_string(protocol::major_version(desired.host)) + "/$basearch/stable";
-  return {url, url + "/repodata/repomd.xml", key};
+  return {url, key};
 }
 
 std::optional<Change> define_repository(const Facts& facts, const Desired& desired) {

@@ -13,8 +13,7 @@ namespace skep::agent::packages {
 constexpr const char* kRepositoryId = "skep-docker";
 
 struct Repository {
-  std::string url;        // For dnf and yum, this and `index_url` contain "$basearch".
-  std::string index_url;  // The first file that the package manager downloads.
+  std::string url;  // For dnf and yum, this contains "$basearch".
   std::string key_url;
 };
 

@@ -11,6 +11,7 @@
 
 namespace skep::agent::packages {
 
+/// Needs no verify(), because decide() asks dpkg or rpm, and not the tool that made the change.
 class SoftwareReconciler : public Reconciler {
  public:
   explicit SoftwareReconciler(const Context& context);
@@ -21,10 +22,6 @@ class SoftwareReconciler : public Reconciler {
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// No verification is needed: decide() asks dpkg or rpm, and not the tool that made the change.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   Findings findings(std::span<const EffectResult> results) const override;
 

@@ -8,6 +8,7 @@
 
 namespace skep::agent::time {
 
+/// Needs no verify(), because the offset is already measured against external servers.
 class TimeReconciler : public Reconciler {
  public:
   explicit TimeReconciler(const Context& context);
@@ -18,10 +19,6 @@ class TimeReconciler : public Reconciler {
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// No verification is needed: the offset is already measured against external servers.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   Findings findings(std::span<const EffectResult> results) const override;
 

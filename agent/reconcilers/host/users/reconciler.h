@@ -27,9 +27,6 @@ class UsersReconciler : public Reconciler {
     return !results.empty() && has_joined_quorum(results.back());
   }
 
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
-
  private:
   NodeId node_;
 };

@@ -8,6 +8,7 @@
 
 namespace skep::agent::driver {
 
+/// Needs no verify(), because decide() asks the kernel, not LVM, whether the pool works.
 class DriverReconciler : public Reconciler {
  public:
   explicit DriverReconciler(const Context& context) : spec_(context.spec.disk) {}
@@ -29,10 +30,6 @@ class DriverReconciler : public Reconciler {
     if (!facts) return facts.error();
     return *facts ? driver::decide(**facts, spec_) : Satisfied{};
   }
-
-  /// No verification is needed: decide() asks the kernel, not LVM, whether the pool works.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::DiskSpec spec_;

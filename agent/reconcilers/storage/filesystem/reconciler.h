@@ -9,6 +9,7 @@
 
 namespace skep::agent::filesystem {
 
+/// Needs no verify(), because decide() reads the result of mkfs through libblkid.
 class FilesystemReconciler : public Reconciler {
  public:
   explicit FilesystemReconciler(const Context& context) : cluster_(context.spec.cluster) {}
@@ -20,10 +21,6 @@ class FilesystemReconciler : public Reconciler {
     return filesystem::follow_up_probes(results);
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  /// No verification is needed: decide() reads the result of mkfs through libblkid.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   ClusterId cluster_;

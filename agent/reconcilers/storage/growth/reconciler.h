@@ -8,6 +8,7 @@
 
 namespace skep::agent::growth {
 
+/// Needs no verify(), because decide() measures each layer after it has been extended.
 class GrowthReconciler : public Reconciler {
  public:
   explicit GrowthReconciler(const Context& context)
@@ -32,10 +33,6 @@ class GrowthReconciler : public Reconciler {
     if (!*facts || paused_) return Satisfied{};
     return growth::decide(**facts);
   }
-
-  /// No verification is needed: decide() measures each layer after it has been extended.
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::DiskSpec spec_;

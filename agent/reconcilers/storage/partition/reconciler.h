@@ -11,6 +11,8 @@
 
 namespace skep::agent::partition {
 
+/// Needs no verify(), because decide() does not trust sfdisk: it is satisfied only once the kernel,
+/// /dev and libblkid all show the new partition.
 class PartitionReconciler : public Reconciler {
  public:
   explicit PartitionReconciler(const Context& context);
@@ -22,11 +24,6 @@ class PartitionReconciler : public Reconciler {
     return partition::follow_up_probes(results);
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
-
-  std::vector<Effect> verification_probes() const override { return {}; }
-  /// Always succeeds. A separate check is unnecessary, because decide() does not trust sfdisk: it
-  /// is satisfied only once the kernel, /dev and libblkid all show the new partition.
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   /// Returns the claimed disk's serial number (or bus path), layout and device node for the agent's
   /// report to the coordinator. The result is empty until a disk has been claimed.

@@ -52,7 +52,7 @@ Report following_report(const Source& source, const Replica& replica) {
            {"source", source.url()},
            {"node", node},
            {"position", position},
-           {"lag_seconds", lag ? Json(*lag) : Json()}}};
+           {"lag_s", lag ? Json(*lag) : Json()}}};
 }
 
 Report cutover_report(const Source& source, const FinalState& state) {

@@ -17,8 +17,7 @@ bool is_control_character(char c) {
 }
 
 bool is_name_character(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-         c == '-' || c == '_';
+  return is_letter_digit_or("._-", c);
 }
 
 std::string percent_decode(std::string_view text) {

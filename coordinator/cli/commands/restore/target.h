@@ -4,13 +4,13 @@
 
 #include <string>
 
-#include "coordinator/cli/nodes/backup_client.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/nodes/backup_client.h"
 #include "protocol/backup_target.h"
 
 namespace skep::coordinator::restoring {
 
-/// Fails with Code::Invalid if the time or the GTID is malformed.
+/// Fails with Code::Invalid if the time or the GTID is malformed, or the backup is "latest".
 Result<protocol::RestoreTarget> parse_target(const RestoreOptions& options, Utc now);
 
 /// Looks `target` up in the repository. Fails if it cannot be restored, or with

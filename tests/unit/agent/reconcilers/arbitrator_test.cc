@@ -3,6 +3,7 @@
 #include "agent/clients/garbd.h"
 #include "agent/reconcilers/galera/arbitrator/decide.h"
 #include "agent/reconcilers/galera/member/decide.h"
+#include "agent/reconcilers/galera/member/saved_view.h"
 #include "tests/fakes/cluster_host.h"
 
 namespace skep::agent::arbitrator {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "agent/reconcilers/galera/member/decide.h"
+#include "agent/reconcilers/galera/member/log_summary.h"
 #include "agent/reconcilers/galera/member/reconciler.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/fakes/wsrep_status.h"

@@ -26,8 +26,6 @@ class FakeDockerTeardown : public Reconciler {
     if (finished_) return Satisfied{};
     return Wait{.reason = Reason::AwaitingDocker, .message = "waiting for Docker to stop"};
   }
-  std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   bool finished_;

@@ -8,8 +8,11 @@
 #include "coordinator/model/fleet.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/policy/plan_bootstrap.h"
+#include "coordinator/policy/recovery/gate_recovery.h"
+#include "coordinator/policy/recovery/outage.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/server_settings.h"
 #include "tests/fakes/coordinator/bring_up.h"
 

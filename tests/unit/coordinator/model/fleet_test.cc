@@ -1,5 +1,6 @@
 #include "coordinator/model/fleet.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
 #include <fstream>
@@ -29,6 +30,15 @@ protocol::Report report(const std::string& reconciler, Stage stage, ReconcilerSt
           .reconciler = ReconcilerName(reconciler),
           .stage = stage,
           .state = state};
+}
+
+std::string format_phase_table() {
+  std::string text;
+  for (const PhaseTransition& row : kPhaseTransitions) {
+    text += fmt::format("{:<10} {:<20} {:<10} {}\n", to_string(row.from), to_string(row.event),
+                        to_string(row.to), row.message);
+  }
+  return text;
 }
 
 TEST(PhaseTable, MatchesTheGoldenFile) {

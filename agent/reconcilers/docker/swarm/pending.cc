@@ -1,0 +1,102 @@
+#include "agent/reconcilers/docker/swarm/pending.h"
+
+#include <array>
+#include <cstdio>
+#include <string_view>
+#include <utility>
+
+#include "agent/reconcilers/docker/swarm/requests.h"
+#include "agent/reconcilers/shared/start_attempts.h"
+
+namespace skep::agent::swarm {
+namespace {
+
+/// Docker's longest backoff when it restarts a failed swarm component by itself.
+constexpr Duration kSwarmRestartTimeout{30'000};
+
+/// Converts the date after `marker`, such as "Mon, 21 Jun 2026 01:41:00 UTC", to the format of
+/// docker::seconds_between(). Returns an empty string if there is none.
+std::string timestamp_after(const std::string& text, std::string_view marker) {
+  constexpr std::string_view kMonths = "JanFebMarAprMayJunJulAugSepOctNovDec";
+  const std::size_t at = text.find(marker);
+  if (at == std::string::npos) return "";
+  int day = 0;
+  int year = 0;
+  std::array<char, 4> name{};
+  std::array<char, 9> time{};
+  const int read = std::sscanf(text.c_str() + at + marker.size(), "%*3s, %2d %3s %4d %8s", &day,
+                               name.data(), &year, time.data());
+  const std::size_t month = kMonths.find(name.data());
+  if (read != 4 || month == std::string_view::npos) return "";
+  return std::to_string(year) + "-" + std::to_string(month / 3 + 1) + "-" + std::to_string(day) +
+         "T" + time.data();
+}
+
+/// If swarm fails while Docker starts, for example on a full disk, Docker never retries it (moby,
+/// daemon/cluster/noderunner.go). If MariaDB is running, swarm did start once and Docker does
+/// retry, so a restart would only stop MariaDB.
+Wait await_swarm_restart(const Facts& facts, const Desired& desired) {
+  const std::string failure = "Docker's swarm component failed (" + facts.info.swarm_error + ")";
+  const Explanation advice{
+      .fix = {"If this persists, check that Docker's disk has free space.",
+              "If it does and other managers are running, make this node rejoin: " +
+                  leave_command(desired)}};
+  // Without `progress`, so that the timeout below starts only when the member has stopped.
+  if (facts.member && facts.member->running()) {
+    return {.reason = Reason::SwarmComponentFailed,
+            .message = failure + "; Docker will retry",
+            .explanation = advice};
+  }
+  const std::string seconds = std::to_string(kSwarmRestartTimeout / std::chrono::seconds(1));
+  return {.reason = Reason::SwarmComponentFailed,
+          .message = failure + "; Docker will be restarted after " + seconds + " s",
+          .explanation = advice,
+          .on_timeout =
+              TimeoutAction{kSwarmRestartTimeout,
+                            restart_docker("restart Docker: its swarm component did not start")},
+          .progress = {facts.info.swarm_error}};
+}
+
+/// Handles a swarm that failed on its certificate's validity period. The clock may have been wrong
+/// only briefly, at boot.
+std::optional<Decision> check_certificate(const Facts& facts, const Desired& desired) {
+  const std::string& error = facts.info.swarm_error;
+  const auto since_begin =
+      docker::seconds_between(timestamp_after(error, " not valid before "), facts.info.system_time);
+  const auto since_end =
+      docker::seconds_between(timestamp_after(error, " not valid after "), facts.info.system_time);
+  if (since_begin && *since_begin < 0) {
+    return Wait{
+        .reason = Reason::SwarmCertificateNotYetValid,
+        .message = "the swarm certificate is not valid yet; waiting for the clock to be corrected"};
+  }
+  if (since_end && *since_end >= 0) {
+    return Wait{.reason = Reason::SwarmCertificateExpired,
+                .message = "the swarm certificate expired while this node was offline",
+                .explanation = {.fix = {"Leave the swarm, and the node will rejoin: " +
+                                        leave_command(desired)}}};
+  }
+  if (!since_begin && !since_end) return std::nullopt;
+  return restart_docker("restart Docker: it started while the clock was wrong");
+}
+
+}  // namespace
+
+Result<Decision> handle_pending_or_error(const Facts& facts, const Desired& desired) {
+  const std::string& error = facts.info.swarm_error;
+  if (facts.is_member()) {
+    if (auto decision = check_certificate(facts, desired)) return *std::move(decision);
+    if (facts.info.swarm_state == "error") return await_swarm_restart(facts, desired);
+    return Wait{.reason = Reason::AwaitingSwarmQuorum,
+                .message = "waiting for a quorum of swarm managers" +
+                           (error.empty() ? "" : " (" + error + ")")};
+  }
+  if (facts.info.swarm_state == "error") {
+    return leave("leave the swarm after a failed join: " + error);
+  }
+  return Wait{
+      .reason = Reason::SwarmJoinPending,
+      .message = "waiting for the swarm join to complete" + (error.empty() ? "" : ": " + error)};
+}
+
+}  // namespace skep::agent::swarm

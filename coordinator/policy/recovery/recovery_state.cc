@@ -1,0 +1,82 @@
+#include "coordinator/policy/recovery/recovery_state.h"
+
+#include <algorithm>
+
+#include "coordinator/model/roster.h"
+#include "coordinator/policy/gate_bootstrap.h"
+#include "coordinator/policy/gate_join.h"
+
+namespace skep::coordinator {
+
+const Intent* open_recovery(const ClusterState& state) {
+  return state.open(IntentKind::Recovery, NodeId());
+}
+
+const std::vector<NodeId>& excluded_nodes(const Intent& recovery) {
+  return recovery.as<RecoveryIntent>().excluded;
+}
+
+bool is_excluded_by_open_recovery(const ClusterState& state, const NodeId& node) {
+  const Intent* open = open_recovery(state);
+  return open != nullptr && is_listed(excluded_nodes(*open), node);
+}
+
+bool is_excluded(const ClusterState& state, const NodeId& node) {
+  return state.has(fact::kExcluded.of(node));
+}
+
+bool is_readmitted(const ClusterState& state, const NodeId& node) {
+  return is_excluded(state, node) && is_join_allowed(state, node);
+}
+
+bool is_fenced(const PolicyInput& input, const NodeState& node) {
+  const ClusterState& state = input.state;
+  // After `skep down` there is no member to stop, and Docker is not running.
+  if (is_primary(node) || !is_gate_open(state, fact::kQuorateGate)) return false;
+  if (is_detached(state, node.name)) return false;
+  if (is_excluded(state, node.name)) return !is_join_allowed(state, node.name);
+  const Epoch epoch = state.get(fact::kEpoch);
+  if (is_gate_open(state, fact::kBootstrapGate) || bootstrap_intent(state, epoch) != nullptr)
+    return false;
+  // After a failed bootstrap, the member may wait forever for its last view. It would then block
+  // the next attempt.
+  const Intent* last = !state.has(fact::kStateUuid) ? nullptr : bootstrap_intent(state, epoch - 1);
+  return open_recovery(state) != nullptr ||
+         (last != nullptr && last->state == IntentState::Failed && last->node == node.name);
+}
+
+bool is_recovery_complete(const PolicyInput& input) {
+  const Epoch epoch = input.state.get(fact::kEpoch);
+  const bool done_in_epoch = std::ranges::any_of(input.state.intents, [&](const Intent& entry) {
+    return entry.kind() == IntentKind::Recovery && entry.state == IntentState::Done &&
+           intent_epoch(entry) == epoch;
+  });
+  return done_in_epoch && std::ranges::any_of(input.fleet.nodes, is_primary);
+}
+
+std::string describe_recovery(const Intent& intent) {
+  const auto& [epoch, excluded] = intent.as<RecoveryIntent>();
+  return "epoch " + std::to_string(epoch) +
+         (excluded.empty() ? "" : " without " + join_names(excluded));
+}
+
+bool is_exclusion_pending(const ClusterState& state, const NodeId& node) {
+  return is_excluded(state, node) && !state.get(fact::kExcluded.of(node)).diverged_at;
+}
+
+std::optional<protocol::SavedView> last_view(const PolicyInput& input, const NodeState& node) {
+  const auto& reported = node.galera_findings().last_view;
+  if (reported || open_recovery(input.state) == nullptr) return reported;
+  return input.state.find(fact::kLastView.of(node.name));
+}
+
+bool is_primary(const NodeState& node) {
+  return node.phase == Phase::Online && node.health && node.health->galera.answered &&
+         node.health->galera.cluster_status == "Primary";
+}
+
+bool is_listed(const std::vector<NodeId>& nodes, const NodeId& node) {
+  return std::ranges::find(nodes, node) != nodes.end();
+}
+
+}  // namespace skep::coordinator
