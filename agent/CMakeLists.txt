@@ -1,6 +1,6 @@
 # Pure code: every decision that the agent makes.
 skep_library(skep_agent_core
-  catalog/*.cc inspect/*.cc preconditions/*.cc registration/*.cc uninstall/*.cc
+  catalog/*.cc inspect/*.cc preconditions/*.cc registration/*.cc uninstall/*.cc workload/*.cc
   clients/*.cc core/*.cc datadir/*.cc effects/*.cc failover/*.cc health/*.cc reconcile/*.cc
   reconcilers/*/*.cc reconcilers/*/*/*.cc routing/*.cc tasks/*.cc tasks/*/*.cc)
 target_link_libraries(skep_agent_core PUBLIC skep_messages PRIVATE skep_common simdjson::simdjson)

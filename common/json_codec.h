@@ -74,6 +74,9 @@ bool read(const Json& json, T& value, std::string& path) {
   } else if constexpr (std::same_as<T, std::string>) {
     value = json_string(json);
     return json.is_string();
+  } else if constexpr (std::same_as<T, double>) {
+    if (json.is_number()) value = json.get<double>();
+    return json.is_number();
   } else if constexpr (std::integral<T>) {
     value = static_cast<T>(json_int(json));
     if (json.is_number_unsigned()) return std::in_range<T>(json.get<std::uint64_t>());
@@ -137,7 +140,7 @@ bool read(const Json& json, T& value, std::string& path) {
 template <typename T>
 Json encode_json(const T& value) {
   using json_codec::kIsA;
-  if constexpr (std::integral<T> || std::same_as<T, std::string>) {
+  if constexpr (std::is_arithmetic_v<T> || std::same_as<T, std::string>) {
     return value;
   } else if constexpr (std::same_as<T, Reason>) {
     return to_string(value);

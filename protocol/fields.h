@@ -234,13 +234,64 @@ void fields(M& m, F&& f) {
 
 template <Is<GaleraLoad> M, typename F>
 void fields(M& m, F&& f) {
-  f("paused_ns", m.paused_ns);
   f("conflicts", m.conflicts);
   f("write_sets", m.write_sets);
   f("receive_queue", m.receive_queue);
-  f("send_queue_milli", m.send_queue_milli);
+  f("send_queue", m.send_queue);
   f("latency_us", m.latency_us);
-  f("cached_downto", m.cached_downto);
+}
+
+template <Is<RunningStatement> M, typename F>
+void fields(M& m, F&& f) {
+  f("id", m.id);
+  f("user", m.user);
+  f("database", m.database);
+  f("duration_ms", m.duration);
+  f("state", m.state);
+  f("text", m.text);
+}
+
+template <Is<SessionSummary> M, typename F>
+void fields(M& m, F&& f) {
+  f("max_connections", m.max_connections);
+  f("longest_transaction_ms", m.longest_transaction);
+  f("applier_blocked", m.applier_blocked);
+  f("statements", m.statements);
+}
+
+template <Is<RecentWork> M, typename F>
+void fields(M& m, F&& f) {
+  f("period_ms", m.period);
+  f("queries", m.queries);
+  f("commits", m.commits);
+  f("write_sets", m.write_sets);
+  f("conflicts", m.conflicts);
+  f("page_requests", m.page_requests);
+  f("page_misses", m.page_misses);
+  f("paused_ms", m.paused);
+}
+
+template <Is<FlowControlShare> M, typename F>
+void fields(M& m, F&& f) {
+  f("period_ms", m.period);
+  f("paused_ms", m.paused);
+  f("caused_ms", m.caused);
+  f("requesting_ms", m.requesting);
+  f("mean_receive_queue", m.mean_receive_queue);
+}
+
+template <Is<Workload> M, typename F>
+void fields(M& m, F&& f) {
+  f("connections", m.connections);
+  f("running_threads", m.running_threads);
+  f("buffer_pool_pages", m.buffer_pool_pages);
+  f("free_pages", m.free_pages);
+  f("gcache_size", m.gcache_size);
+  f("gcache_rate", m.gcache_rate);
+  f("cpu_stall_percent", m.cpu_stall_percent);
+  f("recent", m.recent);
+  f("flow_control", m.flow_control);
+  f("sessions", m.sessions);
 }
 
 template <Is<GaleraTransfer> M, typename F>
@@ -411,6 +462,7 @@ void fields(M& m, F&& f) {
   f("routing", m.routing);
   f("task", m.task);
   f("registration_problems", m.registration_problems);
+  f("workload", m.workload);
   f("backup", m.backup);
 }
 

@@ -19,18 +19,17 @@
 #include "protocol/routing_status.h"
 #include "protocol/stage.h"
 #include "protocol/task.h"
+#include "protocol/workload.h"
 
 namespace skep::protocol {
 
-/// Replication load (galera.md 6.2). The first three values are totals since the server started.
+/// Replication load (galera.md 6.2). The first two values are totals since the server started.
 struct GaleraLoad {
-  std::int64_t paused_ns = 0;          // Time paused by flow control.
-  std::int64_t conflicts = 0;          // Certification failures and brute-force aborts.
-  std::int64_t write_sets = 0;         // Replicated plus received.
-  std::uint32_t receive_queue = 0;     // The current length, in write sets.
-  std::uint32_t send_queue_milli = 0;  // The current length, in thousandths of a write set.
-  std::uint32_t latency_us = 0;        // The recent average group communication latency.
-  std::int64_t cached_downto = -1;     // The oldest seqno that the member can send by IST.
+  std::int64_t conflicts = 0;       // Certification failures and brute-force aborts.
+  std::int64_t write_sets = 0;      // Replicated plus received.
+  std::uint32_t receive_queue = 0;  // The current length, in write sets.
+  std::uint32_t send_queue = 0;
+  std::uint32_t latency_us = 0;  // The recent average group communication latency.
   bool operator==(const GaleraLoad&) const = default;
 };
 
@@ -156,6 +155,7 @@ struct Health {
   std::vector<std::string> registration_problems{};
   /// Unset if the node makes no backups, or its backup service is only just starting.
   std::optional<BackupStatus> backup{};
+  std::optional<Workload> workload{};  // Set if `galera.answered`.
   bool operator==(const Health&) const = default;
 };
 

@@ -235,6 +235,8 @@ void Core::State::execute(std::vector<Effect> effects, Purpose purpose) {
   if (std::holds_alternative<ForTask>(purpose)) lane = Lane::Task;
   if (std::holds_alternative<ForFailover>(purpose)) lane = Lane::Member;
   if (std::holds_alternative<routing::RequestId>(purpose)) lane = Lane::Routing;
+  const auto* probe = std::get_if<ForProbe>(&purpose);
+  if (probe != nullptr && probe->id == ProbeId::Sessions) lane = Lane::Routing;  // Delays nothing.
   if (std::holds_alternative<ForRegistrar>(purpose)) {
     lane = Lane::Routing;
     is_info_request.clear();  // An application's stuck container must not get Docker restarted.

@@ -9,6 +9,7 @@
 #include "agent/clients/json.h"
 #include "agent/effects/limits.h"
 #include "agent/effects/results.h"
+#include "agent/health/cpu_pressure_probe.h"
 #include "agent/health/limits.h"
 #include "common/strings.h"
 
@@ -68,7 +69,10 @@ Duration ContainerProbe::on_result(const EffectResult& result, HealthState& stat
     state.set_running(*running, now);
     state.run.paused = *running && document.root()["State"]["Status"].text() == "paused";
   }
-  if (running.value_or(false)) state.run.fault = start_fault(document.root());
+  if (running.value_or(false)) {
+    state.run.fault = start_fault(document.root());
+    state.run.cpu_pressure_paths = cpu_pressure_paths(document.root()["Id"].text());
+  }
   // Without Docker, only the process list tells a stopped server from a starting or hung one.
   state.check_process = !running.has_value() && (state.socket_closed || state.run.sql_error);
   return running.has_value() && !state.member_expected() ? kDockerProbeInterval

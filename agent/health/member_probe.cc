@@ -9,6 +9,7 @@
 
 #include "agent/clients/garbd.h"
 #include "agent/health/limits.h"
+#include "agent/workload/counters.h"
 #include "common/strings.h"
 
 namespace skep::agent {
@@ -26,6 +27,13 @@ constexpr Duration kSqlProbeTimeout{3'000};
 /// Two counters can be added without overflow.
 constexpr std::int64_t kMaxCounter = std::numeric_limits<std::int64_t>::max() / 2;
 
+constexpr std::string_view kMemberVariables =
+    "'wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_state_uuid',"
+    " 'wsrep_cluster_size', 'wsrep_cluster_weight', 'wsrep_cluster_conf_id', 'wsrep_ready',"
+    " 'wsrep_last_committed', 'wsrep_incoming_addresses', 'wsrep_local_index',"
+    " 'wsrep_local_cert_failures', 'wsrep_local_bf_aborts', 'wsrep_replicated', 'wsrep_received',"
+    " 'wsrep_local_recv_queue', 'wsrep_local_send_queue', 'wsrep_evs_repl_latency'";
+
 /// Parses a decimal and multiplies it by `factor`. Returns 0 if it is invalid or out of range.
 std::uint32_t parse_scaled(std::string_view text, double factor) {
   double value = 0;
@@ -39,7 +47,6 @@ void read_load(std::string_view name, const std::string& value, protocol::Galera
   const auto count = [&value] {
     return std::max<std::int64_t>(parse_integer<std::int64_t>(value).value_or(0), 0);
   };
-  if (name == "wsrep_flow_control_paused_ns") load.paused_ns = count();
   if (name == "wsrep_local_cert_failures" || name == "wsrep_local_bf_aborts") {
     load.conflicts += std::min(count(), kMaxCounter);
   }
@@ -49,12 +56,10 @@ void read_load(std::string_view name, const std::string& value, protocol::Galera
   if (name == "wsrep_local_recv_queue")
     load.receive_queue = parse_integer<std::uint32_t>(value).value_or(0);
   // The current length. The average covers the server's entire uptime.
-  if (name == "wsrep_local_send_queue") load.send_queue_milli = parse_scaled(value, 1e3);
+  if (name == "wsrep_local_send_queue") parse_integer_into(value, load.send_queue);
   // "min/avg/max/deviation/count", in seconds. One lost packet is enough to raise the maximum.
   if (name == "wsrep_evs_repl_latency")
     load.latency_us = parse_scaled(text_between(value, "/", "/"), 1e6);
-  if (name == "wsrep_local_cached_downto")
-    load.cached_downto = parse_integer<std::int64_t>(value).value_or(-1);
 }
 
 /// Returns the rows, or null on failure. Avoids copying hundreds of rows for each sample.
@@ -88,6 +93,7 @@ void record_status(const EffectResult& result, HealthState& state, Tick now) {
   state.set_running(true, now);
   protocol::GaleraSample& member = state.member;
   MemberRun& run = state.run;
+  run.workload.add(workload::read_counters(*result_rows(result), member), now);
   run.paused = false;
   run.server_state = database::ServerState::Unknown;
   // During IST, wsrep_cluster_status describes the last view that was applied (galera.md 1.5).
@@ -148,9 +154,11 @@ bool MemberProbe::enabled(const HealthState& state) const {
 }
 
 Effect MemberProbe::request(const HealthState& state) const {
-  return RunSql{.socket = state.socket,
-                .statements = {"SHOW GLOBAL STATUS LIKE 'wsrep_%'"},
-                .timeout = kSqlProbeTimeout};
+  return RunSql{
+      .socket = state.socket,
+      .statements = {"SHOW GLOBAL STATUS WHERE Variable_name IN (" + std::string(kMemberVariables) +
+                     ", " + workload::counter_names() + ")"},
+      .timeout = kSqlProbeTimeout};
 }
 
 Duration MemberProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {

@@ -1,4 +1,4 @@
-// Reads the member's wsrep status over SQL.
+// Reads the member's wsrep status and its workload counters over SQL.
 
 #pragma once
 

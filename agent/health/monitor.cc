@@ -13,6 +13,7 @@
 #include "agent/health/backup_probe.h"
 #include "agent/health/consul_probe.h"
 #include "agent/health/container_probe.h"
+#include "agent/health/cpu_pressure_probe.h"
 #include "agent/health/data_directory_probe.h"
 #include "agent/health/disk_probe.h"
 #include "agent/health/docker_probe.h"
@@ -21,10 +22,12 @@
 #include "agent/health/process_probe.h"
 #include "agent/health/sentinel_probe.h"
 #include "agent/health/server_state_probe.h"
+#include "agent/health/sessions_probe.h"
 #include "agent/health/set_aside_probe.h"
 #include "agent/health/swarm_leader_probe.h"
 #include "agent/health/thin_pool_probe.h"
 #include "agent/health/transfer_probe.h"
+#include "protocol/server_sizes.h"
 
 namespace skep::agent {
 namespace {
@@ -63,6 +66,10 @@ auto with_probe(ProbeId id, Function function) {
       return function(TransferProbe());
     case ProbeId::Sentinel:
       return function(SentinelProbe());
+    case ProbeId::Sessions:
+      return function(SessionsProbe());
+    case ProbeId::CpuPressure:
+      return function(CpuPressureProbe());
     case ProbeId::ServerState:
       return function(ServerStateProbe());
     case ProbeId::Backup:
@@ -136,6 +143,7 @@ std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
     if (state_.due[i] > now || !can_start(i)) continue;
     const auto id = static_cast<ProbeId>(i);
     in_flight_[i] = true;
+    state_.due[i] = now;  // Tells the probe when it started.
     if (id == ProbeId::Container) state_.check_container = false;
     started.emplace_back(id, with_probe(id, [&](const Probe& p) { return p.request(state_); }));
   }
@@ -245,6 +253,12 @@ protocol::Health HealthMonitor::sample(Tick now) const {
   health.good_samples = state_.good_samples;
   health.set_aside = state_.set_aside;
   if (BackupProbe().enabled(state_)) health.backup = state_.backup;
+  if (health.galera.answered) {
+    health.workload = state_.run.workload.summarize();
+    health.workload->gcache_size = protocol::gcache_size(state_.context.spec);
+    health.workload->cpu_stall_percent = state_.run.cpu_stall_percent;
+    if (SessionsProbe().enabled(state_)) health.workload->sessions = state_.run.sessions;
+  }
   return health;
 }
 

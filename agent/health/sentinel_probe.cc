@@ -1,5 +1,6 @@
 #include "agent/health/sentinel_probe.h"
 
+#include <cstddef>
 #include <utility>
 
 #include "agent/health/sentinel.h"
@@ -22,11 +23,12 @@ Effect SentinelProbe::request(const HealthState& state) const {
                                   state.sentinel_missing);
 }
 
-Duration SentinelProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+Duration SentinelProbe::on_result(const EffectResult& result, HealthState& state, Tick) const {
   state.sentinel_missing = sentinel::is_table_missing(result);
   if (auto rows = sentinel::read(result)) {
     state.run.sentinel = std::move(rows);
-    state.run.sentinel_at = now;
+    // A causal read covers the commits before its start, and takes seconds on a slow member.
+    state.run.sentinel_at = state.due[static_cast<std::size_t>(ProbeId::Sentinel)];
   }
   return kSentinelInterval;
 }

@@ -11,6 +11,7 @@
 
 #include "agent/clients/server_state.h"
 #include "agent/reconcile/context.h"
+#include "agent/workload/history.h"
 #include "common/time.h"
 #include "protocol/health.h"
 
@@ -30,6 +31,8 @@ enum class ProbeId : std::uint8_t {
   DataDirectory,
   Transfer,
   Sentinel,
+  Sessions,
+  CpuPressure,
   ServerState,
   Backup,
   SetAside,
@@ -62,6 +65,11 @@ struct MemberRun {
   /// The last checksum of the replication test table (sentinel.h), and when it was read.
   std::optional<protocol::Sentinel> sentinel;
   Tick sentinel_at{};
+
+  workload::History workload;
+  std::optional<protocol::SessionSummary> sessions;
+  std::vector<std::string> cpu_pressure_paths;  // Those that have not yet been found missing.
+  std::optional<std::uint32_t> cpu_stall_percent;
 
   /// The server accepts connections, does not answer the agent, and is not known to lack quorum.
   bool may_serve_unseen() const { return sql_error && !database::is_outside_primary(server_state); }

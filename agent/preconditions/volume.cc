@@ -80,7 +80,8 @@ Finding check_free_space(const Node& node, Results results) {
     Problem problem{
         .message = cells[Path] + " has run out of " + (no_space ? "space" : "inodes"),
         .explanation = {.cause = "Docker and MariaDB have to create files to start the member.",
-                        .fix = {"Find what can be deleted: " + node.ssh(command + cells[Path])}}};
+                        .fix = {"See what fills it: " + node.ssh(command + cells[Path]),
+                                "Enlarge the disk, or delete files that are not MariaDB's."}}};
     if (cells[Path] == node.spec.disk.mysql_path && space < kUnusableSpace)
       evict_if_blocking(node, problem);
     return problem;

@@ -28,6 +28,8 @@ std::optional<agent::Rows> answer_precondition(const agent::RunSql& sql) {
   agent::Rows result;
   if (last.starts_with("SELECT CASE WHEN Priv")) {
     result.rows.push_back({""});
+  } else if (last.starts_with("SELECT @@max_connections,")) {
+    result.rows.push_back({"500", "", "0", "", "", "", "", "", ""});
   } else if (last.starts_with("SELECT @seqno")) {
     result.rows.push_back({"0", "0", "0", "0", "11.8"});
   } else if (!last.starts_with("SELECT BINARY name") && !last.starts_with("SELECT name, COUNT") &&

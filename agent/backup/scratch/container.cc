@@ -30,7 +30,7 @@ std::vector<std::string> docker_run(const ScratchDirectory& scratch, const Conta
           "run",
           "--rm",
           "--name=" + name,
-          "--label=" + std::string(kScratchLabel),
+          "--label=" + std::string(kScratchLabel) + "=true",
           "--network=none",
           "--log-driver=none",
           "--cap-drop=ALL",

@@ -66,7 +66,7 @@ std::optional<Change> rotate_credentials(const Credentials& current,
                                      .path = "/swarm/update?version=" + version +
                                              "&rotateWorkerToken=true&rotateManagerToken=true",
                                      .body = dump_json(settings)},
-                .publish_only = true,
+                .publish_only = true,        // A pause must not delay a revocation.
                 .reprobe_on_failure = true,  // Another manager may be faster.
                 .retry_key = "rotate " + version,
                 .failure_reason = Reason::SwarmRotationFailed};

@@ -100,35 +100,31 @@ TEST(Probes, InvalidNumbersKeepDefaults) {
 
 TEST(Probes, ParseLoadCounters) {
   const auto sample =
-      read_member(EffectResult(Rows{{{"wsrep_flow_control_paused_ns", "7000"},
-                                     {"wsrep_local_cert_failures", "2"},
+      read_member(EffectResult(Rows{{{"wsrep_local_cert_failures", "2"},
                                      {"wsrep_local_bf_aborts", "3"},
                                      {"wsrep_replicated", "10"},
                                      {"wsrep_received", "20"},
                                      {"wsrep_local_recv_queue", "4"},
-                                     {"wsrep_local_send_queue", "0.0205"},
-                                     {"wsrep_local_cached_downto", "5"},
+                                     {"wsrep_local_send_queue", "20"},
                                      {"wsrep_evs_repl_latency", "0.0002/0.25/0.9/0.0004/12"},
                                      {"WSREP_CLUSTER_CONF_ID", "18446744073709551615"}}}));
-  EXPECT_EQ(sample.load.paused_ns, 7'000);
   EXPECT_EQ(sample.load.conflicts, 5);
   EXPECT_EQ(sample.load.write_sets, 30);
   EXPECT_EQ(sample.load.receive_queue, 4U);
-  EXPECT_EQ(sample.load.send_queue_milli, 20U);
+  EXPECT_EQ(sample.load.send_queue, 20U);
   EXPECT_EQ(sample.load.latency_us, 250'000U);
-  EXPECT_EQ(sample.load.cached_downto, 5);
   EXPECT_EQ(sample.view, 18'446'744'073'709'551'615U);
 }
 
 TEST(Probes, ClampInvalidLoadCounters) {
-  const auto sample = read_member(EffectResult(Rows{{{"wsrep_flow_control_paused_ns", "-7"},
+  const auto sample = read_member(EffectResult(Rows{{{"wsrep_local_cert_failures", "-7"},
                                                      {"wsrep_replicated", "9223372036854775807"},
                                                      {"wsrep_received", "9223372036854775807"},
                                                      {"wsrep_local_send_queue", "nan"},
                                                      {"wsrep_evs_repl_latency", "///"}}}));
-  EXPECT_EQ(sample.load.paused_ns, 0);
+  EXPECT_EQ(sample.load.conflicts, 0);
   EXPECT_GT(sample.load.write_sets, 0);
-  EXPECT_EQ(sample.load.send_queue_milli, 0U);
+  EXPECT_EQ(sample.load.send_queue, 0U);
   EXPECT_EQ(sample.load.latency_us, 0U);
 }
 

@@ -1,0 +1,45 @@
+// Remembers by how much the server's counters grew during the last minute.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "agent/workload/counters.h"
+#include "common/time.h"
+#include "protocol/workload.h"
+
+namespace skep::agent::workload {
+
+class History {
+ public:
+  /// Records a reading, unless the previous one is less than a second old. A counter that has
+  /// decreased counts as unchanged.
+  void add(const Counters& counters, Tick now);
+
+  /// Returns the parts of the workload that come from counters, as of the last reading.
+  protocol::Workload summarize() const;
+
+ private:
+  /// What happened between two readings.
+  struct Interval {
+    protocol::RecentWork work;
+    std::uint64_t bytes = 0;  // Of write sets.
+    double pause_share = 0;   // The fraction of `work.paused` that this member caused.
+    std::uint32_t receive_queue = 0;
+  };
+
+  /// Returns the fewest of the latest intervals that cover `period`, or all of them.
+  std::span<const Interval> latest(Duration period) const;
+  protocol::RecentWork recent_work() const;
+  protocol::FlowControlShare flow_control() const;
+  std::optional<Bytes> gcache_rate() const;
+
+  Counters last_;
+  std::optional<Tick> last_at_;
+  std::vector<Interval> intervals_;  // Oldest first.
+};
+
+}  // namespace skep::agent::workload
