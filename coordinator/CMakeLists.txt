@@ -17,6 +17,11 @@ add_compile_definitions(SKEP_VERSION="${PROJECT_VERSION}")
 
 skep_library(skep_config config/*.cc)
 target_link_libraries(skep_config PUBLIC skep_server_options skep_protocol PRIVATE yaml-cpp)
+# `skep init` refers editors to this file, which has the same place in the tarball.
+configure_file(${PROJECT_SOURCE_DIR}/packaging/schema/skep.yaml.json
+  ${PROJECT_BINARY_DIR}/share/skep/schema/skep.yaml.json COPYONLY)
+
+add_subdirectory(web)
 
 skep_library(skep_dump dump/*.cc)
 target_link_libraries(skep_dump PUBLIC skep_common)
@@ -48,12 +53,12 @@ skep_library(skep_coordinator_runtime api/*.cc api/*/*.cc pki/*.cc runtime/*.cc 
 target_sources(skep_coordinator_runtime PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/packaged.cc)
 target_link_libraries(skep_coordinator_runtime
   PUBLIC skep_providers skep_store
-  PRIVATE CURL::libcurl OpenSSL::Crypto PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
+  PRIVATE CURL::libcurl OpenSSL::SSL PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
 
 skep_library(skep_cli cli/*.cc cli/commands/*.cc cli/commands/*/*.cc cli/inputs/*.cc
-  cli/nodes/*.cc cli/parser/*.cc EXCLUDE cli/main.cc)
+  cli/console/*.cc cli/nodes/*.cc cli/parser/*.cc EXCLUDE cli/main.cc)
 target_link_libraries(skep_cli PUBLIC skep_coordinator_runtime skep_dump skep_render
-  PRIVATE CLI11::CLI11)
+  PRIVATE skep_web CLI11::CLI11)
 
 add_executable(skep cli/main.cc)
 target_link_libraries(skep PRIVATE skep_cli)

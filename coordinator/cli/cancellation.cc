@@ -57,7 +57,7 @@ std::optional<int> confirm_cancellation(const Invocation& invocation,
   const std::vector<GuestRow> rows = to_guest_rows(targets);
   const std::string phrase = cancel_phrase(cluster, rows);
   if (confirm_phrase(confirmation, cancel_question(rows), phrase)) return std::nullopt;
-  return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"");
+  return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"", confirmation);
 }
 
 Result<void> cancel_guests(BillingAccount& account, const std::vector<BilledGuest>& targets) {

@@ -5,19 +5,21 @@
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
-#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/console/certificate.h"
+#include "coordinator/cli/console/documents.h"
+#include "coordinator/cli/embedded_coordinator.h"
+#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/inputs/backup_setup.h"
 #include "coordinator/cli/inputs/certificate_inputs.h"
-#include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/inputs/image_inputs.h"
 #include "coordinator/cli/inputs/manager_archive.h"
-#include "coordinator/cli/progress.h"
 #include "coordinator/cli/inputs/recovery_key.h"
+#include "coordinator/cli/inputs/service_inputs.h"
+#include "coordinator/cli/progress.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/service_client.h"
-#include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/runtime/service/request_tracker.h"
@@ -98,6 +100,7 @@ Result<View> execute_request(const ClusterContext& context, CoordinatorLock& loc
   };
   auto view =
       run_coordinator(effective, ledger, request, {on_view, should_stop, lock.descriptor()});
+  if (view) save_bring_up(context.state_dir, *view);
   if (saved && !*saved) return saved->error();
   if (!view || !view->interrupted || !lock.hand_over_requested()) return view;
   return refusal(Reason::OperationAborted, "`skep operation abort` has taken over operation " +
@@ -191,6 +194,8 @@ std::variant<ChangeResult, int> run_change(const Invocation& invocation,
     if (auto copied = copy_backup_inputs(context); !copied)
       return fail(invocation, cluster, copied.error());
     if (auto copied = copy_certificate_inputs(context); !copied)
+      return fail(invocation, cluster, copied.error());
+    if (auto copied = copy_console_certificate(context); !copied)
       return fail(invocation, cluster, copied.error());
     if (auto ensured = ensure_recovery_key(context); !ensured)
       return fail(invocation, cluster, ensured.error());

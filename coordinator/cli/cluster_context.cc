@@ -128,7 +128,8 @@ void resolve_paths(Config& config, const fs::path& directory) {
   }
   config.classic.manager_archive = resolve_path(config.classic.manager_archive, directory);
   ClientTlsConfig& tls = config.client_tls;
-  for (std::string* path : {&tls.certificate_file, &tls.key_file, &tls.ca_file})
+  for (std::string* path : {&tls.certificate_file, &tls.key_file, &tls.ca_file,
+                            &config.console.certificate_file, &config.console.key_file})
     *path = resolve_path(*path, directory);
   BackupConfig& backup = config.backup;
   for (std::string* path : {&backup.password_file, &backup.environment_file, &backup.ssh_key_file,

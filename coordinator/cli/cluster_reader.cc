@@ -31,15 +31,31 @@ constexpr Duration kLockRetryInterval{10 * kLockPollInterval};
 constexpr int kMaxLockAttempts = 100;
 /// How long a read-only run waits for agents that it has to reach through SSH.
 constexpr Duration kRelayedObserveTimeout{15'000};
+/// How often follow_coordinator() asks another process.
+constexpr Duration kFollowInterval{300};
 
 Tick current_tick() {
   return SystemClock().now().tick;
 }
 
+bool is_incomplete(const View& view) {
+  const auto is_awaited = [](const NodeView& node) { return !node.health && !node.isolated; };
+  return !view.state_uuid.empty() && view.elapsed < kSlowAgentTimeout &&
+         std::ranges::any_of(view.nodes, is_awaited);
+}
+
+Result<std::vector<LedgerEvent>> request_events(const ClusterContext& context, const NodeId& node,
+                                                std::size_t limit) {
+  auto response = call_coordinator(context.state_dir, EventsRequest{node, limit}, kControlTimeout);
+  if (!response) return std::move(response).error();
+  return decode_events(json_at(*response, "events"));
+}
+
 /// Returns nullopt if another command asked for the lock.
 Result<std::optional<View>> read_view_in_process(const ClusterContext& context,
                                                  CoordinatorLock& lock, const Request& request,
-                                                 const ViewCallback& on_view) {
+                                                 const ViewCallback& on_view,
+                                                 const Follower& follower = {}) {
   auto ledger = open_ledger_or_empty(context);
   if (!ledger) return std::move(ledger).error();
   lock.publish(**ledger);
@@ -49,6 +65,8 @@ Result<std::optional<View>> read_view_in_process(const ClusterContext& context,
       .on_view =
           [&](const View& view) {
             lock.publish(view);
+            if (follower && is_view_settled(view))
+              follower(view, [&](std::size_t last) { return (*ledger)->events({}, last); });
             if (!on_view || !is_view_settled(view) || current_tick() - last_update < kWatchInterval)
               return;
             last_update = current_tick();
@@ -123,12 +141,29 @@ Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_vi
   return {};
 }
 
-Result<View> read_complete_view(const ClusterContext& context) {
-  const auto is_incomplete = [](const View& view) {
-    const auto is_awaited = [](const NodeView& node) { return !node.health && !node.isolated; };
-    return !view.state_uuid.empty() && view.elapsed < kSlowAgentTimeout &&
-           std::ranges::any_of(view.nodes, is_awaited);
+Result<void> follow_coordinator(const ClusterContext& context, const Follower& follower) {
+  const auto forward = [&](const View& view, const EventReader& read_last) {
+    if (view.capabilities.on_this_computer || !is_incomplete(view)) follower(view, read_last);
   };
+  if (auto lock = CoordinatorLock::acquire_for_reading(context.state_dir)) {
+    const Request request{.kind = RunKind::Observe, .watch = true};
+    const auto last = read_view_in_process(context, *lock, request, {}, forward);
+    if (!last) return last.error();
+    if (*last && (*last)->error && !interrupted()) return *(*last)->error;
+  } else {
+    if (lock.error().code != Code::Unavailable) return std::move(lock).error();
+    for (; !interrupted(); std::this_thread::sleep_for(kFollowInterval)) {
+      const auto view = request_view(context);
+      if (!view && view.error().code == Code::Unavailable) break;
+      if (!view) return view.error();
+      forward(*view, [&](std::size_t last) { return request_events(context, {}, last); });
+    }
+  }
+  std::this_thread::sleep_for(kLockRetryInterval);
+  return {};
+}
+
+Result<View> read_complete_view(const ClusterContext& context) {
   auto latest = read_view(context);
   if (!latest || !is_incomplete(*latest)) return latest;
   const Tick deadline = SystemClock().now().tick + kSlowAgentTimeout;
@@ -150,10 +185,8 @@ Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, cons
       if (!ledger) return std::move(ledger).error();
       return (*ledger)->events(node, limit);
     }
-    auto response =
-        call_coordinator(context.state_dir, EventsRequest{node, limit}, kControlTimeout);
-    if (response) return decode_events(json_at(*response, "events"));
-    if (response.error().code != Code::Unavailable) return std::move(response).error();
+    auto response = request_events(context, node, limit);
+    if (response || response.error().code != Code::Unavailable) return response;
     if (current_tick() > deadline) {
       auto allowed = check_state_access(context);
       return allowed ? std::move(response).error() : std::move(allowed).error();

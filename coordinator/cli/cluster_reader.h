@@ -31,6 +31,15 @@ using ViewCallback = std::function<bool(const View&)>;
 /// Calls `on_view` about once per kWatchInterval, until it returns false or Ctrl-C is pressed.
 Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_view);
 
+/// Returns the `last` newest events, oldest first.
+using EventReader = std::function<Result<std::vector<LedgerEvent>>(std::size_t last)>;
+/// Receives a status snapshot, and a reader that is valid during the call.
+using Follower = std::function<void(const View& view, const EventReader& read_last)>;
+
+/// Calls `follower` within a fraction of a second of each change. Returns when the coordinator
+/// passes to another process, or on Ctrl-C. Fails like read_view().
+Result<void> follow_coordinator(const ClusterContext& context, const Follower& follower);
+
 /// Returns the last `limit` events of `node`, oldest first. An empty `node` selects all events.
 Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, const NodeId& node,
                                              std::size_t limit);

@@ -2,6 +2,7 @@
 
 #include "common/files.h"
 #include "common/strings.h"
+#include "coordinator/api/console/token.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/credential_store.h"
@@ -48,7 +49,9 @@ void add_repository_secrets(const ClusterContext& context, std::vector<Secret>& 
 }
 
 void add_configured_secrets(const Config& config, std::vector<Secret>& secrets) {
-  secrets.emplace_back(config.watch.webhook);
+  const WatchConfig& watch = config.watch;
+  for (const std::string& url : {watch.webhook, watch.slack, watch.alertmanager, watch.heartbeat})
+    secrets.emplace_back(url);
   const std::string& proxy = config.http_proxy.url.reveal();
   if (contains(proxy, "@")) secrets.emplace_back(text_between(proxy, "://", "@"));
 }
@@ -62,6 +65,7 @@ std::vector<Secret> known_secrets(const ClusterContext& context) {
   add_repository_secrets(context, secrets);
   add_configured_secrets(context.config, secrets);
   add_configured_secrets(applied_config(context), secrets);
+  secrets.push_back(read_console_token(context.state_dir).value_or(Secret()));
   return secrets;
 }
 

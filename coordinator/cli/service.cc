@@ -21,6 +21,7 @@
 #include "coordinator/config/limits.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/status_summary.h"
+#include "coordinator/runtime/alerts/receivers.h"
 
 namespace skep::coordinator {
 namespace {
@@ -63,13 +64,6 @@ std::string notify_socket() {
   return path == nullptr ? "" : path;
 }
 
-std::unique_ptr<AlertDispatcher> make_dispatcher(const WatchConfig& config) {
-  std::vector<std::unique_ptr<Notifier>> notifiers;
-  if (!config.webhook.empty()) notifiers.push_back(make_webhook_notifier(config.webhook));
-  if (!config.command.empty()) notifiers.push_back(make_command_notifier(config.command));
-  return std::make_unique<AlertDispatcher>(std::move(notifiers));
-}
-
 Service::Service(const Invocation& invocation, const ClusterContext& context, CoordinatorLock& lock,
                  Ledger& ledger, std::unique_ptr<AlertDispatcher> dispatcher)
     : invocation_(invocation),
@@ -85,6 +79,7 @@ Service::Service(const Invocation& invocation, const ClusterContext& context, Co
   });
   lock_.publish(ledger_);
   configure_outputs(applied_config(context).watch);
+  console_.configure(applied_config(context).console);
 }
 
 Result<void> Service::serve() {
@@ -105,6 +100,10 @@ Json Service::handle_request(const ControlRequest& request, const Peer& peer) {
   if (const auto* query = std::get_if<InterruptRequest>(&request)) {
     tracker_.interrupt(query->number);
     return {{"accepted", true}};
+  }
+  if (std::holds_alternative<ConsoleRequest>(request)) {
+    const auto link = console_.link();
+    return link ? Json{{"url", link->reveal()}} : Json{{"failed", link.error().message}};
   }
   const auto* submitted = std::get_if<ChangeRequest>(&request);
   if (submitted == nullptr) return {{"error", "unknown request"}};
@@ -149,6 +148,7 @@ void Service::configure_outputs(const WatchConfig& config) {
   const std::vector<std::string> waiting = dispatcher_->stop();
   dispatcher_ = make_dispatcher(config);
   for (const std::string& json : waiting) dispatcher_->send(json);
+  periodic_ = std::make_unique<PeriodicOutputs>(context_.config.cluster, config);
   http_.reset();
   if (config.metrics.empty()) return;
   auto http = listen_http(config.metrics);
@@ -158,7 +158,7 @@ void Service::configure_outputs(const WatchConfig& config) {
 
 HttpResponse Service::handle_http(const HttpRequest& request) const {
   if (request.path != "/metrics") return {.status = 404, .body = "Not found. Try /metrics.\n"};
-  const ServiceMetrics state{.firing_alerts = alerts_.firing_count(),
+  const ServiceMetrics state{.firing_alerts = alerts_.firing().size(),
                              .request_in_progress = is_disrupting(),
                              .monitoring_failed = is_watch_failing()};
   const std::optional<View> observed = view_ && is_view_settled(*view_) ? view_ : std::nullopt;
@@ -172,6 +172,7 @@ bool Service::is_watch_failing() const {
 }
 
 void Service::show_last_view() {
+  console_.mark_stale(watch_error_);
   if (view_) lock_.publish(unmonitored_view(*view_, watch_error_, SystemClock().now().utc));
 }
 
@@ -203,11 +204,12 @@ bool Service::is_disrupting() const {
 /// nothing does. The outage matters because the request may run unattended.
 void Service::send_alerts() {
   save_delivered_alerts();
+  const Now now = SystemClock().now();
+  periodic_->report_alerts(alerts_.firing(), now);
   const bool disrupting = is_disrupting();
   if (disrupting && (!was_serving_ || tracker_.current()->params.request.kind == RunKind::Down))
     return;
   if (disrupting && view_ && view_->rebuild.unfinished) return;
-  const Now now = SystemClock().now();
   // Evaluate this before clearing the error: `view_` is still from before the failure.
   const bool has_view = watch_error_.empty() && view_ && is_view_settled(*view_);
   if (now.tick - watch_started_ > kWatchStableAfter) {
@@ -255,9 +257,14 @@ Result<View> Service::run_once(const ClusterContext& context, const Request& req
     if (!view_ || (is_view_settled(view) && !is_watch_failing())) view_ = view;
     was_serving_ = was_serving_ || view.serving;
     following_ = view.followed_operation != 0;
-    if (is_watch_failing()) show_last_view();
+    if (is_watch_failing()) {
+      show_last_view();
+    } else if (is_view_settled(view)) {
+      console_.update(context, view, [this](std::size_t last) { return ledger_.events({}, last); });
+    }
     if (request.kind != RunKind::Watch) tracker_.set_view(view);
     send_alerts();
+    if (!is_watch_failing()) periodic_->report_alive(SystemClock().now().tick);
     notify_.ready(view.cluster + " " + describe_cluster(view));
   };
   const auto poll_and_check = [&] {
@@ -270,6 +277,7 @@ Result<View> Service::run_once(const ClusterContext& context, const Request& req
 void Service::watch() {
   const auto has_request = [this] { return tracker_.current() != nullptr; };
   configure_outputs(applied_config(context_).watch);
+  console_.configure(applied_config(context_).console);
   watch_started_ = SystemClock().now().tick;
   const auto view = run_once(context_, Request{.kind = RunKind::Watch}, has_request);
   if (interrupted() || has_request()) {

@@ -11,17 +11,16 @@
 #include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/api/http/http_server.h"
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/runtime/service/alert_dispatcher.h"
-#include "coordinator/runtime/service/alerts.h"
+#include "coordinator/cli/console/console.h"
+#include "coordinator/runtime/alerts/alert_dispatcher.h"
+#include "coordinator/runtime/alerts/alerts.h"
+#include "coordinator/runtime/alerts/periodic_outputs.h"
 #include "coordinator/runtime/service/request_tracker.h"
 
 namespace skep::coordinator {
 
 /// Returns the socket on which systemd expects status messages, or "".
 std::string notify_socket();
-
-/// Returns a dispatcher for the configured webhook and command. Never returns null.
-std::unique_ptr<AlertDispatcher> make_dispatcher(const WatchConfig& config);
 
 class Service {
  public:
@@ -72,7 +71,9 @@ class Service {
   Tick watch_started_{};
   std::optional<WatchConfig> output_config_;
   std::unique_ptr<AlertDispatcher> dispatcher_;  // Never null.
+  std::unique_ptr<PeriodicOutputs> periodic_;    // Never null.
   std::unique_ptr<HttpServer> http_;
+  Console console_{context_.state_dir};
 };
 
 }  // namespace skep::coordinator

@@ -52,8 +52,9 @@ int refuse(const Invocation& invocation, const std::string& cluster, Reason reas
            const std::string& message, const std::vector<std::string>& fix = {});
 
 /// Refuses with Reason::ConfirmationRequired. `option` is the argument that replaces the prompt.
+/// `given` is the wrong value that the operator passed to it, if any.
 int refuse_unconfirmed(const Invocation& invocation, const std::string& cluster,
-                       const std::string& option);
+                       const std::string& option, const Confirmation& given = {});
 
 /// Makes the first SIGINT or SIGTERM only set interrupted(). Repeating the signal ends the process.
 void catch_interrupts();

@@ -65,9 +65,19 @@ struct NodeConfig {
 struct WatchConfig {
   std::string webhook;
   std::vector<std::string> command;
+  std::string slack{};         // The URL of an incoming webhook.
+  std::string alertmanager{};  // The base URL, without /api/v2/alerts.
+  std::string heartbeat{};     // A URL. Like the others, it may contain a token.
   std::string metrics = "127.0.0.1:9641";
 
   bool operator==(const WatchConfig&) const = default;
+};
+
+/// The web console of `skep serve`.
+struct ConsoleConfig {
+  std::string listen = "127.0.0.1:9642";  // Empty disables it.
+  std::string certificate_file{};         // Both are empty for plain HTTP.
+  std::string key_file{};
 };
 
 /// The release series of MariaDB for a new cluster, and the image that has each series as a tag.
@@ -117,6 +127,7 @@ struct Config {
   std::size_t max_servers = 5;      // consul.servers; see model/servers.h.
   std::vector<std::string> motd{};  // One item for each line.
   BackupConfig backup{};
+  ConsoleConfig console{};
 };
 
 /// An error or warning about skep.yaml, printed as "FILE:LINE:COLUMN: KEY: MESSAGE".

@@ -50,4 +50,15 @@ std::string images_directory() {
   return user_cache_directory() + "/skep/images";
 }
 
+std::string config_schema() {
+  // The rpm and deb packages have share/ in /usr, two levels above the root.
+  for (const char* share : {"/share", "/../../share"}) {
+    std::error_code error;
+    const auto path =
+        std::filesystem::canonical(root() + share + "/skep/schema/skep.yaml.json", error);
+    if (!error) return path.string();
+  }
+  return "";
+}
+
 }  // namespace skep::coordinator::installed

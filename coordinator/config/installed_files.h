@@ -26,4 +26,7 @@ std::string agent_bundle();
 /// ROOT/images in a package or if it exists, and otherwise ~/.cache/skep/images.
 std::string images_directory();
 
+/// Returns the absolute path of the JSON Schema for skep.yaml, or "" if the file is missing.
+std::string config_schema();
+
 }  // namespace skep::coordinator::installed

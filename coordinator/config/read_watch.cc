@@ -1,33 +1,49 @@
-// Reads the `watch` section: alerts and metrics.
+// Reads the sections `watch` and `console`: the outputs of `skep serve`.
 
 #include <optional>
 
-#include "common/ipv4.h"
 #include "common/strings.h"
+#include "coordinator/config/listen_address.h"
 #include "coordinator/config/readers.h"
 
 namespace skep::coordinator::config {
 namespace {
 
-/// Returns whether `text` is an IPv4 address with a port, such as "127.0.0.1:9641".
-bool is_endpoint(const std::string& text) {
-  const auto colon = text.rfind(':');
-  if (colon == std::string::npos || !parse_ipv4(text.substr(0, colon))) return false;
-  return parse_integer<std::uint16_t>(text.substr(colon + 1)).value_or(0) > 0;
+/// Reads an address with a port, or `off` as "". Returns nullopt unless it has read an address.
+std::optional<ListenAddress> read_listen_address(Section& section, const std::string& key,
+                                                 std::string& out) {
+  const std::string example = out;
+  const Tree* value = section.find(key);
+  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), out)) return {};
+  if (auto parsed = parse_listen_address(out); parsed && parsed->port > 0) return parsed;
+  if (out != "off") {
+    section.add_error(
+        *value, key,
+        "\"" + out + "\" is not valid; use an address and port such as " + example + ", or `off`");
+  }
+  out.clear();
+  return {};
+}
+
+/// The error does not quote the value, which may contain a token.
+void read_receiver_url(Section& section, const std::string& key, const std::string& example,
+                       std::string& url) {
+  const Tree* value = section.find(key);
+  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), url)) return;
+  const bool valid = (url.starts_with("https://") || url.starts_with("http://")) &&
+                     !text_between(url, "://", "/").empty() &&
+                     url.find_first_of(kWhitespace) == std::string::npos;
+  if (!valid) section.add_error(*value, key, "expected a URL such as " + example);
 }
 
 }  // namespace
 
 void read_watch(Section section, Config& config) {
   WatchConfig& watch = config.watch;
-  const Tree* webhook = section.find("webhook");
-  if (webhook != nullptr &&
-      section.read_scalar(*webhook, section.full_key("webhook"), watch.webhook) &&
-      !watch.webhook.starts_with("https://") && !watch.webhook.starts_with("http://")) {
-    section.add_error(
-        *webhook, "webhook",
-        "\"" + watch.webhook + "\" is not a URL such as https://alerts.example.com/skep");
-  }
+  read_receiver_url(section, "webhook", "https://alerts.example.com/skep", watch.webhook);
+  read_receiver_url(section, "slack", "https://hooks.slack.com/services/T0/B0/KEY", watch.slack);
+  read_receiver_url(section, "alertmanager", "http://10.0.8.5:9093", watch.alertmanager);
+  read_receiver_url(section, "heartbeat", "https://hc-ping.com/KEY", watch.heartbeat);
   const Tree* command = section.find("command");
   if (command != nullptr) {
     section.read_strings("command", watch.command);
@@ -37,17 +53,21 @@ void read_watch(Section section, Config& config) {
           "\"" + watch.command.front() + "\" is not an absolute path such as /usr/local/bin/page");
     }
   }
-  const Tree* metrics = section.find("metrics");
-  if (metrics != nullptr &&
-      section.read_scalar(*metrics, section.full_key("metrics"), watch.metrics)) {
-    if (watch.metrics == "off") {
-      watch.metrics.clear();
-    } else if (!is_endpoint(watch.metrics)) {
-      section.add_error(
-          *metrics, "metrics",
-          "\"" + watch.metrics +
-              "\" is not valid; use an address and port such as 127.0.0.1:9641, or `off`");
-    }
+  read_listen_address(section, "metrics", watch.metrics);
+  section.report_unknown_keys();
+}
+
+void read_console(Section section, Config& config) {
+  ConsoleConfig& console = config.console;
+  const auto address = read_listen_address(section, "listen", console.listen);
+  section.read_string("certificate", console.certificate_file);
+  section.read_string("key", console.key_file);
+  if (console.certificate_file.empty() != console.key_file.empty()) {
+    const char* given = console.key_file.empty() ? "certificate" : "key";
+    section.add_error(*section.find(given), given, "set both `certificate` and `key`, or neither");
+  } else if (address && !address->is_loopback() && console.key_file.empty()) {
+    section.add_error(*section.find("listen"), "listen",
+                      "any address but loopback needs TLS; set `certificate` and `key`");
   }
   section.report_unknown_keys();
 }

@@ -73,6 +73,7 @@ void read_security(Section section, Config& config);
 void read_backup(Section& top, Config& config);
 void read_backup_schedule(Section& backup, protocol::BackupSchedule& schedule);
 void read_watch(Section section, Config& config);
+void read_console(Section section, Config& config);
 
 /// Reads the node list. `nodes` is the value of the top-level key `nodes`, or null if it is absent.
 void read_nodes(Diagnostics& errors, const Tree* nodes, const ProviderSchema& provider,

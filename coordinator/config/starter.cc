@@ -13,8 +13,8 @@ constexpr const char* kHeader =
 ##   skep up          creates or updates the cluster
 ##   man skep.yaml    explains every setting
 ##
-## Lines that start with a single # are optional settings. They show the default unless they are
-## marked as an example. To use one, uncomment it together with its section heading.
+## Below, lines that start with a single # are optional settings. They show the default unless they
+## are marked as an example. To use one, uncomment it together with its section heading.
 
 )";
 
@@ -93,6 +93,9 @@ constexpr const char* kCommon = R"(
 
 ## Alerts and metrics, while `skep serve` is running.
 # watch:
+#   slack: https://hooks.slack.com/services/T0/B0/KEY   # example; try it with `skep alerts test`
+#   alertmanager: http://10.0.8.5:9093         # example; Prometheus Alertmanager
+#   heartbeat: https://hc-ping.com/KEY         # example; requested every 30 s while Skep works
 #   webhook: https://alerts.example.com/skep   # example; receives each alert as a JSON POST
 #   command: [/usr/local/bin/page, dba]        # example; receives each alert as JSON on stdin
 #   metrics: 127.0.0.1:9641                    # where Prometheus can scrape, or off

@@ -267,7 +267,7 @@ void MachineManager::on_installed(const AgentInstalled& event) {
 
 void MachineManager::start_due_calls(const std::optional<operations::MachineEffect>& effect) {
   if (described_roster_ != run_.roster_revision()) described_at_.reset();
-  const bool monitoring = run_.request().maintains();
+  const bool monitoring = run_.request().maintains() || run_.request().watch;
   if (is_describe_due(run_.fleet(), describing_, described_at_, run_.now().tick, monitoring) &&
       (run_.listening() || !run_.request().brings_up())) {
     describing_ = true;

@@ -6,6 +6,7 @@
 #include <cstdint>
 
 #include "common/time.h"
+#include "coordinator/health/database.h"
 #include "coordinator/health/limits.h"
 #include "coordinator/health/trend.h"
 #include "coordinator/model/limits.h"
@@ -14,9 +15,7 @@
 namespace skep::coordinator {
 namespace {
 
-/// Fractions of the time spent in flow control, and of the write sets that conflicted.
-constexpr double kFlowControlWarning = 0.01;
-constexpr double kFlowControlCritical = 0.10;
+/// Fractions of the write sets that conflicted.
 constexpr double kConflictsWarning = 0.01;
 constexpr double kConflictsCritical = 0.05;
 /// In write sets. A healthy member had 4,439 right after a transfer (galera.md 6.2), so only a
@@ -24,11 +23,10 @@ constexpr double kConflictsCritical = 0.05;
 constexpr std::uint32_t kReceiveQueueWarning = 100;
 constexpr std::uint32_t kReceiveQueueCritical = 1'000;
 constexpr Duration kReceiveQueueCriticalAfter{60'000};
-constexpr std::uint32_t kSendQueueWarning = 500;  // In thousandths of a write set.
-constexpr std::uint32_t kSendQueueCritical = 5'000;
 /// In microseconds. The critical level is a fifth of evs.suspect_timeout.
 constexpr std::uint32_t kLatencyWarning = 100'000;
 constexpr std::uint32_t kLatencyCritical = 1'000'000;
+constexpr Duration kLatencyWarnAfter{60'000};
 constexpr Duration kLagWarnAfter{30'000};
 constexpr Duration kLagCriticalAfter{120'000};
 /// The gcache should hold the writes of twice this time, so that a restarted member can use IST.
@@ -107,15 +105,6 @@ void check_state_uuid(const GaleraSample& sample, const ExpectedMembers& expecte
 
 void check_load(const GaleraSample& sample, const Trend& trend, Conditions& conditions) {
   const protocol::GaleraLoad& load = sample.load;
-  if (const auto paused = trend.flow_control_fraction(); paused && *paused > kFlowControlWarning) {
-    const std::string message =
-        "flow control recently paused replication for " + percent(*paused) + " of the time";
-    if (*paused > kFlowControlCritical) {
-      conditions.critical(Reason::FlowControlHigh, message);
-    } else {
-      conditions.warn(Reason::FlowControlHigh, message);
-    }
-  }
   if (const auto conflicts = trend.conflict_rate(); conflicts && *conflicts > kConflictsWarning) {
     const std::string message = percent(*conflicts) + " of recent write sets conflicted";
     if (*conflicts > kConflictsCritical) {
@@ -134,24 +123,20 @@ void check_load(const GaleraSample& sample, const Trend& trend, Conditions& cond
                     fmt::format("the receive queue holds {} write sets", load.receive_queue),
                     kTrendWindow);
   }
-  if (load.send_queue_milli > kSendQueueWarning) {
-    const std::string message =
-        fmt::format("the send queue holds {:.0f} write sets", load.send_queue_milli / 1e3);
-    if (load.send_queue_milli > kSendQueueCritical) {
-      conditions.critical(Reason::SendQueueLong, message, kMinTrendWindow);
-    } else {
-      conditions.warn(Reason::SendQueueLong, message, kMinTrendWindow);
-    }
-  }
-  if (load.latency_us > kLatencyWarning && !trend.is_view_recent()) {
-    const std::string message =
-        fmt::format("the average replication latency is {} ms", load.latency_us / 1'000);
-    if (load.latency_us > kLatencyCritical) {
-      conditions.critical(Reason::ReplicationLatencyHigh, message, kTrendWindow, kMinTrendWindow);
-    } else {
-      conditions.warn(Reason::ReplicationLatencyHigh, message, kMinTrendWindow);
-    }
-  }
+}
+
+void check_latency(const protocol::GaleraLoad& load, const Trend& trend, Conditions& conditions) {
+  if (load.latency_us <= kLatencyWarning || trend.is_view_recent()) return;
+  Condition& condition = conditions.warn(
+      Reason::ReplicationLatencyHigh,
+      fmt::format("the average replication latency is {} ms", load.latency_us / 1'000),
+      kLatencyWarnAfter);
+  if (load.latency_us > kLatencyCritical) condition.critical_after = kTrendWindow;
+  condition.explanation = {
+      .cause =
+          "Each commit waits until all members have received it. The network is slow, or some "
+          "member, not necessarily this one, is short of CPU time.",
+      .fix = {"skep top  # compare the members"}};
 }
 
 /// A donor, or a member desynced for a backup, may fall behind. A large backlog still matters,
@@ -166,16 +151,13 @@ void check_donor(const GaleraSample& sample, Conditions& conditions) {
 }
 
 /// Checks that the gcache covers the writes that another member would miss during a restart.
-void check_gcache(const GaleraSample& sample, const Trend& trend, Conditions& conditions) {
-  const auto rate = trend.write_sets_per_second();
-  if (!rate || sample.load.cached_downto <= 0) return;
-  const auto cached = static_cast<double>(sample.last_committed - sample.load.cached_downto);
-  const double needed = *rate * 2 * static_cast<double>(kTypicalRestartTime.count()) / 1'000;
-  if (cached >= needed) return;
+void check_gcache(const protocol::Workload& workload, Conditions& conditions) {
+  const auto window = ist_window(workload);
+  if (!window || *window >= 2 * kTypicalRestartTime) return;
   conditions.warn(Reason::GcacheTooSmall,
-                  fmt::format("the gcache holds only {:.0f} s of writes, so a restarted member may "
-                              "need a full state transfer (SST)",
-                              cached / *rate),
+                  fmt::format("the gcache holds only {} of writes, so a restarted member may need "
+                              "a full state transfer (SST)",
+                              seconds(*window)),
                   kTrendWindow);
 }
 
@@ -216,9 +198,10 @@ void check_member_health(const NodeState& node, const Trend& trend, const Member
   if (sample.cluster_status != "Primary") return;
   if (sample.state.starts_with("Donor")) return check_donor(sample, conditions);
   check_load(sample, trend, conditions);
-  check_gcache(sample, trend, conditions);
-  const std::int64_t behind = members.highest_seqno - sample.last_committed;
-  if (behind > kMaxServingLag) {
+  check_latency(sample.load, trend, conditions);
+  if (node.health->workload) check_gcache(*node.health->workload, conditions);
+  if (is_lagging(*node.health, members)) {
+    const std::int64_t behind = members.highest_seqno - sample.last_committed;
     conditions.critical(Reason::MemberLagging,
                         fmt::format("{} write sets behind the most advanced member", behind),
                         kLagCriticalAfter, kLagWarnAfter);

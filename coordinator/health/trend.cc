@@ -24,10 +24,6 @@ constexpr Duration kForecastHorizon{std::chrono::hours(24 * 30)};
 /// Bounds the memory that a faulty agent can consume.
 constexpr std::size_t kMaxVolumes = 8;
 
-double to_seconds(Duration duration) {
-  return static_cast<double>(duration.count()) / 1'000.0;
-}
-
 template <typename Point>
 void append_point(std::deque<Point>& points, const Point& point, Duration interval,
                   Duration window) {
@@ -75,18 +71,11 @@ void Trend::add_sample(const protocol::Health& health, Tick at) {
   if (std::exchange(view_, health.galera.view) != health.galera.view) view_since_ = at;
   view_is_recent_ = at - view_since_ < kViewSettleTime;
   const protocol::GaleraLoad& load = health.galera.load;
-  const bool counters_reset = !loads_.empty() && (load.paused_ns < loads_.back().load.paused_ns ||
-                                                  load.write_sets < loads_.back().load.write_sets);
+  const bool counters_reset = !loads_.empty() && load.write_sets < loads_.back().load.write_sets;
   if (counters_reset) loads_.clear();
   append_point(loads_, {at, load}, kTrendInterval, kTrendWindow);
   queues_.push_back(load.receive_queue);
   while (queues_.size() > kGrowthSamples + 1) queues_.pop_front();
-}
-
-std::optional<double> Trend::flow_control_fraction() const {
-  if (loads_.empty() || loads_.back().at - loads_.front().at < kMinTrendWindow) return std::nullopt;
-  const double paused_ns = counter_delta(loads_, &protocol::GaleraLoad::paused_ns);
-  return paused_ns / 1e9 / to_seconds(loads_.back().at - loads_.front().at);
 }
 
 std::optional<double> Trend::conflict_rate() const {
@@ -94,12 +83,6 @@ std::optional<double> Trend::conflict_rate() const {
   const double sets = counter_delta(loads_, &protocol::GaleraLoad::write_sets);
   if (sets < kMinWriteSets) return std::nullopt;
   return counter_delta(loads_, &protocol::GaleraLoad::conflicts) / sets;
-}
-
-std::optional<double> Trend::write_sets_per_second() const {
-  if (loads_.empty() || loads_.back().at - loads_.front().at < kMinTrendWindow) return std::nullopt;
-  return counter_delta(loads_, &protocol::GaleraLoad::write_sets) /
-         to_seconds(loads_.back().at - loads_.front().at);
 }
 
 bool Trend::is_queue_growing() const {

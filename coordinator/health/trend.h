@@ -16,22 +16,14 @@ namespace skep::coordinator {
 /// Rates cover up to kTrendWindow, with one stored point per kTrendInterval.
 inline constexpr Duration kTrendWindow{300'000};
 inline constexpr Duration kTrendInterval{10'000};
-/// The least history from which a rate over time is computed.
-inline constexpr Duration kMinTrendWindow{60'000};
 
 class Trend {
  public:
   /// Adds `health` to the history. `at` is when it was observed, on the coordinator's clock.
   void add_sample(const protocol::Health& health, Tick at);
 
-  /// Returns the fraction of time (0 to 1) spent in flow control, or nullopt with less than
-  /// kMinTrendWindow of history.
-  std::optional<double> flow_control_fraction() const;
   /// Returns certification failures and aborts per write set, or nullopt below 1,000 write sets.
   std::optional<double> conflict_rate() const;
-  /// Returns the rate of replicated transactions, or nullopt with less than kMinTrendWindow of
-  /// history.
-  std::optional<double> write_sets_per_second() const;
   /// Returns true if the receive queue grew in each of the last three samples.
   bool is_queue_growing() const;
   /// Returns true while Galera's latency may include messages that waited for a change of view.

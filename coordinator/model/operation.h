@@ -39,10 +39,10 @@ constexpr auto enum_names(StepKind) {
 }
 
 /// A step is Running from its first ledger write or effect on. Until then it has changed nothing.
-enum class StepState : std::uint8_t { Pending, Running, Done, Failed, Canceled };
+enum class StepState : std::uint8_t { Pending, Running, Done, Failed, Canceled, Skipped };
 
-constexpr protocol::EnumNames<5> enum_names(StepState) {
-  return {"pending", "running", "done", "failed", "canceled"};
+constexpr protocol::EnumNames<6> enum_names(StepState) {
+  return {"pending", "running", "done", "failed", "canceled", "skipped"};
 }
 
 struct Step {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "coordinator/model/limits.h"
 
@@ -69,6 +70,14 @@ Membership membership(const Fleet& fleet, const std::string& state_uuid) {
   return members;
 }
 
+bool is_lagging(const protocol::Health& health, const Membership& members) {
+  const std::int64_t behind = members.highest_seqno - health.galera.last_committed;
+  if (behind <= kMaxServingLag) return false;
+  if (!health.workload || health.galera.load.receive_queue > kMaxServingLag) return true;
+  // Members are probed seconds apart, in which time a busy cluster commits thousands of write sets.
+  return std::cmp_greater(behind - kMaxServingLag, health.workload->recent.write_sets);
+}
+
 std::string describe_not_serving(const NodeState& node, const Membership& members,
                                  const std::string& state_uuid) {
   if (node.phase != Phase::Online || !node.health) return "the agent is not reporting";
@@ -90,7 +99,7 @@ std::string describe_not_serving(const NodeState& node, const Membership& member
     return "the member sees only " + std::to_string(sample.size) + " of " +
            std::to_string(members.primary_count) + " members";
   }
-  if (members.highest_seqno - sample.last_committed > kMaxServingLag) {
+  if (is_lagging(*node.health, members)) {
     return std::to_string(members.highest_seqno - sample.last_committed) + " write sets behind";
   }
   if (node.health->good_samples < kMinGoodSamples) return "waiting for a second healthy sample";

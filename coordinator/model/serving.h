@@ -23,6 +23,9 @@ struct Membership {
 
 Membership membership(const Fleet& fleet, const std::string& state_uuid);
 
+/// Returns true if the member is more than kMaxServingLag write sets behind the most advanced one.
+bool is_lagging(const protocol::Health& health, const Membership& members);
+
 /// Returns whether the member is Synced in the Primary Component.
 bool is_synced(const NodeState& node, const std::string& state_uuid);
 

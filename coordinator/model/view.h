@@ -17,6 +17,7 @@
 #include "coordinator/config/config.h"
 #include "coordinator/config/provider_capabilities.h"
 #include "coordinator/model/backup_view.h"
+#include "coordinator/model/database_view.h"
 #include "coordinator/model/ledger.h"
 #include "coordinator/model/security_view.h"
 #include "coordinator/model/verdict.h"
@@ -133,6 +134,8 @@ struct NodeView {
   bool in_maintenance = false;  // An operation explains why the node is not serving.
   bool data_differs = false;    // According to `skep verify --data`, even if acknowledged.
   std::optional<TransferView> transfer{};
+  /// Unset for an arbitrator, and unless MariaDB has recently answered its agent.
+  std::optional<DatabaseView> database{};
 };
 
 enum class PlanAction : std::uint8_t {

@@ -95,6 +95,25 @@ void fields(M& m, F&& f) {
   f("remaining_ms", m.remaining);
 }
 
+template <protocol::Is<DatabaseView> M, typename F>
+void fields(M& m, F&& f) {
+  f("queries_per_second", m.queries_per_second);
+  f("commits_per_second", m.commits_per_second);
+  f("connections", m.connections);
+  f("max_connections", m.max_connections);
+  f("running_threads", m.running_threads);
+  f("flow_control_paused", m.flow_control_paused);
+  f("causes_flow_control", m.causes_flow_control);
+  f("receive_queue", m.receive_queue);
+  f("send_queue", m.send_queue);
+  f("conflicts_per_second", m.conflicts_per_second);
+  f("buffer_pool_used", m.buffer_pool_used);
+  f("buffer_pool_hit_ratio", m.buffer_pool_hit_ratio);
+  f("longest_transaction_ms", m.longest_transaction);
+  f("ist_window_ms", m.ist_window);
+  f("statements", m.statements);
+}
+
 template <protocol::Is<NodeView> M, typename F>
 void fields(M& m, F&& f) {
   f("name", m.name);
@@ -124,6 +143,7 @@ void fields(M& m, F&& f) {
   f("in_maintenance", m.in_maintenance);
   f("data_differs", m.data_differs);
   f("transfer", m.transfer);
+  f("database", m.database);
 }
 
 template <protocol::Is<PlanLine> M, typename F>

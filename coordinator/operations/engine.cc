@@ -60,8 +60,11 @@ class Transition {
     entries_ = std::move(done.entries);
     superseded_ = std::move(done.superseded);
     const Step completed = step();
-    end_step(StepState::Done);
-    return commit(EventKind::StepCompleted, completed.node, step_title(completed.kind));
+    end_step(done.state);
+    std::string message(step_title(completed.kind));
+    if (done.state != StepState::Done)
+      message += fmt::format(" ({}: {})", protocol::to_string(done.state), done.cause);
+    return commit(EventKind::StepCompleted, completed.node, message);
   }
 
   /// Goes back to the last Reserve step of `node`, or to the HandOver step that precedes it.

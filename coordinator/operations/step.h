@@ -40,6 +40,8 @@ struct MachineEffect {
 struct Done {
   std::vector<Entry> entries{};
   std::vector<OperationId> superseded{};  // Suspended operations that end without unwinding.
+  StepState state = StepState::Done;      // Failed or Skipped if the operation can do without it.
+  std::string cause{};                    // Of that state, for the event log.
 };
 /// Write `entries` to the ledger, then call the step again.
 struct Record {

@@ -197,8 +197,14 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
   add("swarm", ApplyBy::Rebuild, to_string(config.swarm));
   add("drift", ApplyBy::Online, config.report_drift ? "report" : "repair");
   add("recover", ApplyBy::Online, config.recover == RecoveryMode::Automatic ? "auto" : "ask");
+  add("console.listen", ApplyBy::Online, config.console.listen);
+  add("console.certificate", ApplyBy::Online, config.console.certificate_file);
+  add("console.key", ApplyBy::Online, config.console.key_file);
   add("watch.metrics", ApplyBy::Online, config.watch.metrics);
   add("watch.webhook", ApplyBy::Online, config.watch.webhook, /*secret=*/true);
+  add("watch.slack", ApplyBy::Online, config.watch.slack, /*secret=*/true);
+  add("watch.alertmanager", ApplyBy::Online, config.watch.alertmanager, /*secret=*/true);
+  add("watch.heartbeat", ApplyBy::Online, config.watch.heartbeat, /*secret=*/true);
   add("watch.command", ApplyBy::Online, join(config.watch.command, " "), /*secret=*/true);
   return all;
 }

@@ -1,93 +1,16 @@
 #include "coordinator/store/ledger_codec.h"
 
+#include <algorithm>
 #include <concepts>
 #include <optional>
 #include <utility>
 
 #include "common/json_codec.h"
 #include "common/reason.h"
+#include "coordinator/store/ledger_fields.h"
 #include "protocol/enum_names.h"
-#include "protocol/fields.h"
 
 namespace skep::coordinator {
-
-// The field tables for common/json_codec.h, which finds them by argument-dependent lookup.
-
-template <typename M, typename T>
-concept Stored = std::same_as<const M, const T>;
-
-static void fields(Stored<Exclusion> auto& m, auto&& f) {
-  f("diverged_at", m.diverged_at);
-}
-static void fields(Stored<QuorumRecoveryRequest> auto& m, auto&& f) {
-  f("epoch", m.epoch);
-  f("survivor", m.survivor);
-}
-static void fields(Stored<RosterEntry> auto& m, auto&& f) {
-  f("address", m.address);
-  f("private_address", m.private_address);
-  f("user", m.user);
-  f("port", m.port);
-  f("arbitrator", m.arbitrator);
-  f("key", m.key);
-  f("disk", m.disk);
-}
-static void fields(Stored<CredentialState> auto& m, auto&& f) {
-  f("version", m.version);
-  f("phase", m.phase);
-}
-static void fields(Stored<CertificateProfile> auto& m, auto&& f) {
-  f("common_name", m.common_name);
-  f("names", m.names);
-  f("server", m.server);
-  f("client", m.client);
-  f("lifetime_ms", m.lifetime);
-}
-static void fields(Stored<IssuedCertificate> auto& m, auto&& f) {
-  f("domain", m.domain);
-  f("key_version", m.key_version);
-  f("request", m.request);
-  f("profile", m.profile);
-  f("issued_at_ms", m.issued_at);
-  f("authority_version", m.authority_version);
-  f("authority", m.authority);
-  f("certificate", m.certificate);
-}
-static void fields(Stored<ProvisionIntent> auto& /*m*/, auto&& /*f*/) {}
-static void fields(Stored<InstallIntent> auto& /*m*/, auto&& /*f*/) {}
-static void fields(Stored<SwarmInitIntent> auto& m, auto&& f) {
-  f("incarnation", m.incarnation);
-}
-static void fields(Stored<NetworkCreateIntent> auto& m, auto&& f) {
-  f("incarnation", m.incarnation);
-}
-static void fields(Stored<BootstrapIntent> auto& m, auto&& f) {
-  f("epoch", m.epoch);
-  f("from", m.from);
-}
-static void fields(Stored<RecoveryIntent> auto& m, auto&& f) {
-  f("epoch", m.epoch);
-  f("excluded", m.excluded);
-}
-static void fields(Stored<PermitIntent> auto& m, auto&& f) {
-  f("number", m.number);
-  f("reconciler", m.reconciler);
-}
-static void fields(Stored<DiskGrantIntent> auto& m, auto&& f) {
-  f("disk", m.disk);
-  f("machine_id", m.machine_id);
-}
-static void fields(Stored<PurchaseIntent> auto& m, auto&& f) {
-  f("nonce", m.nonce);
-}
-static void fields(Stored<CancelIntent> auto& m, auto&& f) {
-  f("guest_id", m.guest_id);
-}
-static void fields(Stored<IntentOutcome> auto& m, auto&& f) {
-  f("message", m.message);
-  f("refused", m.refused);
-  f("guest_id", m.guest_id);
-}
 
 namespace {
 
@@ -114,6 +37,14 @@ std::string encode_value(const T& value) {
   }
 }
 
+/// Any release may add reason codes, which an earlier one reads as Reason::None.
+bool equal_but_for_reasons(const Json& a, const Json& b) {
+  return a == b || std::ranges::all_of(Json::diff(a, b), [](const Json& change) {
+           return json_string(change, "op") == "replace" &&
+                  json_string(change, "path").ends_with("/reason");
+         });
+}
+
 template <typename T>
 std::optional<T> decode_value(const std::string& text) {
   const auto json = parse_json(text);
@@ -123,7 +54,8 @@ std::optional<T> decode_value(const std::string& text) {
   } else {
     auto value = decode_json<T>(*json);
     // decode_json() tolerates missing and unknown members. Encoding the result again reveals them.
-    if (!value || encode_json(*value) != *json || !is_well_formed(*value)) return std::nullopt;
+    if (!value || !equal_but_for_reasons(encode_json(*value), *json) || !is_well_formed(*value))
+      return std::nullopt;
     return std::move(*value);
   }
 }

@@ -17,7 +17,7 @@ _skep() {
       --) return ;;
       -c|-o) i=$((i + 1)) ;;
       -*) ;;
-      backup|local|disk|operation|set-aside)
+      alerts|backup|local|disk|operation|set-aside)
         command=$word
         [ $((i + 1)) -lt "$COMP_CWORD" ] && command+=" ${COMP_WORDS[i + 1]}"
         break ;;
@@ -38,12 +38,15 @@ _skep() {
   esac
   local choices
   case $command in
-    '') choices="init check plan up status why verify events logs diagnose credentials env restore backup recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down rebuild uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
+    '') choices="init check plan up status top alerts ui why verify events logs diagnose credentials env restore backup recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down rebuild uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
     import) choices="--database --dry-run --check --from --password-file --ca-file --status --cutover --abort $global" ;;
     credentials) choices="--rotate --password-only $global" ;;
     plan) choices="--exit-code $global" ;;
     status) choices="--watch --exit-code $global" ;;
+    top) choices="--once $global" ;;
+    alerts) choices='test' ;;
+    ui) choices="--listen --new-token $global" ;;
     why) choices="$(_skep_nodes) $global" ;;
     env) choices="$(_skep_nodes) --swarm $global" ;;
     events) choices="$(_skep_nodes) -n $global" ;;

@@ -19,6 +19,7 @@ tests:
             exp_annotations:
               summary: "vega is not serving"
               fix: "skep status; skep recover --dry-run"
+              runbook: /usr/share/doc/skep/runbook/alerts.md#clusternotserving
   - interval: 15s
     input_series:
       - series: 'skep_cluster_serving{cluster="vega"}'
@@ -46,6 +47,7 @@ tests:
             exp_annotations:
               summary: "vega has not been serving for 10 minutes"
               fix: "skep status; skep recover --dry-run"
+              runbook: /usr/share/doc/skep/runbook/alerts.md#clusternotserving
   - interval: 15s
     input_series:
       - series: 'skep_node_state{cluster="vega",node="sw2",state="lost"}'
@@ -60,6 +62,7 @@ tests:
             exp_annotations:
               summary: "sw2 of vega is lost"
               fix: "skep why sw2"
+              runbook: /usr/share/doc/skep/runbook/alerts.md#nodelost
   - interval: 15s
     input_series:
       - series: 'skep_cluster_serving{cluster="vega"}'
@@ -84,6 +87,7 @@ tests:
             exp_annotations:
               summary: "vega is serving but has a critical condition: DataInconsistent"
               fix: "skep status"
+              runbook: /usr/share/doc/skep/runbook/codes.md
   # The service is running, but monitoring has failed.
   - interval: 15s
     input_series:
@@ -100,6 +104,7 @@ tests:
             exp_annotations:
               summary: "The coordinator at 127.0.0.1:9641 cannot monitor its cluster"
               fix: "skep status; journalctl -u 'skep-coordinator@*'"
+              runbook: /usr/share/doc/skep/runbook/alerts.md#notmonitored
   - interval: 15s
     input_series:
       - series: 'skep_condition{cluster="vega",reason="AuthorityExpiring",severity="warning"}'
@@ -113,6 +118,7 @@ tests:
             exp_annotations:
               summary: "A certificate or CA of vega has not been renewed in time"
               fix: "skep status"
+              runbook: /usr/share/doc/skep/runbook/certificates.md
   - interval: 1m
     input_series:
       - {series: 'skep_cluster_serving{cluster="vega"}', values: '1x370'}
@@ -131,6 +137,7 @@ tests:
             exp_annotations:
               summary: "Backups or binlog archiving of vega are failing or late"
               fix: "skep status"
+              runbook: /usr/share/doc/skep/runbook/backups.md
       - eval_time: 365m
         alertname: SkepNoBackup
         exp_alerts:
@@ -138,3 +145,122 @@ tests:
             exp_annotations:
               summary: "lyra has no known backup"
               fix: "skep backup list"
+              runbook: /usr/share/doc/skep/runbook/backups.md
+  # Only the slow member is named, and not for a short episode.
+  - interval: 1m
+    input_series:
+      - series: 'skep_galera_causes_flow_control{cluster="vega", node="sw1"}'
+        values: '0 0 1 1 0x20'
+      - series: 'skep_galera_causes_flow_control{cluster="vega", node="sw2"}'
+        values: '1x30'
+    alert_rule_test:
+      - {eval_time: 1m, alertname: SkepMemberSlow, exp_alerts: []}
+      - eval_time: 3m
+        alertname: SkepMemberSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega, node: sw2}
+            exp_annotations:
+              summary: "sw2 of vega is holding back all writes"
+              fix: "skep why sw2"
+              runbook: /usr/share/doc/skep/runbook/performance.md#memberslow
+  # There is one alert for the cluster, and none if a slow member explains the pauses.
+  - interval: 1m
+    input_series:
+      - series: 'skep_galera_flow_control_paused_ratio{cluster="vega", node="sw1"}'
+        values: '0.4x30'
+      - series: 'skep_galera_flow_control_paused_ratio{cluster="vega", node="sw2"}'
+        values: '0.4x30'
+      - series: 'skep_galera_flow_control_paused_ratio{cluster="lyra", node="sw1"}'
+        values: '0.4x30'
+      - series: 'skep_galera_causes_flow_control{cluster="vega", node="sw2"}'
+        values: '0x30'
+      - series: 'skep_galera_causes_flow_control{cluster="lyra", node="sw2"}'
+        values: '1x30'
+    alert_rule_test:
+      - {eval_time: 4m, alertname: SkepFlowControlHigh, exp_alerts: []}
+      - eval_time: 6m
+        alertname: SkepFlowControlHigh
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega}
+            exp_annotations:
+              summary: "vega receives more writes than its members can apply"
+              fix: "skep top"
+              runbook: /usr/share/doc/skep/runbook/performance.md#flowcontrolhigh
+  # Conflicts count in relation to commits.
+  - interval: 1m
+    input_series:
+      - series: 'skep_galera_conflicts_per_second{cluster="vega", node="sw1"}'
+        values: '10x30'
+      - series: 'skep_database_commits_per_second{cluster="vega", node="sw1"}'
+        values: '1000x30'
+      - series: 'skep_galera_conflicts_per_second{cluster="vega", node="sw2"}'
+        values: '10x30'
+      - series: 'skep_database_commits_per_second{cluster="vega", node="sw2"}'
+        values: '100x30'
+    alert_rule_test:
+      - {eval_time: 9m, alertname: SkepConflictsHigh, exp_alerts: []}
+      - eval_time: 11m
+        alertname: SkepConflictsHigh
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega, node: sw2}
+            exp_annotations:
+              summary: "Many transactions on sw2 of vega conflict"
+              fix: "Send all writes to the writer port."
+              runbook: /usr/share/doc/skep/runbook/performance.md#conflictratehigh
+  # Connections count in relation to their limit.
+  - interval: 1m
+    input_series:
+      - series: 'skep_database_connections{cluster="vega", node="sw1"}'
+        values: '460x30'
+      - series: 'skep_database_max_connections{cluster="vega", node="sw1"}'
+        values: '1000x30'
+      - series: 'skep_database_connections{cluster="vega", node="sw2"}'
+        values: '460x30'
+      - series: 'skep_database_max_connections{cluster="vega", node="sw2"}'
+        values: '500x30'
+    alert_rule_test:
+      - {eval_time: 4m, alertname: SkepConnectionsAlmostExhausted, exp_alerts: []}
+      - eval_time: 6m
+        alertname: SkepConnectionsAlmostExhausted
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega, node: sw2}
+            exp_annotations:
+              summary: "sw2 of vega is close to max_connections"
+              fix: "Shrink the clients' pools, or raise max_connections in galera.settings."
+              runbook: /usr/share/doc/skep/runbook/clients.md#sqltoomanyconnections
+  # A transaction of a few minutes is no problem.
+  - interval: 1m
+    input_series:
+      - series: 'skep_database_longest_transaction_seconds{cluster="vega", node="sw1"}'
+        values: '600+60x30'
+      - series: 'skep_database_longest_transaction_seconds{cluster="vega", node="sw2"}'
+        values: '3601+60x30'
+    alert_rule_test:
+      - {eval_time: 4m, alertname: SkepLongTransaction, exp_alerts: []}
+      - eval_time: 6m
+        alertname: SkepLongTransaction
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega, node: sw2}
+            exp_annotations:
+              summary: "A transaction on sw2 of vega is over an hour old"
+              fix: "skep sql sw2 -e 'SELECT * FROM information_schema.INNODB_TRX'"
+              runbook: /usr/share/doc/skep/runbook/README.md#end-a-long-transaction
+  # One donor with a large enough gcache is sufficient.
+  - interval: 1m
+    input_series:
+      - series: 'skep_galera_ist_window_seconds{cluster="vega", node="sw1"}'
+        values: '60x30'
+      - series: 'skep_galera_ist_window_seconds{cluster="lyra", node="sw1"}'
+        values: '60x30'
+      - series: 'skep_galera_ist_window_seconds{cluster="lyra", node="sw2"}'
+        values: '900x30'
+    alert_rule_test:
+      - {eval_time: 14m, alertname: SkepIstWindowShort, exp_alerts: []}
+      - eval_time: 16m
+        alertname: SkepIstWindowShort
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega}
+            exp_annotations:
+              summary: "A restarted member of vega may need a full state transfer"
+              fix: "Raise galera.gcache in skep.yaml, then run skep up."
+              runbook: /usr/share/doc/skep/runbook/performance.md#gcachetoosmall

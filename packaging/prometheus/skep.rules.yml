@@ -10,6 +10,7 @@ groups:
         annotations:
           summary: "The coordinator at {{ $labels.instance }} is not responding"
           fix: "systemctl status 'skep-coordinator@*'  # The nodes keep running meanwhile."
+          runbook: /usr/share/doc/skep/runbook/alerts.md#notmonitored
       - alert: SkepNotMonitored
         expr: skep_monitoring_active == 0
         for: 1m
@@ -17,6 +18,7 @@ groups:
         annotations:
           summary: "The coordinator at {{ $labels.instance }} cannot monitor its cluster"
           fix: "skep status; journalctl -u 'skep-coordinator@*'"
+          runbook: /usr/share/doc/skep/runbook/alerts.md#notmonitored
       - alert: SkepStatusStale
         expr: skep_view_age_seconds > 60 and on (cluster) skep_monitoring_active == 1
         for: 1m
@@ -24,6 +26,7 @@ groups:
         annotations:
           summary: "The status of {{ $labels.cluster }} is {{ $value | humanizeDuration }} old"
           fix: "journalctl -u skep-coordinator@{{ $labels.cluster }}"
+          runbook: /usr/share/doc/skep/runbook/alerts.md#notmonitored
       - alert: SkepClusterNotServing
         expr: >-
           skep_cluster_serving == 0 and on (cluster) skep_cluster_down == 0
@@ -35,6 +38,7 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }} is not serving"
           fix: "skep status; skep recover --dry-run"
+          runbook: /usr/share/doc/skep/runbook/alerts.md#clusternotserving
       # Also fires during a request, which may be unattended. Only `down` should take this long.
       - alert: SkepClusterProlongedOutage
         expr: >-
@@ -45,6 +49,7 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }} has not been serving for 10 minutes"
           fix: "skep status; skep recover --dry-run"
+          runbook: /usr/share/doc/skep/runbook/alerts.md#clusternotserving
       - alert: SkepHealthCritical
         expr: >-
           skep_condition{severity="critical"} == 1
@@ -56,6 +61,7 @@ groups:
           summary: >-
             {{ $labels.cluster }} is serving but has a critical condition: {{ $labels.reason }}
           fix: "skep status"
+          runbook: /usr/share/doc/skep/runbook/codes.md
       - alert: SkepNodeLost
         expr: >-
           skep_node_state{state="lost"} == 1 and on (cluster) skep_cluster_down == 0
@@ -65,6 +71,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} is lost"
           fix: "skep why {{ $labels.node }}"
+          runbook: /usr/share/doc/skep/runbook/alerts.md#nodelost
       - alert: SkepNodeRefused
         expr: skep_node_state{state="refused"} == 1
         for: 30s
@@ -72,6 +79,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} needs operator action"
           fix: "skep why {{ $labels.node }}"
+          runbook: /usr/share/doc/skep/runbook/alerts.md#noderefused
       - alert: SkepNodeNotServing
         expr: >-
           skep_node_serving == 0
@@ -84,6 +92,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} has not been serving for 5 minutes"
           fix: "skep why {{ $labels.node }}"
+          runbook: /usr/share/doc/skep/runbook/alerts.md#nodenotserving
       - alert: SkepOperationBlocked
         expr: skep_operation_blocked == 1
         for: 1m
@@ -91,6 +100,7 @@ groups:
         annotations:
           summary: "An operation on {{ $labels.cluster }} is blocked"
           fix: "skep operation show"
+          runbook: /usr/share/doc/skep/runbook/operations.md#operationblocked
       - alert: SkepVolumeAlmostFull
         expr: skep_node_disk_used_percent > 85
         for: 10m
@@ -99,6 +109,7 @@ groups:
           summary: >-
             {{ $labels.disk }} on {{ $labels.node }} of {{ $labels.cluster }} is {{ $value }} % full
           fix: "Free up space or enlarge the disk. A full volume stops the database."
+          runbook: /usr/share/doc/skep/runbook/storage.md#volumealmostfull
       - alert: SkepClockSkew
         expr: abs(skep_node_clock_offset_seconds) > 0.5
         for: 5m
@@ -108,6 +119,7 @@ groups:
             The clock of {{ $labels.node }} of {{ $labels.cluster }} is off by
             {{ $value | humanizeDuration }}
           fix: "skep ssh {{ $labels.node }} -- timedatectl"
+          runbook: /usr/share/doc/skep/runbook/hosts.md#clockskew
       # Skep's thresholds depend on each certificate's lifetime, so this rule uses its conditions.
       - alert: SkepCertificateExpiring
         expr: skep_condition{reason=~"CertificateExpiring|AuthorityExpiring"} == 1
@@ -115,6 +127,7 @@ groups:
         annotations:
           summary: "A certificate or CA of {{ $labels.cluster }} has not been renewed in time"
           fix: "skep status"
+          runbook: /usr/share/doc/skep/runbook/certificates.md
       - alert: SkepNoBackup
         expr: skep_cluster_serving == 1 unless skep_backup_last_timestamp_seconds
         for: 6h
@@ -122,6 +135,7 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }} has no known backup"
           fix: "skep backup list"
+          runbook: /usr/share/doc/skep/runbook/backups.md
       # Skep's thresholds depend on the backup schedule, so this rule uses its warnings.
       - alert: SkepBackupFailing
         expr: skep_backup_warnings > 0 and skep_backup_configured == 1
@@ -130,3 +144,58 @@ groups:
         annotations:
           summary: "Backups or binlog archiving of {{ $labels.cluster }} are failing or late"
           fix: "skep status"
+          runbook: /usr/share/doc/skep/runbook/backups.md
+  - name: skep-database
+    rules:
+      - alert: SkepMemberSlow
+        expr: skep_galera_causes_flow_control == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} is holding back all writes"
+          fix: "skep why {{ $labels.node }}"
+          runbook: /usr/share/doc/skep/runbook/performance.md#memberslow
+      - alert: SkepFlowControlHigh
+        expr: >-
+          max by (cluster) (skep_galera_flow_control_paused_ratio) > 0.1
+          unless on (cluster) skep_galera_causes_flow_control == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} receives more writes than its members can apply"
+          fix: "skep top"
+          runbook: /usr/share/doc/skep/runbook/performance.md#flowcontrolhigh
+      - alert: SkepConflictsHigh
+        expr: >-
+          skep_galera_conflicts_per_second > 1
+          and skep_galera_conflicts_per_second > 0.05 * skep_database_commits_per_second
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Many transactions on {{ $labels.node }} of {{ $labels.cluster }} conflict"
+          fix: "Send all writes to the writer port."
+          runbook: /usr/share/doc/skep/runbook/performance.md#conflictratehigh
+      - alert: SkepConnectionsAlmostExhausted
+        expr: skep_database_connections / skep_database_max_connections > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} is close to max_connections"
+          fix: "Shrink the clients' pools, or raise max_connections in galera.settings."
+          runbook: /usr/share/doc/skep/runbook/clients.md#sqltoomanyconnections
+      - alert: SkepLongTransaction
+        expr: skep_database_longest_transaction_seconds > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A transaction on {{ $labels.node }} of {{ $labels.cluster }} is over an hour old"
+          fix: "skep sql {{ $labels.node }} -e 'SELECT * FROM information_schema.INNODB_TRX'"
+          runbook: /usr/share/doc/skep/runbook/README.md#end-a-long-transaction
+      - alert: SkepIstWindowShort
+        expr: max by (cluster) (skep_galera_ist_window_seconds) < 120
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A restarted member of {{ $labels.cluster }} may need a full state transfer"
+          fix: "Raise galera.gcache in skep.yaml, then run skep up."
+          runbook: /usr/share/doc/skep/runbook/performance.md#gcachetoosmall

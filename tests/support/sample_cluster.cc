@@ -41,6 +41,20 @@ NodeView serving(const char* name, std::uint32_t docker) {
   return view;
 }
 
+DatabaseView database(double queries, double commits, std::uint32_t connections) {
+  return {.queries_per_second = queries,
+          .commits_per_second = commits,
+          .connections = connections,
+          .max_connections = 500,
+          .running_threads = 2,
+          .flow_control_paused = 0.0,
+          .conflicts_per_second = 0.0,
+          .buffer_pool_used = 0.625,
+          .buffer_pool_hit_ratio = 1.0,
+          .longest_transaction = seconds(0),
+          .ist_window = std::chrono::minutes(42)};
+}
+
 View base_view() {
   return {.cluster = "vega",
           .provider = "local",
@@ -132,6 +146,16 @@ View healthy() {
   view.changes = 0;
   view.observations = 214;
   view.writer = NodeId("sw1");
+  view.nodes[0].database = database(1'840, 92, 34);
+  view.nodes[1].database = database(410, 0, 9);
+  view.nodes[2].database = database(395, 0, 8);
+  view.nodes[2].database->longest_transaction = seconds(12);
+  view.nodes[2].database->statements = {{.id = 812,
+                                         .user = "report",
+                                         .database = "shop",
+                                         .duration = seconds(12),
+                                         .state = "Sending data",
+                                         .text = "SELECT SUM(total) FROM orders WHERE day > ?"}};
   view.oldest_observation = Duration(1200);
   for (NodeView& member : view.nodes) member.spans.clear();
   const auto domain = protocol::TrustDomain::Galera;
@@ -145,6 +169,7 @@ View healthy() {
 View outage() {
   View view = healthy();
   view.serving = false;
+  for (NodeView& member : view.nodes) member.database.reset();
   view.highest_seqno = 10480;
   const std::string uuid = view.state_uuid;
   view.nodes[0].position = {.source = PositionSource::Recovered, .uuid = uuid, .seqno = 10482};
@@ -163,6 +188,7 @@ View degraded() {
   view.backups.repository = {.last_backup = last, .last_verified = last, .range = range};
   NodeView& lost = view.nodes[1];
   lost.condition = NodeCondition::Lost;
+  lost.database.reset();
   lost.condition_message = "the agent is not responding";
   lost.last_seen = seconds(200);
   lost.since = seconds(200);
@@ -273,6 +299,7 @@ View restarting() {
   sw2.stage = protocol::Stage::Networked;
   sw2.health->galera = {.container_running = true, .phase = protocol::GaleraPhase::Sst};
   sw2.in_maintenance = true;
+  sw2.database.reset();
   sw2.why.reason = Reason::NodeInMaintenance;
   sw2.transfer = TransferView{NodeId("sw3"), mib(412), mib(671), mib(52), seconds(5)};
   view.followed_operation = 14;

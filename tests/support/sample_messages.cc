@@ -128,6 +128,25 @@ NodeSpec sample_spec() {
       .tls = {.identities = {{TrustDomain::Client, "ca", 2, "cert", Secret("key")}}}};
 }
 
+namespace {
+
+Workload sample_workload() {
+  const Duration period{10'000};
+  const RunningStatement statement{7, "app", "shop", period, "Sending data", "SELECT ?"};
+  return {.connections = 9,
+          .running_threads = 2,
+          .buffer_pool_pages = 8'112,
+          .free_pages = 7'394,
+          .gcache_size = mib(128),
+          .gcache_rate = kib(200),
+          .cpu_stall_percent = 4,
+          .recent = {period, 6'000, 1'000, 1'020, 3, 45'000, 12, period / 10},
+          .flow_control = {2 * period, period / 5, period / 8, period, 21},
+          .sessions = SessionSummary{500, period, true, {statement}}};
+}
+
+}  // namespace
+
 std::vector<Envelope> messages_of_all_kinds() {
   return {
       {1, Hello{.node = NodeId("sw1"),
@@ -178,13 +197,11 @@ std::vector<Envelope> messages_of_all_kinds() {
                             .probe_error = "p",
                             .view = 18'446'744'073'709'551'615U,
                             .fault = "f",
-                            .load = {.paused_ns = 7,
-                                     .conflicts = 1,
+                            .load = {.conflicts = 1,
                                      .write_sets = 900,
                                      .receive_queue = 3,
-                                     .send_queue_milli = 20,
-                                     .latency_us = 410,
-                                     .cached_downto = 12},
+                                     .send_queue = 20,
+                                     .latency_us = 410},
                             .transfer = {.in_progress = true,
                                          .bytes = mib(312),
                                          .stalled = milliseconds(1'500),
@@ -206,7 +223,8 @@ std::vector<Envelope> messages_of_all_kinds() {
                  .engine_responsive = false,
                  .engine_fault = "e",
                  .drift = {"d"},
-                 .set_aside = {{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"}}}},
+                 .set_aside = {{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"}},
+                 .workload = sample_workload()}},
       {5, LogLines{.container = "db-sw1", .lines = {"one", "two"}, .dropped = 3}},
       {6, LogRequest{.container = "db-sw1", .lines = 100}},
       {7, Refusal{.sequence = 2, .message = "term 2 is stale; this node has seen term 3"}},

@@ -86,6 +86,7 @@ std::string encode(const ControlRequest& control_request) {
   struct Encode {
     Json operator()(const ViewRequest&) const { return {{"method", "view"}}; }
     Json operator()(const YieldRequest&) const { return {{"method", "yield"}}; }
+    Json operator()(const ConsoleRequest&) const { return {{"method", "console"}}; }
     Json operator()(const EventsRequest& request) const {
       return {{"method", "events"}, {"node", request.node.value}, {"last", request.last}};
     }
@@ -113,6 +114,7 @@ Result<ControlRequest> decode_control_request(std::string_view line) {
   const std::string method = json_string(*document, "method");
   if (method == "view") return ViewRequest{};
   if (method == "yield") return YieldRequest{};
+  if (method == "console") return ConsoleRequest{};
   if (method == "hand_over") {
     const std::int64_t id = json_int(*document, "operation");
     if (id < 1) return Error{Code::Invalid, "the operation ID must be positive"};

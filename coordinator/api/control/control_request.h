@@ -55,9 +55,14 @@ struct HandOverRequest {
   OperationId operation = 0;
   bool operator==(const HandOverRequest&) const = default;
 };
+/// Asks the service for the link to its web console, which includes the token.
+struct ConsoleRequest {
+  bool operator==(const ConsoleRequest&) const = default;
+};
 
-using ControlRequest = std::variant<ViewRequest, YieldRequest, EventsRequest, ChangeRequest,
-                                    ProgressRequest, InterruptRequest, HandOverRequest>;
+using ControlRequest =
+    std::variant<ViewRequest, YieldRequest, EventsRequest, ChangeRequest, ProgressRequest,
+                 InterruptRequest, HandOverRequest, ConsoleRequest>;
 
 /// Returns one line of JSON, without a newline.
 std::string encode(const ControlRequest& control_request);

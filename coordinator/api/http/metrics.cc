@@ -1,53 +1,17 @@
 #include "coordinator/api/http/metrics.h"
 
-#include <prometheus/metric_family.h>
-#include <prometheus/text_serializer.h>
-
 #include <functional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "coordinator/api/http/database_metrics.h"
+#include "coordinator/api/http/gauge_writer.h"
+#include "coordinator/model/json_output.h"
 #include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
-
-using Labels = std::vector<prometheus::ClientMetric::Label>;
-
-double as_seconds(Duration duration) {
-  return static_cast<double>(duration.count()) / 1000;
-}
-
-class GaugeWriter {
- public:
-  explicit GaugeWriter(std::string cluster) : cluster_(std::move(cluster)) {}
-
-  void declare(std::string_view name, std::string_view help) {
-    families_.push_back({std::string(name), std::string(help), prometheus::MetricType::Gauge});
-  }
-  /// Adds a series to the most recently declared gauge.
-  void value(double number, Labels labels = {}) {
-    labels.insert(labels.begin(), {"cluster", cluster_});
-    families_.back().metric.push_back({.label = std::move(labels), .gauge = {number}});
-  }
-  void flag(bool is_set, const Labels& labels = {}) { value(is_set ? 1 : 0, labels); }
-
-  /// Declares a gauge with one series for each node for which `read` returns a value.
-  void per_node(const View& view, std::string_view name, std::string_view help,
-                const std::function<std::optional<double>(const NodeView&)>& read) {
-    declare(name, help);
-    for (const NodeView& node : view.nodes) {
-      if (const auto number = read(node)) value(*number, {{"node", node.name.value}});
-    }
-  }
-
-  std::string serialize() const { return prometheus::TextSerializer().Serialize(families_); }
-
- private:
-  std::string cluster_;
-  std::vector<prometheus::MetricFamily> families_;
-};
 
 std::optional<double> as_gauge(bool is_set) {
   return is_set ? 1 : 0;
@@ -66,7 +30,7 @@ void add_cluster_gauges(GaugeWriter& gauges, const View& view, Utc now) {
   gauges.declare("skep_cluster_nodes", "Number of machines in the cluster.");
   gauges.value(static_cast<double>(view.nodes.size()));
   gauges.declare("skep_view_age_seconds", "Age of the status that these metrics are based on.");
-  gauges.value(as_seconds(std::max(now - view.at, Duration{0})));
+  gauges.value(to_seconds(std::max(now - view.at, Duration{0})));
 }
 
 void add_condition_gauges(GaugeWriter& gauges, const View& view) {
@@ -142,11 +106,11 @@ void add_node_gauges(GaugeWriter& gauges, const View& view) {
                   [](const NodeView& node) -> Number { return static_cast<double>(node.stage); });
   gauges.per_node(view, "skep_node_last_seen_age_seconds", "Time since the agent's last message.",
                   [](const NodeView& node) -> Number {
-                    return node.last_seen ? Number(as_seconds(*node.last_seen)) : std::nullopt;
+                    return node.last_seen ? Number(to_seconds(*node.last_seen)) : std::nullopt;
                   });
   gauges.per_node(view, "skep_node_clock_offset_seconds", "The clock offset that the node reports.",
                   [](const NodeView& node) -> Number {
-                    return node.health ? Number(as_seconds(node.health->clock_offset))
+                    return node.health ? Number(to_seconds(node.health->clock_offset))
                                        : std::nullopt;
                   });
   gauges.declare("skep_node_disk_used_percent", "Used space on the volume, from 0 to 100.");
@@ -179,7 +143,7 @@ void add_operation_gauges(GaugeWriter& gauges, const View& view) {
                   [](const NodeView& node) { return as_gauge(node.in_maintenance); });
   if (operation == nullptr) return;
   gauges.declare("skep_operation_duration_seconds", "Time since the current operation started.");
-  gauges.value(as_seconds(operation->duration), {{"kind", operation->kind}});
+  gauges.value(to_seconds(operation->duration), {{"kind", operation->kind}});
 }
 
 void add_transfer_gauges(GaugeWriter& gauges, const View& view) {
@@ -198,9 +162,9 @@ void add_transfer_gauges(GaugeWriter& gauges, const View& view) {
 
 void add_expiry_gauges(GaugeWriter& gauges, const SecurityView& security) {
   const auto add = [&gauges](const CertificateView& certificate) {
-    Labels labels{{"domain", std::string(to_string(certificate.domain))}};
+    GaugeWriter::Labels labels{{"domain", std::string(to_string(certificate.domain))}};
     if (!certificate.node.empty()) labels.push_back({"node", certificate.node.value});
-    gauges.value(as_seconds(certificate.expires_at.time_since_epoch()), std::move(labels));
+    gauges.value(to_seconds(certificate.expires_at.time_since_epoch()), std::move(labels));
   };
   gauges.declare("skep_certificate_expiry_timestamp_seconds",
                  "When the node's latest certificate expires, as a Unix time.");
@@ -217,7 +181,7 @@ void add_backup_gauges(GaugeWriter& gauges, const BackupView& backups) {
   if (!backups.repository) return;
   const auto timestamp = [&gauges](const std::string& name, const std::string& help, Utc time) {
     gauges.declare("skep_backup_" + name + "_timestamp_seconds", help + ", as a Unix time.");
-    gauges.value(as_seconds(time.time_since_epoch()));
+    gauges.value(to_seconds(time.time_since_epoch()));
   };
   if (const auto& last = backups.repository->last_backup)
     timestamp("last", "When the last backup was made", last->time);
@@ -229,7 +193,7 @@ void add_backup_gauges(GaugeWriter& gauges, const BackupView& backups) {
   }
   if (!backups.archive_lag) return;
   gauges.declare("skep_backup_archive_lag_seconds", "Time since all commits were last archived.");
-  gauges.value(as_seconds(*backups.archive_lag));
+  gauges.value(to_seconds(*backups.archive_lag));
 }
 
 }  // namespace
@@ -248,6 +212,7 @@ std::string render_metrics(const std::optional<View>& view, const ServiceMetrics
   add_cluster_gauges(gauges, *view, now);
   add_node_gauges(gauges, *view);
   add_galera_gauges(gauges, *view);
+  add_database_gauges(gauges, *view);
   add_writer_gauges(gauges, *view);
   add_operation_gauges(gauges, *view);
   add_transfer_gauges(gauges, *view);

@@ -31,6 +31,9 @@ struct AdoptOptions {
 };
 int run_command(const Invocation& invocation, const AdoptOptions& options);
 
+struct AlertsTestOptions {};
+int run_command(const Invocation& invocation, const AlertsTestOptions& options);
+
 struct BackupCreateOptions {
   std::string node;  // Empty means the backup node.
 };
@@ -315,6 +318,17 @@ struct StatusOptions {
 };
 int run_command(const Invocation& invocation, const StatusOptions& options);
 
+struct TopOptions {
+  bool once = false;
+};
+int run_command(const Invocation& invocation, const TopOptions& options);
+
+struct UiOptions {
+  std::optional<std::string> listen;  // "ADDRESS:PORT".
+  bool new_token = false;
+};
+int run_command(const Invocation& invocation, const UiOptions& options);
+
 struct UninstallOptions {
   std::string host;  // A former node's name, or [USER@]ADDRESS[:PORT]. Empty means the cluster.
   std::string key;   // The SSH key for `host`. If empty, that of the first node is used.
@@ -339,23 +353,22 @@ struct VerifyOptions {
 int run_command(const Invocation& invocation, const VerifyOptions& options);
 
 struct WhyOptions {
-  std::string node;
+  std::string node;  // Empty for all problems.
 };
 int run_command(const Invocation& invocation, const WhyOptions& options);
 
 /// Selects a command and holds its options.
-using CommandOptions =
-    std::variant<AcknowledgeOptions, AdoptOptions, BackupCreateOptions, BackupEventsOptions,
-                 BackupListOptions, BackupPruneOptions, BackupVerifyOptions, CancelOptions,
-                 CheckOptions, CredentialsOptions, DiagnoseOptions, DiskGiveOptions, DownOptions,
-                 EnvOptions, EventsOptions, ImportOptions, InitOptions, LocalConsoleOptions,
-                 LocalCutOptions, LocalDestroyOptions, LocalListOptions, LocalStartOptions,
-                 LogsOptions, OperationAbortOptions, OperationListOptions, OperationResumeOptions,
-                 OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions, RebuildOptions,
-                 RecoverOptions, ReplaceOptions, RestoreOptions, ResumeOptions, ResyncOptions,
-                 RotateOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions,
-                 SetAsideListOptions, SettleOptions, SqlOptions, SshOptions, StartOperationOptions,
-                 StateExportOptions, StateImportOptions, StateRestoreOptions, StatusOptions,
-                 UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
+using CommandOptions = std::variant<
+    AcknowledgeOptions, AdoptOptions, AlertsTestOptions, BackupCreateOptions, BackupEventsOptions,
+    BackupListOptions, BackupPruneOptions, BackupVerifyOptions, CancelOptions, CheckOptions,
+    CredentialsOptions, DiagnoseOptions, DiskGiveOptions, DownOptions, EnvOptions, EventsOptions,
+    ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions,
+    LocalListOptions, LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
+    OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
+    RebuildOptions, RecoverOptions, ReplaceOptions, RestoreOptions, ResumeOptions, ResyncOptions,
+    RotateOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions,
+    SettleOptions, SqlOptions, SshOptions, StartOperationOptions, StateExportOptions,
+    StateImportOptions, StateRestoreOptions, StatusOptions, TopOptions, UiOptions, UninstallOptions,
+    UpOptions, VerifyOptions, WhyOptions>;
 
 }  // namespace skep::coordinator

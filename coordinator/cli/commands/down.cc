@@ -27,7 +27,7 @@ int run_command(const Invocation& invocation, const DownOptions& options) {
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   if (options.wipe_data && !confirm_wipe(options, cluster)) {
-    return refuse_unconfirmed(invocation, cluster, "--wipe-data=" + cluster);
+    return refuse_unconfirmed(invocation, cluster, "--wipe-data=" + cluster, options.wipe_data);
   }
   if (!invocation.yes && !options.wipe_data &&
       !prompt_for_phrase("This stops MariaDB, Consul and Docker on every node. The data is kept.",

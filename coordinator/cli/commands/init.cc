@@ -11,16 +11,26 @@
 #include "common/spawn.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/config/installed_files.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {
+namespace {
+
+/// Returns the comment with which editors find the schema, to complete and check the file.
+std::string schema_modeline() {
+  const std::string schema = installed::config_schema();
+  return schema.empty() ? "" : "# yaml-language-server: $schema=" + schema + "\n\n";
+}
+
+}  // namespace
 
 int run_command(const Invocation& invocation, const InitOptions& options) {
   const std::string path = invocation.config.empty() ? "skep.yaml" : invocation.config;
   const ProviderType& provider =
       options.provider.empty() ? *provider_types().front() : provider_type(options.provider);
-  const std::string text = starter_config(provider, options.cluster);
+  const std::string text = schema_modeline() + starter_config(provider, options.cluster);
   if (const ParsedConfig parsed = parse_config(path, text); !parsed.errors.empty()) {
     return fail(invocation, options.cluster, Exit::Usage, parsed.errors.front().message);
   }

@@ -44,8 +44,7 @@ int follow_current_operation(const Invocation& invocation, const ClusterContext&
 int run_command(const Invocation& invocation, const OperationListOptions& /*options*/) {
   return with_status(invocation, [&](const ClusterContext&, const View& view) {
     if (!invocation.json) return print_or_fail(operations_text(view, result_style(invocation)));
-    print_json(json_envelope(invocation.command, view.cluster, view.at,
-                             {{"operations", operations_json(view.operations)}}));
+    print_json(operation_list_json(view));
     return 0;
   });
 }

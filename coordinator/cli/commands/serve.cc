@@ -22,9 +22,10 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/runtime/service/alert_dispatcher.h"
+#include "coordinator/runtime/alerts/ledger_failure_alert.h"
+#include "coordinator/runtime/alerts/periodic_outputs.h"
+#include "coordinator/runtime/alerts/receivers.h"
 #include "coordinator/runtime/service/installation.h"
-#include "coordinator/runtime/service/ledger_failure_alert.h"
 
 namespace skep::coordinator {
 namespace {
@@ -87,7 +88,9 @@ Result<int> serve_once(const Invocation& invocation, const ClusterContext& conte
 int serve_with_retries(const Invocation& invocation, const ClusterContext& context) {
   log::to_stderr();
   catch_interrupts();
-  auto dispatcher = make_dispatcher(applied_config(context).watch);
+  const WatchConfig watch = applied_config(context).watch;
+  auto dispatcher = make_dispatcher(watch);
+  PeriodicOutputs periodic(context.config.cluster, watch);
   LedgerFailureAlert startup_alerts(context.config.cluster,
                                     context.state_dir + "/ledger-alert.json", *dispatcher);
   SystemdNotifier notify(notify_socket());
@@ -103,6 +106,7 @@ int serve_with_retries(const Invocation& invocation, const ClusterContext& conte
     const Duration delay = backoff.next(random);
     for (Duration waited{0}; waited < delay && !interrupted(); waited += kLoopInterval) {
       startup_alerts.report(problem, SystemClock().now());
+      periodic.report_alerts(startup_alerts.firing(), SystemClock().now());
       std::this_thread::sleep_for(kLoopInterval);
     }
   }

@@ -106,7 +106,8 @@ int install_service(const Invocation& invocation, const ClusterContext& context)
   const std::string unit = service_unit_name(cluster);
   print("Installed and started " + unit +
         ".\nRoot and members of the group skep can run status, up and down.\n" +
-        next_steps({"skep status", "journalctl -u " + unit + "  # show its log",
+        next_steps({"skep status", "skep ui  # print the link to its web console",
+                    "journalctl -u " + unit + "  # show its log",
                     "systemctl disable --now " + unit + "  # turn it off"}));
   return 0;
 }

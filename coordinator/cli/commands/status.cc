@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "common/strings.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/live_screen.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {
@@ -21,18 +21,19 @@ int status_exit_code(const StatusOptions& options, const View& view) {
 
 int watch_status(const Invocation& invocation, const StatusOptions& options,
                  const ClusterContext& context) {
-  catch_interrupts();
-  Canvas canvas;
   // An interrupt before the first view must not report a healthy cluster.
   int status = static_cast<int>(options.exit_code ? Exit::Interrupted : Exit::Success);
-  const bool redraw = !invocation.json && stdout_is_terminal() && stderr_is_terminal();
+  if (can_show_live(invocation)) {
+    const auto last = show_live(invocation, context, status_text);
+    if (!last) return fail(invocation, context.config.cluster, last.error());
+    return *last ? status_exit_code(options, **last) : status;
+  }
+  catch_interrupts();
   const auto watched = watch_view(context, [&](const View& observed) {
     const View view = sanitize_view(observed);
     status = status_exit_code(options, view);
     if (invocation.json) return print(dump_json(status_json(view)) + "\n");
-    if (!redraw) return print(status_text(view, result_style(invocation)) + "\n");
-    canvas.draw(split_lines(status_text(view, result_style(invocation))));
-    return true;
+    return print(status_text(view, result_style(invocation)) + "\n");
   });
   if (watched || interrupted()) return status;
   return fail(invocation, context.config.cluster, watched.error());

@@ -46,7 +46,7 @@ std::optional<int> confirm(const Invocation& invocation, const UninstallOptions&
                         "wipe the data of " + subject)) {
     return {};
   }
-  return refuse_unconfirmed(invocation, cluster, "--wipe-data=" + cluster);
+  return refuse_unconfirmed(invocation, cluster, "--wipe-data=" + cluster, options.wipe_data);
 }
 
 /// Stops the members in order, as `skep down` does. Returns the exit status if that was refused or

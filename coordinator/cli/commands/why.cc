@@ -1,4 +1,4 @@
-// skep why: explains why a node is waiting or unhealthy.
+// skep why: explains why a node is waiting or unhealthy, or lists all problems.
 
 #include "coordinator/cli/render/why.h"
 
@@ -7,16 +7,29 @@
 
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/replace.h"
+#include "coordinator/cli/render/problems.h"
+#include "coordinator/cli/render/remedies.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/policy/removal.h"
 
 namespace skep::coordinator {
+namespace {
+
+int explain_all_problems(const Invocation& invocation, const ClusterContext& context) {
+  const auto observed = read_view(context);
+  if (!observed) return fail(invocation, context.config.cluster, observed.error());
+  const View view = sanitize_view(*observed);
+  if (!invocation.json) return print_or_fail(problems_text(view, result_style(invocation)));
+  print_json(problems_json(view));
+  return 0;
+}
+
+}  // namespace
 
 int run_command(const Invocation& invocation, const WhyOptions& options) {
   auto loaded = load_context(invocation);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  if (options.node.empty()) return explain_all_problems(invocation, context);
   const auto known = context.node(options.node);
   if (!known) return fail(invocation, context.config.cluster, known.error());
   const auto observed = read_view(context);
@@ -35,15 +48,8 @@ int run_command(const Invocation& invocation, const WhyOptions& options) {
     const std::string refusal = events ? describe_last_ssh_error(*events) : "";
     if (!refusal.empty()) node->why.explanation.evidence.push_back(sanitize(refusal));
   }
-  if (node->condition == NodeCondition::Lost && !node->in_maintenance) {
-    // Suggest this last: a machine that is only powered off comes back with its data.
-    const auto blocker = check_removal(view, node->name, false);
-    if (!blocker) node->why.explanation.fix.push_back(replace_suggestion(node->name));
-    if (blocker && blocker->lose_after) {
-      node->why.explanation.fix.push_back("skep replace " + options.node + " --lose-after " +
-                                          std::to_string(*blocker->lose_after));
-    }
-  }
+  add_usual_remedy(node->why.reason, node->name, node->why.explanation);
+  suggest_replacement(view, *node, node->why.explanation.fix);
   if (invocation.json) {
     print_json(why_json(view, *node));
   } else {

@@ -5,6 +5,7 @@
 #include "common/files.h"
 #include "common/ipv4.h"
 #include "common/strings.h"
+#include "coordinator/cli/console/certificate.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/pki/client_certificate.h"
@@ -75,6 +76,7 @@ Result<x509::Identity> read_certificate_inputs(const ClientTlsConfig& tls, Utc n
 Result<void> check_certificate_inputs(const ClusterContext& context) {
   if (!check_state_access(context)) return {};
   if (const auto identity = read_current_certificate(context); !identity) return identity.error();
+  if (const auto pem = read_console_certificate(context.config.console); !pem) return pem.error();
   return {};
 }
 

@@ -14,8 +14,8 @@ namespace skep::coordinator {
 /// file at fault.
 Result<x509::Identity> read_certificate_inputs(const ClientTlsConfig& tls, Utc now);
 
-/// Validates the files. Like the functions below, it leaves them alone if this user may only talk
-/// to the service.
+/// Validates the files, and those of the console. Like the functions below, it leaves them alone if
+/// this user may only talk to the service.
 Result<void> check_certificate_inputs(const ClusterContext& context);
 
 /// Validates the files and copies them to the state directory for `skep up`.

@@ -21,15 +21,15 @@ void add_status_commands(const CommandGroup& group) {
   auto status = group.add<StatusOptions>({.name = "status",
                                           .summary = "Show the health of the cluster and its nodes",
                                           .examples = {"status --watch", "status -o json"}});
-  status.app.add_flag("--watch", status.options.watch, "Keep updating until Ctrl-C");
+  status.app.add_flag("--watch", status.options.watch, "Keep updating until q or Ctrl-C");
   status.app.add_flag("--exit-code", status.options.exit_code,
                       "Exit with 8 if there is a critical problem, or if a node is not serving, "
                       "paused or in planned maintenance");
 
   auto why = group.add<WhyOptions>({.name = "why",
-                                    .summary = "Explain why a node is waiting or unhealthy",
-                                    .examples = {"why sw2"}});
-  add_node(why.app, why.options.node);
+                                    .summary = "Explain each problem, with its cause and fix",
+                                    .examples = {"why", "why sw2"}});
+  why.app.add_option("NODE", why.options.node, "Explain why this node is waiting or unhealthy");
 
   auto verify = group.add<VerifyOptions>(
       {.name = "verify",
@@ -41,6 +41,42 @@ void add_status_commands(const CommandGroup& group) {
   verify.app.add_flag("--data", verify.options.data,
                       "Also compare the checksums of all tables on all members, at the same seqno. "
                       "Clients can keep writing");
+}
+
+void add_monitoring_commands(const CommandGroup& group) {
+  auto top = group.add<TopOptions>(
+      {.name = "top",
+       .summary = "Show the load on each node and the longest statements, live",
+       .details =
+           "The columns are queries (QPS) and commits (TPS) a second, connections and their limit "
+           "(CONNS), running threads (RUN), the time lost to flow control (PAUSED), write sets "
+           "waiting to be applied (RECVQ) or sent (SENDQ), conflicts a second (CONFL), the buffer "
+           "pool's use (POOL) and hit ratio (HIT), the oldest open transaction (TRX), and how long "
+           "a node can be away without needing a full copy (IST). Press q to quit.",
+       .examples = {"top", "top --once", "top -o json"}});
+  top.app.add_flag("--once", top.options.once,
+                   "Print the figures once, as with -o json or without a terminal");
+
+  group.add_parent("alerts", "Test the delivery of alerts")
+      .add<AlertsTestOptions>(
+          {.name = "test",
+           .summary = "Send a test alert to each receiver in skep.yaml",
+           .details = "Also sends one heartbeat. Exits with 8 if a delivery fails.",
+           .examples = {"alerts test"}});
+}
+
+void add_ui_command(const CommandGroup& group) {
+  auto ui = group.add<UiOptions>(
+      {.name = "ui",
+       .summary = "Show the cluster in a web browser",
+       .details = "Prints the link to a read-only console. The link includes the access token. If "
+                  "no service is serving the console, this command does so until Ctrl-C.",
+       .examples = {"ui", "ui --listen 127.0.0.1:8080"}});
+  add_optional(ui.app, "--listen", ui.options.listen,
+               "Serve on this address. Any but loopback needs console.certificate in skep.yaml")
+      ->option_text("ADDRESS:PORT");
+  ui.app.add_flag("--new-token", ui.options.new_token,
+                  "Replace the token, so that earlier links stop working");
 }
 
 void add_log_commands(const CommandGroup& group) {
@@ -78,6 +114,8 @@ void add_log_commands(const CommandGroup& group) {
 
 void add_inspect_commands(const CommandGroup& group) {
   add_status_commands(group);
+  add_monitoring_commands(group);
+  add_ui_command(group);
   add_log_commands(group);
 }
 

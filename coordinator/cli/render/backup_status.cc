@@ -3,12 +3,22 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/explanation.h"
 #include "common/machine_name.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// An archive that lags by less than this is keeping up.
+constexpr Duration kNormalArchiveLag{30'000};
+
+bool is_archiving(const BackupView& backups) {
+  if (!backups.repository || !backups.repository->range || !backups.archive_lag) return false;
+  const auto& gap = backups.repository->last_gap;
+  return (!gap || gap->to) && *backups.archive_lag < kNormalArchiveLag;
+}
 
 std::string last_backup_phrase(const protocol::RepositorySummary& repository, Utc now) {
   const auto& last = repository.last_backup;
@@ -35,19 +45,33 @@ Json period_or_null(const auto& period) {
 
 }  // namespace
 
-std::vector<std::string> backup_headline(const BackupView& backups, Utc now) {
+std::vector<std::string> backup_headline(const View& view) {
+  const BackupView& backups = view.backups;
   std::vector<std::string> phrases;
   if (const auto& repository = backups.repository) {
-    phrases.push_back(last_backup_phrase(*repository, now));
+    phrases.push_back(last_backup_phrase(*repository, view.at));
     if (repository->range)
-      phrases.push_back("restorable to " + time_ago(repository->range->to, now));
-  } else if (backups.configured && backups.warnings.empty()) {
+      phrases.push_back("restorable to " + time_ago(repository->range->to, view.at));
+  } else if (view.serving && backups.configured && backups.warnings.empty()) {
     // After a start, a restore or a handover, the backup node first has to read the repository.
     phrases.emplace_back("waiting for the backup status");
   }
   if (backups.job && backups.job->kind == protocol::BackupJobKind::Create)
     phrases.emplace_back("backing up");
   return phrases;
+}
+
+std::string backup_warnings_text(const BackupView& backups) {
+  std::string text;
+  for (const ActiveCondition& warning : backups.warnings)
+    text += "Warning: " + full_text(warning.message, warning.explanation) + "\n";
+  return text;
+}
+
+std::string unarchived_data_warning(const View& view) {
+  if (view.writer.empty() || is_archiving(view.backups)) return "";
+  return "Warning: the repository may not hold the present data, or not all of it. To be able to\n"
+         "return to that data with `skep restore`, run `skep backup create` first.\n\n";
 }
 
 Json backup_status_json(const BackupView& backups) {

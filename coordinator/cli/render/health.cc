@@ -29,55 +29,87 @@ bool is_starting_member(const NodeView& node) {
   return phase != protocol::GaleraPhase::None && phase != protocol::GaleraPhase::Unresponsive;
 }
 
-}  // namespace
+struct StatusLabel {
+  Color color;
+  std::string text;
 
-std::string node_status_text(const View& view, const NodeView& node, const Style& style) {
-  if (node.why.reason == Reason::NodeInMaintenance)
-    return paint(style, Color::Warning, "in maintenance");
+  std::string snake_case() const {
+    std::string name = to_lower(text);
+    std::ranges::replace(name, ' ', '_');
+    return name;
+  }
+};
+
+StatusLabel node_label(const View& view, const NodeView& node) {
+  if (node.why.reason == Reason::NodeInMaintenance) return {Color::Warning, "in maintenance"};
   switch (node.condition) {
     case NodeCondition::Lost:
-      return paint(style, Color::Bad, "lost");
+      return {Color::Bad, "lost"};
     case NodeCondition::Refused:
-      return paint(style, Color::Bad, "blocked");
+      return {Color::Bad, "blocked"};
     case NodeCondition::Stopped:
-      return paint(style, Color::Warning, "stopped");
+      return {Color::Warning, "stopped"};
     case NodeCondition::Paused:
-      return paint(style, Color::Warning, "paused");
+      return {Color::Warning, "paused"};
     case NodeCondition::None:
       break;
   }
-  if (serves_clients(node)) return paint(style, Color::Good, "serving");
-  if (accepts_queries(node)) return paint(style, Color::Warning, "degraded");
-  if (is_starting_member(node)) return paint(style, Color::Warning, "starting");
+  if (serves_clients(node)) return {Color::Good, "serving"};
+  if (accepts_queries(node)) return {Color::Warning, "degraded"};
+  if (is_starting_member(node)) return {Color::Warning, "starting"};
   const bool is_new = view.state_uuid.empty() || !node.last_seen;
-  return is_new ? paint(style, Color::Warning, "pending") : paint(style, Color::Bad, "down");
+  if (is_new) return {Color::Warning, "pending"};
+  return {Color::Bad, "down"};
+}
+
+std::size_t count_usable_members(const View& view) {
+  return static_cast<std::size_t>(std::ranges::count_if(view.nodes, [](const NodeView& node) {
+    return serves_clients(node) || (accepts_queries(node) && !is_unusable(node));
+  }));
+}
+
+StatusLabel cluster_label(const View& view) {
+  if (view.down) return {Color::Warning, "STOPPED"};
+  if (view.rebuild.unfinished) return {Color::Warning, "REBUILDING"};
+  if (!view.serving) return {Color::Bad, view.state_uuid.empty() ? "NOT STARTED" : "DOWN"};
+  if (is_healthy_in_maintenance(view)) return {Color::Warning, "MAINTENANCE"};
+  if (view.verdict.severity < Severity::Warning) {
+    if (paused_count(view) == view.nodes.size()) return {Color::Warning, "PAUSED"};
+    if (is_fully_serving(view)) return {Color::Good, "HEALTHY"};
+    // During an operation, agents may still be verifying members that serve without interruption.
+    if (current_operation(view) != nullptr && count_usable_members(view) == view.nodes.size())
+      return {Color::Warning, "MAINTENANCE"};
+  }
+  return {Color::Warning, "DEGRADED"};
+}
+
+}  // namespace
+
+std::string node_status_text(const View& view, const NodeView& node, const Style& style) {
+  const StatusLabel label = node_label(view, node);
+  return paint(style, label.color, label.text);
 }
 
 std::string cluster_status_text(const View& view, const Style& style) {
-  if (view.down) {
-    return paint(style, Color::Warning, "STOPPED") +
-           (view.state_uuid.empty() ? ", no data" : ", data kept");
-  }
-  const auto serving = std::ranges::count_if(view.nodes, [](const NodeView& node) {
-    return serves_clients(node) || (accepts_queries(node) && !is_unusable(node));
-  });
-  std::string counts =
-      ", " + std::to_string(serving) + " of " + plural(view.nodes.size(), "member") + " serving";
+  const StatusLabel label = cluster_label(view);
+  const std::string status = paint(style, label.color, label.text);
+  if (view.down) return status + (view.state_uuid.empty() ? ", no data" : ", data kept");
   const std::size_t paused = paused_count(view);
-  if (paused > 0) counts += ", " + std::to_string(paused) + " paused";
-  if (view.rebuild.unfinished) return paint(style, Color::Warning, "REBUILDING") + counts;
-  if (!view.serving) {
-    return paint(style, Color::Bad, view.state_uuid.empty() ? "NOT STARTED" : "DOWN") + counts;
-  }
-  if (is_healthy_in_maintenance(view)) return paint(style, Color::Warning, "MAINTENANCE") + counts;
-  if (view.verdict.severity < Severity::Warning) {
-    if (paused == view.nodes.size()) return paint(style, Color::Warning, "PAUSED") + counts;
-    if (is_fully_serving(view)) return paint(style, Color::Good, "HEALTHY") + counts;
-    // During an operation, agents may still be verifying members that serve without interruption.
-    if (current_operation(view) != nullptr && std::cmp_equal(serving, view.nodes.size()))
-      return paint(style, Color::Warning, "MAINTENANCE") + counts;
-  }
-  return paint(style, Color::Warning, "DEGRADED") + counts;
+  return status + ", " + std::to_string(count_usable_members(view)) + " of " +
+         plural(view.nodes.size(), "member") + " serving" +
+         (paused > 0 ? ", " + std::to_string(paused) + " paused" : "");
+}
+
+std::string node_status_name(const View& view, const NodeView& node) {
+  return node_label(view, node).snake_case();
+}
+
+std::string cluster_status_name(const View& view) {
+  return cluster_label(view).snake_case();
+}
+
+std::string severity_text(Severity severity, const Style& style) {
+  return paint(style, severity_color(severity), to_upper(to_string(severity)));
 }
 
 std::string describe_condition(const ActiveCondition& condition) {
@@ -91,8 +123,7 @@ std::string conditions_text(const View& view, const Style& style) {
   std::vector<TableRow> rows;
   const auto add = [&](const std::string& subject, const ActiveCondition& condition) {
     rows.push_back(
-        {paint(style, severity_color(condition.severity), to_upper(to_string(condition.severity))),
-         subject, describe_condition(condition)});
+        {severity_text(condition.severity, style), subject, describe_condition(condition)});
   };
   std::vector<std::string> commands;
   for (const NodeView& node : view.nodes) {

@@ -18,6 +18,13 @@ std::string node_status_text(const View& view, const NodeView& node, const Style
 /// Returns a colored summary such as "DEGRADED, 2 of 3 members serving".
 std::string cluster_status_text(const View& view, const Style& style);
 
+/// Return the same labels for JSON, such as "in_maintenance" and "degraded".
+std::string node_status_name(const View& view, const NodeView& node);
+std::string cluster_status_name(const View& view);
+
+/// Returns a colored label such as "WARNING".
+std::string severity_text(Severity severity, const Style& style);
+
 /// Returns "REASON (3m20s): message". A duration below one second is omitted.
 std::string describe_condition(const ActiveCondition& condition);
 

@@ -4,6 +4,7 @@
 
 #include "common/json.h"
 #include "common/machine_name.h"
+#include "coordinator/cli/render/database.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/transfer.h"
 #include "coordinator/model/json_output.h"
@@ -99,10 +100,11 @@ Json reconcilers_json(const std::vector<ReconcilerView>& reconcilers) {
 
 }  // namespace
 
-Json node_json(const NodeView& node) {
+Json node_json(const View& view, const NodeView& node) {
   return {{"name", configured_name(node.name).value},
           {"machine", node.name.value},
           {"role", node.arbitrator ? "arbitrator" : "data"},
+          {"status", node_status_name(view, node)},
           {"stage", stage_name(node)},
           {"reached_stage", protocol::to_string(node.stage)},
           {"message", node.condition_message},
@@ -116,13 +118,14 @@ Json node_json(const NodeView& node) {
           {"maintenance", node.in_maintenance},
           {"transfer", node.transfer ? transfer_json(*node.transfer) : Json()},
           {"health", node.health ? health_json(*node.health) : Json()},
+          {"database", node.database ? database_json(*node.database) : Json()},
           {"verdict", verdict_json(node.verdict)},
           {"reconcilers", reconcilers_json(node.reconcilers)}};
 }
 
 Json nodes_json(const View& view) {
   Json list = Json::array();
-  for (const NodeView& node : view.nodes) list.push_back(node_json(node));
+  for (const NodeView& node : view.nodes) list.push_back(node_json(view, node));
   return list;
 }
 

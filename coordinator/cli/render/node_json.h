@@ -7,7 +7,7 @@
 
 namespace skep::coordinator {
 
-Json node_json(const NodeView& node);
+Json node_json(const View& view, const NodeView& node);
 Json nodes_json(const View& view);
 
 /// Returns the "error" object for a run that ended with exit status `code`.

@@ -193,4 +193,9 @@ Json operations_json(const std::vector<OperationView>& operations) {
   return list;
 }
 
+Json operation_list_json(const View& view) {
+  return json_envelope("operation list", view.cluster, view.at,
+                       {{"operations", operations_json(view.operations)}});
+}
+
 }  // namespace skep::coordinator

@@ -44,4 +44,7 @@ std::vector<OperationView> operations_ended_in_run(const View& view);
 Json operation_json(const OperationView& operation);
 Json operations_json(const std::vector<OperationView>& operations);
 
+/// Returns the output of `skep -o json operation list`.
+Json operation_list_json(const View& view);
+
 }  // namespace skep::coordinator

@@ -66,6 +66,17 @@ std::vector<std::string> steps_after_restore(const View& view) {
   return steps;
 }
 
+std::string failed_flush_warning(const OperationView& operation, const Style& style) {
+  const bool failed = std::ranges::any_of(operation.steps, [](const Step& step) {
+    return step.kind == StepKind::FlushArchive && step.state == StepState::Failed;
+  });
+  if (!failed || operation.state != OperationState::Succeeded) return "";
+  return hanging_text("Warning: ",
+                      "The last transactions of the old data could not be archived, so they may "
+                      "exist only in the copies that are set aside. `skep events` shows why.",
+                      style);
+}
+
 /// Returns what a successful operation leaves for the operator to do.
 std::vector<std::string> remaining_steps(const View& view, const OperationView& operation) {
   if (const auto* rotate = std::get_if<RotateParams>(&operation.params))
@@ -108,7 +119,8 @@ std::string operation_result_text(const View& before, const View& view, bool via
   if (operation->state == OperationState::Aborted) steps = {"skep status"};
   if (const OperationView* suspended = current_operation(view))
     steps.push_back("skep operation resume  # " + suspended->title);
-  return operation_headline(*operation, style) + removal_advice(*operation, style) + addresses +
+  return operation_headline(*operation, style) + removal_advice(*operation, style) +
+         failed_flush_warning(*operation, style) + addresses +
          (steps.empty() ? "" : next_steps(steps));
 }
 

@@ -7,6 +7,7 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/backup_status.h"
+#include "coordinator/cli/render/database.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_json.h"
 #include "coordinator/cli/render/operation.h"
@@ -78,7 +79,7 @@ std::string transfers_text(const View& view) {
 }
 
 std::string writer_and_backups_text(const View& view, const Style& style) {
-  std::vector<std::string> phrases = backup_headline(view.backups, view.at);
+  std::vector<std::string> phrases = backup_headline(view);
   if (!view.writer.empty()) phrases.insert(phrases.begin(), "Writer " + view.writer.value);
   return phrases.empty() ? "" : hanging_text("", join(phrases, " · "), style);
 }
@@ -96,13 +97,14 @@ std::string status_text(const View& view, const Style& style) {
              right_edge(style)) +
          "\n" + writer_and_backups_text(view, style) +
          (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
-         swarm_headline(view) + security_text(view.security, view.at) +
+         load_headline(view, style) + swarm_headline(view) + security_text(view.security, view.at) +
          (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
          table_text(rows) + transfers_text(view) + conditions_text(view, style);
 }
 
 Json status_json(const View& view) {
   Json document = json_envelope("status", view.cluster, view.at);
+  document["status"] = cluster_status_name(view);
   document["serving"] = view.serving;
   document["down"] = view.down;
   if (view.rebuild.unfinished) document["rebuilding"] = true;

@@ -137,31 +137,6 @@ std::string failure_summary(const std::string& retry, const View& view, const St
   return text + "\nFix the problem, then run `" + retry + "` to resume.\n";
 }
 
-Json critical_path_json(const View& view) {
-  Json path = Json::array();
-  for (const Span& span : view.critical_path) {
-    path.push_back({{"node", span.node.value},
-                    {"activity", to_string(span.activity)},
-                    {"from_s", to_seconds(span.from)},
-                    {"duration_s", to_seconds(span.to - span.from)}});
-  }
-  return path;
-}
-
-Json timeline_json(const View& view) {
-  Json all = Json::array();
-  for (const NodeView& node : view.nodes) {
-    Json spans = Json::array();
-    for (const Span& span : node.spans) {
-      spans.push_back({{"activity", to_string(span.activity)},
-                       {"from_s", to_seconds(span.from)},
-                       {"to_s", to_seconds(span.to)}});
-    }
-    all.push_back({{"name", node.name.value}, {"spans", std::move(spans)}});
-  }
-  return all;
-}
-
 }  // namespace
 
 std::string up_summary_text(const View& view, const Style& style, const std::string& retry,

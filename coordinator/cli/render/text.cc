@@ -211,6 +211,13 @@ void scrub_condition(ActiveCondition& condition) {
   scrub_explanation(condition.explanation);
 }
 
+void scrub_statement(protocol::RunningStatement& statement) {
+  for (std::string* text :
+       {&statement.user, &statement.database, &statement.state, &statement.text}) {
+    scrub(*text);
+  }
+}
+
 void scrub_verdict(Verdict& verdict) {
   scrub(verdict.message);
   std::ranges::for_each(verdict.conditions, scrub_condition);
@@ -251,6 +258,7 @@ View sanitize_view(View view) {
       std::ranges::for_each(reconciler.changes, scrub);
     }
     scrub_verdict(node.verdict);
+    if (node.database) std::ranges::for_each(node.database->statements, scrub_statement);
     if (!node.health) continue;
     protocol::GaleraSample& galera = node.health->galera;
     for (std::string* text :

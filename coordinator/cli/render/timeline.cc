@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <nlohmann/json.hpp>
+
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -167,6 +170,46 @@ std::vector<std::string> critical_path_lines(const View& view, const Style& styl
   while (line.ends_with(' ')) line.pop_back();
   lines.push_back(std::move(line));
   return lines;
+}
+
+Json critical_path_json(const View& view) {
+  Json path = Json::array();
+  for (const Span& span : view.critical_path) {
+    path.push_back({{"node", span.node.value},
+                    {"activity", to_string(span.activity)},
+                    {"from_s", to_seconds(span.from)},
+                    {"duration_s", to_seconds(span.to - span.from)}});
+  }
+  return path;
+}
+
+Json timeline_json(const View& view) {
+  Json all = Json::array();
+  for (const NodeView& node : view.nodes) {
+    Json spans = Json::array();
+    for (const Span& span : node.spans) {
+      spans.push_back({{"activity", to_string(span.activity)},
+                       {"from_s", to_seconds(span.from)},
+                       {"to_s", to_seconds(span.to)}});
+    }
+    all.push_back({{"name", node.name.value}, {"spans", std::move(spans)}});
+  }
+  return all;
+}
+
+bool is_bring_up(const View& view) {
+  return !view.critical_path.empty() && view.changes > view.accounts.changes.size();
+}
+
+Json bring_up_json(const View& view, bool running) {
+  return json_envelope(
+      "up", view.cluster, view.at,
+      {{"running", running},
+       {"started_at", format_rfc3339(view.at - view.elapsed)},
+       {"duration_s", to_seconds(view.elapsed)},
+       {"remaining_s", running && view.remaining ? Json(to_seconds(*view.remaining)) : Json()},
+       {"timeline", timeline_json(view)},
+       {"critical_path", critical_path_json(view)}});
 }
 
 }  // namespace skep::coordinator

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/json.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/view.h"
 
@@ -16,5 +17,14 @@ std::vector<std::string> timeline_lines(const View& view, const Style& style);
 /// Describes the critical path, the chain of activities that determined the total time.
 /// Returns "Critical path 2:51 = sw3 boot 0:33 + packages 0:48 ...", wrapped, or no lines.
 std::vector<std::string> critical_path_lines(const View& view, const Style& style);
+
+/// Return the arrays of these names in packaging/schema/up.json.
+Json timeline_json(const View& view);
+Json critical_path_json(const View& view);
+
+/// Returns whether `view` is from a run that brings nodes up, and that has changed one.
+bool is_bring_up(const View& view);
+/// Returns a document that matches packaging/schema/timeline.json.
+Json bring_up_json(const View& view, bool running);
 
 }  // namespace skep::coordinator

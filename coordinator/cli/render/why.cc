@@ -3,11 +3,14 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_json.h"
+#include "coordinator/cli/render/replace.h"
 #include "coordinator/cli/render/transfer.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/policy/removal.h"
 
 namespace skep::coordinator {
 
@@ -36,6 +39,16 @@ std::string describe_last_ssh_error(const std::vector<LedgerEvent>& events) {
   return "";
 }
 
+void suggest_replacement(const View& view, const NodeView& node, std::vector<std::string>& fix) {
+  if (node.condition != NodeCondition::Lost || node.in_maintenance) return;
+  const auto blocker = check_removal(view, node.name, false);
+  if (!blocker) fix.push_back(replace_suggestion(node.name));
+  if (blocker && blocker->lose_after) {
+    fix.push_back("skep replace " + configured_name(node.name).value + " --lose-after " +
+                  std::to_string(*blocker->lose_after));
+  }
+}
+
 std::string why_text(const View& view, const NodeView& node, const Style& style) {
   Explanation explanation = node.why.explanation;
   if (node.transfer) explanation.evidence.push_back(transfer_text(*node.transfer));
@@ -52,7 +65,7 @@ std::string why_text(const View& view, const NodeView& node, const Style& style)
 
 Json why_json(const View& view, const NodeView& node) {
   Json document = json_envelope("why", view.cluster, view.at);
-  document["node"] = node_json(node);
+  document["node"] = node_json(view, node);
   document["reason"] = to_string(node.why.reason);
   document["summary"] = node.why.summary;
   document["duration_s"] = to_seconds(node.why.duration);

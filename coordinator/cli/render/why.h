@@ -18,6 +18,10 @@ std::string node_headline(const View& view, const NodeView& node, const Style& s
 /// Returns "" if the node has made progress since.
 std::string describe_last_ssh_error(const std::vector<LedgerEvent>& events);
 
+/// Appends `skep replace` to `fix` if the node is lost and may be replaced. It comes last, because
+/// a machine that is only powered off comes back with its data.
+void suggest_replacement(const View& view, const NodeView& node, std::vector<std::string>& fix);
+
 /// Returns the headline, followed by the cause, evidence, impact and fix.
 std::string why_text(const View& view, const NodeView& node, const Style& style);
 Json why_json(const View& view, const NodeView& node);

@@ -11,6 +11,13 @@
 namespace skep::coordinator::restoring {
 
 Result<protocol::RestoreTarget> parse_target(const RestoreOptions& options, Utc now) {
+  if (options.backup == "latest") {
+    return Error{Code::Invalid,
+                 "`latest` is not the ID of a backup",
+                 Reason::BackupNotFound,
+                 {.fix = {"skep restore  # without an ID, restores the latest archived point",
+                          "skep backup list  # shows the IDs"}}};
+  }
   protocol::RestoreTarget target{.backup = options.backup, .to_gtid = options.to_gtid};
   if (!options.to_gtid.empty() && !protocol::parse_gtid(options.to_gtid))
     return Error{Code::Invalid, "--to-gtid: expected one GTID, such as 700-7000-5120"};

@@ -1,11 +1,8 @@
-#include <arpa/inet.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
 
-#include <array>
 #include <atomic>
 #include <thread>
 
@@ -14,6 +11,7 @@
 #include "coordinator/api/http/http_server.h"
 #include "coordinator/api/http/metrics.h"
 #include "tests/support/golden.h"
+#include "tests/support/loopback_client.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {
@@ -47,31 +45,13 @@ class HttpServerTest : public testing::Test {
   void restart(const HttpLimits& limits) { server = listen_http("127.0.0.1:0", limits).value(); }
 
   Descriptor connect_and_send(const std::string& bytes) const {
-    const std::string at = server->endpoint();
-    Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    sockaddr_in name{};
-    name.sin_family = AF_INET;
-    name.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    name.sin_port = htons(static_cast<std::uint16_t>(std::stoi(at.substr(at.rfind(':') + 1))));
-    const timeval timeout{.tv_sec = 20, .tv_usec = 0};
-    ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
-    if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
-      return {};
-    }
-    [[maybe_unused]] const ssize_t sent =
-        ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    return socket;
+    return send_to_loopback(server->endpoint(), bytes);
   }
 
   std::string round_trip(const std::string& bytes) const {
     const Descriptor socket = connect_and_send(bytes);
     ::shutdown(socket.get(), SHUT_WR);
-    std::string text;
-    std::array<char, 4096> buffer;
-    for (ssize_t count = 0; (count = ::read(socket.get(), buffer.data(), buffer.size())) > 0;) {
-      text.append(buffer.data(), static_cast<std::size_t>(count));
-    }
-    return text;
+    return receive_until(socket);
   }
 
   std::unique_ptr<HttpServer> server;

@@ -167,7 +167,7 @@ TEST_F(BillingTest, FailedCancelResumesWithTheSameNodes) {
 TEST_F(BillingTest, CancellingEverythingResetsTheCluster) {
   ASSERT_TRUE(ledger->put({{fact::kStateUuid, sample::healthy().state_uuid}}));
   EXPECT_THAT(expect_refused(sample::outage(), {"cancel", "--confirm", "no"}),
-              HasSubstr("not confirmed"));
+              HasSubstr("expected --confirm \"" + phrase({kSw1, kSw2, kSw3}) + "\", but got \"no"));
 
   expect_exit(0, {"cancel", "--confirm", phrase({kSw1, kSw2, kSw3})});
 

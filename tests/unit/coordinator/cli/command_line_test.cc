@@ -135,7 +135,7 @@ TEST(CommandLineTest, RejectsABlankSqlStatement) {
 TEST(CommandLineTest, ReportsUsageErrors) {
   for (const auto& arguments : std::vector<std::vector<std::string>>{{},
                                                                      {"upp"},
-                                                                     {"why"},
+                                                                     {"logs"},
                                                                      {"up", "sw1"},
                                                                      {"status", "--", "x"},
                                                                      {"-o", "xml", "status"},
@@ -171,7 +171,7 @@ TEST(CommandLineTest, DetectsJsonOutputAfterAUsageError) {
   EXPECT_TRUE(parse_command_line({"-o", "json", "frobnicate"}).invocation.json);
   EXPECT_TRUE(parse_command_line({"events", "-n", "x", "-ojson"}).invocation.json);
   EXPECT_FALSE(parse_command_line({"frobnicate"}).invocation.json);
-  EXPECT_EQ(parse_command_line({"-o", "json", "why"}).invocation.command, "why");
+  EXPECT_EQ(parse_command_line({"-o", "json", "logs"}).invocation.command, "logs");
 }
 
 TEST(CommandLineTest, AnEmptyConfirmationDoesNotFallBackToThePrompt) {

@@ -12,6 +12,12 @@ TEST(RestoreCommandTest, RejectsAmbiguousTargets) {
   EXPECT_TRUE(parse_target({.to_time = "2026-11-23T14:05:00Z"}, Utc{})->to_time);
 }
 
+TEST(RestoreCommandTest, ExplainsHowToRestoreTheLatestPoint) {
+  const auto target = parse_target({.backup = "latest"}, Utc{});
+  ASSERT_FALSE(target);
+  EXPECT_TRUE(target.error().explanation.fix.at(0).starts_with("skep restore  #"));
+}
+
 TEST(RestoreCommandTest, NeedsTheBackupsSeriesAndAppliesNoOtherEdit) {
   const protocol::ResolvedTarget point{.series = "10.11"};
   Config config;

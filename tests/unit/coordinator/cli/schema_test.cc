@@ -11,6 +11,7 @@
 
 #include "common/json.h"
 #include "common/strings.h"
+#include "coordinator/cli/console/documents.h"
 #include "coordinator/cli/render/backup_events.h"
 #include "coordinator/cli/render/backup_job.h"
 #include "coordinator/cli/render/backup_list.h"
@@ -28,11 +29,12 @@
 #include "coordinator/cli/render/recover.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/summary.h"
+#include "coordinator/cli/render/top.h"
 #include "coordinator/cli/render/uninstall.h"
 #include "coordinator/cli/render/verify.h"
 #include "coordinator/cli/render/why.h"
 #include "coordinator/model/json_output.h"
-#include "coordinator/runtime/service/alerts.h"
+#include "coordinator/runtime/alerts/alerts.h"
 #include "source_root.h"
 #include "tests/support/golden.h"
 #include "tests/support/sample_cluster.h"
@@ -72,6 +74,7 @@ const Utc kAt = sample::utc("2026-11-23T02:17:27Z");
 TEST(Schemas, AcceptTheOutputOfEachCommand) {
   expect("status", status_json(sample::degraded()));
   expect("why", why_json(sample::degraded(), sample::degraded().nodes[1]));
+  EXPECT_EQ(violations("top", top_json(sample::degraded())), "");
   expect("plan", plan_json(sample::not_created()));
   expect("up", up_json(sample::brought_up(), 0));
   expect("recover", recover_json(sample::outage(), {NodeId("sw2")}, false, 0));
@@ -98,6 +101,19 @@ TEST(Schemas, AcceptTheOutputOfEachCommand) {
                          .running = true,
                          .ssh_address = "10.77.0.11",
                          .private_address = "10.77.0.11"}}));
+}
+
+TEST(Schemas, AcceptTheDocumentsOfTheConsole) {
+  ConsoleFeed feed;
+  StatusDocuments documents;
+  documents.publish(sample::brought_up(), "/nonexistent", feed, {});
+  documents.publish(sample::degraded(), "/nonexistent", feed, {});
+  const auto read = [&](const char* name) { return Json::parse(feed.read(name, {})); };
+  expect("problems", read("problems"));
+  EXPECT_EQ(violations("timeline", read("timeline")), "");
+  EXPECT_EQ(violations("operation-list", read("operations")), "");
+  EXPECT_EQ(violations("console", read("history")), "");
+  EXPECT_EQ(violations("console", read("source")), "");
 }
 
 TEST(Schemas, AcceptThePlanOfARebuild) {

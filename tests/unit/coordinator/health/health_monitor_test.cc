@@ -427,21 +427,49 @@ TEST_F(HealthMonitorTest, StartFaultIsCritical) {
   EXPECT_THAT(node_health(2).message, HasSubstr("start position"));
 }
 
-TEST_F(HealthMonitorTest, WarnsOnSustainedFlowControlButNotOnSpike) {
-  advance(minutes(5));
-  member(1).load.paused_ns += 2'000'000'000;  // A single 2 s pause, as in a view change.
+TEST_F(HealthMonitorTest, NamesSlowMemberFromOneSampleAndEscalatesOnlyAStall) {
+  for (const int number : {1, 2, 3})
+    health(number).workload.emplace().recent = {.period = seconds(10), .paused = seconds(6)};
+  health(2).workload->flow_control = {seconds(20), seconds(12), seconds(12), seconds(20), 30};
+  report_all();
+  EXPECT_EQ(node_health(2).reason, Reason::MemberSlow);
+  EXPECT_EQ(cluster().severity, Severity::Warning);
+  advance(minutes(10));
+  EXPECT_EQ(cluster().severity, Severity::Warning);
+  EXPECT_EQ(cluster().conditions.size(), 1U);
+  EXPECT_EQ(describe_not_serving(fleet.nodes[1], membership(fleet, kUuid), kUuid), "")
+      << "operations must be able to continue";
+
+  health(2).workload->recent.paused = seconds(10);
   advance(minutes(1));
-  EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
-  for (int i = 0; i < 150; ++i) {
-    member(1).load.paused_ns += 100'000'000;  // 5 %
-    advance(kHeartbeatInterval);
-  }
-  EXPECT_EQ(node_health(1).severity, Severity::Warning);
-  EXPECT_THAT(node_health(1).message, HasSubstr("paused replication for 5."));
+  EXPECT_EQ(cluster().severity, Severity::Critical);
+  health(2).workload->recent.paused = seconds(0);
+  report_all();
+  EXPECT_EQ(cluster().severity, Severity::Ok);
+}
+
+TEST_F(HealthMonitorTest, OlderSampleOfBusyMemberIsNotLag) {
+  member(1).last_committed += 6'000;
+  health(2).workload.emplace().recent.write_sets = 30'000;
+  health(3).workload.emplace().recent.write_sets = 100;
+  advance(minutes(1));
+  EXPECT_EQ(node_health(2).severity, Severity::Ok);
+  EXPECT_EQ(node_health(3).reason, Reason::MemberLagging);
+  member(2).load.receive_queue = 6'000;
+  advance(minutes(1));
+  EXPECT_EQ(node_health(2).reason, Reason::MemberLagging);
+}
+
+TEST_F(HealthMonitorTest, WarnsOnShortIstWindowButNotOnBurst) {
+  health(1).workload = protocol::Workload{.gcache_size = mib(128), .gcache_rate = mib(2)};
+  advance(minutes(2));
+  EXPECT_EQ(cluster().severity, Severity::Ok);
+  advance(kTrendWindow);
+  EXPECT_THAT(cluster().message, HasSubstr("the gcache holds only 64 s of writes"));
 }
 
 TEST_F(HealthMonitorTest, ToleratesCounterReset) {
-  member(1).load = {.paused_ns = 900'000'000'000, .conflicts = 90, .write_sets = 100'000};
+  member(1).load = {.conflicts = 90, .write_sets = 100'000};
   advance(minutes(5));
   member(1).load = {};
   advance(minutes(2));

@@ -21,6 +21,10 @@ class RestoreTest : public MembershipTest {
               .origin = harness.ledger().get(fact::kClusterId)};
   }
   std::string pinned() { return harness.ledger().get(fact::kStateUuid); }
+  StepState flush_state() {
+    const auto steps = harness.ledger().get(fact::kFinishedOperations).back().steps;
+    return std::ranges::find(steps, StepKind::FlushArchive, &Step::kind)->state;
+  }
   void expect_restored(const std::string& serving = "sw1 sw2 sw3") {
     EXPECT_EQ(members(), serving);
     EXPECT_NE(pinned(), old_uuid);
@@ -40,6 +44,15 @@ TEST_F(RestoreTest, ReplacesTheDataOfAServingCluster) {
   expect_restored();
   EXPECT_NE(harness.agent(2).database.cluster_name, old_name);
   EXPECT_EQ(harness.ledger().get(fact::kRestoredBackup), "b1");
+  EXPECT_EQ(flush_state(), StepState::Done);
+}
+
+TEST_F(RestoreTest, RecordsAFailedFlushAndContinues) {
+  start(1);
+  at_step(StepKind::DrainCluster, [&] { harness.agent(1).failing_tasks = {TaskKind::BackupJob}; });
+  EXPECT_EQ(error_of(operate(params)), "");
+  expect_restored("sw1");
+  EXPECT_EQ(flush_state(), StepState::Failed);
 }
 
 TEST_F(RestoreTest, RestoresASingleNode) {
@@ -54,6 +67,7 @@ TEST_F(RestoreTest, ANewClusterNeverHasAnEmptyDatabase) {
   EXPECT_EQ(error_of(operate(params)), "");
   expect_restored();
   EXPECT_EQ(harness.cluster.histories, 0);
+  EXPECT_EQ(flush_state(), StepState::Skipped);
 }
 
 TEST_F(RestoreTest, AFailedStageChangesNothing) {

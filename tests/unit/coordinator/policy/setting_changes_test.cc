@@ -130,9 +130,10 @@ TEST_F(SettingChangesTest, RefusesFixedOptionOnlyOnceDataExists) {
 TEST_F(SettingChangesTest, HidesSecrets) {
   applied.watch.webhook = "https://example.com/hunter1";
   desired.watch = {.webhook = "https://example.com/hunter2", .command = {"notify", "hunter3"}};
+  desired.watch.slack = desired.watch.alertmanager = desired.watch.heartbeat = "http://hunter";
   applied.galera.settings = {"report_password=hunter4"};
   desired.galera.settings = {"file_key_management_filekey=hunter5", "s3-access-key=hunter6"};
-  EXPECT_THAT(plan(), HasSubstr("5 changes"));
+  EXPECT_THAT(plan(), HasSubstr("8 changes"));
   for (const PlanLine& line : view.plan) EXPECT_THAT(line.detail, Not(HasSubstr("hunter")));
 }
 

@@ -1,6 +1,6 @@
 // Tests alert delivery with real commands and loopback sockets.
 
-#include "coordinator/runtime/service/alert_dispatcher.h"
+#include "coordinator/runtime/alerts/alert_dispatcher.h"
 
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
@@ -18,8 +18,8 @@
 #include "common/files.h"
 #include "common/time.h"
 #include "coordinator/api/http/http_server.h"
-#include "coordinator/runtime/service/alerts.h"
-#include "coordinator/runtime/service/ledger_failure_alert.h"
+#include "coordinator/runtime/alerts/alerts.h"
+#include "coordinator/runtime/alerts/ledger_failure_alert.h"
 
 namespace skep::coordinator {
 namespace alert_dispatcher_test {
@@ -235,7 +235,7 @@ TEST_F(LedgerFailureAlertTest, FiresOnceAcrossRestartsAndResolvesThroughLedger) 
   EXPECT_FALSE(std::filesystem::exists(alert_file));
 
   AlertTracker alerts(ledger->facts());
-  EXPECT_EQ(alerts.firing_count(), 1U);
+  EXPECT_EQ(alerts.firing().size(), 1U);
   EXPECT_TRUE(alerts.update({}, now).alerts.empty());
   now.tick += kAlertResolveDelay;
   const auto resolved = alerts.update({}, now).alerts;

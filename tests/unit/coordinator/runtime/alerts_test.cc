@@ -1,4 +1,4 @@
-#include "coordinator/runtime/service/alerts.h"
+#include "coordinator/runtime/alerts/alerts.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -56,12 +56,12 @@ TEST_F(AlertsTest, FiresOnceAndResolvesOnce) {
   ASSERT_THAT(fired, SizeIs(1));
   EXPECT_TRUE(fired[0].firing);
   EXPECT_EQ(fired[0].problem.message, "the host hangs");
-  EXPECT_EQ(alerts.firing_count(), 1U);
+  EXPECT_EQ(alerts.firing().size(), 1U);
   const auto resolved = run_for({}, Duration(600'000));
   ASSERT_THAT(resolved, SizeIs(1));
   EXPECT_FALSE(resolved[0].firing);
   EXPECT_EQ(resolved[0].since, fired[0].since);
-  EXPECT_EQ(alerts.firing_count(), 0U);
+  EXPECT_EQ(alerts.firing().size(), 0U);
   EXPECT_EQ(ledger.size(), 0U);
 }
 
@@ -129,7 +129,7 @@ TEST_F(AlertsTest, ClusterAlertBypassesRateLimit) {
 TEST_F(AlertsTest, RestartedServiceResolvesAlertWithoutRepeatingIt) {
   run_for({lost("sw2")}, Duration(20'000));
   alerts = AlertTracker(ledger);
-  EXPECT_EQ(alerts.firing_count(), 1U);
+  EXPECT_EQ(alerts.firing().size(), 1U);
   EXPECT_THAT(run_for({lost("sw2")}, Duration(600'000)), IsEmpty());
   const auto resolved = run_for({}, Duration(60'000));
   ASSERT_THAT(resolved, SizeIs(1));
@@ -169,7 +169,7 @@ TEST_F(AlertsTest, DoesNotResolveUnobservableProblem) {
                                       AlertTracker::Unknown::All);
     for (const Alert& alert : result.alerts) EXPECT_EQ(alert.problem.reason, Reason::NotMonitored);
   }
-  EXPECT_EQ(alerts.firing_count(), 2U);
+  EXPECT_EQ(alerts.firing().size(), 2U);
 }
 
 TEST_F(AlertsTest, ResolvesProblemThatClearedWhileServiceWasDown) {

@@ -1,5 +1,3 @@
-// These tests pin the stored format. If an expected text has to change, raise kLedgerFormat.
-
 #include "coordinator/store/ledger_codec.h"
 
 #include <gmock/gmock.h>
@@ -80,6 +78,15 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
     const auto decoded = decode_fact(row);
     EXPECT_TRUE(decoded && *decoded == update) << row.name;
   }
+}
+
+TEST(LedgerCodecTest, AcceptsAReasonCodeOfALaterRelease) {
+  const Operation failed{.failure = Error{Code::Refused, "message", Reason::NodePaused}};
+  FactRow row = encode_fact({fact::kFinishedOperations, std::vector{failed}});
+  row.value.insert(row.value.find("NodePaused"), "Later");
+  EXPECT_TRUE(decode_fact(row));
+  row.value.insert(row.value.find("reason"), "other_");
+  EXPECT_FALSE(decode_fact(row));
 }
 
 TEST(LedgerCodecTest, RejectsMalformedFacts) {

@@ -1,0 +1,69 @@
+// skep alerts test: sends a test alert to the receivers in skep.yaml.
+
+#include <grp.h>
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <nlohmann/json.hpp>
+
+#include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/model/json_output.h"
+#include "coordinator/runtime/alerts/receivers.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// An installed service can edit its skep.yaml, so root must not run the command that it names.
+Result<void> become_service_user(const std::string& config_file) {
+  const passwd* user = ::getpwnam("skep");
+  if (::geteuid() != 0 || user == nullptr) return {};
+  struct stat info {};
+  if (::stat(config_file.c_str(), &info) == 0 && info.st_uid != user->pw_uid) return {};
+  if (::initgroups(user->pw_name, user->pw_gid) != 0 || ::setgid(user->pw_gid) != 0 ||
+      ::setuid(user->pw_uid) != 0) {
+    return Error{Code::Unavailable, "cannot switch to the user skep"};
+  }
+  return {};
+}
+
+}  // namespace
+
+int run_command(const Invocation& invocation, const AlertsTestOptions&) {
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const std::string& cluster = context.config.cluster;
+  if (applied_config(context).watch != context.config.watch)
+    print_stderr("skep: `watch` was edited. The service uses it after the next `skep up`.\n");
+  if (auto switched = become_service_user(context.file); !switched)
+    return fail(invocation, cluster, switched.error());
+
+  const Utc now = SystemClock().now().utc;
+  const auto outcomes = send_test_alert(cluster, context.config.watch, now);
+  if (outcomes.empty()) {
+    return fail(invocation, cluster, Exit::Usage, context.file + " has no receiver for alerts",
+                {"Set watch.slack, watch.alertmanager, watch.webhook or watch.command."});
+  }
+  const Style style = result_style(invocation);
+  Exit exit = Exit::Success;
+  Json receivers = Json::array();
+  std::vector<TableRow> rows;
+  for (const auto& [name, sent] : outcomes) {
+    const std::string error = sent ? "" : sent.error().message;
+    receivers.push_back({{"name", name}, {"delivered", sent.has_value()}, {"error", error}});
+    rows.push_back({"watch." + name, sent ? paint(style, Color::Good, "delivered")
+                                          : paint(style, Color::Bad, "failed") + ": " + error});
+    if (!sent) exit = Exit::CheckFailed;
+  }
+  if (invocation.json) {
+    print_json(json_envelope(invocation.command, cluster, now, {{"receivers", receivers}}));
+  } else {
+    print(table_text(rows, style));
+  }
+  return static_cast<int>(exit);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,57 @@
+#include "coordinator/cli/console/documents.h"
+
+#include <nlohmann/json.hpp>
+
+#include "common/files.h"
+#include "common/log.h"
+#include "coordinator/cli/render/node_json.h"
+#include "coordinator/cli/render/operation.h"
+#include "coordinator/cli/render/problems.h"
+#include "coordinator/cli/render/status.h"
+#include "coordinator/cli/render/timeline.h"
+
+namespace skep::coordinator {
+namespace {
+
+constexpr const char* kTimelineFile = "/timeline.json";
+
+Json sample_json(const View& view) {
+  Json nodes = Json::object();
+  for (const NodeView& node : view.nodes) {
+    const Json status = node_json(view, node);
+    for (const auto& [figure, value] : json_object(status, "database").items()) {
+      if (value.is_number()) nodes[node.name.value][figure] = value;
+    }
+  }
+  return {{"at_ms", view.at.time_since_epoch().count()}, {"nodes", std::move(nodes)}};
+}
+
+}  // namespace
+
+void save_bring_up(const std::string& directory, const View& last) {
+  if (!is_bring_up(last)) return;
+  const std::string text = dump_json(bring_up_json(last, /*running=*/false));
+  if (auto saved = replace_file(directory + kTimelineFile, text, 0600); !saved)
+    log::warn("timeline_save_failed", {{"error", saved.error().message}});
+}
+
+void StatusDocuments::publish(const View& observed, const std::string& directory, ConsoleFeed& feed,
+                              Tick now) {
+  const auto view = std::make_shared<const View>(observed);
+  feed.publish("status", [view] { return status_json(sanitize_view(*view)); });
+  feed.publish("operations", [view] { return operation_list_json(sanitize_view(*view)); });
+  feed.publish("problems", [view] { return problems_json(sanitize_view(*view)); });
+  feed.sample([&] { return sample_json(observed); }, now);
+
+  if (is_bring_up(observed)) {
+    bring_up_ = view;
+    return feed.publish("timeline", [view] { return bring_up_json(*view, /*running=*/true); });
+  }
+  feed.publish("timeline", [path = directory + kTimelineFile, last = bring_up_] {
+    if (const auto text = read_file(path); text && *text)
+      return parse_json(**text).value_or(Json());
+    return last ? bring_up_json(*last, /*running=*/false) : Json();
+  });
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,27 @@
+// The console's documents that are derived from a status snapshot.
+
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "coordinator/api/console/feed.h"
+#include "coordinator/model/view.h"
+
+namespace skep::coordinator {
+
+/// Stores the timeline of a run that has ended in the state directory, if it was a bring-up. A
+/// failure is only logged.
+void save_bring_up(const std::string& directory, const View& last);
+
+class StatusDocuments {
+ public:
+  /// Publishes `status`, `operations`, `problems` and `timeline`, and takes a sample if one is due.
+  /// `directory` is the state directory.
+  void publish(const View& observed, const std::string& directory, ConsoleFeed& feed, Tick now);
+
+ private:
+  std::shared_ptr<const View> bring_up_;  // Its last snapshot, in case it is never saved.
+};
+
+}  // namespace skep::coordinator

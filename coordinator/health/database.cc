@@ -1,0 +1,78 @@
+#include "coordinator/health/database.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "common/strings.h"
+
+namespace skep::coordinator {
+namespace {
+
+constexpr Duration kMaxWorkloadAge{10'000};
+
+/// Returns the fraction of `whole` that is not in `part`, or nullopt if `whole` is zero.
+std::optional<double> remaining_fraction(std::uint64_t part, std::uint64_t whole) {
+  if (whole == 0) return std::nullopt;
+  return static_cast<double>(whole - std::min(part, whole)) / static_cast<double>(whole);
+}
+
+void add_rates(const protocol::RecentWork& work, DatabaseView& view) {
+  if (work.period <= Duration{0}) return;
+  const std::chrono::duration<double> period = work.period;
+  view.queries_per_second = static_cast<double>(work.queries) / period.count();
+  view.commits_per_second = static_cast<double>(work.commits) / period.count();
+  view.conflicts_per_second = static_cast<double>(work.conflicts) / period.count();
+  view.flow_control_paused = std::clamp(work.paused / period, 0.0, 1.0);
+  view.buffer_pool_hit_ratio = remaining_fraction(work.page_misses, work.page_requests);
+}
+
+/// Applies the agent's limits again, because the node may be compromised.
+void add_sessions(const protocol::SessionSummary& sessions, DatabaseView& view) {
+  view.max_connections = sessions.max_connections;
+  view.longest_transaction = sessions.longest_transaction;
+  for (protocol::RunningStatement statement : sessions.statements) {
+    if (view.statements.size() == protocol::kMaxRunningStatements) break;
+    for (std::string* text :
+         {&statement.user, &statement.database, &statement.state, &statement.text}) {
+      *text = truncated(*text, protocol::kMaxStatementBytes);
+    }
+    view.statements.push_back(std::move(statement));
+  }
+}
+
+}  // namespace
+
+const protocol::Workload* current_workload(const NodeState& node) {
+  if (node.phase != Phase::Online || node.samples == 0 || !node.health) return nullptr;
+  const protocol::Health& health = *node.health;
+  return health.workload && health.age <= kMaxWorkloadAge ? &*health.workload : nullptr;
+}
+
+std::optional<Duration> ist_window(const protocol::Workload& workload) {
+  if (!workload.gcache_rate) return std::nullopt;
+  const std::uint64_t rate = std::max<std::uint64_t>(workload.gcache_rate->count, 1);
+  constexpr std::uint64_t kMaxSeconds = kMaxIstWindow / std::chrono::seconds(1);
+  return std::chrono::seconds(std::min(workload.gcache_size.count / rate, kMaxSeconds));
+}
+
+std::optional<DatabaseView> build_database_view(const NodeState& node, const Verdict& verdict) {
+  const protocol::Workload* workload = current_workload(node);
+  if (workload == nullptr) return std::nullopt;
+  DatabaseView view{
+      .connections = workload->connections,
+      .running_threads = workload->running_threads,
+      .causes_flow_control =
+          std::ranges::count(verdict.conditions, Reason::MemberSlow, &ActiveCondition::reason) > 0,
+      .receive_queue = node.health->galera.load.receive_queue,
+      .send_queue = node.health->galera.load.send_queue,
+      .buffer_pool_used = remaining_fraction(workload->free_pages, workload->buffer_pool_pages),
+      .ist_window = ist_window(*workload)};
+  add_rates(workload->recent, view);
+  if (workload->sessions) add_sessions(*workload->sessions, view);
+  return view;
+}
+
+}  // namespace skep::coordinator

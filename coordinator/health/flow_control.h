@@ -1,0 +1,21 @@
+// Finds out why Galera's flow control holds back writes: one slow member, or too much load for all.
+//
+// Every member reports the same pauses, so only its requests and its queue identify a slow one.
+// The measurements behind the thresholds are in agent/workload/README.md.
+
+#pragma once
+
+#include "coordinator/model/condition.h"
+#include "coordinator/model/fleet.h"
+
+namespace skep::coordinator {
+
+/// Adds Reason::MemberSlow if `node` keeps causing flow control while the other members keep up,
+/// or else if it lacks CPU time (cpu_starvation.h).
+/// It is a warning at once, because the agent has already seen it last.
+void check_slow_member(const Fleet& fleet, const NodeState& node, Conditions& conditions);
+
+/// Adds Reason::FlowControlHigh if flow control is frequent, but no member is the slow one.
+void check_flow_control(const Fleet& fleet, Conditions& conditions);
+
+}  // namespace skep::coordinator

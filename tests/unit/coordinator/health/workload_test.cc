@@ -1,0 +1,137 @@
+// What the coordinator concludes from the members' workloads: their figures, and who is slow.
+
+#include <gmock/gmock.h>
+
+#include "coordinator/health/database.h"
+#include "coordinator/health/flow_control.h"
+#include "tests/fakes/coordinator/bring_up.h"
+
+namespace skep::coordinator {
+namespace workload_test {
+
+using namespace std::chrono_literals;
+
+class WorkloadTest : public testing::Test {
+ protected:
+  WorkloadTest() {
+    for (NodeState& member : fleet.nodes) {
+      member.phase = Phase::Online;
+      member.samples = 1;
+      member.health = protocol::Health{.galera = {.state = "Synced"}, .good_samples = 100};
+      member.health->workload.emplace().recent.period = 10s;
+    }
+    workload(1).recent.queries = 6'000;
+    workload(1).recent.commits = 1'000;
+  }
+
+  protocol::Health& health(std::size_t number) { return *fleet.nodes[number - 1].health; }
+  protocol::Workload& workload(std::size_t number) { return *health(number).workload; }
+
+  /// Makes a member request `percent` of the pauses, which take half of the time.
+  void request_pauses(std::size_t number, int percent) {
+    for (NodeState& member : fleet.nodes) member.health->workload->recent.paused = 5s;
+    workload(number).flow_control = {20s, 10s, percent * 100ms, 20s, 28};
+  }
+
+  /// Returns each condition as "NODE:REASON".
+  std::string findings() {
+    Conditions conditions;
+    check_flow_control(fleet, conditions);
+    for (const NodeState& member : fleet.nodes) {
+      conditions.set_node(member.name);
+      check_slow_member(fleet, member, conditions);
+    }
+    std::string text;
+    for (const Condition& condition : conditions.take()) {
+      text += condition.node.value + ":" + std::string(to_string(condition.reason));
+      last = condition;
+    }
+    return text;
+  }
+
+  std::optional<DatabaseView> view() { return build_database_view(fleet.nodes[0], {}); }
+
+  Fleet fleet = make_fleet(three_nodes(), Tick{});
+  Condition last;
+};
+
+TEST_F(WorkloadTest, BlamesTheRequesterAndNotItsVictims) {
+  request_pauses(3, 100);
+  EXPECT_EQ(findings(), "sw3:MemberSlow");
+  EXPECT_THAT(last.message, testing::HasSubstr("50 % of the time"));
+  workload(3).sessions.emplace().applier_blocked = true;
+  EXPECT_EQ(findings(), "sw3:MemberSlow");
+  EXPECT_THAT(last.explanation.cause, testing::HasSubstr("holds a lock"));
+}
+
+TEST_F(WorkloadTest, IgnoresASinglePause) {
+  request_pauses(3, 100);
+  workload(3).flow_control.requesting = 6s;
+  EXPECT_EQ(findings(), "");
+}
+
+TEST_F(WorkloadTest, BlamesNobodyInASaturatedCluster) {
+  request_pauses(2, 30);
+  request_pauses(3, 70);
+  EXPECT_EQ(findings(), ":FlowControlHigh");
+  EXPECT_EQ(last.warning_after, 1min);
+  // One member always reaches the limit first, but the other is close behind.
+  request_pauses(3, 100);
+  workload(2).flow_control = {.mean_receive_queue = 5};
+  EXPECT_EQ(findings(), ":FlowControlHigh");
+}
+
+TEST_F(WorkloadTest, BlamesTheOnlyReplicaOnlyIfItAlmostStopsWrites) {
+  request_pauses(2, 100);
+  health(3).workload.reset();
+  EXPECT_EQ(findings(), ":FlowControlHigh");
+  workload(2).recent.paused = 9s;
+  EXPECT_EQ(findings(), "sw2:MemberSlow");
+}
+
+TEST_F(WorkloadTest, BlamesAStarvedMemberButNotABusyWriter) {
+  const auto stalled = [this](std::uint32_t writer, std::uint32_t second, std::uint32_t third) {
+    workload(1).cpu_stall_percent = writer;
+    workload(2).cpu_stall_percent = second;
+    workload(3).cpu_stall_percent = third;
+    return findings();
+  };
+  EXPECT_EQ(stalled(89, 9, 9), "");
+  EXPECT_EQ(stalled(60, 55, 70), "");
+  EXPECT_EQ(stalled(37, 16, 77), "sw3:MemberSlow");
+  workload(1).recent.commits = 2;
+  EXPECT_EQ(findings(), "") << "an idle cluster is not held back";
+}
+
+TEST_F(WorkloadTest, DerivesRatesAndLeavesUnknownFiguresUnset) {
+  workload(1).buffer_pool_pages = 8'000;
+  workload(1).free_pages = 2'000;
+  workload(1).recent.paused = 11s;
+  EXPECT_EQ(view()->queries_per_second, 600);
+  EXPECT_EQ(view()->commits_per_second, 100);
+  EXPECT_EQ(view()->buffer_pool_used, 0.75);
+  EXPECT_EQ(view()->flow_control_paused, 1);
+  EXPECT_FALSE(view()->buffer_pool_hit_ratio);
+  EXPECT_FALSE(view()->longest_transaction);
+  EXPECT_FALSE(view()->ist_window);
+  workload(1).recent.period = 0s;
+  EXPECT_FALSE(view()->queries_per_second);
+}
+
+TEST_F(WorkloadTest, HidesStaleSamples) {
+  health(1).age = 11s;
+  EXPECT_FALSE(view());
+  health(1).age = 0s;
+  fleet.nodes[0].phase = Phase::Lost;
+  EXPECT_FALSE(view());
+}
+
+TEST_F(WorkloadTest, LimitsStatementsAndTheIstWindow) {
+  workload(1).sessions.emplace().statements.assign(99, {.text = std::string(9'999, 'x')});
+  ASSERT_EQ(view()->statements.size(), protocol::kMaxRunningStatements);
+  EXPECT_EQ(view()->statements[0].text.size(), protocol::kMaxStatementBytes);
+  EXPECT_EQ(ist_window({.gcache_size = mib(128), .gcache_rate = Bytes{0}}), kMaxIstWindow);
+}
+
+}  // namespace workload_test
+}  // namespace skep::coordinator
