@@ -66,9 +66,10 @@ bool violates_pause(const Effect& effect) {
   const bool is_agent_state = path.starts_with("/var/lib/skep/") ||
                               path == agent::failover::kUndoPath ||
                               path == protocol::kBackupSettingsPath;
-  // Node entries belong to the swarm, not to this host.
+  // Node entries and join tokens belong to the swarm, not to this host.
   const auto* call = std::get_if<CallDocker>(&effect);
-  const bool is_swarm_state = call != nullptr && call->path.starts_with("/nodes/");
+  const bool is_swarm_state = call != nullptr && (call->path.starts_with("/nodes/") ||
+                                                  call->path.starts_with("/swarm/update?"));
   return !is_agent_state && !is_swarm_state && is_mutating(effect);
 }
 

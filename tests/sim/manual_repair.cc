@@ -52,10 +52,11 @@ NodeId blamed_node(const World& world, const coordinator::View& view) {
   const coordinator::Operation* operation = world.coordinator.current_operation();
   if (operation == nullptr) return {};
   const NodeId& node = operation->steps[operation->current].node;
-  if (!node.empty() || !operation->obstacle) return node;
-  // A step that concerns all nodes names one in its message.
+  if (!operation->obstacle) return node;
+  // If another node blocks the step, the message begins with its name.
   const std::string& message = operation->obstacle->message;
-  return NodeId(message.substr(0, message.find(':')));
+  const NodeId named(message.substr(0, message.find_first_of(": ")));
+  return world.datacenter.existing().contains(named) ? named : node;
 }
 
 void repair_by_hand(World& world, const coordinator::View& view) {
