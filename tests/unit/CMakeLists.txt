@@ -27,5 +27,11 @@ coordinator_test(providers skep_providers)
 coordinator_test(runtime skep_coordinator_runtime skep_coordinator_fakes skep_render skep_samples)
 coordinator_test(ssh skep_providers)
 coordinator_test(store skep_store SQLite::SQLite3)
+add_test(NAME console_page
+  COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/coordinator/web/console_test.mjs)
 skep_test(softlayer_test coordinator/providers/softlayer/*.cc
   LIBRARIES skep_coordinator_runtime skep_render skep_sim_orders)
+
+skep_test(compatibility_test compatibility/*.cc
+  LIBRARIES skep_cli skep_agent_core skep_backup_core skep_samples CLI11::CLI11 SQLite::SQLite3)
+target_compile_definitions(compatibility_test PRIVATE SKEP_VERSION="${PROJECT_VERSION}")
