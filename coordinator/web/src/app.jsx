@@ -1,5 +1,6 @@
 import { useEffect, useErrorBoundary } from "preact/hooks";
 import { Command, Prose } from "./components/command.jsx";
+import { clusterState } from "./model/cluster.js";
 import { dateTime, label } from "./model/format.js";
 import { staleReason } from "./model/state.js";
 import { Backups } from "./sections/backups.jsx";
@@ -20,7 +21,7 @@ export function App(state) {
     ? "The page cannot show this data. Reload it, or run `skep status`."
     : staleReason(state);
   const title = status
-    ? `${status.cluster}: ${stale ? "Stale" : label(status.status)} · Skep`
+    ? `${status.cluster}: ${stale ? "Stale" : label(clusterState(status, state.timeline))} · Skep`
     : "Skep";
   useEffect(() => {
     document.title = title;
@@ -48,7 +49,7 @@ function Dashboard({ status, problems, history, timeline, operations, backups, e
   );
   return (
     <main class={stale ? "dashboard stale" : "dashboard"}>
-      <Summary status={status} stale={stale} />
+      <Summary status={status} state={clusterState(status, timeline)} stale={stale} />
       <div class="overview">
         <Topology status={status} />
         <Problems problems={problems?.problems} stale={stale} />

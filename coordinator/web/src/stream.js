@@ -4,6 +4,10 @@ const RETRY_MS = 1000;
 /** The server sends an event at least once a second. */
 const SILENCE_MS = 5000;
 
+/** Replaces the characters with which text from a node could reverse the text around it. */
+const neutralize = (_, value) =>
+  typeof value === "string" ? value.replace(/\p{Bidi_Control}/gu, "\ufffd") : value;
+
 /** Splits text into its complete `events`, each {name, data}, and the unfinished `rest`. */
 export function parseEvents(text) {
   const blocks = text.split("\n\n");
@@ -11,7 +15,7 @@ export function parseEvents(text) {
   const events = blocks
     .map((block) => /^event: (\w+)\ndata: (.*)$/s.exec(block))
     .filter(Boolean)
-    .map(([, name, data]) => ({ name, data: JSON.parse(data) }));
+    .map(([, name, data]) => ({ name, data: JSON.parse(data, neutralize) }));
   return { events, rest };
 }
 

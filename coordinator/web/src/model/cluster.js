@@ -23,6 +23,12 @@ export function clientTraffic(status, node) {
   return ["serving", "paused"].includes(node.status) && !node.maintenance ? "reads" : "none";
 }
 
+/** Returns the cluster's status, or "starting" while a bring-up has yet to start it. */
+export function clusterState(status, timeline) {
+  const idle = ["not_started", "stopped"].includes(status.status);
+  return idle && timeline?.running ? "starting" : status.status;
+}
+
 /** Returns a phrase such as "2 of 3 members serving, 1 lost". */
 export function countNodes({ nodes }) {
   const counts = {};

@@ -1,5 +1,6 @@
 import { Badge } from "../components/badge.jsx";
 import { Empty, Fact, Section, Table } from "../components/layout.jsx";
+import { summarizeBackups } from "../model/backups.js";
 import { ago, bytes, dateTime } from "../model/format.js";
 
 /** `backup` is the live summary from the status. `list` is the `backups` document, if any. */
@@ -13,6 +14,7 @@ export function Backups({ backup, list, now }) {
       </Section>
     );
   }
+  const { last, lastVerified, ranges } = summarizeBackups(backup, list);
   return (
     <Section
       id="backups"
@@ -20,26 +22,30 @@ export function Backups({ backup, list, now }) {
       aside={list ? `Listed at ${dateTime(list.at)} UTC` : "Times in UTC"}
     >
       <dl class="facts">
-        <Fact name="Last backup">{ago(backup.last_backup?.time, now)}</Fact>
-        <Fact name="Last verified backup">{ago(backup.last_verified?.time, now)}</Fact>
+        <Fact name="Last backup">{ago(last?.time, now)}</Fact>
+        <Fact name="Last verified backup">{ago(lastVerified?.time, now)}</Fact>
         <Fact name="Next backup">{dateTime(backup.next_backup)}</Fact>
         <Fact name="Backup node">
           {backup.node ?? "–"}
           {backup.job && ` (running: ${backup.job})`}
         </Fact>
       </dl>
-      <Ranges newest={backup.restorable} listed={list?.ranges ?? []} />
+      <Ranges ranges={ranges} />
+      {ranges.length === 0 && list?.backups?.length !== 0 && (
+        <p class="callout neutral">
+          No node is reporting the restorable range at the moment. The stored backups do not depend
+          on that.
+        </p>
+      )}
       {list?.error && <p class="callout warning">Cannot list the backups: {list.error.message}</p>}
       {list?.backups && <BackupList backups={list.backups} />}
     </Section>
   );
 }
 
-/** The listed copy of the newest range lags behind, so the live one takes its place. */
-function Ranges({ newest, listed }) {
-  const older = listed.filter((range) => !newest || range.to < newest.from).reverse();
-  return [newest, ...older].filter(Boolean).map((range) => (
-    <p class={range === newest ? "callout good" : "callout neutral"}>
+function Ranges({ ranges }) {
+  return ranges.map((range, index) => (
+    <p class={index === 0 ? "callout good" : "callout neutral"}>
       Restorable from <time>{dateTime(range.from)}</time> to <time>{dateTime(range.to)}</time>
     </p>
   ));

@@ -67,7 +67,9 @@ function Statements({ nodes }) {
     <details>
       <summary>
         <strong class="grow">Longest-running statements</strong>
-        <small>{statements.length} running</small>
+        <small>
+          {nodes.some((node) => node.database) ? `${statements.length} running` : "Unknown"}
+        </small>
       </summary>
       <Table
         name="Statements"

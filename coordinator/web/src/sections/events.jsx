@@ -1,32 +1,9 @@
 import { useMemo, useState } from "preact/hooks";
 import { Empty, Section } from "../components/layout.jsx";
+import { isFault, notableEvents } from "../model/events.js";
 import { dateTime, label } from "../model/format.js";
 
-const ROUTINE = new Set([
-  "gate_opened",
-  "highest_seqno_raised",
-  "node_enrolled",
-  "reconciler_pending",
-  "reconciler_ready",
-  "reconciler_started",
-  "reconciler_waiting",
-  "stage_reached",
-]);
-const TROUBLE = /_(failed|refused|lost|critical|blocked)$/;
-
 const describe = ({ reconciler, message }) => [reconciler, message].filter(Boolean).join(": ");
-
-/** An agent connects at the start of every command, which is news only if its node was lost. */
-function isRoutine(event, events) {
-  if (event.kind !== "agent_connected") return ROUTINE.has(event.kind);
-  const previous = events.findLast(
-    ({ number, node, kind }) =>
-      number < event.number &&
-      node === event.node &&
-      ["agent_connected", "node_lost"].includes(kind),
-  );
-  return previous?.kind !== "node_lost";
-}
 
 function matches(event, filter) {
   const text = `${event.node} ${label(event.kind)} ${describe(event)}`;
@@ -39,8 +16,8 @@ export function Events({ events = [] }) {
   const [verbose, setVerbose] = useState(false);
   const rows = useMemo(
     () =>
-      events
-        .filter((event) => (verbose || !isRoutine(event, events)) && matches(event, filter))
+      (verbose ? events : notableEvents(events))
+        .filter((event) => matches(event, filter))
         .reverse()
         .map((event) => <Event key={event.number} event={event} />),
     [events, filter, verbose],
@@ -80,9 +57,7 @@ function Event({ event }) {
         {dateTime(event.at)} UTC
       </time>
       <strong>{event.node}</strong>
-      <span class={TROUBLE.test(event.kind) ? "dot critical" : "dot neutral"}>
-        {label(event.kind)}
-      </span>
+      <span class={isFault(event) ? "dot critical" : "dot neutral"}>{label(event.kind)}</span>
       <p>{describe(event)}</p>
     </li>
   );

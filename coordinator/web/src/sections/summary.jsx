@@ -3,13 +3,13 @@ import { Fact } from "../components/layout.jsx";
 import { countNodes, total } from "../model/cluster.js";
 import { ago, number } from "../model/format.js";
 
-export function Summary({ status, stale }) {
+export function Summary({ status, state, stale }) {
   const { backup } = status;
   return (
     <section id="overview" aria-label="Overview" tabindex="-1">
       <div>
         <h1 aria-live="polite">
-          {status.cluster} <Badge state={stale ? `was_${status.status}` : status.status} />
+          {status.cluster} <Badge state={stale ? `was_${state}` : state} />
         </h1>
         <p class="muted">
           {stale && "Last report: "}

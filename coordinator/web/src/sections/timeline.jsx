@@ -38,7 +38,7 @@ function Heading({ title, state, run }) {
           {run.remaining_s > 0 && `, about ${duration(run.remaining_s)} left`}
         </small>
       </span>
-      <Badge state={state} />
+      {state && <Badge state={state} />}
     </summary>
   );
 }
@@ -59,7 +59,7 @@ function BringUp({ run, newest }) {
   const end = Math.max(...run.timeline.map(lastEnd)) + (run.remaining_s ?? 0);
   return (
     <details open={newest || run.running}>
-      <Heading title="Bring-up" state={run.running ? "running" : "ended"} run={run} />
+      <Heading title="Bring-up" state={run.running && "running"} run={run} />
       {run.timeline.map((node) => (
         <div class="lane">
           <span>{node.name}</span>

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
+import { summarizeBackups } from "../../../../coordinator/web/src/model/backups.js";
 import * as cluster from "../../../../coordinator/web/src/model/cluster.js";
+import { notableEvents } from "../../../../coordinator/web/src/model/events.js";
 import * as format from "../../../../coordinator/web/src/model/format.js";
 import { parseRemedy } from "../../../../coordinator/web/src/model/remedy.js";
 import { columns, machinesIn } from "../../../../coordinator/web/src/model/series.js";
@@ -116,4 +118,42 @@ test("unknown figures are not shown as zero", () => {
 test("durations and sizes use suitable units", () => {
   assert.deepEqual([-1, 59.6, 200, 90_000].map(format.duration), ["0s", "1m", "3m 20s", "1d 1h"]);
   assert.deepEqual([0, 1536, 2 ** 30].map(format.bytes), ["0 B", "1.5 KiB", "1 GiB"]);
+});
+
+test("text from a node cannot change the writing direction", () => {
+  const { events } = parseEvents('event: events\ndata: ["a\u202eb", "\\u2067"]\n\n');
+  assert.deepEqual(events[0].data, ["a\ufffdb", "\ufffd"]);
+});
+
+test("without a backup node, the backups remain and no outdated range is shown", () => {
+  const ranges = [
+    { from: "01", to: "02" },
+    { from: "03", to: "04" },
+  ];
+  const list = { backups: [{ id: "a" }], ranges };
+  const restorable = { from: "03", to: "09" };
+  assert.deepEqual(summarizeBackups({ restorable }, list).ranges, [restorable, ranges[0]]);
+  const offline = summarizeBackups({ restorable: null, last_backup: null }, list);
+  assert.deepEqual([offline.last.id, offline.ranges], ["a", []]);
+});
+
+test("routine events are notable once after a fault", () => {
+  const event = (kind, reconciler = "", message = "") => ({
+    node: "sw1",
+    kind,
+    reconciler,
+    message,
+  });
+  const faults = [event("node_lost"), event("reconciler_failed", "engine")];
+  const start = [
+    event("agent_connected"),
+    event("reconciler_ready", "engine"),
+    event("stage_reached", "", "serving"),
+  ];
+  assert.deepEqual(notableEvents([...start, ...faults, ...start, ...start]), [...faults, ...start]);
+});
+
+test("a bring-up shows a new cluster as starting, but does not hide an outage", () => {
+  const during = (status) => cluster.clusterState({ status }, { running: true });
+  assert.deepEqual(["not_started", "down"].map(during), ["starting", "down"]);
 });
