@@ -23,6 +23,7 @@ constexpr const char* kSessionsSettings =
     " sql_big_selects = 1, sql_select_limit = 1000, max_statement_time = 2";
 
 /// Returns three figures about the server, joined with each running statement if there is any.
+/// A session that is idle in a transaction has a row without a statement, as it may hold locks.
 /// The agent's own statements are left out. They use the socket, and are short unless they write
 /// the sentinel or wait for a causal read, which shows as the state "starting".
 constexpr const char* kSessionsQuery = R"(SELECT @@max_connections,
@@ -32,8 +33,10 @@ constexpr const char* kSessionsQuery = R"(SELECT @@max_connections,
     WHERE USER = 'system user' AND STATE LIKE 'Waiting for%lock'),
   ID, USER, DB, ROUND(TIME_MS), STATE, LEFT(INFO, 2000)
 FROM (SELECT 1) AS one LEFT JOIN information_schema.PROCESSLIST
-  ON INFO IS NOT NULL AND ID <> CONNECTION_ID() AND USER NOT IN ('system user', 'skep_monitor')
-    AND (HOST <> 'localhost'
+  ON ID <> CONNECTION_ID() AND USER NOT IN ('system user', 'skep_monitor') AND IF(INFO IS NULL,
+    COMMAND = 'Sleep' AND TIME_MS >= 1000
+      AND ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX),
+    HOST <> 'localhost'
       OR (TIME_MS >= 1000 AND NOT (STATE <=> 'starting') AND INFO NOT LIKE '%skep.sentinel%'))
 ORDER BY TIME_MS DESC LIMIT )";
 constexpr std::size_t kSessionsColumns = 9;
@@ -55,12 +58,14 @@ std::optional<protocol::SessionSummary> read_sessions(const EffectResult& result
     sessions.applier_blocked = number(row[2]) > 0;
     const auto id = parse_integer<std::uint64_t>(row[3]);
     if (!id || sessions.statements.size() == protocol::kMaxRunningStatements) break;
+    const std::string statement =
+        row[8].empty() ? "(idle in transaction)" : workload::redact_statement(row[8]);
     sessions.statements.push_back({.id = *id,
                                    .user = text(row[4]),
                                    .database = text(row[5]),
                                    .duration = Duration(number(row[6])),
                                    .state = text(row[7]),
-                                   .text = text(workload::redact_statement(row[8]))});
+                                   .text = text(statement)});
   }
   return sessions;
 }

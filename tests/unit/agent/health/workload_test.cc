@@ -110,6 +110,15 @@ TEST(WorkloadProbes, SessionsAreRedactedAndTheirFailureIsHarmless) {
   EXPECT_EQ(state.good_samples, 2U);
 }
 
+TEST(WorkloadProbes, ListsASessionThatIsIdleInATransaction) {
+  HealthState state;
+  Rows rows;
+  rows.rows.push_back({"500", "63", "0", "34", "app", "shop", "62000", "", ""});
+  SessionsProbe().on_result(EffectResult(rows), state, Tick{});
+  EXPECT_EQ(state.run.sessions.value().statements.at(0),
+            (protocol::RunningStatement{34, "app", "shop", 62s, "", "(idle in transaction)"}));
+}
+
 TEST(WorkloadProbes, CpuPressureTriesEachCgroupDriverOnce) {
   HealthState state;
   state.member.answered = true;
