@@ -11,6 +11,13 @@
 #include "common/check.h"
 
 namespace skep::coordinator {
+namespace {
+
+/// A client that has not sent its request in this time gives way if others wait for a worker.
+constexpr Duration kRequestGracePeriod{1'000};
+constexpr Duration kBacklogCheckInterval{100};
+
+}  // namespace
 
 LimitedStream::LimitedStream(int connection, int listener, const HttpLimits& limits,
                              const TlsContext& tls)
@@ -39,7 +46,13 @@ ssize_t LimitedStream::read(char* data, std::size_t size) {
   if (bytes_left_ == 0) return -1;
   std::size_t received = 0;
   while (BIO_read_ex(bio_.get(), data, std::min(size, bytes_left_), &received) != 1) {
-    if (!wait_to_retry(request_deadline_)) return -1;
+    const Tick now = SystemClock().now().tick;
+    if (BIO_should_retry(bio_.get()) == 0 || now >= request_deadline_) return -1;
+    const Tick accepted_at = request_deadline_ - limits_.timeout;
+    pollfd backlog{.fd = listener_};  // Without events, it reports only a shutdown.
+    if (now - accepted_at >= kRequestGracePeriod) backlog.events = POLLIN;
+    if (::poll(&backlog, 1, 0) > 0) return -1;
+    wait_to_retry(std::min(request_deadline_, now + kBacklogCheckInterval));
   }
   bytes_left_ -= received;
   return static_cast<ssize_t>(received);

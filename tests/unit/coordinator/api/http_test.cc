@@ -120,6 +120,12 @@ TEST_F(HttpServerTest, QueuesClientsBeyondTheConnectionLimit) {
   EXPECT_EQ(::poll(&response, 1, 20'000), 1);
 }
 
+TEST_F(HttpServerTest, DropsAnIdleClientWhenAnotherIsWaiting) {
+  restart({.connections = 1, .timeout = Duration(60'000)});
+  const Descriptor idle = connect_and_send("GET /");
+  EXPECT_THAT(round_trip("POST / HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
+}
+
 TEST_F(HttpServerTest, StopsWithoutWaitingForClients) {
   const Descriptor idle = connect_and_send("GET /");
   const Descriptor waiting = connect_and_send("GET / HTTP/1.1\r\n\r\n");
