@@ -17,12 +17,17 @@ std::optional<ListenAddress> read_listen_address(Section& section, const std::st
   if (value == nullptr || !section.read_scalar(*value, section.full_key(key), out)) return {};
   if (auto parsed = parse_listen_address(out); parsed && parsed->port > 0) return parsed;
   if (out != "off") {
-    section.add_error(
-        *value, key,
-        "\"" + out + "\" is not valid; use an address and port such as " + example + ", or `off`");
+    section.add_error(*value, key,
+                      "\"" + out + "\" is not valid; use an IPv4 address and port such as " +
+                          example + ", or `off`");
   }
   out.clear();
   return {};
+}
+
+bool share_a_port(const ListenAddress& a, const ListenAddress& b) {
+  return a.port == b.port &&
+         (a.address == b.address || a.address == "0.0.0.0" || b.address == "0.0.0.0");
 }
 
 /// The error does not quote the value, which may contain a token.
@@ -60,6 +65,11 @@ void read_watch(Section section, Config& config) {
 void read_console(Section section, Config& config) {
   ConsoleConfig& console = config.console;
   const auto address = read_listen_address(section, "listen", console.listen);
+  const auto metrics = parse_listen_address(config.watch.metrics);
+  if (address && metrics && share_a_port(*address, *metrics)) {
+    section.add_error(*section.find("listen"), "listen",
+                      "watch.metrics uses " + config.watch.metrics + "; choose another port");
+  }
   section.read_string("certificate", console.certificate_file);
   section.read_string("key", console.key_file);
   if (console.certificate_file.empty() != console.key_file.empty()) {

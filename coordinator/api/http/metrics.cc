@@ -7,6 +7,7 @@
 
 #include "coordinator/api/http/database_metrics.h"
 #include "coordinator/api/http/gauge_writer.h"
+#include "coordinator/model/availability.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/model/status_summary.h"
 
@@ -19,7 +20,7 @@ std::optional<double> as_gauge(bool is_set) {
 
 void add_cluster_gauges(GaugeWriter& gauges, const View& view, Utc now) {
   gauges.declare("skep_cluster_serving", "1 if at least one member accepts queries.");
-  gauges.flag(view.serving);
+  gauges.flag(has_usable_member(view));
   gauges.declare("skep_cluster_converged", "1 if every node that is not paused is serving.");
   gauges.flag(is_fully_serving(view));
   gauges.declare("skep_cluster_health", "Cluster health: 0 ok, 1 info, 2 warning, 3 critical.");

@@ -6,6 +6,7 @@
 
 #include "common/json.h"
 #include "common/strings.h"
+#include "coordinator/model/availability.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/model/status_summary.h"
 
@@ -71,7 +72,8 @@ std::size_t count_usable_members(const View& view) {
 StatusLabel cluster_label(const View& view) {
   if (view.down) return {Color::Warning, "STOPPED"};
   if (view.rebuild.unfinished) return {Color::Warning, "REBUILDING"};
-  if (!view.serving) return {Color::Bad, view.state_uuid.empty() ? "NOT STARTED" : "DOWN"};
+  if (!has_usable_member(view))
+    return {Color::Bad, view.state_uuid.empty() ? "NOT STARTED" : "DOWN"};
   if (is_healthy_in_maintenance(view)) return {Color::Warning, "MAINTENANCE"};
   if (view.verdict.severity < Severity::Warning) {
     if (paused_count(view) == view.nodes.size()) return {Color::Warning, "PAUSED"};

@@ -14,6 +14,7 @@
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_json.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
@@ -119,6 +120,21 @@ std::string statements_text(const View& view, const Style& style) {
   return text;
 }
 
+/// Prefers the reason of a node that is not serving to its effects on the cluster.
+std::string main_problem_text(const View& view, const Style& style) {
+  if (view.verdict.severity < Severity::Warning || view.verdict.reason == Reason::MemberSlow)
+    return "";
+  const auto failed = std::ranges::find_if(view.nodes, [](const NodeView& node) {
+    return !serves_clients(node) && !node.in_maintenance &&
+           node.condition != NodeCondition::Paused && node.why.reason != Reason::None;
+  });
+  const std::string problem =
+      failed == view.nodes.end()
+          ? std::string(to_string(view.verdict.reason))
+          : std::string(to_string(failed->why.reason)) + " on " + failed->name.value;
+  return hanging_text("", "Problem: " + problem + ". Run `skep why`.", style);
+}
+
 }  // namespace
 
 std::string top_text(const View& view, const Style& style) {
@@ -134,10 +150,7 @@ std::string top_text(const View& view, const Style& style) {
     text += hanging_text(
         "", paint(style, Color::Bad, slow) + " Run `skep why " + node.name.value + "`.", style);
   }
-  if (view.verdict.severity >= Severity::Warning && view.verdict.reason != Reason::MemberSlow) {
-    const std::string reason(to_string(view.verdict.reason));
-    text += hanging_text("", "Problem: " + reason + ". Run `skep why`.", style);
-  }
+  text += main_problem_text(view, style);
   text += "\n" + figures_text(view, style);
   return has_figures ? text + "\n" + statements_text(view, style) : text;
 }

@@ -33,8 +33,11 @@ Json alertmanager_alert(const std::string& cluster, const Alert& alert, Utc end)
                                    {"reason", reason},
                                    {"subject", problem.subject},
                                    {"severity", problem.critical ? "critical" : "warning"}});
+  const std::string node_reason(
+      problem.node_reason == Reason::None ? "" : to_string(problem.node_reason));
   const Json annotations =
       object_without_empty_values({{"summary", problem.message},
+                                   {"node_reason", node_reason},
                                    {"description", problem.explanation.cause},
                                    {"evidence", join(problem.explanation.evidence, "\n")},
                                    {"impact", problem.impact},
@@ -53,9 +56,8 @@ std::optional<std::string> AlertmanagerFeed::update(const std::vector<Alert>& fi
     const std::string key =
         alert_key(alert.problem) + (alert.problem.critical ? "/critical" : "/warning");
     present.insert(key);
-    if (entries_.contains(key) && !entries_[key].resolved_at) continue;
+    due = due || !entries_.contains(key) || entries_[key].resolved_at;
     entries_[key] = {.alert = alert};
-    due = true;
   }
   for (auto& [key, entry] : entries_) {
     if (present.contains(key) || entry.resolved_at) continue;

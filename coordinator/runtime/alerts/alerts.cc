@@ -55,6 +55,10 @@ Utc parse_alert_time(const std::string& text) {
   return Utc(std::chrono::seconds(::timegm(&at)));
 }
 
+std::string cooldown_key(const Problem& problem) {
+  return alert_key(problem) + "/" + std::string(to_string(problem.node_reason));
+}
+
 }  // namespace
 
 std::string alert_key(const Problem& problem) {
@@ -77,9 +81,9 @@ AlertTracker::AlertTracker(const Facts& facts) {
 bool AlertTracker::may_fire(const Problem& problem, Tick now) {
   while (!recently_fired_.empty() && now - recently_fired_.front() >= kAlertWindow)
     recently_fired_.pop_front();
-  const auto resolved = resolved_at_.find(alert_key(problem));
-  const bool cooling_down =
-      resolved != resolved_at_.end() && now - resolved->second < kAlertCooldown;
+  const auto resolved = resolved_at_.find(cooldown_key(problem));
+  const bool cooling_down = !problem.critical && resolved != resolved_at_.end() &&
+                            now - resolved->second < kAlertCooldown;
   // A cluster-wide alert must not queue behind the alerts of individual nodes.
   return !cooling_down && (problem.node.empty() || recently_fired_.size() < kMaxAlertsPerWindow);
 }
@@ -102,6 +106,7 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
     // Once an alert has fired, its message changes only if it becomes critical.
     entry.escalated = entry.firing && problem.critical && !entry.problem.critical;
     if (!entry.firing || entry.escalated) entry.problem = problem;
+    if (problem.critical == entry.problem.critical) entry.latest = problem;
   }
   for (auto it = entries_.begin(); it != entries_.end();) {
     const std::string& key = it->first;
@@ -130,7 +135,7 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
     if (expired && entry.firing) {
       changes.alerts.push_back({.problem = entry.problem, .firing = false, .since = entry.since});
       changes.facts.unset(fact::kActiveAlert.of(key));
-      resolved_at_[key] = now.tick;
+      resolved_at_[cooldown_key(entry.problem)] = now.tick;
     }
     it = expired ? entries_.erase(it) : std::next(it);
   }
@@ -149,7 +154,8 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
 std::vector<Alert> AlertTracker::firing() const {
   std::vector<Alert> alerts;
   for (const auto& [key, entry] : entries_) {
-    if (entry.firing) alerts.push_back({.problem = entry.problem, .since = entry.since});
+    if (!entry.firing) continue;
+    alerts.push_back({.problem = entry.latest.value_or(entry.problem), .since = entry.since});
   }
   return alerts;
 }

@@ -22,7 +22,7 @@ namespace skep::coordinator {
 inline constexpr Duration kAlertFireDelay{10'000};
 /// How long a problem must be absent before it resolves, so that flapping causes only one alert.
 inline constexpr Duration kAlertResolveDelay{30'000};
-/// How long a resolved alert is kept from firing again.
+/// How long a resolved alert is kept from firing again as a warning with the same cause.
 inline constexpr Duration kAlertCooldown{300'000};
 /// The rate limit for new alerts. Cluster-wide alerts are never delayed by it.
 inline constexpr std::size_t kMaxAlertsPerWindow = 10;
@@ -49,23 +49,24 @@ class AlertTracker {
   /// Takes all current problems, and returns the alerts that fire, become critical or resolve.
   Update update(const std::vector<Problem>& problems, Now now, Unknown unknown = Unknown::Nothing);
 
-  /// Returns the alerts that have fired and are not resolved.
+  /// Returns the alerts that have fired and are not resolved, with their current details.
   std::vector<Alert> firing() const;
 
  private:
   struct Entry {
-    Problem problem;
+    Problem problem;  // As it was when the alert fired.
     Utc since;
     std::optional<Tick> first_seen;  // Empty if restored from the ledger.
     std::optional<Tick> absent_since;
     bool firing = false;
     bool escalated = false;  // Became critical after it fired.
+    std::optional<Problem> latest{};
   };
   /// Returns true if neither the cooldown nor the rate limit delays an alert for `problem`.
   bool may_fire(const Problem& problem, Tick now);
 
   std::map<std::string, Entry> entries_;     // By alert_key().
-  std::map<std::string, Tick> resolved_at_;  // For the cooldown, by alert_key().
+  std::map<std::string, Tick> resolved_at_;  // For the cooldown, by alert and cause.
   std::deque<Tick> recently_fired_;          // Within the last kAlertWindow.
 };
 

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "coordinator/model/availability.h"
 #include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
@@ -95,12 +96,13 @@ std::vector<Problem> find_problems(const View& view) {
   std::vector<Problem> problems;
   if (view.down || view.state_uuid.empty()) return problems;
   if (paused_count(view) == view.nodes.size()) return problems;
-  if (!view.serving) {
+  if (!has_usable_member(view)) {
+    const char* fix = view.serving ? "skep why" : "skep recover --dry-run";
     problems.push_back({.reason = Reason::ClusterNotServing,
                         .critical = true,
                         .message = view.cluster + " " + describe_cluster(view),
                         .suppressed = std::ranges::all_of(view.nodes, &NodeView::in_maintenance),
-                        .explanation = {.fix = {"skep status", "skep recover --dry-run"}}});
+                        .explanation = {.fix = {"skep status", fix}}});
   }
   for (const NodeView& node : view.nodes) {
     if (serves_clients(node) || node.condition == NodeCondition::Paused) continue;

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "common/reason.h"
 #include "common/strings.h"
 
 namespace skep::coordinator {
@@ -40,6 +41,8 @@ std::string slack_details(const Json& alert, bool firing) {
   add(firing ? "" : "Was       ", json_string(alert, "message"));
   add("Since     ", json_string(alert, "since"));
   if (!firing) return details;
+  const std::string node_reason = json_string(alert, "node_reason");
+  if (node_reason != to_string(Reason::None)) add("Reason    ", node_reason);
   add("Cause     ", json_string(alert, "cause"));
   add("Impact    ", json_string(alert, "impact"));
   for (const std::string& fix : json_strings(alert, "fix")) add("Fix       ", fix);

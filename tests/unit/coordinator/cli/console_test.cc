@@ -102,6 +102,8 @@ TEST(ConsoleConfigTest, RequiresTlsExceptOnLoopback) {
   EXPECT_EQ(error("{listen: off}"), "");
   EXPECT_EQ(error("{listen: '0.0.0.0:8443', certificate: a, key: b}"), "");
   EXPECT_THAT(error("{listen: '0.0.0.0:8443'}"), HasSubstr("needs TLS"));
+  EXPECT_THAT(error("{listen: '127.0.0.1:9641'}"), HasSubstr("watch.metrics uses"));
+  EXPECT_THAT(error("{listen: '[::1]:8443'}"), HasSubstr("IPv4"));
   EXPECT_THAT(error("{key: b}"), HasSubstr("set both"));
   EXPECT_THAT(error("{listen: 8443}"), HasSubstr("such as 127.0.0.1:9642"));
 }

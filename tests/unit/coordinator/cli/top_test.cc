@@ -54,6 +54,13 @@ TEST_F(TopTest, NamesOnlyTheMemberThatCausesFlowControl) {
   EXPECT_THAT(text(), HasSubstr("sw3 is slowing down the cluster"));
 }
 
+TEST_F(TopTest, NamesTheReasonOfAFailedNode) {
+  view = sample::degraded();
+  view.verdict.severity = Severity::Warning;
+  view.verdict.reason = Reason::MembersMissing;
+  EXPECT_THAT(text(), HasSubstr("Problem: AgentSilent on sw2."));
+}
+
 TEST_F(TopTest, SaysWhyANodeHasNoFigures) {
   view.nodes[1].database = view.nodes[2].database = std::nullopt;
   view.nodes[1].condition = NodeCondition::Lost;

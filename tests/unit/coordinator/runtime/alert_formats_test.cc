@@ -99,6 +99,14 @@ TEST_F(AlertFormatsTest, AlertmanagerResolvesTheWarningWhenItBecomesCritical) {
   }
 }
 
+TEST_F(AlertFormatsTest, BothIncludeTheCurrentReasonOfTheNode) {
+  request_after(second, {alert});
+  alert.problem.node_reason = Reason::MachineOff;
+  const Json again = request_after(kAlertmanagerResendInterval, {alert}).at(0);
+  EXPECT_EQ(json_string(again, "annotations.node_reason"), "MachineOff");
+  EXPECT_THAT(slack_text(), HasSubstr("Reason    MachineOff"));
+}
+
 TEST_F(AlertFormatsTest, AlertmanagerUrlGetsThePathOnce) {
   for (const char* base : {"http://a/b", "http://a/b/", "http://a/b/api/v2/alerts"})
     EXPECT_EQ(alertmanager_url(base), "http://a/b/api/v2/alerts");

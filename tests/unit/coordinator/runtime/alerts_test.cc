@@ -71,6 +71,7 @@ TEST_F(AlertsTest, ChangingMessageOrNodeReasonDoesNotRaiseAnotherAlert) {
   problem.message = "the machine is off";
   problem.node_reason = Reason::MachineOff;
   EXPECT_THAT(run_for({problem}, 2 * kAlertResolveDelay), IsEmpty());
+  EXPECT_EQ(alerts.firing().at(0).problem, problem);
 }
 
 TEST_F(AlertsTest, EachSubjectHasItsOwnAlertAcrossRestarts) {
@@ -103,6 +104,19 @@ TEST_F(AlertsTest, WaitsForCooldownBeforeFiringAgain) {
   run_for({}, kAlertResolveDelay + 2 * kStep);
   EXPECT_THAT(run_for({lost("sw2")}, kAlertCooldown / 2), IsEmpty());
   EXPECT_THAT(run_for({lost("sw2")}, kAlertCooldown), SizeIs(1));
+}
+
+TEST_F(AlertsTest, AnotherCauseOrACriticalProblemSkipsTheCooldown) {
+  Problem problem = lost("sw2");
+  const auto incident = [&] {
+    run_for({}, 2 * kAlertResolveDelay);
+    return run_for({problem}, 2 * kAlertFireDelay);
+  };
+  incident();
+  problem.node_reason = Reason::MachineOff;
+  EXPECT_THAT(incident(), SizeIs(1));
+  problem.critical = true;
+  EXPECT_THAT(incident(), SizeIs(1));
 }
 
 TEST_F(AlertsTest, RateLimitDelaysExcessAlerts) {
@@ -195,6 +209,17 @@ TEST_F(AlertsTest, NextServiceResendsUndeliveredResolution) {
   // Only one of two notifiers delivered the firing alert.
   alerts = AlertTracker(Facts(facts_for_undelivered({json(fired[0]), json(resolved[0])})));
   EXPECT_THAT(run_for({}, Duration(60'000)), SizeIs(1));
+}
+
+TEST(ProblemTest, ClusterWithoutAUsableMemberIsCritical) {
+  View view = sample::brought_up();
+  view.state_uuid = "6f1d2c3a";
+  view.nodes[0].verdict.conditions = {{.reason = Reason::MemberReadOnly}};
+  EXPECT_EQ(find_problems(view).at(0).reason, Reason::NodeNotServing);
+  view.nodes.resize(1);
+  const Problem outage = find_problems(view).at(0);
+  EXPECT_EQ(outage.reason, Reason::ClusterNotServing);
+  EXPECT_TRUE(outage.critical);
 }
 
 TEST(ProblemTest, ServingClusterHasNoProblems) {
