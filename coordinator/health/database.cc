@@ -64,7 +64,7 @@ std::optional<DatabaseView> build_database_view(const NodeState& node, const Ver
   DatabaseView view{
       .connections = workload->connections,
       .running_threads = workload->running_threads,
-      .causes_flow_control =
+      .slow =
           std::ranges::count(verdict.conditions, Reason::MemberSlow, &ActiveCondition::reason) > 0,
       .receive_queue = node.health->galera.load.receive_queue,
       .send_queue = node.health->galera.load.send_queue,

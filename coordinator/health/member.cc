@@ -180,7 +180,7 @@ void check_member_health(const NodeState& node, const Trend& trend, const Member
   if (!node.health) return;
   if (node.arbitrator) return check_arbitrator(node, members, conditions);
   const GaleraSample& sample = node.health->galera;
-  if (!sample.fault.empty()) conditions.critical(Reason::MemberStartFailed, sample.fault);
+  if (!sample.fault.empty()) conditions.critical(Reason::MemberStartUnsafe, sample.fault);
   if (!sample.container_running) {
     conditions.critical(Reason::MemberDown, "MariaDB is not running", kMemberDownCriticalAfter,
                         Duration{0});

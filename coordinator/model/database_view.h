@@ -23,7 +23,7 @@ struct DatabaseView {
   /// The fraction of the time (0 to 1) in which any member's flow control held back writes.
   std::optional<double> flow_control_paused;
   /// This is the slow member that the others are waiting for (Reason::MemberSlow).
-  bool causes_flow_control = false;
+  bool slow = false;
   std::uint32_t receive_queue = 0;  // In write sets.
   std::uint32_t send_queue = 0;
   std::optional<double> conflicts_per_second;

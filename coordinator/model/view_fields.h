@@ -103,7 +103,7 @@ void fields(M& m, F&& f) {
   f("max_connections", m.max_connections);
   f("running_threads", m.running_threads);
   f("flow_control_paused", m.flow_control_paused);
-  f("causes_flow_control", m.causes_flow_control);
+  f("slow", m.slow);
   f("receive_queue", m.receive_queue);
   f("send_queue", m.send_queue);
   f("conflicts_per_second", m.conflicts_per_second);

@@ -149,9 +149,9 @@ tests:
   # Only the slow member is named, and not for a short episode.
   - interval: 1m
     input_series:
-      - series: 'skep_galera_causes_flow_control{cluster="vega", node="sw1"}'
+      - series: 'skep_galera_member_slow{cluster="vega", node="sw1"}'
         values: '0 0 1 1 0x20'
-      - series: 'skep_galera_causes_flow_control{cluster="vega", node="sw2"}'
+      - series: 'skep_galera_member_slow{cluster="vega", node="sw2"}'
         values: '1x30'
     alert_rule_test:
       - {eval_time: 1m, alertname: SkepMemberSlow, exp_alerts: []}
@@ -172,9 +172,9 @@ tests:
         values: '0.4x30'
       - series: 'skep_galera_flow_control_paused_ratio{cluster="lyra", node="sw1"}'
         values: '0.4x30'
-      - series: 'skep_galera_causes_flow_control{cluster="vega", node="sw2"}'
+      - series: 'skep_galera_member_slow{cluster="vega", node="sw2"}'
         values: '0x30'
-      - series: 'skep_galera_causes_flow_control{cluster="lyra", node="sw2"}'
+      - series: 'skep_galera_member_slow{cluster="lyra", node="sw2"}'
         values: '1x30'
     alert_rule_test:
       - {eval_time: 4m, alertname: SkepFlowControlHigh, exp_alerts: []}

@@ -148,7 +148,7 @@ groups:
   - name: skep-database
     rules:
       - alert: SkepMemberSlow
-        expr: skep_galera_causes_flow_control == 1
+        expr: skep_galera_member_slow == 1
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -158,7 +158,7 @@ groups:
       - alert: SkepFlowControlHigh
         expr: >-
           max by (cluster) (skep_galera_flow_control_paused_ratio) > 0.1
-          unless on (cluster) skep_galera_causes_flow_control == 1
+          unless on (cluster) skep_galera_member_slow == 1
         for: 5m
         labels: {severity: warning}
         annotations:

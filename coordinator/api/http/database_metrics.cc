@@ -41,7 +41,7 @@ void add_database_gauges(GaugeWriter& gauges, const View& view) {
       "Age of the oldest open transaction.");
   add("skep_galera_flow_control_paused_ratio", &DatabaseView::flow_control_paused,
       "Fraction of the last 10 seconds in which flow control paused writes.");
-  add("skep_galera_causes_flow_control", &DatabaseView::causes_flow_control,
+  add("skep_galera_member_slow", &DatabaseView::slow,
       "1 if this is the slow member that the others are waiting for.");
   add("skep_galera_receive_queue", &DatabaseView::receive_queue,
       "Number of write sets that are waiting to be applied.");

@@ -56,7 +56,7 @@ Json database_json(const DatabaseView& database) {
           {"max_connections", database.max_connections ? Json(*database.max_connections) : Json()},
           {"running_threads", database.running_threads},
           {"flow_control_paused", figure_json(database.flow_control_paused)},
-          {"causes_flow_control", database.causes_flow_control},
+          {"slow", database.slow},
           {"receive_queue", database.receive_queue},
           {"send_queue", database.send_queue},
           {"conflicts_per_second", figure_json(database.conflicts_per_second)},

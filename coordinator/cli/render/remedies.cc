@@ -62,7 +62,7 @@ constexpr UsualRemedy kUsualRemedies[]{
     {Reason::MemberNotSynced, "The member is joining, donating or desynced.", "skep logs NODE"},
     {Reason::MemberUuidMismatch, "The member is in another cluster of the same name.",
      "skep verify"},
-    {Reason::MemberStartFailed, "The member did not start in the way that Skep requires.",
+    {Reason::MemberStartUnsafe, "The container bypasses position recovery at its next start.",
      "skep logs NODE"},
     {Reason::MemberProbeStale, "The agent's probe hangs, usually on the disk.",
      "skep ssh NODE -- dmesg"},

@@ -45,7 +45,7 @@ std::string duration_cell(std::optional<Duration> duration) {
 TableRow figures_row(const NodeView& node, const Style& style) {
   if (!node.database) return {node.name.value};
   const DatabaseView& database = *node.database;
-  return {paint(style, database.causes_flow_control ? Color::Bad : Color::None, node.name.value),
+  return {paint(style, database.slow ? Color::Bad : Color::None, node.name.value),
           number_cell(database.queries_per_second),
           number_cell(database.commits_per_second),
           number_cell(database.connections) + "/" + number_cell(database.max_connections),
@@ -145,7 +145,7 @@ std::string top_text(const View& view, const Style& style) {
   for (const NodeView& node : view.nodes) {
     if (!node.database) continue;
     has_figures = true;
-    if (!node.database->causes_flow_control) continue;
+    if (!node.database->slow) continue;
     const std::string slow = node.name.value + " is slowing down the cluster.";
     text += hanging_text(
         "", paint(style, Color::Bad, slow) + " Run `skep why " + node.name.value + "`.", style);

@@ -2,7 +2,7 @@
 
 export const dataNodes = (status) => status.nodes.filter((node) => node.role === "data");
 
-export const isSlow = (node) => node.database?.causes_flow_control ?? false;
+export const isSlow = (node) => node.database?.slow ?? false;
 
 /** Returns null for a lost node, whose `health` is only its last report. */
 export const currentHealth = (node) => (node.stage === "lost" ? null : node.health);

@@ -48,9 +48,9 @@ TEST_F(TopTest, ShowsAllFiguresInEightyColumnsAndMarksUnknownOnes) {
                 "sw2-gen2    -    -     0/-    0      -     0     0     -    -     -    -    -\n"));
 }
 
-TEST_F(TopTest, NamesOnlyTheMemberThatCausesFlowControl) {
+TEST_F(TopTest, NamesOnlyTheSlowMember) {
   EXPECT_THAT(text(), Not(HasSubstr("slowing")));
-  view.nodes[2].database->causes_flow_control = true;
+  view.nodes[2].database->slow = true;
   EXPECT_THAT(text(), HasSubstr("sw3 is slowing down the cluster"));
 }
 
