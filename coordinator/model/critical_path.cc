@@ -70,6 +70,8 @@ Activity activity_for(std::string_view reconciler, bool bootstraps) {
 struct SpanCollector {
   std::vector<Span> done;
   std::map<Activity, Duration> open;  // The start time of each unfinished activity.
+  /// The reconciler that began each open activity. Others can finish while it is still waiting.
+  std::map<Activity, std::string_view> begun_by;
   /// Reconcilers that have been ready once. Their later passes are not part of the bring-up.
   std::set<std::string_view, std::less<>> finished;
   bool connected = false;
@@ -105,9 +107,12 @@ void collect_event(SpanCollector& node, const LedgerEvent& event, Duration at,
   const Duration started =
       event.duration.count() > 0 && event.duration < at ? at - event.duration : at;
   node.begin(activity, kind == EventKind::ReconcilerStarted ? at : started);
+  const auto first = node.begun_by.try_emplace(activity, event.reconciler).first;
   if (kind != EventKind::ReconcilerReady) return;
-  node.end(activity, at);
   node.finished.insert(event.reconciler);
+  if (first->second != event.reconciler) return;
+  node.end(activity, at);
+  node.begun_by.erase(first);
 }
 
 /// Sorts spans by time, merges adjacent ones of the same activity, and fills gaps with waits.

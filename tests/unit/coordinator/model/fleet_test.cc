@@ -405,6 +405,18 @@ TEST_F(CriticalPathTest, FollowsTheNodeThatEndedAWait) {
               ElementsAre("sw2 boot", "sw2 packages", "sw1 consul"));
 }
 
+TEST_F(CriticalPathTest, JoinContinuesAfterTheProxyIsReady) {
+  event(0, "sw1", "galera", EventKind::ReconcilerStarted);
+  event(2, "sw1", "proxy", EventKind::ReconcilerStarted);
+  event(3, "sw1", "proxy", EventKind::ReconcilerReady);
+  event(14, "sw1", "galera", EventKind::ReconcilerReady);
+
+  const auto path = critical_path(build_spans(events, started, started + std::chrono::seconds(60)));
+
+  ASSERT_THAT(names(path), ElementsAre("sw1 join"));
+  EXPECT_EQ(path[0].to - path[0].from, std::chrono::seconds(14));
+}
+
 TEST_F(CriticalPathTest, AgentUpgradeEndsWhenTheInstallFinishes) {
   event(1, "sw1", "", EventKind::AgentConnected);
   event(2, "sw1", "", EventKind::InstallStarted);
