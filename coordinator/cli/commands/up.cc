@@ -9,6 +9,7 @@
 #include "common/explanation.h"
 #include "common/machine_name.h"
 #include "common/strings.h"
+#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
@@ -139,6 +140,7 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
   auto prepared = prepare_up(invocation, context, options);
   if (const int* status = std::get_if<int>(&prepared)) return *status;
   Request& request = std::get<Request>(prepared);
+  const bool edited = can_read_applied_config(context) && !is_applied(context);
 
   // The coordinator knows which confirmations it needs, and asks before it changes anything.
   for (bool removals_confirmed = false;;) {
@@ -160,7 +162,12 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
       const int status = print_up_result(invocation, std::get<ChangeResult>(result));
       if (status != 0 || invocation.json || !view.serving) return status;
       if (!context.config.backup.declined) print_stderr(backup_warnings_text(view.backups));
-      if (view.changes > 0) print(connect_hint(invocation, context, view));
+      if (view.changes > 0) {
+        print(connect_hint(invocation, context, view));
+      } else if (edited && is_applied(context)) {
+        // Sections such as `watch` and `console` change nothing on the nodes.
+        print("The edits of " + context.file + " have been applied.\n");
+      }
       return status;
     }
   }

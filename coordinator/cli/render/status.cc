@@ -14,6 +14,7 @@
 #include "coordinator/cli/render/security.h"
 #include "coordinator/cli/render/swarm.h"
 #include "coordinator/cli/render/transfer.h"
+#include "coordinator/model/availability.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
@@ -105,7 +106,7 @@ std::string status_text(const View& view, const Style& style) {
 Json status_json(const View& view) {
   Json document = json_envelope("status", view.cluster, view.at);
   document["status"] = cluster_status_name(view);
-  document["serving"] = view.serving;
+  document["serving"] = has_usable_member(view);
   document["down"] = view.down;
   if (view.rebuild.unfinished) document["rebuilding"] = true;
   document["writer"] = view.writer.empty() ? Json() : Json(configured_name(view.writer).value);

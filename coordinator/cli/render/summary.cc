@@ -64,8 +64,7 @@ std::string serving_summary(const View& view, bool via_service, const Style& sty
   if (!via_service) {
     text +=
         "\nEach node repairs itself, but alerts and recovery from a full outage need the "
-        "service:\n  ";
-    text += view.capabilities.billed ? "skep serve\n" : "sudo skep serve --install\n";
+        "service:\n  sudo skep serve --install\n";
   }
   const auto member = std::ranges::find(view.nodes, false, &NodeView::arbitrator);
   const std::string first = member == view.nodes.end() ? "NODE" : member->name.value;

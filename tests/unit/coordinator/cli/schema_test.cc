@@ -139,6 +139,14 @@ TEST(Schemas, AcceptEveryCheck) {
   EXPECT_EQ(violations("check", check_json(results, "vega", kAt)), "");
 }
 
+TEST(Schemas, StatusIsNotServingWithoutAUsableMember) {
+  View view = sample::brought_up();
+  view.nodes[0].verdict.conditions = {{.reason = Reason::MemberReadOnly}};
+  EXPECT_EQ(status_json(view)["serving"], true);
+  view.nodes.resize(1);
+  EXPECT_EQ(status_json(view)["serving"], false);
+}
+
 TEST(Schemas, AcceptOperations) {
   View view = sample::restarting();
   view.error = view.operations[0].obstacle =
