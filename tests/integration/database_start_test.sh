@@ -156,7 +156,7 @@ expect "mysql has its account" "mysql@localhost" "$(chroot --userspec=mysql:mysq
     mariadb -NBe 'SELECT current_user()' 2>/dev/null)"
 expect "another user cannot log in as root" 1 \
     "$(chroot --userspec=nobody:nogroup "$work/1/root" mariadb -u root -e 'DO 1' 2>&1 |
-        grep -c 'Access denied')"
+        grep -c 'Access denied' || true)"
 expect "the server replaced the start program" mariadbd "$(cat "/proc/$(cat "$work/1/pid")/comm")"
 sql 1 "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY); INSERT INTO d.t VALUES (1)"
 state=$(wsrep 1 cluster_state_uuid)
