@@ -141,6 +141,8 @@ struct RunSql {
   std::string socket;  // "/run/skep/mysqld/mysqld.sock"
   std::vector<std::string> statements;
   Duration timeout = 10s;
+  /// If not empty, a job account with these grants replaces root. See common/job_account.h.
+  std::vector<std::string> grants{};
 };
 
 /// Opens a new TCP connection to a member, runs statements until one fails, and returns RemoteRows.
