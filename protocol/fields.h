@@ -760,6 +760,7 @@ void fields(M& m, F&& f) {
   f("highest_seqno", m.highest_seqno);
   f("recovery_generation", m.recovery_generation);
   f("force_sst", m.force_sst);
+  f("has_unique_rows", m.has_unique_rows);
   f("seqno_reset_epoch", m.seqno_reset_epoch);
   f("publish", m.publish);
 }

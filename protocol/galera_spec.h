@@ -58,6 +58,8 @@ struct GaleraSpec {
   bool fresh = false;    // The cluster has no data yet, so SST may use rsync (galera.md 10.1).
   /// The member's history has diverged. It rejoins by SST, once in this epoch.
   bool force_sst = false;
+  /// `skep verify --data` found that the member's rows differ, so no SST may overwrite them.
+  bool has_unique_rows = false;
   Epoch epoch = 0;        // The latest bootstrap attempt that the coordinator has recorded.
   NodeId bootstrap_node;  // The node that bootstraps in `epoch`.
   BootstrapMode bootstrap_mode = BootstrapMode::None;

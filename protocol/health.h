@@ -120,7 +120,7 @@ constexpr EnumNames<3> enum_names(SwarmRole) {
 struct SetAsideData {
   std::string path;   // Absolute, on the node.
   std::string table;  // Empty if unknown. It comes from MariaDB's log, so it is for display only.
-  bool needs_acknowledgement = false;  // The member lost a vote, and the operator may not know.
+  bool needs_acknowledgement = false;  // Skep set it aside by itself, perhaps unnoticed.
   std::string name() const { return path.substr(path.rfind('/') + 1); }
   bool operator==(const SetAsideData&) const = default;
 };

@@ -11,6 +11,8 @@ namespace skep::protocol {
 
 /// The member lost a consistency vote: inconsistent.N or inconsistent.N-TABLE.
 inline constexpr std::string_view kInconsistentPrefix = "inconsistent.";
+/// The member stopped during DDL, or else just after losing a vote: interrupted.N.
+inline constexpr std::string_view kInterruptedPrefix = "interrupted.";
 /// An outage recovery continued from another history: replaced.EPOCH.
 inline constexpr std::string_view kReplacedPrefix = "replaced.";
 /// The operator ran `skep resync`: resynced.N.
@@ -26,9 +28,14 @@ constexpr bool is_set_aside_character(char c) {
   return is_letter_digit_or("._-", c);
 }
 
+/// Returns whether the operator has to acknowledge a copy, because no command of theirs made it.
+constexpr bool is_unrequested_copy(std::string_view name) {
+  return name.starts_with(kInconsistentPrefix) || name.starts_with(kInterruptedPrefix);
+}
+
 /// Returns whether an entry of the MariaDB volume is data that was set aside.
 constexpr bool is_set_aside_name(std::string_view name) {
-  return (name.starts_with(kInconsistentPrefix) || name.starts_with(kReplacedPrefix) ||
+  return (is_unrequested_copy(name) || name.starts_with(kReplacedPrefix) ||
           name.starts_with(kResyncedPrefix) || name.starts_with(kBeforeRestorePrefix)) &&
          std::ranges::all_of(name, is_set_aside_character);
 }

@@ -17,6 +17,8 @@ namespace skep::agent::database {
 constexpr std::string_view kGrastateName = "grastate.dat";
 constexpr std::string_view kSavedViewName = "gvwstate.dat";
 constexpr std::string_view kSstMarkerName = "sst_in_progress";
+/// The SST script creates this directory before it deletes any data, and removes it on success.
+constexpr std::string_view kSstDirectoryName = ".sst";
 /// Galera's cache of recent write sets for IST. Deleting it loses no rows.
 constexpr std::string_view kGcacheName = "galera.cache";
 /// InnoDB creates this file when it opens a database and deletes it on a clean shutdown.
@@ -30,8 +32,11 @@ constexpr std::string_view kAheadName = "skep-ahead";
 constexpr std::string_view kVerifyingAheadName = "skep-verifying-ahead";
 /// "POSITION FINGERPRINT\n" of the data at the last join. An SST deletes the file when it begins.
 constexpr std::string_view kIntactName = "skep-intact";
-/// The member died during DDL (galera.md 2.7).
+/// The member died during DDL, or just after losing a consistency vote (galera.md 2.7).
 constexpr std::string_view kInterruptedDdlName = "skep-interrupted-ddl";
+/// Such a member is known not to have lost a vote, so an SST may overwrite its data. No schema can
+/// have this name, because of the dot.
+constexpr std::string_view kNoVoteLostName = "skep.no-vote-lost";
 
 // The control directory.
 

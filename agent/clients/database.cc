@@ -72,10 +72,6 @@ std::string control_file(const NodeSpec& spec, std::string_view name) {
   return control_directory(spec) + "/" + std::string(name);
 }
 
-ReplaceFile restore_sst_marker(const protocol::NodeSpec& spec) {
-  return {.path = data_directory(spec) + "/sst_in_progress", .text = ""};
-}
-
 ReplaceFile write_ahead_marker(const NodeSpec& spec, const Ahead& ahead) {
   return {.path = data_directory(spec) + "/" + std::string(kAheadName), .text = serialize(ahead)};
 }

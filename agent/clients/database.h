@@ -46,10 +46,6 @@ using protocol::Position;
 /// surplus write sets and not applied them (galera.md 2.9).
 ReplaceFile write_ahead_marker(const protocol::NodeSpec& spec, const Ahead& ahead);
 
-/// Recreates sst_in_progress, which the SST script deletes if it times out waiting for a donor. The
-/// start program restores the member's UUID only if that marker exists.
-ReplaceFile restore_sst_marker(const protocol::NodeSpec& spec);
-
 /// Returns a hash of everything whose change requires a restart: settings, image, volume and
 /// network. Peer addresses are excluded, because a running member learns them from the cluster.
 /// So are dynamic variables, which a task sets on the running member.

@@ -29,8 +29,9 @@ inline constexpr std::string_view kServerStatePath = "/run/skep/mysqld/skep-stat
 /// MariaDB's wsrep_status_file, in the same directory (galera.md 1.6).
 inline constexpr std::string_view kStatusFileName = "wsrep-status.json";
 inline constexpr std::string_view kStatusFilePath = "/run/skep/mysqld/wsrep-status.json";
-/// Marks a data directory that Galera declared inconsistent (galera.md 2.10). It counts only while
-/// grastate.dat has the zero UUID. It holds a copy of the status file, if there was one.
+/// Marks a data directory that Galera declared inconsistent (galera.md 2.10), or that is otherwise
+/// known to differ. It holds a copy of the status file, if wsrep-notify wrote it. While
+/// grastate.dat has a UUID, the member may still join, but only by IST.
 inline constexpr std::string_view kInconsistentName = "skep-inconsistent";
 /// The release series, such as "11.8\n". In the socket directory it is that of the running server,
 /// and in the data directory that of the last server that opened the data.

@@ -35,12 +35,21 @@ struct Contents {
   /// The member may only have received, and not applied, the write sets that put it ahead.
   bool ahead_unverified = false;
   bool marked_inconsistent = false;
+  bool marked_no_vote_lost = false;
 
   bool has_uuid() const { return saved && saved->position.uuid != protocol::kZeroUuid; }
   bool has_zeroed_uuid() const { return saved && !has_uuid(); }
-  /// Returns whether Galera declared the data inconsistent. It may have rows that no other member
-  /// has (galera.md 2.10).
+  /// Returns whether the data differs from the cluster's, and could rejoin only by SST. It may have
+  /// rows that no other member has (galera.md 2.10).
   bool is_inconsistent() const { return marked_inconsistent && !has_uuid(); }
+  /// Returns whether the data may be inconsistent without its marker. A lost vote leaves the same
+  /// files as interrupted DDL until that is written (galera.md 2.7).
+  bool may_have_lost_vote() const {
+    return kind == Kind::InterruptedDdl && has_database && !marked_inconsistent &&
+           !marked_no_vote_lost;
+  }
+  /// Returns whether the data must be set aside before the member joins.
+  bool must_be_kept() const { return is_inconsistent() || may_have_lost_vote(); }
   /// Returns whether the position that InnoDB has stored describes the rows.
   bool has_position() const {
     return kind == Kind::Member || kind == Kind::Ahead || kind == Kind::InterruptedDdl;

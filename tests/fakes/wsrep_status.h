@@ -13,6 +13,9 @@ inline std::string wsrep_status_file(const std::string& message) {
          message + "\"\n\t\t}\n\t],\n\t\"warnings\": [\n\t]\n}\n";
 }
 
+constexpr const char* kStatusFileWithoutErrors =
+    "{\n\t\"errors\": [\n\t],\n\t\"warnings\": [\n\t]\n}\n";
+
 constexpr const char* kLostVoteMessage =
     "WSREP: Inconsistency detected: Inconsistent by consensus on "
     "1422ae60-052f-11f2-8a80-6640e2072aa7:9";

@@ -48,6 +48,7 @@ GaleraSpec sample_galera_spec() {
           .run = true,
           .stopped = true,
           .fresh = true,
+          .has_unique_rows = true,
           .epoch = 5,
           .bootstrap_node = NodeId("sw1"),
           .bootstrap_mode = BootstrapMode::FromPosition,

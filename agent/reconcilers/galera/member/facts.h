@@ -65,6 +65,7 @@ struct Facts {
   std::optional<datadir::Reversal> reversal;
   bool data_exists = false;
   bool lost_vote = false;           // MariaDB's status file reports a lost consistency vote.
+  bool ran_without_errors = false;  // That file exists, and lists no error.
   std::vector<std::string> volume;  // The names next to the data directory.
   datadir::Space space;             // Only read if the data has to be set aside.
   /// Consul lists a serving member. Probed together with `space`.

@@ -246,8 +246,10 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
     if (auto wait = await_space(facts.space, desired.spec)) return *std::move(wait);
   }
   if (facts.data.kind == datadir::Kind::SstAbandoned) {
-    return Change{.description = "restore the marker of an SST that never began",
-                  .effect = database::restore_sst_marker(desired.spec)};
+    return Change{
+        .description = "restore the marker of an SST that never began",
+        .effect = ReplaceFile{.path = database::data_directory(desired.spec) + "/sst_in_progress",
+                              .text = ""}};
   }
   if (facts.member) {
     if (auto backoff = back_off_after_crash(facts, desired)) return *backoff;
