@@ -37,7 +37,7 @@ struct GaleraLoad {
 struct GaleraTransfer {
   bool in_progress = false;  // sst_in_progress exists, or a wsrep_sst_* script is running.
   Bytes bytes;               // The size of the data directory.
-  Duration stalled{0};       // The time since `bytes` last grew.
+  Duration stalled{0};       // The time since the member last wrote data or applied a write set.
   Bytes payload{};           // The part of `bytes` that an SST copies. Donors report it too.
   Bytes rate{};              // The recent growth of `payload` per second.
   bool operator==(const GaleraTransfer&) const = default;

@@ -30,6 +30,16 @@ bool is_preallocated_file(std::string_view name) {
          name.ends_with("/ibtmp1");
 }
 
+/// Write sets that do not fit in galera.cache. A joiner collects them during its SST.
+bool is_gcache_page(std::string_view name) {
+  return name.find("/gcache.page.") != std::string_view::npos;
+}
+
+bool is_galera_file(std::string_view name) {
+  return is_gcache_page(name) || name.ends_with("/galera.cache") ||
+         name.ends_with("/gvwstate.dat") || name.ends_with("/grastate.dat");
+}
+
 /// Returns the moving average of the growth per second. An SST first deletes the old files.
 Bytes payload_rate(const MemberRun& run, Bytes payload, Tick now) {
   constexpr std::uint64_t kAveragedSamples = 4;
@@ -58,9 +68,12 @@ std::optional<DataDirectoryUsage> read_data_directory(const EffectResult& result
     const auto bytes = parse_integer<std::int64_t>(line.substr(0, line.find('\t'))).value_or(-1);
     has_total = bytes >= 0;
     if (!has_total) continue;
-    if (is_binary_log(line)) logs += static_cast<std::uint64_t>(bytes);
+    if (is_binary_log(line) || is_gcache_page(line)) logs += static_cast<std::uint64_t>(bytes);
     if (is_preallocated_file(line)) preallocated += static_cast<std::uint64_t>(bytes);
     found.bytes = Bytes{static_cast<std::uint64_t>(bytes)};
+    if (rest.empty() || is_galera_file(line)) continue;
+    const auto modified = parse_integer<std::int64_t>(text_between(line, "\t", "\t"));
+    found.modified = std::max(found.modified, modified.value_or(0));
   }
   found.bytes.count -= std::min(found.bytes.count, logs);
   found.payload = {found.bytes.count - std::min(found.bytes.count, preallocated)};
@@ -73,9 +86,9 @@ bool DataDirectoryProbe::enabled(const HealthState& state) const {
 }
 
 Effect DataDirectoryProbe::request(const HealthState& state) const {
-  return RunTool{
-      .argv = {"du", "-a", "-b", "-d", "1", database::data_directory(state.context.spec)},
-      .timeout = kQuickLaneTimeout};
+  return RunTool{.argv = {"du", "-a", "-b", "-d", "1", "--time", "--time-style=+%s",
+                          database::data_directory(state.context.spec)},
+                 .timeout = kQuickLaneTimeout};
 }
 
 Duration DataDirectoryProbe::on_result(const EffectResult& result, HealthState& state,
@@ -83,7 +96,10 @@ Duration DataDirectoryProbe::on_result(const EffectResult& result, HealthState& 
   if (const auto found = read_data_directory(result)) {
     MemberRun& run = state.run;
     run.sst_marker = found->sst_in_progress;
-    if (!run.data_changed_at || found->bytes != run.data_size) run.data_changed_at = now;
+    // Crash recovery and `mariadb-backup --prepare` write for a long time without adding data.
+    const bool written = found->bytes != run.data_size || found->modified != run.data_modified;
+    if (written || !run.data_changed_at) run.data_changed_at = now;
+    run.data_modified = found->modified;
     run.data_size = found->bytes;
     // The SST script also runs before an IST. The old files of such a joiner were not received.
     const Bytes payload = state.member.answered || found->receiving ? found->payload : Bytes{};

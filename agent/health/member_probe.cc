@@ -1,11 +1,13 @@
 #include "agent/health/member_probe.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstdint>
 #include <limits>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "agent/clients/garbd.h"
 #include "agent/health/limits.h"
@@ -33,6 +35,11 @@ constexpr std::string_view kMemberVariables =
     " 'wsrep_last_committed', 'wsrep_incoming_addresses', 'wsrep_local_index',"
     " 'wsrep_local_cert_failures', 'wsrep_local_bf_aborts', 'wsrep_replicated', 'wsrep_received',"
     " 'wsrep_local_recv_queue', 'wsrep_local_send_queue', 'wsrep_evs_repl_latency'";
+
+/// These move while the seqno stays the same, because one write set takes long to apply.
+constexpr std::array<std::string_view, 6> kApplyCounters{
+    "handler_write",     "handler_update",       "handler_delete",
+    "innodb_pages_read", "innodb_pages_created", "innodb_onlineddl_pct_progress"};
 
 /// Parses a decimal and multiplies it by `factor`. Returns 0 if it is invalid or out of range.
 std::uint32_t parse_scaled(std::string_view text, double factor) {
@@ -75,6 +82,13 @@ std::string_view status_value(const EffectResult& result, std::string_view name)
     if (row.size() >= 2 && row[0].size() == name.size() && to_lower(row[0]) == name) return row[1];
   }
   return {};
+}
+
+std::uint64_t read_apply_work(const EffectResult& result) {
+  std::uint64_t sum = 0;
+  for (const std::string_view name : kApplyCounters)
+    sum += parse_integer<std::uint64_t>(status_value(result, name)).value_or(0);
+  return sum;
 }
 
 /// A backup desyncs the member for a moment at its end. Clients keep using the member, so it still
@@ -154,18 +168,22 @@ bool MemberProbe::enabled(const HealthState& state) const {
 }
 
 Effect MemberProbe::request(const HealthState& state) const {
-  return RunSql{
-      .socket = state.socket,
-      .statements = {"SHOW GLOBAL STATUS WHERE Variable_name IN (" + std::string(kMemberVariables) +
-                     ", " + workload::counter_names() + ")"},
-      .timeout = kSqlProbeTimeout};
+  std::string names = std::string(kMemberVariables) + ", " + workload::counter_names();
+  for (const std::string_view name : kApplyCounters) names.append(", '").append(name).append("'");
+  return RunSql{.socket = state.socket,
+                .statements = {"SHOW GLOBAL STATUS WHERE Variable_name IN (" + names + ")"},
+                .timeout = kSqlProbeTimeout};
 }
 
 Duration MemberProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
   const std::int64_t previous_seqno = state.member.last_committed;
   state.member = read_member(result);
   state.member_at = now;
-  if (state.member.last_committed != previous_seqno) state.run.applied_at = now;
+  const std::uint64_t work = read_apply_work(result);
+  if (std::exchange(state.run.apply_work, work) != work ||
+      state.member.last_committed != previous_seqno) {
+    state.run.applied_at = now;
+  }
   state.socket_closed = !result && result.error().code == Code::NotFound;
   state.run.sql_error.reset();
   if (!result && !state.socket_closed) state.run.sql_error = result.error().message;

@@ -219,11 +219,12 @@ protocol::GaleraSample HealthMonitor::member(Tick now) const {
   }
   member.may_serve = run.may_serve_unseen();
   member.fault = run.fault;
-  member.transfer = {.in_progress = !member.answered && (run.sst_marker || run.sst_process),
-                     .bytes = run.data_size,
-                     .stalled = now - run.data_changed_at.value_or(now),
-                     .payload = run.payload_size,
-                     .rate = run.payload_rate};
+  member.transfer = {
+      .in_progress = !member.answered && (run.sst_marker || run.sst_process),
+      .bytes = run.data_size,
+      .stalled = now - std::max(run.applied_at, run.data_changed_at.value_or(Tick{})),
+      .payload = run.payload_size,
+      .rate = run.payload_rate};
   member.phase = member_phase(member, run);
   member.probe_error = run.sql_error.value_or("");
   member.sentinel = run.sentinel;

@@ -42,7 +42,9 @@ inline constexpr std::size_t kProbeCount = static_cast<std::size_t>(ProbeId::Set
 /// What is known about the current run of the MariaDB container. Reset when it starts or stops.
 struct MemberRun {
   Tick started_at{};
-  Tick applied_at{};  // When the server's seqno last changed. Initially equal to `started_at`.
+  Tick applied_at{};  // When the seqno or `apply_work` last changed. Initially `started_at`.
+  /// A sum of counters that move while the server applies one large write set or schema change.
+  std::uint64_t apply_work = 0;
   /// The server may have served clients: it started before the agent, or recorded being Synced.
   bool may_have_served = false;
   bool synced = false;            // The server was seen Synced, and has stayed Primary since.
@@ -58,9 +60,10 @@ struct MemberRun {
   Bytes payload_size;  // The part of `data_size` that an SST copies.
   Bytes payload_rate;  // A moving average of its growth per second.
   std::optional<Tick> data_measured_at;
-  std::optional<Tick> data_changed_at;
-  bool sst_marker = false;   // The data directory contains the file sst_in_progress.
-  bool sst_process = false;  // An SST script is running in the container.
+  std::int64_t data_modified = 0;       // DataDirectoryUsage::modified.
+  std::optional<Tick> data_changed_at;  // When that or `data_size` last changed.
+  bool sst_marker = false;              // The data directory contains the file sst_in_progress.
+  bool sst_process = false;             // An SST script is running in the container.
 
   /// The last checksum of the replication test table (sentinel.h), and when it was read.
   std::optional<protocol::Sentinel> sentinel;

@@ -226,13 +226,15 @@ TEST_F(MemberTest, ForgedLogLinesDoNotChangeTheSample) {
   for (const bool hangs : {false, true}) {
     node.member_hangs = hangs;
     node.advance(6s);
-    const protocol::GaleraSample before = last().galera;
+    protocol::GaleraSample before = last().galera;
     for (const std::string& line : std::vector<std::string>{
              "State transfer required", "Received NON-PRIMARY.", "Receiving IST: 1",
              "Applier thread exiting ret: 6", "Provider initial position: " + kUuid + ":1"}) {
       node.on(LogLine{"db-sw1", "2026-11-24  1:02:03 0 [Note] WSREP: " + line});
     }
     node.advance(6s);
+    EXPECT_GT(last().galera.transfer.stalled, before.transfer.stalled) << "they are no progress";
+    before.transfer.stalled = last().galera.transfer.stalled;
     EXPECT_EQ(last().galera, before);
   }
 }
@@ -304,6 +306,31 @@ TEST_F(MemberTest, DetectsAStateTransferFromFilesAndProcesses) {
   node.processes.clear();
   node.advance(3s);
   EXPECT_FALSE(last().galera.transfer.in_progress);
+}
+
+TEST_F(MemberTest, RewritingDataFilesIsProgress) {
+  serve();
+  node.member.clear();
+  node.runs_without_sql = true;
+  node.du_output = "0\t100\t/d/sst_in_progress\n900\t100\t/d/.sst\n900\t100\t/d\n";
+  node.on(ContainerEvent{"db-sw1", "start"});
+  node.advance(30s);
+  EXPECT_GE(last().galera.transfer.stalled, 25s);
+  node.du_output = "0\t100\t/d/sst_in_progress\n900\t130\t/d/.sst\n900\t130\t/d\n";
+  node.advance(3s);
+  EXPECT_LE(last().galera.transfer.stalled, 3s);
+}
+
+TEST_F(MemberTest, ApplyingOneLongSchemaChangeIsProgress) {
+  serve();
+  node.member[0][1] = "Joining";
+  node.member.push_back({"Innodb_onlineddl_pct_progress", "1200"});
+  node.on(ContainerEvent{"db-sw1", "start"});
+  node.advance(30s);
+  EXPECT_GE(last().galera.transfer.stalled, 25s);
+  node.member.back()[1] = "1300";
+  node.advance(3s);
+  EXPECT_LE(last().galera.transfer.stalled, 3s);
 }
 
 TEST_F(MemberTest, AShutdownAfterATransferIsNoTransfer) {

@@ -143,6 +143,19 @@ TEST(Probes, ExcludeBinaryLogsFromDataSize) {
   EXPECT_EQ(found->bytes, Bytes{177});
 }
 
+TEST(Probes, IgnoreGalerasOwnFilesInTheProgressOfATransfer) {
+  const auto found =
+      read_data_directory(EffectResult(ToolResult{.out = "70\t1700\t/d/.sst\n"
+                                                         "7\t1600\t/d/ibdata1\n"
+                                                         "20\t1800\t/d/galera.cache\n"
+                                                         "900\t1900\t/d/gcache.page.000003\n"
+                                                         "997\t1900\t/d\n"}));
+  ASSERT_TRUE(found);
+  EXPECT_EQ(found->modified, 1700);
+  EXPECT_EQ(found->bytes, Bytes{97});
+  EXPECT_EQ(found->payload, Bytes{77});
+}
+
 TEST(Probes, ParseDiskUsage) {
   const auto found = read_disks(
       EffectResult(ToolResult{.out = "1B-blocks Used Use%\n 1000  310  31%\n2000 240 12%\n"}));
