@@ -246,7 +246,7 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() {
   std::optional<NodeProgress> worst;
   NodeId culprit;
   // Nodes that wait for an excluded or paused node would wait forever, so gates time out too.
-  bool stalled = true;
+  bool stalled = run_.now().tick - last_join_progress(run_.fleet()) > kStallTimeout;
   std::optional<Error> gated;
   NodeId gated_node;
   for (const NodeState& node : run_.fleet().nodes) {

@@ -83,6 +83,10 @@ Error docker_restart_blocked_error(const ReconcilerStatus& requester,
       {.fix = steps});
 }
 
+Duration time_without_progress(const PolicyInput& input, const NodeState& node) {
+  return input.now.tick - std::max(node.last_progress, last_join_progress(input.fleet));
+}
+
 /// Returns the error for a node whose state has not changed for kStallTimeout.
 Error stalled_error(const PolicyInput& input, const NodeState& node) {
   Error error{Code::TimedOut, node.phase_message, Reason::NoProgress};
@@ -93,7 +97,7 @@ Error stalled_error(const PolicyInput& input, const NodeState& node) {
     error.message = describe_not_serving(node, membership(input.fleet, uuid), uuid);
     error.reason = Reason::MemberNotReady;
   }
-  error.message = "no progress for " + format_duration(input.now.tick - node.last_progress) + ": " +
+  error.message = "no progress for " + format_duration(time_without_progress(input, node)) + ": " +
                   error.message;
   return error;
 }
@@ -118,8 +122,8 @@ NodeProgress node_progress(const PolicyInput& input, const NodeState& node) {
   if (node.delivery.calls.busy && (!node.delivery.error || awaits_image(node)))
     return {.state = ProgressState::Progressing};
   // A booting machine reports nothing. stuck_error() has a separate timeout for it.
-  const bool stalled =
-      now - node.last_progress > kStallTimeout && !node.calls.busy && node.phase != Phase::Booting;
+  const bool stalled = time_without_progress(input, node) > kStallTimeout && !node.calls.busy &&
+                       node.phase != Phase::Booting;
   const Stage stage = verified_stage(node, true);
   if (!is_tearing_down(input) && node.phase == Phase::Online && node.sent) {
     const std::string& uuid = input.state.get(fact::kStateUuid);

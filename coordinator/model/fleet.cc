@@ -22,6 +22,9 @@ constexpr Duration kFailureResetWait{40'000};
 /// slowest legitimate step, a package transaction, may take 30 minutes.
 constexpr Duration kReconcileProgressTimeout{2'100'000};
 
+/// After this many failed joins in a row, only the one that is under way counts as progress.
+constexpr std::uint32_t kMaxFailedJoins = 3;
+
 using protocol::ReconcilerState;
 using protocol::Stage;
 
@@ -77,7 +80,41 @@ void on_boot_id_changed(NodeState& node, const std::string& boot, Tick now) {
   node.previous_boot_id = node.health->boot_id;
 }
 
+bool is_joining(const protocol::GaleraSample& member) {
+  using enum protocol::GaleraPhase;
+  return member.phase == Starting || member.phase == Sst || member.phase == Ist ||
+         member.phase == CatchingUp;
+}
+
+/// Follows the member's join from the node's last sample to `member`.
+void track_join(NodeState& node, const protocol::GaleraSample& member, Tick now) {
+  if (node.arbitrator || !node.health) return;
+  const protocol::GaleraSample& before = node.health->galera;
+  if (member.state == "Synced") {
+    if (is_joining(before)) node.join_progress_at = now;
+    node.failed_joins = 0;
+  } else if (is_joining(member)) {
+    // The agents of 1.0 do not count applied write sets in `stalled`.
+    const bool applied = before.answered && member.last_committed > before.last_committed;
+    const Duration idle = applied ? Duration{0} : std::max(member.transfer.stalled, Duration{0});
+    if (idle < kStallTimeout) node.join_progress_at = std::max(node.join_progress_at, now - idle);
+  } else if (before.container_running && !member.container_running && before.state != "Synced") {
+    if (++node.failed_joins >= kMaxFailedJoins) node.join_progress_at = Tick{};
+  }
+}
+
+/// Returns when the node last made progress that a restart loop cannot imitate.
+Tick last_advance(const NodeState& node) {
+  return std::max(node.last_ready_at, node.join_progress_at);
+}
+
 }  // namespace
+
+Tick last_join_progress(const Fleet& fleet) {
+  Tick latest{};
+  for (const NodeState& node : fleet.nodes) latest = std::max(latest, node.join_progress_at);
+  return latest;
+}
 
 bool may_be_cloned(const NodeState& node, Tick now) {
   return node.alternating_since &&
@@ -237,14 +274,13 @@ void update_node(NodeState& node, const protocol::Health& health, Tick now) {
   if (same_boot && health.sequence <= node.health->sequence) return;
   // A rising seqno is progress only for a member that is catching up.
   const bool catching_up = health.galera.state != "Synced";
-  const protocol::GaleraTransfer& transfer = health.galera.transfer;
   if (!node.health || node.health->galera.phase != health.galera.phase ||
       node.health->galera.probe_error != health.galera.probe_error ||
       node.health->galera.state != health.galera.state ||
-      (transfer.in_progress && transfer.bytes > node.health->galera.transfer.bytes) ||
       (catching_up && node.health->galera.last_committed != health.galera.last_committed)) {
     node.last_progress = now;
   }
+  track_join(node, health.galera, now);
   ++node.samples;
   const bool primary = health.galera.answered && health.galera.cluster_status == "Primary";
   const bool maybe_primary = primary || health.galera.may_serve;
@@ -393,7 +429,7 @@ std::optional<Error> stuck_error(const NodeState& node, Tick now) {
   }
   const bool running = node.health && node.health->galera.container_running;
   if (node.phase == Phase::Online && node.sent && !running &&
-      now - node.last_ready_at > kReconcileProgressTimeout &&
+      now - last_advance(node) > kReconcileProgressTimeout &&
       verified_stage(node, true) < node.sent->target_stage) {
     const ReconcilerStatus* reconciler = blocking_reconciler(node);
     if (reconciler != nullptr) return timeout_error(reconciler->problem());

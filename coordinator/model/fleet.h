@@ -168,6 +168,11 @@ struct NodeState {
   Tick last_progress;
   /// When any of the node's reconcilers last became ready.
   Tick last_ready_at;
+  /// When the member last advanced in a join, from crash recovery to catching up. Restarting in a
+  /// loop looks like progress, so this is forgotten when several joins in a row have failed.
+  Tick join_progress_at;
+  /// How often the member has exited without being Synced, since it last was.
+  std::uint32_t failed_joins = 0;
   std::map<std::string, ReconcilerStatus, std::less<>> reconcilers;
 
   /// The task with which this run applies accounts (core/account_sync.h).
@@ -238,6 +243,10 @@ void advance_phase(NodeState& node, PhaseEvent event, Tick now);
 void update_node(NodeState& node, const protocol::Hello& hello, Tick now);
 void update_node(NodeState& node, const protocol::Report& report, Tick now);
 void update_node(NodeState& node, const protocol::Health& health, Tick now);
+
+/// Returns when any member last advanced in a join. A join can take hours, and meanwhile its donor
+/// and the nodes that wait for their turn show no progress of their own.
+Tick last_join_progress(const Fleet& fleet);
 
 /// Returns whether boot IDs have started to alternate, but it is too early to set `cloned`.
 bool may_be_cloned(const NodeState& node, Tick now);

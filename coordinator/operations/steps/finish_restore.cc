@@ -101,7 +101,6 @@ Outcome join_restored(const StepInput& input) {
     }
   }
   if (waiting.empty()) return Done{};
-  // During a long transfer, the donor and the next joiner look stalled.
   if (!progressing && !stalls.empty() && input.elapsed > kOldReportsTime)
     return Blocked{std::move(stalls.front())};
   return Wait{"waiting for " + join_names(waiting)};

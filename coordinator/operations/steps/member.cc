@@ -81,7 +81,7 @@ Outcome reserve_node(const StepInput& input) {
     all_serving = false;
     if (auto stall = find_stall(input, node)) return Blocked{std::move(*stall)};
   }
-  if (!all_serving || input.elapsed <= kStallTimeout) return Wait{obstacle};
+  if (!all_serving || !has_waited_too_long(input)) return Wait{obstacle};
   return Blocked{refusal(Reason::NodeCannotBeSpared,
                          "cannot take " + input.name.value + " out of service: " + obstacle,
                          {.fix = {"skep status"}})};

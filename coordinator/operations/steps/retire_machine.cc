@@ -40,7 +40,7 @@ bool may_be_restarting(const StepInput& input, const NodeState& node) {
       operation.current > 0 && operation.steps[operation.current - 1].kind == StepKind::Stop;
   return follows_stop && node.phase == Phase::Online && require_running_cluster(input) &&
          is_member(input.state, node.name) && !stuck_error(node, input.now.tick) &&
-         input.elapsed <= kStallTimeout;
+         !has_waited_too_long(input);
 }
 
 /// Members receive transactions before they apply them, so the last ones of a member that has just

@@ -71,6 +71,10 @@ Entry set_maintenance(const StepInput& input, Maintenance maintenance) {
   return maintenance == Maintenance::None ? Put{{{key, kUnset}}} : Put{{{key, maintenance}}};
 }
 
+bool has_waited_too_long(const StepInput& input) {
+  return std::min(input.elapsed, input.now.tick - last_join_progress(input.fleet)) > kStallTimeout;
+}
+
 std::optional<Error> find_stall(const StepInput& input, const NodeState& node) {
   const std::string& name = node.name.value;
   const Tick now = input.now.tick;
@@ -80,19 +84,17 @@ std::optional<Error> find_stall(const StepInput& input, const NodeState& node) {
   if (auto stuck = stuck_error(node, now)) return about_node(node.name, std::move(*stuck));
   if (is_being_started(node)) return std::nullopt;
   if (auto unreachable = find_unreachable(node, now)) return unreachable;
-  // Restarting in a loop looks like progress, so only a state transfer may take longer.
-  const bool transferring = node.health && node.health->galera.phase >= protocol::GaleraPhase::Sst;
-  if (!transferring && input.elapsed > kStallTimeout) {
-    // The node is probably waiting for one that needs the operator.
-    const bool outage = !is_served_by_others(input, node.name);
-    for (const NodeState& other : input.fleet.nodes) {
-      if (auto refused = find_refusal(input, other)) return refused;
-      if (!outage || is_detached(input.state, other.name)) continue;
-      if (auto unreachable = find_unreachable(other, now)) return unreachable;
-    }
+  if (!has_waited_too_long(input)) return std::nullopt;
+
+  // The node is probably waiting for one that needs the operator.
+  const bool outage = !is_served_by_others(input, node.name);
+  for (const NodeState& other : input.fleet.nodes) {
+    if (auto refused = find_refusal(input, other)) return refused;
+    if (!outage || is_detached(input.state, other.name)) continue;
+    if (auto unreachable = find_unreachable(other, now)) return unreachable;
   }
-  const Tick progress = transferring ? node.last_progress : node.last_ready_at;
-  if (std::min(input.elapsed, now - progress) <= kStallTimeout) return std::nullopt;
+  // A reconciler that restarts something in a loop changes its state, but does not become ready.
+  if (now - node.last_ready_at <= kStallTimeout) return std::nullopt;
   const ReconcilerStatus* blocking = blocking_reconciler(node);
   if (blocking != nullptr) return about_node(node.name, timeout_error(blocking->problem()));
   if (now - node.last_progress <= kStallTimeout) return std::nullopt;

@@ -12,8 +12,13 @@ namespace skep::coordinator::operations {
 /// Returns the entry that changes the maintenance state of the step's node.
 Entry set_maintenance(const StepInput& input, Maintenance maintenance);
 
+/// Returns whether kStallTimeout has passed since the step began, and since any member last
+/// advanced in a join. A join takes as long as the data requires, and the other nodes may depend on
+/// it.
+bool has_waited_too_long(const StepInput& input);
+
 /// Returns why waiting for `node` is pointless without the operator, or nullopt while it may still
-/// come up. A node that is booting or copying data gets as long as it keeps making progress.
+/// come up. A node that is booting or joining gets as long as it keeps making progress.
 std::optional<Error> find_stall(const StepInput& input, const NodeState& node);
 
 /// Returns nullopt if the step's node is serving, has its task already, or has been removed.

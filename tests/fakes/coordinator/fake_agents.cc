@@ -361,6 +361,14 @@ std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now,
                                                   std::to_string(now.time_since_epoch().count())};
     return "MariaDB exited with status 1";
   }
+  if (slow_join && primary != nullptr) {
+    if (!join_started_at_) join_started_at_ = now;
+    joining_ = slow_join(now - *join_started_at_);
+    if (joining_) {
+      primary->is_donor_ = true;
+      return "MariaDB is joining";
+    }
+  }
   database.running = true;
   database.cluster_name = requested.cluster_name;
   if (primary == nullptr && (!keeps_view || !all_back)) return "waiting for peers";
@@ -493,6 +501,10 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
     if (consul_ && spec_->self().consul_server) health.consul_role = ConsulRole::Voter;
     if (!swarm_.empty())
       health.swarm_role = spec_->self().swarm_manager ? SwarmRole::Manager : SwarmRole::Worker;
+  }
+  if (joining_) {
+    health.galera = *joining_;
+    return health;
   }
   health.galera.container_running = database.running;
   if (runs_garbd()) {

@@ -110,6 +110,9 @@ class FakeAgent {
   bool disk_is_full = false;
   /// Makes every SST to this node fail.
   bool transfer_fails = false;
+  /// Scripts a long join. It gets the time since MariaDB was first started for it, and returns the
+  /// member's status at that time, or nullopt once the join is complete.
+  std::function<std::optional<protocol::GaleraSample>(Duration)> slow_join;
   /// Makes MariaDB crash in a loop with the specs for which it returns true.
   std::function<bool(const protocol::GaleraSpec&)> fails_to_start;
   /// If set, it supplies the text of every signing request.
@@ -173,6 +176,8 @@ class FakeAgent {
   int messages_to_drop_ = 0;
   bool crash_pending_ = false;  // Lose power at the end of this step.
   bool is_donor_ = false;
+  std::optional<Tick> join_started_at_;
+  std::optional<protocol::GaleraSample> joining_;  // The latest result of `slow_join`.
   int boots_ = 0;
   Tick booted_at_{};
   Tick sampled_at_{};

@@ -148,13 +148,12 @@ TEST_F(HealthMonitorTest, MaintenanceIsHealthyOnlyWhileItsOperationRuns) {
   EXPECT_EQ(node_health(2).reason, Reason::MemberDown);
 }
 
-TEST_F(HealthMonitorTest, GrowingTransferIsProgressAndHasAnEstimate) {
+TEST_F(HealthMonitorTest, GrowingTransferHasAnEstimate) {
   member(2) = {.container_running = true, .transfer = {.in_progress = true}};
   member(3).state = "Donor/Desynced";
   member(3).transfer.payload = mib(600);
   advance(minutes(1));
   const NodeState& joiner = *fleet.find(node(2));
-  EXPECT_LT(joiner.last_progress, now.tick);
   EXPECT_FALSE(transfer_progress(fleet, joiner)) << "this may be the handshake of an IST";
   member(2).transfer = {.in_progress = true, .payload = kib(4), .rate = kib(2)};
   report_all();
@@ -163,7 +162,6 @@ TEST_F(HealthMonitorTest, GrowingTransferIsProgressAndHasAnEstimate) {
   member(2).transfer = {
       .in_progress = true, .bytes = mib(228), .payload = mib(100), .rate = mib(50)};
   report_all();
-  EXPECT_EQ(joiner.last_progress, now.tick);
   const TransferView transfer = transfer_progress(fleet, joiner).value();
   EXPECT_EQ(transfer.donor, node(3));
   EXPECT_EQ(transfer.total, mib(600));
