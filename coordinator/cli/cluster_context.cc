@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "common/explanation.h"
 #include "common/files.h"
 #include "common/reason.h"
 #include "common/strings.h"
@@ -21,6 +22,7 @@
 #include "coordinator/config/spelling.h"
 #include "coordinator/model/roster.h"
 #include "coordinator/providers/registry.h"
+#include "coordinator/runtime/service/installation.h"
 
 namespace skep::coordinator {
 namespace {
@@ -47,6 +49,24 @@ Result<T> require_found(Result<std::optional<T>> found, const std::string& path)
   if (!found) return std::move(found).error();
   if (!*found) return Error{Code::NotFound, path + ": no such file or directory"};
   return std::move(**found);
+}
+
+/// skep.yaml names programs to run and files to read. Whoever can edit it acts as the user who runs
+/// `skep`, and neither the service nor the members of its group may become root that way.
+Result<void> check_root_may_trust(const fs::path& config) {
+  struct stat file {};
+  if (::geteuid() != 0 || ::stat(config.c_str(), &file) != 0) return {};
+  const auto service = find_service_account();
+  if (!service || !service->can_edit(file.st_uid, file.st_gid, file.st_mode)) return {};
+  std::error_code ec;
+  const std::string path = fs::canonical(config, ec).string();
+  const std::string cluster = fs::path(path).parent_path().filename().string();
+  return refusal(
+      Reason::ConfigNotTrusted,
+      "the user or the group skep can edit " + path + ", so root does not act on it",
+      {.fix = {"Check each command and each path that the file names. Then:",
+               "sudo systemctl stop " + service_unit_name(cluster), "sudo chown root " + path,
+               "sudo chmod 640 " + path, "sudo skep serve --install"}});
 }
 
 options::FileSource files_relative_to(const fs::path& directory) {
@@ -160,6 +180,8 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_context(
   }
   if (!text) return fail(invocation, "", Exit::Usage, text.error().message);
   if (!*text) return fail(invocation, "", Exit::Usage, found + ": no such file", {"skep init"});
+  if (auto trusted = check_root_may_trust(path); !trusted)
+    return fail(invocation, "", trusted.error());
 
   auto context = std::make_unique<ClusterContext>();
   context->file = fs::proximate(path, fs::current_path(ec), ec).string();

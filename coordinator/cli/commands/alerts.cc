@@ -1,29 +1,29 @@
 // skep alerts test: sends a test alert to the receivers in skep.yaml.
 
 #include <grp.h>
-#include <pwd.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <nlohmann/json.hpp>
 
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/runtime/alerts/receivers.h"
+#include "coordinator/runtime/service/installation.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// An installed service can edit its skep.yaml, so root must not run the command that it names.
-Result<void> become_service_user(const std::string& config_file) {
-  const passwd* user = ::getpwnam("skep");
-  if (::geteuid() != 0 || user == nullptr) return {};
-  struct stat info {};
-  if (::stat(config_file.c_str(), &info) == 0 && info.st_uid != user->pw_uid) return {};
-  if (::initgroups(user->pw_name, user->pw_gid) != 0 || ::setgid(user->pw_gid) != 0 ||
-      ::setuid(user->pw_uid) != 0) {
+/// Tests watch.command with the rights that the installed service has.
+Result<void> become_service_user(const ClusterContext& context) {
+  const auto service = find_service_account();
+  if (::geteuid() != 0 || !service ||
+      !belongs_to_service(context.config.cluster, context.state_dir))
+    return {};
+  if (::initgroups("skep", service->group) != 0 || ::setgid(service->group) != 0 ||
+      ::setuid(service->user) != 0) {
     return Error{Code::Unavailable, "cannot switch to the user skep"};
   }
   return {};
@@ -38,7 +38,7 @@ int run_command(const Invocation& invocation, const AlertsTestOptions&) {
   const std::string& cluster = context.config.cluster;
   if (applied_config(context).watch != context.config.watch)
     print_stderr("skep: `watch` was edited. The service uses it after the next `skep up`.\n");
-  if (auto switched = become_service_user(context.file); !switched)
+  if (auto switched = become_service_user(context); !switched)
     return fail(invocation, cluster, switched.error());
 
   const Utc now = SystemClock().now().utc;

@@ -1,5 +1,8 @@
 #include "coordinator/runtime/service/installation.h"
 
+#include <pwd.h>
+#include <sys/stat.h>
+
 #include <string_view>
 
 #include "coordinator/runtime/service/packaged.h"
@@ -35,6 +38,16 @@ std::string expand_template(std::string_view text, const ServiceLayout& layout) 
 }
 
 }  // namespace
+
+bool ServiceAccount::can_edit(uid_t file_user, gid_t file_group, mode_t mode) const {
+  return file_user == user || (file_group == group && (mode & (S_IWGRP | S_IWOTH)) != 0);
+}
+
+std::optional<ServiceAccount> find_service_account() {
+  const passwd* entry = ::getpwnam("skep");
+  if (entry == nullptr) return std::nullopt;
+  return ServiceAccount{entry->pw_uid, entry->pw_gid};
+}
 
 std::string service_home(const std::string& cluster) {
   return "/var/lib/skep/" + cluster;

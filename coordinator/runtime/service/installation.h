@@ -2,6 +2,9 @@
 
 #pragma once
 
+#include <sys/types.h>
+
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +25,18 @@ struct ServiceFile {
   std::string path;
   std::string text;  // If empty, the file must not exist.
 };
+
+/// The user and the group `skep`.
+struct ServiceAccount {
+  uid_t user = 0;
+  gid_t group = 0;
+
+  /// Returns whether the user, or a member of the group, can change a file with these attributes.
+  bool can_edit(uid_t file_user, gid_t file_group, mode_t mode) const;
+};
+
+/// Returns nullopt if the account has not been created on this computer.
+std::optional<ServiceAccount> find_service_account();
 
 /// Returns the service's directory, such as "/var/lib/skep/vega".
 std::string service_home(const std::string& cluster);

@@ -7,6 +7,7 @@
 #include "coordinator/cli/commands/serve_install/filesystem.h"
 #include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/state_directory.h"
+#include "coordinator/runtime/service/installation.h"
 
 namespace skep::coordinator {
 namespace {
@@ -57,13 +58,15 @@ Result<void> copy_inputs(const ClusterContext& context, const fs::path& state) {
   return {};
 }
 
-/// Moves skep.yaml to `home` and leaves a symbolic link.
+/// Moves skep.yaml to `home`, where only root can edit it, and leaves a symbolic link.
 Result<void> move_config(const ClusterContext& context, const fs::path& file,
                          const fs::path& home) {
   std::error_code ec;
   if (fs::read_symlink(file, ec) == home / "skep.yaml") return {};
-  if (auto saved = replace_file((home / "skep.yaml").string(), context.text, 0660); !saved)
-    return saved;
+  const auto service = find_service_account();
+  if (!service) return Error{Code::NotFound, "the user skep does not exist"};
+  auto saved = replace_file((home / "skep.yaml").string(), context.text, 0640, service->group);
+  if (!saved) return saved;
   return replace_with_link(file.string(), (home / "skep.yaml").string());
 }
 

@@ -60,6 +60,15 @@ TEST(InstallationTest, DoesNotHideTheUnitOfThePackage) {
   EXPECT_TRUE(unit_settings({.cluster = "vega", .program = "/usr/lib/skep/bin/skep"}).empty());
 }
 
+TEST(InstallationTest, KnowsWhichFilesTheServiceOrItsGroupCanEdit) {
+  const ServiceAccount service{.user = 990, .group = 980};
+  EXPECT_TRUE(service.can_edit(990, 980, 0660)) << "as Skep 1.0 installed skep.yaml";
+  EXPECT_TRUE(service.can_edit(990, 0, 0400)) << "the owner can change the mode";
+  EXPECT_TRUE(service.can_edit(0, 980, 0660));
+  EXPECT_FALSE(service.can_edit(0, 980, 0640));
+  EXPECT_FALSE(service.can_edit(1000, 1000, 0664)) << "the operator's own file";
+}
+
 // Local machines are children of the service, and would inherit these settings.
 TEST(InstallationTest, LocalServiceDisablesSandboxAndResourceSettings) {
   const auto inherited = ContainsRegex("^(Protect|Private|Restrict|NoNewPriv|CPUWeight|OOM)");
