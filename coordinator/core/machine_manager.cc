@@ -152,6 +152,13 @@ Result<void> MachineManager::on_described(const MachinesDescribed& event) {
   return {};
 }
 
+/// The agent may have connected while the call was in flight. Unless it needs an upgrade, no
+/// further call follows to clear the failure, which would end the command after kEnrollTimeout.
+void MachineManager::record_failure(NodeState& node, const std::string& message) const {
+  if (node.phase == Phase::Online && !node.agent_outdated) return;
+  mark_call_failed(node.calls, node.name.value, message, run_.now().tick);
+}
+
 void MachineManager::on_ordered(const MachineOrdered& event) {
   NodeState* node = run_.fleet().find(event.node);
   if (node == nullptr) return;
@@ -161,8 +168,7 @@ void MachineManager::on_ordered(const MachineOrdered& event) {
     const Error& error = event.machine.error();
     if (error.code == Code::Refused) return run_.refuse(*node, error);
     run_.log_event(node->name, "", EventKind::OrderFailed, one_line(error));
-    return mark_call_failed(node->calls, node->name.value,
-                            "cannot order the machine: " + one_line(error), run_.now().tick);
+    return record_failure(*node, "cannot order the machine: " + one_line(error));
   }
   node->machine = *event.machine;
   node->machine_exists = true;
@@ -209,13 +215,11 @@ void MachineManager::on_ssh_checked(const SshChecked& event) {
   if (!event.result) {
     const Error& error = event.result.error();
     if (error.code == Code::Refused) return run_.refuse(*node, error);
-    // The agent has connected meanwhile. No further check would ever clear a recorded failure.
-    if (node->phase == Phase::Online) return;
     std::string message = "ssh: " + one_line(error);
     // SSH is retried every few seconds, so log only a new error.
     if (node->calls.message != message)
       run_.log_event(node->name, "", EventKind::SshFailed, message);
-    return mark_call_failed(node->calls, node->name.value, message, run_.now().tick);
+    return record_failure(*node, message);
   }
   mark_call_succeeded(node->calls);
   if (node->phase != Phase::Booting) return;
@@ -233,8 +237,7 @@ void MachineManager::on_installed(const AgentInstalled& event) {
     run_.log_event(node->name, "", EventKind::InstallFailed, one_line(error));
     // The old agent stays online, so only upgrade_agents() can schedule another attempt.
     node->agent_upgraded = ++node->failed_installs >= kMaxUpgradeAttempts;
-    return mark_call_failed(node->calls, node->name.value,
-                            "cannot install the agent: " + one_line(error), run_.now().tick);
+    return record_failure(*node, "cannot install the agent: " + one_line(error));
   }
   for (const std::string& warning : event.warnings)
     run_.log_event(node->name, "", EventKind::HostCheckWarning, warning);

@@ -42,6 +42,7 @@ class MachineManager {
 
  private:
   void listen();
+  void record_failure(NodeState& node, const std::string& message) const;
   void follow_key_rotation();
   void upgrade_agents();
   void start_call(const DueCall& call);
