@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "common/ids.h"
 #include "common/secret.h"
@@ -50,6 +51,9 @@ struct EndpointSpec {
   Switchover switchover;
   /// The address of Docker's default bridge, if kBridgePort there also leads to the writer.
   std::string bridge_address{};
+  /// The members on which `skep verify --data` found other rows than on the rest. They become the
+  /// writer only if no other member can.
+  std::vector<NodeId> differing{};
   bool operator==(const EndpointSpec&) const = default;
 };
 

@@ -436,6 +436,13 @@ void fields(M& m, F&& f) {
   f("unchanged_for_ms", m.unchanged_for);
 }
 
+template <Is<FailingProbe> M, typename F>
+void fields(M& m, F&& f) {
+  f("name", m.name);
+  f("duration_ms", m.duration);
+  f("error", m.error);
+}
+
 template <Is<Health> M, typename F>
 void fields(M& m, F&& f) {
   f("boot_id", m.boot_id);
@@ -464,6 +471,7 @@ void fields(M& m, F&& f) {
   f("registration_problems", m.registration_problems);
   f("workload", m.workload);
   f("backup", m.backup);
+  f("failing_probes", m.failing_probes);
 }
 
 template <Is<LogLines> M, typename F>
@@ -790,6 +798,7 @@ void fields(M& m, F&& f) {
   f("bridge_address", m.bridge_address);
   f("monitor", m.monitor);
   f("switchover", m.switchover);
+  f("differing", m.differing);
 }
 
 template <Is<FirewallSpec> M, typename F>

@@ -125,6 +125,14 @@ struct SetAsideData {
   bool operator==(const SetAsideData&) const = default;
 };
 
+/// A periodic probe that has been failing or hanging. Its part of the sample is absent or old.
+struct FailingProbe {
+  std::string name;      // "disk", "sentinel"
+  Duration duration{0};  // The time since the first attempt that did not succeed began.
+  std::string error{};   // For display. Empty if no attempt has ended.
+  bool operator==(const FailingProbe&) const = default;
+};
+
 /// Agent to coordinator: a complete health sample, never a delta.
 struct Health {
   std::string boot_id;
@@ -156,6 +164,7 @@ struct Health {
   /// Unset if the node makes no backups, or its backup service is only just starting.
   std::optional<BackupStatus> backup{};
   std::optional<Workload> workload{};  // Set if `galera.answered`.
+  std::vector<FailingProbe> failing_probes{};
   bool operator==(const Health&) const = default;
 };
 

@@ -12,27 +12,13 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
+#include "agent/routing/records.h"
 #include "protocol/node_spec.h"
 
 namespace skep::agent::routing {
 
 /// The account that agents use over the network. It has access only to these tables.
 constexpr std::string_view kMonitorUser = "skep_monitor";
-
-/// The row of skep.writer.
-struct WriterRecord {
-  std::uint64_t version = 0;  // 0 if no writer has been chosen yet.
-  NodeId writer{};
-  std::uint64_t switchover = 0;  // The number of the last switchover request that was carried out.
-  bool operator==(const WriterRecord&) const = default;
-};
-
-/// The row of skep.monitor_account: which protocol::MonitorLogin the account was last given.
-struct AccountRecord {
-  std::uint64_t revision = 0;  // 0 if there is no row.
-  bool requires_tls = false;
-  bool operator==(const AccountRecord&) const = default;
-};
 
 struct Tables {
   WriterRecord record;

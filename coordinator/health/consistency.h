@@ -74,7 +74,7 @@ class ConsistencyChecker {
   /// Reports each member that, after a causal wait, lacks an earlier commit of another member.
   void check_causal_reads(const Fleet& fleet, Conditions& conditions) const;
   /// Reports two members whose sentinel tables have the same newest row but otherwise differ.
-  static void check_sentinels(const Fleet& fleet, Conditions& conditions);
+  void check_sentinels(const Fleet& fleet, Conditions& conditions);
   /// Reports lost rows if every Synced member rejoined below the high-water mark.
   void check_for_lost_rows(const Fleet& fleet, const ExpectedMembers& expected,
                            Conditions& conditions);
@@ -85,6 +85,8 @@ class ConsistencyChecker {
   std::deque<Commit> commits_;
   std::map<NodeId, CausalRead> causal_reads_;
   std::map<NodeId, Rejoin> rejoins_;
+  /// The newest sentinel row at which members differed, or 0 if they have agreed since.
+  std::uint64_t differing_heartbeat_ = 0;
 };
 
 }  // namespace skep::coordinator

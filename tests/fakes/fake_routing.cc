@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "agent/effects/results.h"
+#include "agent/routing/tables.h"
 #include "common/reason.h"
 #include "common/strings.h"
 #include "tests/fakes/fake_certificates.h"

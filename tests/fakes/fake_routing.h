@@ -5,13 +5,22 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
 #include "agent/effects/effect.h"
-#include "agent/routing/tables.h"
+#include "agent/routing/records.h"
 
 namespace skep::fakes {
+
+/// What an administrator has done to the tables, apart from changing their rows.
+enum class TableDamage : std::uint8_t {
+  None,
+  Unreadable,     // A column is missing, or a view has taken the place of a table.
+  RejectsWrites,  // A constraint fails, or the account lacks a privilege.
+  IgnoresWrites,  // A trigger undoes them.
+};
 
 /// What the members of a cluster replicate among themselves.
 struct FakeRoutingTables {
@@ -20,7 +29,10 @@ struct FakeRoutingTables {
   std::map<std::string, agent::routing::AccountRecord> accounts;  // By cluster ID.
   bool exist = false;
   agent::routing::WriterRecord record;
-  std::map<std::string, std::string> unreachable;  // By observer.
+  std::map<std::string, std::string> unreachable;                   // By observer.
+  std::map<std::string, agent::routing::CatalogRecord> catalogs{};  // By node.
+  TableDamage damage = TableDamage::None;
+  std::int64_t seqno = 0;  // The highest wsrep_last_committed of a member that has been queried.
   bool operator==(const FakeRoutingTables&) const = default;
 };
 
@@ -45,6 +57,10 @@ struct FakeClientPort {
 /// Runs `sql` on `member`. Only a writable member of the Primary component changes `tables`.
 agent::EffectResult run_remote_sql(const agent::RunRemoteSql& sql, const FakeClientPort& member,
                                    FakeRoutingTables& tables);
+
+/// Returns the result of `sql` if it checks whether the tables are intact.
+std::optional<agent::EffectResult> run_routing_check(const agent::RunSql& sql,
+                                                     const FakeRoutingTables& tables);
 
 /// Returns whether `sql` creates the monitor account and the tables. If so, applies it to `tables`.
 bool run_routing_setup(const agent::RunSql& sql, FakeRoutingTables& tables);
