@@ -17,13 +17,20 @@ namespace {
 // The largest message is a NodeSpec, which is about 20 KiB for fifty nodes.
 constexpr std::size_t kMaxMessageSize = 32 * 1024;
 
-// Peers of different builds are simulated as the current minor version and the next one.
-static_assert(protocol::kVersionMinor == 0,
-              "there is now an older minor version: simulate a peer that lacks the new fields");
-
 // An envelope starts with its size and three version bytes (protocol/README.md).
 constexpr std::size_t kMinorOffset = 3;
 constexpr std::size_t kKindOffset = 4;
+
+/// A peer of the previous minor version neither sends nor understands the fields added since.
+protocol::Message without_new_fields(protocol::Message message) {
+  static_assert(protocol::kVersionMinor == 1, "list the fields of the new minor version instead");
+  if (auto* health = std::get_if<protocol::Health>(&message)) health->failing_probes.clear();
+  if (auto* assign = std::get_if<protocol::Assign>(&message)) {
+    assign->spec.galera.has_unique_rows = false;
+    assign->spec.endpoint.differing.clear();
+  }
+  return message;
+}
 
 /// Appends a field to the message body, as a peer of the next minor version would.
 void add_unknown_field(std::string& bytes, std::uint64_t sequence) {
@@ -134,10 +141,12 @@ std::string Network::serialize(const Connection& connection, Direction direction
   const bool to_agent = direction == Direction::ToAgent;
   const std::string& from = to_agent ? coordinator_.build : connection.agent.build;
   const std::string& to = to_agent ? connection.agent.build : coordinator_.build;
-  std::string bytes = protocol::encode(sequence, message);
-  if (from <= to) return bytes;
-  bytes[kMinorOffset] = static_cast<char>(protocol::kVersionMinor + 1);
-  add_unknown_field(bytes, sequence);
+  if (from == to) return protocol::encode(sequence, message);
+  // Peers of different builds are one minor version apart.
+  std::string bytes = protocol::encode(sequence, without_new_fields(message));
+  const std::uint32_t minor = from < to ? protocol::kVersionMinor - 1 : protocol::kVersionMinor + 1;
+  bytes[kMinorOffset] = static_cast<char>(minor);
+  if (from > to) add_unknown_field(bytes, sequence);
   return bytes;
 }
 
