@@ -23,6 +23,7 @@ Reason sql_error_reason(unsigned number) {
       return Reason::SqlAccessDenied;
     case 1049:  // ER_BAD_DB_ERROR
     case 1146:  // ER_NO_SUCH_TABLE
+    case 1176:  // ER_KEY_DOES_NOT_EXISTS, from base_table() in agent/clients/own_table.h
       return Reason::SqlTableMissing;
     default:
       return Reason::None;

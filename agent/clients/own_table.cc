@@ -1,0 +1,94 @@
+#include "agent/clients/own_table.h"
+
+#include <fmt/format.h>
+
+#include "common/strings.h"
+
+namespace skep::agent {
+namespace {
+
+/// The largest table, the sentinel, has 3,000 rows.
+constexpr int kMaxOwnTableRows = 10'000;
+
+/// One statement, so that its metadata lock keeps the table from becoming a view while
+/// information_schema opens it.
+constexpr std::string_view kIsIntact = R"sql(
+SELECT COUNT(*) <= {max_rows} AND COUNT(*) = COUNT(NULLIF(valid, FALSE))
+  AND EXISTS (SELECT 1 FROM information_schema.TABLES WHERE {is_table}
+    AND TABLE_TYPE = 'BASE TABLE' AND ENGINE = 'InnoDB'
+    AND CREATE_OPTIONS NOT LIKE '%partitioned%' AND IFNULL(AUTO_INCREMENT, 0) < 1 << 62)
+  AND (SELECT COUNT(*) = {column_count} AND MIN(ORDINAL_POSITION = FIND_IN_SET(CONCAT_WS(' ',
+      COLUMN_NAME, COLUMN_TYPE, NULLIF(COLLATION_NAME, 'ascii_bin'), NULLIF(IS_NULLABLE, 'NO'),
+      NULLIF(EXTRA, '')), '{columns}'))
+    FROM information_schema.COLUMNS WHERE {is_table})
+  AND (SELECT COUNT(*) = {key_count} AND MIN(INDEX_NAME = 'PRIMARY' AND SUB_PART IS NULL
+      AND SEQ_IN_INDEX = FIND_IN_SET(COLUMN_NAME, '{key}'))
+    FROM information_schema.STATISTICS WHERE {is_table})
+  AND (SELECT COUNT(*) = 1 FROM information_schema.TABLE_CONSTRAINTS WHERE {is_table})
+  AND NOT EXISTS (SELECT 1 FROM information_schema.TRIGGERS
+    WHERE EVENT_OBJECT_SCHEMA = 'skep' AND EVENT_OBJECT_TABLE = '{name}')
+FROM (SELECT {valid_row} AS valid FROM {table} LIMIT {limit}) AS checked)sql";
+
+/// The errors that a table's definition or files cause. Others, such as a lock timeout, say nothing
+/// about the table. Source: MariaDB manual, "MariaDB Error Code Reference".
+constexpr std::string_view kDamageErrors =
+    "1017, 1033, 1712, 1814, 1877, 1932,"  // Its files are missing or corrupt.
+    " 1049, 1146, 1176,"                   // It is missing, a view, or has no primary key.
+    " 1168, 1286,"                         // Its engine cannot open it.
+    " 1054, 1267, 4078, 4079";             // A column is missing, or has another type.
+
+std::vector<std::string> list_items(std::string_view list) {
+  std::vector<std::string> items = split(list, ',');
+  for (std::string& item : items) item = trim(item);
+  return items;
+}
+
+std::string unless_intact(const OwnTable& table, const std::string& statements) {
+  using namespace fmt::literals;
+  const std::vector<std::string> columns = list_items(table.columns);
+  const std::vector<std::string> key = list_items(table.key);
+  const std::string is_intact = fmt::format(
+      kIsIntact, "name"_a = table.name, "table"_a = base_table(table.name),
+      "is_table"_a = fmt::format("TABLE_SCHEMA = 'skep' AND TABLE_NAME = '{}'", table.name),
+      "columns"_a = join(columns, ","), "column_count"_a = columns.size(), "key"_a = join(key, ","),
+      "key_count"_a = key.size(), "valid_row"_a = table.valid_row, "max_rows"_a = kMaxOwnTableRows,
+      "limit"_a = kMaxOwnTableRows + 1);
+  return fmt::format(
+      "BEGIN NOT ATOMIC DECLARE intact BOOL DEFAULT FALSE;"
+      " BEGIN DECLARE EXIT HANDLER FOR {} BEGIN END; SET intact = ({}); END;"
+      " IF intact IS NOT TRUE THEN {}; END IF; END",
+      kDamageErrors, is_intact, statements);
+}
+
+}  // namespace
+
+std::string check_table(const OwnTable& table) {
+  return unless_intact(table, fmt::format("SIGNAL SQLSTATE '42S02' SET MYSQL_ERRNO = 1146,"
+                                          " MESSAGE_TEXT = 'skep.{} is missing or was changed'",
+                                          table.name));
+}
+
+std::vector<std::string> repair_table(const OwnTable& table) {
+  // With STRICT_REPLICATION, a table of another engine can be converted, but not dropped.
+  const std::string replace = fmt::format(
+      "DROP VIEW IF EXISTS skep.{0};"
+      " IF (SELECT ENGINE <> 'InnoDB' FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'skep'"
+      " AND TABLE_NAME = '{0}') THEN ALTER TABLE skep.{0} ENGINE=InnoDB; END IF;"
+      " DROP TABLE IF EXISTS skep.{0};"
+      " CREATE TABLE IF NOT EXISTS skep.{0} ({1} NOT NULL, PRIMARY KEY ({2}))"
+      " ENGINE=InnoDB CHARSET=ascii COLLATE=ascii_bin",
+      table.name, join(list_items(table.columns), " NOT NULL, "), table.key);
+  return {"SET SESSION wsrep_on = ON, wsrep_osu_method = 'TOI'",
+          "CREATE DATABASE IF NOT EXISTS skep", unless_intact(table, replace)};
+}
+
+std::string base_table(std::string_view name) {
+  return fmt::format("skep.{} USE INDEX (PRIMARY)", name);
+}
+
+std::string into_base_table(std::string_view name, std::string_view values) {
+  return fmt::format("INTO skep.{} SELECT {} FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM {} WHERE 0)",
+                     name, values, base_table(name));
+}
+
+}  // namespace skep::agent
