@@ -6,6 +6,7 @@
 
 #include "agent/clients/database.h"
 #include "agent/effects/results.h"
+#include "common/job_account.h"
 #include "common/strings.h"
 
 namespace skep::agent::catalog {
@@ -159,7 +160,11 @@ std::optional<Marker> read_marker(const EffectResult& result) {
 }
 
 RunSql accounts_query() {
-  return digest_query(kAccounts, kQuickQueryTimeout);
+  // Job accounts exist on one member only.
+  return digest_query(fmt::format("SELECT * FROM ({}) AS accounts"
+                                  " WHERE name NOT RLIKE '^(account|grants of) {}@localhost$'",
+                                  kAccounts, kJobUserPattern),
+                      kQuickQueryTimeout);
 }
 
 RunSql schemas_query() {

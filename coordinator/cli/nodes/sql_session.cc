@@ -63,6 +63,29 @@ Result<std::unique_ptr<SqlSession>> SqlSession::open(const ClusterContext& conte
   return start(*argv);
 }
 
+Result<std::unique_ptr<SqlSession>> SqlSession::open(const ClusterContext& context,
+                                                     const Machine& machine, const Grants& grants) {
+  const auto over_ssh = [&](const std::vector<std::string>& program) {
+    std::vector<std::string> argv{"docker", "exec", "-i", member_container(machine.node.value)};
+    argv.insert(argv.end(), program.begin(), program.end());
+    return ssh_arguments(context, machine, false, root_command(machine, argv));
+  };
+  return start(over_ssh, grants);
+}
+
+Result<std::unique_ptr<SqlSession>> SqlSession::start(const InContainer& in_container,
+                                                      const Grants& grants) {
+  std::vector<std::string> client{"mariadb", "--default-character-set=utf8mb4"};
+  for (std::string& option : client_options()) client.push_back(std::move(option));
+  const JobCommand job = with_job_account(client, grants);
+  const auto argv = in_container(job.argv);
+  if (!argv) return argv.error();
+  auto session = start(*argv);
+  if (!session) return session;
+  if (auto sent = (*session)->send(job.input); !sent) return std::move(sent).error();
+  return session;
+}
+
 Result<std::unique_ptr<SqlSession>> SqlSession::start(const std::vector<std::string>& argv) {
   const auto program = find_program(argv.front());
   if (!program) return program.error();

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/descriptor.h"
+#include "common/job_account.h"
 #include "common/result.h"
 #include "common/sql.h"
 #include "common/time.h"
@@ -18,6 +19,10 @@
 #include "coordinator/model/machine.h"
 
 namespace skep::coordinator {
+
+/// Returns the command that runs a program in a member's container, with standard input.
+using InContainer =
+    std::function<Result<std::vector<std::string>>(const std::vector<std::string>&)>;
 
 /// The first error ends the session, so no later statement runs. The call then fails with
 /// Code::Invalid and MariaDB's message ("ERROR 1146 (42S02) at line 3: ..."), with
@@ -31,6 +36,13 @@ class SqlSession {
   /// the first query reports a failure.
   static Result<std::unique_ptr<SqlSession>> open(const ClusterContext& context,
                                                   const Machine& machine);
+
+  /// Like open(), but with a job account that has only `grants`. Use this for everything that
+  /// touches the objects of applications.
+  static Result<std::unique_ptr<SqlSession>> open(const ClusterContext& context,
+                                                  const Machine& machine, const Grants& grants);
+  static Result<std::unique_ptr<SqlSession>> start(const InContainer& in_container,
+                                                   const Grants& grants);
 
   /// Runs any command that starts a MariaDB client with client_options().
   static Result<std::unique_ptr<SqlSession>> start(const std::vector<std::string>& argv);

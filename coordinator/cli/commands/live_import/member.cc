@@ -64,6 +64,16 @@ Result<Session> Member::connect() const {
                       std::string(kSettings) + "SET wsrep_sync_wait = 1");
 }
 
+Result<Session> Member::connect_as(const Grants& grants) const {
+  auto session = SqlSession::start(in_container, grants);
+  if (!session) return session;
+  // init_connect may have changed the character set.
+  const auto ready =
+      (*session)->query(std::string(kSettings) + "SET NAMES utf8mb4, wsrep_sync_wait = 1");
+  if (!ready) return ready.error();
+  return session;
+}
+
 Result<std::vector<SqlRow>> Member::query(const std::string& statements, Duration timeout) const {
   auto session = connect();
   if (!session) return std::move(session).error().within(name.value);

@@ -25,11 +25,12 @@ inline constexpr Duration kLongTimeout = std::chrono::hours(6);
 /// All sessions use UTC and an empty sql_mode, and have no time limits.
 struct Member {
   NodeId name;
-  /// Returns the command that runs a program in the member's container, with standard input.
-  std::function<Result<Argv>(const Argv&)> in_container;
+  InContainer in_container;
 
   /// Opens a session whose reads see all earlier commits of the cluster.
   Result<Session> connect() const;
+  /// Like connect(), but with a job account instead of root.
+  Result<Session> connect_as(const Grants& grants) const;
   /// Runs statements in a new session. Errors start with the member's name.
   Result<std::vector<SqlRow>> query(const std::string& statements,
                                     Duration timeout = SqlSession::kDefaultTimeout) const;
