@@ -39,7 +39,7 @@ struct TableList {
 };
 
 struct Catalog {
-  std::string series;  // The server's release series, such as "11.8".
+  std::string series;  // The release series and the revision of the queries, such as "11.8/2".
   CatalogDigest accounts{};
   CatalogDigest schemas{};
   TableList not_innodb{};
