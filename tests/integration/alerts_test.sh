@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Sends alerts from `skep serve` to a real Alertmanager, and to a server that records what Slack and
 # a heartbeat monitor would get. The problem is a damaged ledger, so no machines are needed.
-set -u
 . "$(dirname "$0")/../support/checks"
 program=${BUILD:-$root/build-tests}/bin/skep
 work=$(mktemp -d -t skep-alerts.XXXXXX)
@@ -48,7 +47,7 @@ start_alertmanager() {
   alertmanager=$!
   wait_until 60 curl -fso /dev/null "http://127.0.0.1:$port/-/ready"
 }
-stop_alertmanager() { kill "$alertmanager"; wait "$alertmanager"; }
+stop_alertmanager() { kill_job "$alertmanager" -TERM; }
 active_alerts() { curl -fs "http://127.0.0.1:$port/api/v2/alerts" | jq -r '.[].labels.alertname'; }
 pages() { jq -r 'select(.commonLabels.reason == "NotMonitored").status' pager | uniq | xargs; }
 slack_states() { jq -r .text slack | grep -F "vega: $1" | cut -d'*' -f2 | xargs; } # REASON
@@ -61,12 +60,13 @@ expect_eq "Alertmanager has it" "$(active_alerts)" SkepTestAlert
 expect_eq "Slack gets it and its resolution" "$(slack_states TestAlert)" "WARNING RESOLVED"
 expect_eq "it includes one heartbeat" "$(heartbeats)" 1
 stop_alertmanager
-"$program" -o json alerts test > test.json
+exits_with 8 "$program" -o json alerts test > test.json
 expect_eq "the test names an unreachable receiver" \
-  "$? $(jq -r '.receivers[] | select(.delivered | not).name' test.json)" "8 alertmanager"
+  "$(jq -r '.receivers[] | select(.delivered | not).name' test.json)" alertmanager
 
 : > heartbeat
-mkdir -p .skep && seq 10000 > .skep/ledger.db
+mkdir -p .skep
+seq 10000 > .skep/ledger.db
 "$program" serve > service.log 2>&1 &
 expect_within "Slack gets the problem" 60 prints CRITICAL slack_states NotMonitored
 expect_within "the failed delivery is logged" 30 grep -q 'failed.*alertmanager' service.log
@@ -79,5 +79,5 @@ expect_within "heartbeats begin after the repair, and repeat" 120 prints 2 heart
 expect_within "Alertmanager pages and then resolves" 60 prints "firing resolved" pages
 expect_eq "no alert is left" "$(active_alerts)" ""
 expect_eq "Slack gets each change once" "$(slack_states NotMonitored)" "CRITICAL RESOLVED"
-expect_eq "the URLs stay secret" "$(grep -l hunter2 service.log test.json .skep/ledger.db*)" ""
+expect_eq "the URLs stay secret" "$(filter -l hunter2 service.log test.json .skep/ledger.db*)" ""
 report

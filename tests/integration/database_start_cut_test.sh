@@ -4,16 +4,10 @@
 # After each kill the program is restarted, as the agent would. It must then have launched the
 # server safely, and must reject the same token. MariaDB is replaced by scripts that record their
 # arguments; database_start_test.sh uses the real one. Needs root.
-# shellcheck disable=SC2016,SC2317
-
-set -Eeuo pipefail
-trap 'echo "FAIL  line $LINENO: $BASH_COMMAND"' ERR
-program=${BUILD:-$(dirname "$0")/../../build-tests}/bin/skep-db-start
-if [ "${1:-}" != inside ]; then
-    [ "$(id -u)" = 0 ] || { echo "skipped: needs root"; exit 77; }
-    exec unshare --mount "$0" inside
-fi
-mount -t tmpfs none /run
+[ "${1:-}" = inside ] || exec unshare --mount "$0" inside
+. "$(dirname "$0")/../support/checks"
+program=${BUILD:-$root/build-tests}/bin/skep-db-start
+mount -t tmpfs none /run || exit
 export work=/run/cut uuid=0dae1307-1606-11e4-aa94-5255b1455aa0
 export SKEP_VOLUME=$work/volume SKEP_DATA=$work/volume/data SKEP_CONTROL=$work/volume/control
 
@@ -53,7 +47,7 @@ start() { # [WRAPPER...]; prints the exit status
 kill_once() { # SETUP TOKEN SYSCALL N
     find "$SKEP_VOLUME" /run/mysqld -mindepth 1 -delete
     mkdir "$SKEP_DATA" "$SKEP_CONTROL"
-    : >"$work/starts" >"$work/log"
+    truncate -s 0 "$work/starts" "$work/log"
     "$1"
     echo "$2" >"$SKEP_CONTROL/token"
     chown -R nobody "$work" /run/mysqld
@@ -62,7 +56,6 @@ kill_once() { # SETUP TOKEN SYSCALL N
     [ "$(start)" = 0 ] || start >/dev/null
 }
 
-failures=0
 kill_everywhere() { # SETUP TOKEN CHECK STATUS_OF_REPEATED_TOKEN
     local syscall n kills=0
     for syscall in mkdir rename unlink fsync; do
@@ -70,19 +63,16 @@ kill_everywhere() { # SETUP TOKEN CHECK STATUS_OF_REPEATED_TOKEN
             kill_once "$1" "$2" "$syscall" "$n"
             echo "$2" >"$SKEP_CONTROL/token"
             if [ "$(start)" = "$4" ] && "$3"; then continue; fi
-            echo "FAIL  $2, $3: killed before $syscall number $n"
-            cat "$work/log"
-            failures=$((failures + 1))
+            fail "$2, $3: killed before $syscall number $n" "$(cat "$work/log")"
             return
         done
     done
-    echo "ok    $2, $3: $kills kills"
-    ((kills > 0)) || failures=$((failures + 1))
+    expect_success "$2, $3: $kills kills" test $kills -gt 0
 }
 
 bootstraps_at_most_once() {
     local count
-    count=$(grep -c new-cluster "$work/starts" || true)
+    count=$(filter -c new-cluster "$work/starts")
     ((count == 1 || (killed && count == 0)))
 }
 holds_all_data() {
@@ -104,5 +94,4 @@ kill_everywhere no_data "bootstrap-empty 7" marks_the_bootstrap 64
 kill_everywhere member_data "bootstrap-from 7 $uuid:42" keeps_its_position 64
 kill_everywhere member_data "join-sst 7" sets_everything_aside 64
 kill_everywhere large_member_data "join-sst 7" stays_stopped 72
-echo "-- $failures failed"
-exit $((failures > 0))
+report

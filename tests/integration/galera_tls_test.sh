@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Checks what Skep assumes about TLS in Galera and its SST scripts (galera.md 12) on real members.
 # Soak only, because it takes two minutes. SKEP_TEST_MARIADB chooses the release series.
-set -u
 [ "${1:-}" = inside ] || exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" inside
 . "$(dirname "$0")/../support/checks"
 . "$root/tests/support/loopback_members"
@@ -39,7 +38,7 @@ END
 }
 start() { # MEMBER ORDER
   echo "$2 1" > "$work/$1/root/skep/control/token"
-  run_member "$1" "$series" > "$work/$1/log" 2>&1 &
+  may_fail run_member "$1" "$series" > "$work/$1/log" 2>&1 &
 }
 has_row() { prints planted-value sql "$1" "SELECT v FROM t.t"; }
 handshake() { sleep 1 | timeout 5 openssl s_client -connect "$@" 2>&1; }
@@ -49,10 +48,11 @@ join_despite_strangers() { # MEMBER METHOD
   sql 1 "SET GLOBAL wsrep_desync=ON"
   start "$1" join-rsync
   wait_until 60 grep -qs 'Prepared IST receiver' "$work/$1/log"
-  echo hello > "/dev/tcp/127.0.1.$1/4444" && sleep 1
-  expect_output "$2: the joiner needs a certificate" 'alert certificate required' \
+  echo hello > "/dev/tcp/127.0.1.$1/4444"
+  sleep 1
+  expect_result "$2: the joiner needs a certificate" 1 'alert certificate required' \
     handshake "127.0.1.$1:4444"
-  expect_output "$2: the joiner rejects another CA" 'alert unknown ca' \
+  expect_result "$2: the joiner rejects another CA" 1 'alert unknown ca' \
     handshake "127.0.1.$1:4444" -cert "$work/stranger/cert.pem" -key "$work/stranger/key.pem"
   sql 1 "SET GLOBAL wsrep_desync=OFF"
   expect_within "$2: it then joins" 90 has_row "$1"
@@ -64,7 +64,7 @@ failed_donation() ( # REQUEST
   local known
   known=$(wc -l < "$work/1/log")
   news() { tail -n "+$((known + 1))" "$work/1/log"; }
-  has_ended() { news | grep -q 'Shifting JOINED -> SYNCED'; }
+  has_ended() { news | contains 'Shifting JOINED -> SYNCED'; }
   enter_galera_probe "$work/friend"
   request_state_transfer "$1" "${cluster[@]}" "$work/friend"
   wait_until 30 has_ended
@@ -92,7 +92,7 @@ expect_success "the bundle's second CA obtains an SST" \
   can_obtain_sst "${cluster[@]}" "$work/friend" "${nobody[@]}"
 expect_success "it has the data" grep -qa planted-value "$work/stolen-sst"
 
-(cd "$work/stranger" && socat -u openssl-listen:5555,fork,cert=cert.pem,key=key.pem,verify=0 -) \
+(cd "$work/stranger" && exec socat -u openssl-listen:5555,fork,cert=cert.pem,key=key.pem,verify=0 -) \
   > "$work/received" 2> /dev/null &
 for method in mariabackup rsync; do
   expect_output "$method: the donor rejects another CA" 'certificate verify failed' \
@@ -117,7 +117,7 @@ sql 1 "SET GLOBAL wsrep_provider_options='pc.bootstrap=true'"
 wait_until 30 sql 1 "CREATE USER anybody"
 expect_output "clients see the new certificate" 'issuer=CN ?= ?new' \
   handshake 127.0.1.1:3306 -starttls mysql
-expect_output "so do members" 'issuer=CN ?= ?other' handshake 127.0.1.1:4567
+expect_result "so do members" 1 'issuer=CN ?= ?other' handshake 127.0.1.1:4567
 expect_success "the new CA is trusted" can_join_galera "${cluster[@]}" "$work/stranger"
 expect_success "the old one is not forgotten" can_join_galera "${cluster[@]}" "$work/friend"
 kill_in 1

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Runs `skep top` and `skep status --watch` in a real terminal (tmux), for a cluster without machines.
-set -u
 . "$(dirname "$0")/../support/checks"
 PATH=${BUILD:-$root/build-tests}/bin:$PATH
 work=$(mktemp -d -t skep-screen.XXXXXX)
@@ -16,7 +15,7 @@ console: {listen: off}
 watch: {metrics: off}
 YAML
 
-shows() { terminal capture-pane -p | grep -qE "$1"; }
+shows() { terminal capture-pane -p | contains -E "$1"; }
 terminal_mode() {
   stty -g -F "$(terminal display -p '#{pane_tty}')"
   terminal display -p '#{alternate_on} #{wrap_flag}'

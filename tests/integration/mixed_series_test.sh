@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # A real 10.11 donor sends an IST to an 11.8 joiner, but refuses an SST before it does any harm.
 # Soak only, because it builds the 10.11 image.
-set -u
 . "$(dirname "$0")/../support/checks"
 if [ "${1:-}" != inside ]; then
   "$root/packaging/images/build" --mariadb 10.11 || exit
@@ -22,7 +21,7 @@ sst-syslog=-1
 END
 }
 run() { run_member "$1" "${series[$1]}" "${@:2}"; }
-start() { run "$1" > "$work/$1/log" 2>&1 & pid[$1]=$!; }
+start() { may_fail run "$1" > "$work/$1/log" 2>&1 & pid[$1]=$!; }
 has_rows() { prints "$2" sql "$1" "SELECT COUNT(*) FROM t.t"; }
 insert() { sql 1 "INSERT INTO t.t (v) VALUES (REPEAT('x', 1000000))"; }
 

@@ -8,18 +8,14 @@
 # Without names, runs all scenarios; those marked `soak` need SKEP_SOAK=1. Requires root and the
 # images from packaging/images/build. Each member has its own network namespace on one bridge. The
 # test runs in private namespaces, so it leaves nothing behind.
-set -uo pipefail
-here=$(cd "$(dirname "$0")" && pwd)
-cache=${SKEP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/skep}
-if [ "${1:-}" != inside ]; then
-    [ "$(id -u)" = 0 ] || { echo "skipped: needs root"; exit 77; }
-    [ -d "$cache/images" ] || { echo "skipped: no images in $cache"; exit 77; }
+[ "${1:-}" = inside ] ||
     exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" inside "$@"
-fi
 shift
-. "$here/../support/play"
-. "$here/../support/roots"
-. "$here/../support/slow_change"
+. "$(dirname "$0")/../support/checks"
+. "$root/tests/support/play"
+. "$root/tests/support/roots"
+. "$root/tests/support/slow_change"
+cache=${SKEP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/skep}
 
 work=$(mktemp -d /var/tmp/skep-scenarios.XXXXXX)
 trap 'umount --lazy "$work" && rmdir "$work"' EXIT
@@ -30,7 +26,8 @@ mount -t tmpfs none /run
 
 network() {
     local n
-    ip link add br0 type bridge && ip link set br0 up && ip link set lo up
+    ip link add br0 up type bridge
+    ip link set lo up
     for n in 1 2 3; do
         ip netns add "m$n"
         ip link add "p$n" type veth peer name eth0 netns "m$n"
@@ -59,10 +56,10 @@ runs() { # MEMBER; records the exit status if the member has exited
 kill_all() { # MEMBER...; kills them and their children simultaneously
     local n found
     mapfile -t found < <(processes_in "$@")
-    for n in "$@"; do [ -n "${pid[$n]:-}" ] && found+=("${pid[$n]}"); done
-    { kill -KILL "${found[@]}"; kill_in "$@"; } 2>/dev/null
+    for n in "$@"; do [ -z "${pid[$n]:-}" ] || found+=("${pid[$n]}"); done
+    { may_fail kill -KILL "${found[@]}"; kill_in "$@"; } 2>/dev/null
     for n in "$@"; do
-        [ -n "${pid[$n]:-}" ] && { wait "${pid[$n]}" 2>/dev/null; end[$n]=killed; }
+        [ -z "${pid[$n]:-}" ] || { reap "${pid[$n]}"; end[$n]=killed; }
         pid[$n]=
     done
 }
@@ -109,7 +106,7 @@ galera_reset() {
         fi
         member "$n" || exit 1
     done
-    first= table_created= killed=
+    first='' table_created='' killed=''
 }
 galera_start() { local n; for n in "$@"; do launch "$n" chroot "$work/$n/root" /usr/local/bin/skep-db-start; done; }
 galera_start_with_noted() {
@@ -256,7 +253,7 @@ galera_resolve() {
 
 # The "consul" world.
 
-consul_setup() { unpack skep/consul '*' "$work/consul"; consul=$(find "$work/consul" -type f -name consul -perm -u+x | head -n 1); }
+consul_setup() { unpack skep/consul '*' "$work/consul"; consul=$(find "$work/consul" -type f -name consul -perm -u+x -print -quit); }
 consul_reset() { killed=; rm -rf --one-file-system "${work:?}/data"; mkdir -p "$work"/data/{1,2,3}; }
 consul_start() {
     local n
@@ -301,27 +298,27 @@ consul_resolve() {
 }
 
 network
-passed=0 failed=0
+log_tails() {
+    local n
+    for n in 1 2 3; do [ ! -e "$(log $n)" ] || tail -v -n "${LINES_OF_LOG:-8}" "$(log $n)"; done
+}
 declare -A initialized
-for file in "$here"/../sim/conformance/scenarios/*.txt; do
+for file in "$root"/tests/sim/conformance/scenarios/*.txt; do
     name=$(basename "$file" .txt)
     [ $# = 0 ] || [[ " $* " = *" $name "* ]] || continue
     world=$(sed -n 's/^world //p' "$file")
     declare -F "${world}_setup" >/dev/null || continue
-    [ $# = 0 ] && [ "${SKEP_SOAK:-0}" != 1 ] && grep -qx soak "$file" && continue
+    [ $# = 0 ] && ! is_soak && grep -qx soak "$file" && continue
     [ -n "${initialized[$world]:-}" ] || { "${world}_setup"; initialized[$world]=yes; }
     kill_all 1 2 3
     "${world}_reset"
     started_at=$SECONDS
-    play "$file" && status=0 || status=1
-    galera_heal
-    if [ $status = 0 ]; then
-        passed=$((passed + 1)); echo "ok    $name ($((SECONDS - started_at)) s)"
+    if play "$file"; then
+        pass "$name ($((SECONDS - started_at)) s)"
     else
-        failed=$((failed + 1)); echo "FAIL  $name: $why"
-        for n in 1 2 3; do [ -e "$(log $n)" ] && { echo "--- $n"; tail -n "${LINES_OF_LOG:-8}" "$(log $n)"; }; done
+        fail "$name: $why" "$(log_tails)"
     fi
+    galera_heal
 done
 kill_all 1 2 3
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ] && [ "$passed" -gt 0 ]
+report

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Checks what Skep assumes about MariaDB's settings against each release series in the image cache.
-set -u
 [ "${1:-}" = inside ] || exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" inside
 . "$(dirname "$0")/../support/checks"
 . "$root/tests/support/roots"
@@ -12,7 +11,8 @@ ip link set lo up
 
 inside() { chroot "$work/1/root" "$@"; }
 sql() { inside mariadb -NBe "$1" 2>&1; }
-validation_errors() { inside mariadbd "$@" --help --verbose 2>&1 > /dev/null | grep -F '[ERROR] '; }
+# Like Skep, this goes by the log: the exit status does not show every error.
+validation_errors() { may_fail inside mariadbd "$@" --help --verbose 2>&1 > /dev/null | filter -F '[ERROR] '; }
 mapfile -t variables < <(sed -n 's/^DYNAMIC(\(.*\))$/\1/p' "$root/protocol/dynamic_variables.def")
 strict_mode=$(sed -n 's/.*kStrictWsrepMode = "\(.*\)";/\1/p' "$root/protocol/server_settings.h")
 
@@ -30,7 +30,7 @@ check_strict_mode() {
   for statement in "CREATE TABLE r.m (i INT) ENGINE=MEMORY" "ALTER TABLE r.t ENGINE=Aria" \
     "INSERT INTO r.old VALUES (1)" "SET wsrep_on=OFF; INSERT INTO r.t VALUES (1)" \
     "DROP TABLE mysql.db"; do
-    expect_output "$series: $statement is rejected" 4165 sql "$statement"
+    expect_result "$series: $statement is rejected" 1 4165 sql "$statement"
   done
   expect_success "$series: ordinary statements work" sql "USE r; INSERT INTO t VALUES (1);
     CREATE TEMPORARY TABLE scratch ENGINE=MEMORY SELECT 1; CREATE SEQUENCE s NOCACHE; DO NEXTVAL(s);
@@ -54,7 +54,7 @@ for archive in "$cache"/images/mariadb-*.tar; do
   done
 
   inside mariadb-install-db --user=mysql --skip-test-db --force > /dev/null 2>&1
-  inside mariadbd > /dev/null 2>&1 &
+  may_fail inside mariadbd > /dev/null 2>&1 &
   expect_within "$series: the server starts" 60 prints 1 sql "SELECT COUNT(*) > 0 FROM mysql.user"
   before=$(sql "SHOW GLOBAL VARIABLES")
   expect_eq "$series: all listed variables are dynamic" \
