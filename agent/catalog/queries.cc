@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "agent/clients/database.h"
 #include "agent/effects/results.h"
@@ -15,6 +16,8 @@ namespace {
 constexpr Duration kQuickQueryTimeout{10'000};
 constexpr Duration kScanTimeout{300'000};
 constexpr std::size_t kMaxTableNames = 20;
+/// Raise the number when the same schemas get another checksum. Skep 1.0 has no suffix.
+constexpr const char* kQueryRevision = "/2";
 
 /// Replaces {0} below. The prefix #mysql50# marks a stray directory, such as lost+found.
 constexpr std::string_view kIsUserSchema =
@@ -58,13 +61,17 @@ UNION ALL SELECT CONCAT('grants of ', User, IF(Host = '', '', '@'), Host), check
   UNION ALL SELECT User, Host, CRC32(CONCAT_WS('|', Role, Admin_option))
     FROM mysql.roles_mapping) AS grants)sql";
 
-// Each object also counts toward its database, whose name sorts first. Leaves out AUTO_INCREMENT,
-// statistics, the status of events, events that expire, and the constant defaults of TIMESTAMP
-// columns, which other members read without the client's time zone.
-constexpr std::string_view kSchemas = R"sql(
+// Each object also counts toward its database, whose name sorts first.
+constexpr std::string_view kObjectsAndDatabases = R"sql(
 SELECT IF(whole, CONCAT('database ', db), CONCAT(kind, ' ', db, '.', object)) AS name,
   CRC32(CONCAT(object, checksum)) AS checksum
-FROM (SELECT 0 AS whole UNION SELECT 1) AS levels JOIN (
+FROM (SELECT 0 AS whole UNION SELECT 1) AS levels JOIN ({}) AS objects
+WHERE whole OR kind <> '')sql";
+
+// COLUMNS opens every view, and so evaluates some of its expressions. Leaves out AUTO_INCREMENT,
+// statistics, and the constant defaults of TIMESTAMP columns, which other members read without the
+// client's time zone.
+constexpr std::string_view kTables = R"sql(
   SELECT '' AS kind, BINARY SCHEMA_NAME AS db, BINARY '' AS object,
       CRC32(DEFAULT_COLLATION_NAME) AS checksum
     FROM information_schema.SCHEMATA WHERE SCHEMA_NAME {0}
@@ -77,21 +84,26 @@ FROM (SELECT 0 AS whole UNION SELECT 1) AS levels JOIN (
     FROM information_schema.COLUMNS WHERE TABLE_SCHEMA {0}
   UNION ALL SELECT 'table', TABLE_SCHEMA, TABLE_NAME,
       CRC32(CONCAT_WS('|', INDEX_NAME, NON_UNIQUE, SEQ_IN_INDEX, COLUMN_NAME, SUB_PART))
-    FROM information_schema.STATISTICS WHERE TABLE_SCHEMA {0}
+    FROM information_schema.STATISTICS WHERE TABLE_SCHEMA {0})sql";
+
+// Opens no view. Leaves out the status of events, and events that expire. The definers are included
+// because Galera replicates a DEFINER clause before it refuses it (see SECURITY.md).
+constexpr const char* kReadPrograms = "SELECT, SHOW VIEW, TRIGGER, PROCESS ON *.*";
+constexpr std::string_view kPrograms = R"sql(
+  SELECT 'view' AS kind, BINARY TABLE_SCHEMA AS db, BINARY TABLE_NAME AS object,
+      CRC32(CONCAT_WS('|', VIEW_DEFINITION, CHECK_OPTION, DEFINER, SECURITY_TYPE)) AS checksum
+    FROM information_schema.VIEWS WHERE TABLE_SCHEMA {0}
   UNION ALL SELECT 'table', SUBSTRING_INDEX(FOR_NAME, '/', 1), SUBSTRING_INDEX(FOR_NAME, '/', -1),
       CRC32(CONCAT_WS('|', REF_NAME, N_COLS, TYPE))
     FROM information_schema.INNODB_SYS_FOREIGN
-  UNION ALL SELECT 'view', TABLE_SCHEMA, TABLE_NAME,
-      CRC32(CONCAT_WS('|', VIEW_DEFINITION, CHECK_OPTION))
-    FROM information_schema.VIEWS WHERE TABLE_SCHEMA {0}
   UNION ALL SELECT 'trigger', TRIGGER_SCHEMA, TRIGGER_NAME, CRC32(CONCAT_WS('|',
-      EVENT_OBJECT_TABLE, ACTION_TIMING, EVENT_MANIPULATION, ACTION_STATEMENT))
+      EVENT_OBJECT_TABLE, ACTION_TIMING, EVENT_MANIPULATION, ACTION_STATEMENT, DEFINER))
     FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA {0}
-  UNION ALL SELECT 'routine', db, name, CRC32(CONCAT_WS('|', type, param_list, returns, body))
+  UNION ALL SELECT 'routine', db, name,
+      CRC32(CONCAT_WS('|', type, param_list, returns, body, security_type))
     FROM mysql.proc WHERE db {0}
   UNION ALL SELECT 'event', db, name, CRC32(CONCAT_WS('|', body, interval_value, interval_field))
-    FROM mysql.event WHERE interval_value IS NOT NULL AND ends IS NULL
-) AS objects WHERE whole OR kind <> '')sql";
+    FROM mysql.event WHERE interval_value IS NOT NULL AND ends IS NULL)sql";
 
 constexpr std::string_view kNotInnodb = R"sql(
 SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, ' (', ENGINE, ')') AS name
@@ -106,29 +118,33 @@ EXCEPT SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) FROM information_schema.COLU
 
 /// Makes the result independent of the member's settings. A lock must not time out, because
 /// information_schema would then skip the table.
-RunSql in_session(std::vector<std::string> statements, Duration timeout) {
+RunSql in_session(std::vector<std::string> statements, Duration timeout, Grants grants = {}) {
   statements.insert(
       statements.begin(),
       fmt::format(
           "SET NAMES utf8mb4, sql_mode = '', sql_quote_show_create = 1, sql_big_selects = 1,"
           " wsrep_sync_wait = 1, lock_wait_timeout = 86400, max_statement_time = {}",
           timeout / 1s));
-  return {std::string(database::kSocket), std::move(statements), timeout};
+  return {std::string(database::kSocket), std::move(statements), timeout, std::move(grants)};
 }
 
-RunSql digest_query(std::string_view items, Duration timeout) {
+RunSql digest_query(std::string_view items, Duration timeout, Grants grants = {}) {
   return in_session(
       {fmt::format("SELECT BINARY name, SUM(checksum), SUM(SUM(CRC32(CONCAT(name, checksum))))"
                    " OVER () FROM ({}) AS items GROUP BY 1 ORDER BY 1 LIMIT {}",
                    items, protocol::kMaxCatalogObjects)},
-      timeout);
+      timeout, std::move(grants));
 }
 
-RunSql tables_query(const std::string& names) {
+RunSql objects_query(const std::string& objects, const char* grant) {
+  return digest_query(fmt::format(kObjectsAndDatabases, objects), kScanTimeout, {grant});
+}
+
+RunSql names_query(const std::string& names) {
   return in_session({fmt::format("SELECT name, COUNT(*) OVER () FROM ({}) AS items"
                                  " ORDER BY 1 LIMIT {}",
                                  names, kMaxTableNames)},
-                    kScanTimeout);
+                    kScanTimeout, {kDescribeTables});
 }
 
 std::optional<Rows> rows_with_columns(const EffectResult& result, std::size_t columns) {
@@ -152,7 +168,7 @@ std::optional<Marker> read_marker(const EffectResult& result) {
   const auto rows = rows_with_columns(result, 5);
   if (!rows || rows->rows.size() != 1) return std::nullopt;
   const auto& row = rows->rows[0];
-  Marker marker{.ddl_running = row[3] != "0", .series = row[4]};
+  Marker marker{.ddl_running = row[3] != "0", .series = row[4] + kQueryRevision};
   const bool valid = parse_integer_into(row[0], marker.seqno) &&
                      parse_integer_into(row[1], marker.account_statements) &&
                      parse_integer_into(row[2], marker.schema_statements);
@@ -167,28 +183,36 @@ RunSql accounts_query() {
                       kQuickQueryTimeout);
 }
 
-RunSql schemas_query() {
-  return digest_query(fmt::format(kSchemas, kIsUserSchema), kScanTimeout);
+RunSql tables_query() {
+  return objects_query(fmt::format(kTables, kIsUserSchema), kDescribeTables);
 }
 
-std::optional<protocol::CatalogDigest> read_digest(const EffectResult& result) {
-  const auto rows = rows_with_columns(result, 3);
-  if (!rows) return std::nullopt;
+RunSql programs_query() {
+  return objects_query(fmt::format(kPrograms, kIsUserSchema), kReadPrograms);
+}
+
+std::optional<protocol::CatalogDigest> read_digest(std::span<const EffectResult> results) {
   protocol::CatalogDigest digest;
-  for (const auto& row : rows->rows) {
+  for (const EffectResult& result : results) {
+    const auto rows = rows_with_columns(result, 3);
+    if (!rows) return std::nullopt;
+    if (rows->rows.empty()) continue;
     // The checksum of a damaged definition can be NULL.
-    digest.objects[row[0]] = parse_integer<std::uint64_t>(row[1]).value_or(0);
-    digest.checksum = parse_integer<std::uint64_t>(row[2]).value_or(0);
+    digest.checksum += parse_integer<std::uint64_t>(rows->rows[0][2]).value_or(0);
+    for (const auto& row : rows->rows)
+      digest.objects[row[0]] += parse_integer<std::uint64_t>(row[1]).value_or(0);
   }
+  while (digest.objects.size() > protocol::kMaxCatalogObjects)
+    digest.objects.erase(std::prev(digest.objects.end()));
   return digest;
 }
 
 RunSql not_innodb_query() {
-  return tables_query(fmt::format(kNotInnodb, kIsUserSchema));
+  return names_query(fmt::format(kNotInnodb, kIsUserSchema));
 }
 
 RunSql without_primary_key_query() {
-  return tables_query(fmt::format(kWithoutPrimaryKey, kIsUserSchema));
+  return names_query(fmt::format(kWithoutPrimaryKey, kIsUserSchema));
 }
 
 std::optional<protocol::TableList> read_tables(const EffectResult& result) {

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "agent/effects/effect.h"
@@ -21,7 +22,7 @@ struct Marker {
   std::uint64_t account_statements = 0;
   std::uint64_t schema_statements = 0;
   bool ddl_running = false;
-  std::string series;  // "11.8"
+  std::string series;  // As in protocol::Catalog.
 };
 
 /// Waits until the member has applied all earlier writes of the cluster.
@@ -30,9 +31,11 @@ std::optional<Marker> read_marker(const EffectResult& result);
 
 RunSql accounts_query();
 /// Reads the definition of every table, but opens none in its storage engine.
-RunSql schemas_query();
-/// Parses the result of either query. `valid` stays empty.
-std::optional<protocol::CatalogDigest> read_digest(const EffectResult& result);
+RunSql tables_query();
+/// Reads the views, triggers, routines, events and foreign keys, which needs other rights.
+RunSql programs_query();
+/// Adds up the results of the queries above. `valid` stays empty.
+std::optional<protocol::CatalogDigest> read_digest(std::span<const EffectResult> results);
 
 RunSql not_innodb_query();
 RunSql without_primary_key_query();

@@ -48,7 +48,11 @@ std::vector<Effect> Scanner::next(Tick now) {
   in_flight_ = true;
   run_.requested_at = now;
   if (run_.scanning) {
-    return {marker_query(), schemas_query(), not_innodb_query(), without_primary_key_query(),
+    return {marker_query(),
+            tables_query(),
+            programs_query(),
+            not_innodb_query(),
+            without_primary_key_query(),
             marker_query()};
   }
   poll_due_ = now + kPollInterval;
@@ -78,7 +82,7 @@ void Scanner::on_results(std::span<const EffectResult> results, Tick now) {
 
 void Scanner::on_poll(const Marker& before, const EffectResult& accounts, const Marker& after,
                       Tick now) {
-  if (auto digest = read_digest(accounts)) {
+  if (auto digest = read_digest({&accounts, 1})) {
     const bool quiet = before.account_statements == after.account_statements;
     run_.accounts.update(*std::move(digest), before.seqno, after.seqno,
                          quiet ? std::optional(after.account_statements) : std::nullopt);
@@ -94,9 +98,9 @@ void Scanner::on_poll(const Marker& before, const EffectResult& accounts, const 
 
 void Scanner::on_scan(const Marker& before, std::span<const EffectResult> results,
                       const Marker& after) {
-  auto digest = read_digest(results[0]);
-  auto not_innodb = read_tables(results[1]);
-  auto without_primary_key = read_tables(results[2]);
+  auto digest = read_digest(results.first(2));
+  auto not_innodb = read_tables(results[2]);
+  auto without_primary_key = read_tables(results[3]);
   if (!digest || !not_innodb || !without_primary_key) return;
   // A statement is counted when it begins, and may take effect much later.
   const bool quiet = !before.ddl_running && before.schema_statements == after.schema_statements;

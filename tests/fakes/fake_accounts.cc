@@ -50,7 +50,10 @@ std::optional<agent::EffectResult> FakeAccounts::perform(const agent::Effect& ef
     return fails ? agent::ToolResult{1, "", script_errors[name]} : agent::ToolResult{};
   }
   const auto* sql = std::get_if<agent::RunSql>(&effect);
-  if (sql == nullptr || !contains(sql->statements, kReplicatedSession)) return std::nullopt;
+  if (sql == nullptr) return std::nullopt;
+  const bool lists_definers =
+      sql->statements == agent::tasks::accounts::query_definers().statements;
+  if (!lists_definers && !contains(sql->statements, kReplicatedSession)) return std::nullopt;
   Result<agent::Rows> rows;
   for (const std::string& statement : sql->statements) {
     rows = run(trim(statement));

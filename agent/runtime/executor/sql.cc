@@ -10,6 +10,7 @@
 
 #include "agent/effects/results.h"
 #include "agent/runtime/executor/pinned_path.h"
+#include "common/job_account.h"
 
 namespace skep::agent::executor {
 namespace {
@@ -45,7 +46,30 @@ class Sql::Connection {
   Connection& operator=(const Connection&) = delete;
   ~Connection() { mysql_close(mysql_); }
 
-  Result<void> open(const std::string& socket, Duration timeout) {
+  /// Errors start with the path of the socket.
+  Result<void> open(const RunSql& sql, const char* user = "root", const char* password = nullptr) {
+    const auto socket = PinnedPath::open(sql.socket);
+    if (!socket) return socket.error();
+    auto opened = socket->translate(log_in(socket->get(), sql.timeout, user, password));
+    if (!opened) return std::move(opened).error().within(sql.socket);
+    return {};
+  }
+
+  int socket() const { return mysql_get_socket(mysql_); }
+
+  /// Stops at the first error. Returns the rows of the last statement.
+  Result<Rows> run(const std::vector<std::string>& statements) {
+    Result<Rows> last = Rows{};
+    for (const std::string& statement : statements) {
+      last = query(statement);
+      if (!last) break;
+    }
+    return last;
+  }
+
+ private:
+  Result<void> log_in(const std::string& socket, Duration timeout, const char* user,
+                      const char* password) {
     // The agent is root, so the server must not make it read a file or load a plugin.
     const unsigned local_files = 0;
     mysql_options(mysql_, MYSQL_OPT_LOCAL_INFILE, &local_files);
@@ -59,7 +83,7 @@ class Sql::Connection {
     const my_bool use_tls = 0;
     mysql_options(mysql_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &use_tls);
     mysql_options(mysql_, MYSQL_OPT_SSL_ENFORCE, &use_tls);
-    if (mysql_real_connect(mysql_, nullptr, "root", nullptr, nullptr, 0, socket.c_str(), 0) ==
+    if (mysql_real_connect(mysql_, nullptr, user, password, nullptr, 0, socket.c_str(), 0) ==
         nullptr) {
       Error error = last_error();
       if (is_not_listening(mysql_)) error.code = Code::NotFound;
@@ -71,8 +95,6 @@ class Sql::Connection {
     }
     return {};
   }
-
-  int socket() const { return mysql_get_socket(mysql_); }
 
   Result<Rows> query(const std::string& statement) {
     if (mysql_real_query(mysql_, statement.data(), statement.size()) != 0) return last_error();
@@ -101,7 +123,6 @@ class Sql::Connection {
     return rows;
   }
 
- private:
   Error last_error() const { return sql_error(mysql_errno(mysql_), mysql_error(mysql_)); }
 
   MYSQL* mysql_;
@@ -110,29 +131,35 @@ class Sql::Connection {
 Sql::Sql(const HangupWatcher* hangups) : hangups_(hangups) {}
 Sql::~Sql() = default;
 
+Result<Rows> Sql::run_as_job(const RunSql& sql) {
+  Connection owner;
+  if (auto opened = owner.open(sql); !opened) return std::move(opened).error();
+  auto login = owner.run(create_job_account_sql(sql.grants));
+  if (!login) return std::move(login).error().within("cannot create a job account");
+  if (login->rows.size() != 1 || login->rows[0].size() != 2)
+    return Error{Code::Corrupt, "MariaDB returned no login for the job account"};
+
+  Connection job;
+  const auto opened = job.open(sql, login->rows[0][0].c_str(), login->rows[0][1].c_str());
+  auto rows = opened ? job.run(sql.statements) : opened.error();
+  (void)owner.run({kDropJobAccount});  // If this fails, the next job drops the account.
+  return rows;
+}
+
 Result<Rows> Sql::run(const RunSql& sql) {
+  if (!sql.grants.empty()) return run_as_job(sql);
   auto& connection = connections_[sql.socket];
   if (connection == nullptr) {
-    const auto socket = PinnedPath::open(sql.socket);
-    if (!socket) return socket.error();
     auto created = std::make_unique<Connection>();
-    auto opened = socket->translate(created->open(socket->get(), sql.timeout));
-    if (!opened) return std::move(opened).error().within(sql.socket);
+    if (auto opened = created->open(sql); !opened) return std::move(opened).error();
     if (hangups_ != nullptr) hangups_->watch(created->socket());
     connection = std::move(created);
   }
-  Rows last;
-  for (const auto& statement : sql.statements) {
-    auto rows = connection->query(statement);
-    if (!rows) {
-      // The state of the connection is unknown after an error, so reconnect next time.
-      connection.reset();
-      return std::move(rows).error().within(sql.socket);
-    }
-    last = std::move(*rows);
-  }
-  if (hangups_ == nullptr) connection.reset();
-  return last;
+  auto rows = connection->run(sql.statements);
+  // The state of the connection is unknown after an error, so reconnect next time.
+  if (!rows || hangups_ == nullptr) connection.reset();
+  if (!rows) return std::move(rows).error().within(sql.socket);
+  return rows;
 }
 
 }  // namespace skep::agent::executor

@@ -23,11 +23,14 @@ class Sql {
 
   /// Runs the statements as root, with unix_socket authentication, and returns the rows of the last
   /// one. NULL becomes "". Fails with Code::NotFound if no server is listening, and with the result
-  /// of sql_error() if the server does not respond or a statement fails.
+  /// of sql_error() if the server does not respond or a statement fails. With grants, a job account
+  /// runs them on a new connection.
   Result<Rows> run(const RunSql& sql);
 
  private:
   class Connection;
+  static Result<Rows> run_as_job(const RunSql& sql);
+
   const HangupWatcher* hangups_;
   std::map<std::string, std::unique_ptr<Connection>> connections_;  // By socket path.
 };

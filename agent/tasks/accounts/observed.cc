@@ -65,10 +65,11 @@ Observed parse_accounts(const Rows& rows) {
 }
 
 RunSql query_definers() {
-  return in_session(
-      {"SELECT BINARY definer FROM information_schema.VIEWS "
-       "UNION SELECT definer FROM information_schema.TRIGGERS "
-       "UNION SELECT definer FROM mysql.proc UNION SELECT definer FROM mysql.event"});
+  return in_job_session(
+      "SELECT BINARY definer FROM information_schema.VIEWS "
+      "UNION SELECT definer FROM information_schema.TRIGGERS "
+      "UNION SELECT definer FROM mysql.proc UNION SELECT definer FROM mysql.event",
+      {"SELECT, TRIGGER ON *.*"});
 }
 
 }  // namespace skep::agent::tasks::accounts

@@ -23,6 +23,13 @@ RunSql in_session(std::vector<std::string> statements) {
           .timeout = kStatementTimeout};
 }
 
+RunSql in_job_session(const std::string& query, Grants grants) {
+  return {.socket = std::string(database::kSocket),
+          .statements = {"SET NAMES utf8mb4, wsrep_sync_wait=1, max_statement_time=0", query},
+          .timeout = kStatementTimeout,
+          .grants = std::move(grants)};
+}
+
 RunSql create_record_table(const std::string& name, const std::string& columns) {
   return in_session(
       {"CREATE DATABASE IF NOT EXISTS skep", "CREATE TABLE IF NOT EXISTS skep." + name + " (" +

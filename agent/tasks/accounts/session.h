@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
+#include "common/job_account.h"
 
 namespace skep::agent::tasks::accounts {
 
@@ -16,6 +17,9 @@ inline constexpr const char* kReplicatedSession =
 
 /// Returns the effect that runs `statements` on the local member, with a known sql_mode.
 RunSql in_session(std::vector<std::string> statements);
+
+/// Like in_session(), for a query that a job account runs.
+RunSql in_job_session(const std::string& query, Grants grants);
 
 /// Returns the effect that creates a table for Skep's records in the schema `skep`.
 RunSql create_record_table(const std::string& name, const std::string& columns);

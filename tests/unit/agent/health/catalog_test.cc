@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "agent/catalog/scanner.h"
+#include "common/job_account.h"
+#include "common/strings.h"
 
 namespace skep::agent::catalog {
 namespace catalog_test {
@@ -16,7 +18,7 @@ class CatalogScannerTest : public testing::Test {
     if (sql.statements == marker_query().statements) {
       result.rows.push_back({std::to_string(++seqno), "0", std::to_string(statements),
                              ddl_running ? "1" : "0", "11.8"});
-    } else if (sql.statements == schemas_query().statements) {
+    } else if (sql.statements == tables_query().statements) {
       ++scans;
       now += scan_time;
       result.rows.push_back({"database shop", "1", std::to_string(checksum)});
@@ -47,6 +49,43 @@ class CatalogScannerTest : public testing::Test {
   int scans = 0;
   bool ddl_running = false;
 };
+
+TEST_F(CatalogScannerTest, NoQueryThatOpensViewsCanReadRowsOrCallFunctions) {
+  (void)run(1s);
+  ++statements;
+  int checked = 0;
+  for (; checked == 0; now = *scanner.due()) {
+    std::vector<EffectResult> results;
+    for (const Effect& effect : scanner.next(now)) {
+      const auto& sql = std::get<RunSql>(effect);
+      results.emplace_back(answer(sql));
+      if (!contains(sql.statements.back(), "TABLE_SCHEMA")) continue;
+      ++checked;
+      EXPECT_THAT(sql.grants, testing::ElementsAre(testing::Not(testing::HasSubstr("EXECUTE"))));
+      if (contains(sql.statements.back(), "information_schema.COLUMNS")) {
+        EXPECT_THAT(sql.grants, testing::ElementsAre(kDescribeTables));
+      }
+    }
+    scanner.on_results(results, now);
+  }
+  EXPECT_EQ(checked, 4);
+}
+
+TEST(CatalogDigestTest, AddsUpTheResultsOfSeveralQueries) {
+  Rows tables;
+  tables.rows.push_back({"database shop", "1", "10"});
+  Rows programs = tables;
+  for (std::size_t i = 0; i < protocol::kMaxCatalogObjects - 1; ++i) {
+    tables.rows.push_back({"table shop.t" + std::to_string(i), "2", "10"});
+    programs.rows.push_back({"view shop.v" + std::to_string(i), "3", "10"});
+  }
+  const std::vector<EffectResult> results{tables, programs, Rows{}};
+  const auto digest = read_digest(results).value();
+  EXPECT_EQ(digest.checksum, 20U);
+  EXPECT_EQ(digest.objects.at("database shop"), 2U);
+  EXPECT_EQ(digest.objects.size(), protocol::kMaxCatalogObjects);
+  EXPECT_THAT(digest.objects.rbegin()->first, testing::StartsWith("table "));
+}
 
 TEST_F(CatalogScannerTest, DigestIsValidOnlyAfterASecondScan) {
   EXPECT_EQ(run(1s).valid.at(0).last, -1);
