@@ -1,4 +1,5 @@
-// Runs mariadb-upgrade on the running member. Its changes are not replicated (galera.md 11.1).
+// Upgrades the tables of the running member: MariaDB's own with mariadb-upgrade, and then all
+// others with mariadb-check. The changes are not replicated (galera.md 11.1).
 
 #pragma once
 
@@ -11,7 +12,7 @@ class UpgradeTablesTask : public Task {
   Result<Step> next(const TaskInput& input) override;
 
  private:
-  bool started_ = false;
+  int programs_started_ = 0;
 };
 
 }  // namespace skep::agent::tasks

@@ -11,7 +11,7 @@ std::optional<agent::ToolResult> run_server_tool(const FakeDocker& docker, const
                                                  const agent::RunTool& tool) {
   using agent::ToolResult;
   const auto& argv = tool.argv;
-  if (contains(argv, "mariadb-upgrade")) {
+  if (contains(argv, "mariadb-upgrade") || contains(argv, "--check-upgrade")) {
     const auto member = docker.containers.find(argv[3]);
     if (member != docker.containers.end() && member->second.is_running()) return ToolResult{};
     return ToolResult{.status = 1, .err = "Error: container is not running"};

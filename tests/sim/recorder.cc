@@ -46,8 +46,9 @@ void Recorder::check_deadline(const NodeId& node, const Effect& effect) {
   ++deadlines_checked;
   const auto* tool = std::get_if<RunTool>(&effect);
   const bool rebuilds =
-      tool != nullptr && (contains(tool->argv, "mariadb-upgrade") ||
-                          contains(tool->argv, tasks::accounts::kReplicatedSession));
+      tool != nullptr &&
+      (contains(tool->argv, "mariadb-upgrade") || contains(tool->argv, "--check-upgrade") ||
+       contains(tool->argv, tasks::accounts::kReplicatedSession));
   if (*deadline > 0ms && *deadline <= (rebuilds ? kMaxRebuildDeadline : kMaxEffectDeadline)) return;
   unbounded_effects.push_back({node, describe_effect(effect)});
   ++changes;

@@ -43,6 +43,7 @@ class SettingsTaskTest : public testing::Test {
 
   EffectResult execute(const Effect& effect) {
     const auto* sql = std::get_if<RunSql>(&effect);
+    if (const auto* tool = std::get_if<RunTool>(&effect)) tools.push_back(*tool);
     if (sql == nullptr) return host.execute(effect);
     statements.push_back(sql->statements.back());
     if (answers.empty()) return fakes::answer_preflight(statements.back()).value_or(Rows{});
@@ -61,6 +62,7 @@ class SettingsTaskTest : public testing::Test {
   protocol::ImageArchive archive = fakes::archive_of("skep/mariadb:11.8");
   std::deque<EffectResult> answers;
   std::vector<std::string> statements;
+  std::vector<RunTool> tools;
 };
 
 TEST_F(SettingsTaskTest, ValidationPullsTheImageAndLeavesTheMemberAlone) {
@@ -118,6 +120,16 @@ TEST_F(SettingsTaskTest, TableUpgradeNeedsARunningMember) {
   EXPECT_EQ(run(TaskKind::UpgradeTables).reason, Reason::TableUpgradeFailed);
   host.docker.containers["db-sw1"].status = "running";
   EXPECT_EQ(run(TaskKind::UpgradeTables).reason, Reason::None);
+}
+
+TEST_F(SettingsTaskTest, AJobAccountUpgradesTheTablesOfApplications) {
+  host.docker.containers["db-sw1"].status = "running";
+  EXPECT_EQ(run(TaskKind::UpgradeTables).reason, Reason::None);
+  ASSERT_EQ(tools.size(), 2U);
+  EXPECT_THAT(tools[0].argv, testing::Contains("--upgrade-system-tables"));
+  EXPECT_THAT(tools[1].argv, testing::Contains("--check-upgrade"));
+  EXPECT_THAT(tools[1].input, HasSubstr("GRANT SELECT"));
+  EXPECT_THAT(tools[1].input, testing::Not(HasSubstr("EXECUTE,")));
 }
 
 }  // namespace settings_test
