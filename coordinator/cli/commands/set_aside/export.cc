@@ -1,7 +1,12 @@
 #include "coordinator/cli/commands/set_aside/export.h"
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
+#include <iterator>
 
+#include "common/sql.h"
+#include "common/strings.h"
 #include "coordinator/cli/nodes/remote.h"
 
 namespace skep::coordinator::set_aside {
@@ -53,8 +58,20 @@ container --user 0:0 --cap-add CHOWN --cap-add DAC_OVERRIDE -v "$copy:/copy:ro" 
 container --user "$owner" "$image" -c "$server_script" sh "$@"
 )sh";
 
+// The dump opens views, which can call an application's functions. Its account therefore has only
+// SELECT, SHOW VIEW and TRIGGER, and it leaves out the views that it cannot open. That account is
+// written to the grant tables directly, because the copy may have no administrator who can log in.
 constexpr const char* kServerScript = R"sh(
+list_unreadable_views=$1
+shift
 cd /var/lib/mysql || exit
+client='--no-defaults --skip-ssl --socket=/tmp/export.sock --default-character-set=utf8mb4'
+report() { tr -c '[:print:]\n' '?' >&2; }  # Applications choose the names in these messages.
+give_up() {
+  tail /tmp/export.log | report
+  echo "skep: MariaDB cannot open this copy. Use --tar to get its files" >&2
+  exit 1
+}
 # After a crash, only the binary log shows which of the last transactions were committed.
 index=$(ls -t | grep '[.]index$' | grep -v relay | head -n 1)
 server() {
@@ -66,16 +83,46 @@ server() {
 {
   server ${index:+"--log-bin=${index%.index}"} || server --tc-heuristic-recover=ROLLBACK || server
 } &
-until mariadb --no-defaults --skip-ssl --socket=/tmp/export.sock -e 'DO 1' 2>/dev/null; do
-  kill -0 $! 2>/dev/null && sleep 0.5 && continue
-  tail /tmp/export.log >&2
-  echo "skep: MariaDB cannot open this copy. Use --tar to get its files" >&2
-  exit 1
+until mariadb $client -e 'DO 1' 2>/dev/null; do
+  kill -0 $! 2>/dev/null || give_up
+  sleep 0.5
 done
-mariadb-dump --no-defaults --socket=/tmp/export.sock --default-character-set=utf8mb4 --hex-blob \
-  --max-allowed-packet=1G --skip-lock-tables --skip-add-locks --skip-add-drop-table \
-  --skip-disable-keys --skip-ssl "$@"
+mariadb $client -e "
+  REPLACE INTO mysql.global_priv
+    VALUES ('localhost', 'skep_export', JSON_OBJECT('access', 1 | 1 << 22 | 1 << 27));
+  FLUSH PRIVILEGES;
+  DELETE FROM mysql.global_priv WHERE User = 'skep_export'" 2>>/tmp/export.log || give_up
+client="$client --user=skep_export"
+mariadb $client -NBe "$list_unreadable_views" >/tmp/export.views 2>>/tmp/export.log || give_up
+while IFS= read -r view; do
+  printf 'skep: left out the view %s, which calls a stored function or is invalid\n' "$view" | report
+  set -- "$(printf '%s%b' --ignore-table= "$view")" "$@"
+done </tmp/export.views
+mariadb-dump $client --hex-blob --max-allowed-packet=1G --skip-lock-tables --skip-add-locks \
+  --skip-add-drop-table --skip-disable-keys "$@" 2>/tmp/export.errors
+status=$?
+report </tmp/export.errors
+exit $status
 )sh";
+
+constexpr std::array kInternalDatabases{"mysql", "sys", "skep", "skep_verify"};
+
+std::string is_one_of(const std::string& column, const auto& names) {
+  std::vector<std::string> literals;
+  std::ranges::transform(names, std::back_inserter(literals), quote_string);
+  return "BINARY " + column + " IN (" + join(literals, ", ") + ")";
+}
+
+/// A view that cannot be opened has no columns.
+std::string list_unreadable_views_sql(const std::string& database,
+                                      const std::vector<std::string>& tables) {
+  std::string exported = database.empty() ? "NOT " + is_one_of("TABLE_SCHEMA", kInternalDatabases)
+                                          : is_one_of("TABLE_SCHEMA", std::array{database});
+  if (!tables.empty()) exported += " AND " + is_one_of("TABLE_NAME", tables);
+  const std::string select = "SELECT BINARY CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) FROM ";
+  return select + "information_schema.VIEWS WHERE " + exported + " EXCEPT " + select +
+         "information_schema.COLUMNS WHERE " + exported;
+}
 
 }  // namespace
 
@@ -87,11 +134,13 @@ std::vector<std::string> tar_argv(const Copy& copy) {
 std::vector<std::string> dump_argv(const Copy& copy, const std::string& database,
                                    const std::vector<std::string>& tables) {
   const std::string container = member_container(copy.machine.node.value);
-  std::vector<std::string> argv{"sh", "-c", kHostScript, "sh", copy.path, container, kServerScript};
+  std::vector<std::string> argv{
+      "sh",      "-c",      kHostScript,   "sh",
+      copy.path, container, kServerScript, list_unreadable_views_sql(database, tables)};
   if (tables.empty()) argv.emplace_back("--routines");
   if (database.empty()) {
     argv.emplace_back("--all-databases");
-    for (const char* internal : {"mysql", "sys", "skep", "skep_verify"})
+    for (const char* internal : kInternalDatabases)
       argv.push_back(std::string("--ignore-database=") + internal);
   } else {
     argv.insert(argv.end(), {"--", database});
