@@ -153,7 +153,8 @@ Result<std::vector<SqlRow>> SqlSession::receive(Duration timeout) {
   const std::string statement = select_end_of_results();
   const std::string last_line = std::string(kEndOfResults) + "\n";
   std::string_view input = statement;
-  while (!output_.ends_with(last_line)) {
+  // A name that an application chose may end like the last line.
+  while (output_ != last_line && !output_.ends_with("\n" + last_line)) {
     if (auto exchanged = exchange(input, timeout); !exchanged) return std::move(exchanged).error();
   }
   output_.resize(output_.size() - last_line.size());

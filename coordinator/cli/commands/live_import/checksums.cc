@@ -52,15 +52,18 @@ std::string difference_from_source(const verify_data::Readings& readings) {
 Result<Compared> compare_with_source(const Members& members, const Record& record,
                                      const OnProgress& on_progress) {
   std::vector<verify_data::Member> servers{
-      {NodeId("source"), [&] { return members.front().connect_to(record.source); }}};
+      {NodeId("source"), [&](const Grants&) { return members.front().connect_to(record.source); }}};
   for (const Member& member : members)
-    servers.push_back({member.name, [&member] { return member.connect(); }});
-  auto sessions = verify_data::Sessions::open(servers);
+    servers.push_back(
+        {member.name, [&member](const Grants& grants) { return member.connect_as(grants); }});
+  auto sessions = verify_data::Sessions::open(servers, {"SELECT ON *.*"});
   if (!sessions) return std::move(sessions).error();
-  const auto listed =
-      sessions->query("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT aligned;" +
-                          verify_data::list_tables_sql(),
-                      kLongTimeout);
+  const auto started = sessions->query(
+      "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT aligned;", kLongTimeout);
+  if (!started) return started.error();
+  auto listers = verify_data::Sessions::open(servers, {kDescribeTables});
+  if (!listers) return std::move(listers).error();
+  const auto listed = listers->query(verify_data::list_tables_sql(), kLongTimeout);
   if (!listed) return listed.error();
   std::vector<verify_data::Tables> listings;
   for (const auto& rows : *listed) listings.push_back(verify_data::parse_tables(rows));

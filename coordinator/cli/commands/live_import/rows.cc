@@ -19,7 +19,7 @@ std::string select_rows_sql(const verify_data::TableName& name, const verify_dat
     fields.push_back(value + " <=> NULL");
     fields.push_back(column.type == "float" ? value + " * 1e0" : value);
   }
-  return fmt::format("SELECT {} FROM {};\n", join(fields, ", "), quote_table(name));
+  return fmt::format("SELECT {} FROM {};\n", join(fields, ", "), verify_data::base_table_sql(name));
 }
 
 std::string insert_prefix(const verify_data::TableName& name, const verify_data::Table& table) {

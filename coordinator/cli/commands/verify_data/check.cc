@@ -19,8 +19,11 @@ Result<Member> find_synced_member(const ClusterContext& context,
   const auto machine = std::ranges::find(machines, node, &Machine::node);
   if (machine == machines.end() || !machine->running)
     return Error{Code::Unavailable, "its machine is not running"};
-  Member member{node, [&context, machine] { return SqlSession::open(context, *machine); }};
-  const auto session = member.connect();
+  Member member{node, [&context, machine](const Grants& grants) {
+                  return grants.empty() ? SqlSession::open(context, *machine)
+                                        : SqlSession::open(context, *machine, grants);
+                }};
+  const auto session = member.connect({});
   if (!session) return session.error();
   const auto rows = (*session)->query(std::string(verify::kAwaitSynced) +
                                       "SHOW STATUS LIKE 'wsrep_local_state_comment'");

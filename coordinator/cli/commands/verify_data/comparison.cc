@@ -11,7 +11,7 @@
 namespace skep::coordinator::verify_data {
 namespace {
 
-/// A condition's message names this many tables.
+/// A message names this many tables.
 constexpr std::size_t kMaxNamedTables = 5;
 
 /// Returns whether nothing that a snapshot does not cover has changed between the two readings.
@@ -31,6 +31,14 @@ DataGroups group_members(const Readings& readings) {
     groups[reading.node] = majority ? 0 : static_cast<std::uint64_t>(first) + 1;
   }
   return groups;
+}
+
+/// Returns "a, b, c, d, e and 2 more".
+std::string name_some_tables(std::vector<std::string> names) {
+  if (names.size() <= kMaxNamedTables) return join(names, ", ");
+  const std::size_t more = names.size() - kMaxNamedTables;
+  names.resize(kMaxNamedTables);
+  return fmt::format("{} and {} more", join(names, ", "), more);
 }
 
 std::string describe_difference(const Readings& readings) {
@@ -61,6 +69,9 @@ bool has_same_content(const Reading& a, const Reading& b) {
 }
 
 TableVerdict compare(const Readings& current, const Readings& previous) {
+  if (std::ranges::none_of(current,
+                           [](const Reading& reading) { return reading.table.has_value(); }))
+    return TableVerdict::Dropped;
   if (odd_members(group_members(current)).empty()) return TableVerdict::Equal;
   const bool confirmed = std::ranges::equal(current, previous, is_stable) &&
                          group_members(current) == group_members(previous);
@@ -71,16 +82,14 @@ DataReport make_report(const Comparison& comparison) {
   using Profile = std::vector<std::uint64_t>;  // A member's group for each table that differs.
   std::map<NodeId, Profile> profiles;
   std::vector<std::string> names;
-  std::size_t count = 0;
   for (const auto& [name, result] : comparison.tables) {
     if (result.verdict != TableVerdict::Different) continue;
-    if (++count <= kMaxNamedTables) names.push_back(sanitize(to_string(name)));
+    names.push_back(sanitize(to_string(name)));
     for (const auto& [node, group] : group_members(result.readings))
       profiles[node].push_back(group);
   }
-  DataReport report{.tables = join(names, ", ")};
-  if (count > names.size()) report.tables += fmt::format(" and {} more", count - names.size());
-  std::map<Profile, std::uint64_t> numbers{{Profile(count, 0), 0}};
+  DataReport report{.tables = name_some_tables(names)};
+  std::map<Profile, std::uint64_t> numbers{{Profile(names.size(), 0), 0}};
   for (const auto& [node, profile] : profiles)
     report.groups[node] = numbers.try_emplace(profile, numbers.size()).first->second;
   return report;
@@ -88,6 +97,7 @@ DataReport make_report(const Comparison& comparison) {
 
 std::vector<VerifyCheck> describe(const Comparison& comparison) {
   std::vector<VerifyCheck> checks;
+  std::vector<std::string> dropped;
   std::size_t equal = 0;
   std::uint64_t rows = 0;
   for (const auto& [name, result] : comparison.tables) {
@@ -96,10 +106,20 @@ std::vector<VerifyCheck> describe(const Comparison& comparison) {
       rows += result.readings.front().rows;
     } else if (result.verdict == TableVerdict::Different) {
       checks.push_back({"Data", to_string(name) + " " + describe_difference(result.readings)});
+    } else if (result.verdict == TableVerdict::Dropped) {
+      dropped.push_back(to_string(name));
+    } else if (result.verdict == TableVerdict::ReplacedByView) {
+      checks.push_back({"Data", to_string(name) + " was not compared: it was replaced by a view"});
     } else {
       checks.push_back({"Data", to_string(name) + " is inconclusive, so try again later: " +
                                     (result.error.empty() ? "it keeps changing" : result.error)});
     }
+  }
+  if (!dropped.empty()) {
+    checks.push_back({.area = "Data",
+                      .message = "dropped or renamed meanwhile: " + name_some_tables(dropped),
+                      .passed = true,
+                      .skipped = true});
   }
   checks.push_back({"Data",
                     fmt::format("equal checksums for {} with {} (snapshot at seqno {})",

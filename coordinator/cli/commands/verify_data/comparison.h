@@ -28,7 +28,13 @@ bool has_same_content(const Reading& a, const Reading& b);
 /// One table on all members, which always have the same order.
 using Readings = std::vector<Reading>;
 
-enum class TableVerdict : std::uint8_t { Inconclusive, Equal, Different };
+enum class TableVerdict : std::uint8_t {
+  Inconclusive,
+  Equal,
+  Different,
+  Dropped,         // On all members, since the comparison began. It may have been renamed.
+  ReplacedByView,  // Likewise.
+};
 
 /// Judges a table by its readings in this snapshot and in the `previous` one, which may be empty.
 TableVerdict compare(const Readings& current, const Readings& previous);
@@ -48,7 +54,8 @@ struct Comparison {
 /// Returns the groups of members that agree about all the tables that differ.
 DataReport make_report(const Comparison& comparison);
 
-/// Returns one failed check for each table that is not equal, and a passed one for all others.
+/// Returns a passed check for all equal tables, a skipped one for all that were dropped, and a
+/// failed one for each other table.
 std::vector<VerifyCheck> describe(const Comparison& comparison);
 
 }  // namespace skep::coordinator::verify_data

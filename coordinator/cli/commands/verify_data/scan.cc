@@ -45,10 +45,8 @@ Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& compa
                            const OnProgress& on_progress) {
   auto snapshot = take_snapshot(members);
   if (!snapshot) return std::move(snapshot).error();
-  const auto listings = snapshot->readers.query(list_tables_sql() + kReleaseTables, kReadTimeout);
-  if (!listings) return listings.error();
   std::vector<Tables> tables;
-  for (const auto& rows : *listings) tables.push_back(parse_tables(rows));
+  for (const auto& rows : snapshot->listings) tables.push_back(parse_tables(rows));
   if (comparison.seqno < 0) {
     comparison.seqno = snapshot->seqno;
     for (const Tables& listed : tables) {
@@ -56,6 +54,7 @@ Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& compa
     }
   }
 
+  const std::set<TableName> views = parse_views(snapshot->listings.front());
   std::size_t number = 0;
   for (auto& [name, result] : comparison.tables) {
     const std::string title = fmt::format("Comparing {} (table {} of {}): ", to_string(name),
@@ -68,6 +67,8 @@ Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& compa
     result.error = read ? "" : read.error().message;
     if (!read) break;
     result.verdict = compare(readings, result.readings);
+    if (result.verdict == TableVerdict::Dropped && views.contains(name))
+      result.verdict = TableVerdict::ReplacedByView;
     result.readings = std::move(readings);
   }
   return {};

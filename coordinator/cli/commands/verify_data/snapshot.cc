@@ -5,12 +5,20 @@
 
 #include "common/random.h"
 #include "common/strings.h"
+#include "coordinator/cli/commands/verify_data/tables.h"
 
 namespace skep::coordinator::verify_data {
 namespace {
 
+/// A reader watches for the barrier in the process list, and turns off sql_log_bin. No application
+/// can use these rights, because a reader never opens a view.
+constexpr const char* kReaderGrant = "SELECT, PROCESS, BINLOG ADMIN ON *.*";
+/// The listing opens every table.
+constexpr Duration kListTimeout = std::chrono::hours(6);
+
 // The cluster's own defaults must not affect the result.
 constexpr const char* kSessionSettings = R"(
+SET NAMES utf8mb4;
 SET SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, max_statement_time = 0,
   sql_select_limit = 18446744073709551615, sql_big_selects = 1, lock_wait_timeout = 10,
   wait_timeout = 600, idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0,
@@ -79,10 +87,10 @@ Result<RowsByMember> run_barrier(Sessions& origin, Sessions& gates, Sessions& re
 
 }  // namespace
 
-Result<Sessions> Sessions::open(const std::vector<Member>& members) {
+Result<Sessions> Sessions::open(const std::vector<Member>& members, const Grants& grants) {
   Sessions all;
   for (const Member& member : members) {
-    auto session = member.connect();
+    auto session = member.connect(grants);
     if (!session) return std::move(session).error().within(member.name.value);
     all.names_.push_back(member.name);
     all.sessions_.push_back(std::move(*session));
@@ -115,11 +123,12 @@ Result<RowsByMember> Sessions::query(const std::string& statements, Duration tim
 }
 
 Result<Snapshot> take_snapshot(const std::vector<Member>& members) {
-  auto origin = Sessions::open({members.front()});
+  // The origin and the gates touch only Skep's own table.
+  auto origin = Sessions::open({members.front()}, {});
   if (!origin) return std::move(origin).error();
-  auto gates = Sessions::open(members);
+  auto gates = Sessions::open(members, {});
   if (!gates) return std::move(gates).error();
-  auto readers = Sessions::open(members);
+  auto readers = Sessions::open(members, {kReaderGrant});
   if (!readers) return std::move(readers).error();
 
   const auto seqnos = run_barrier(*origin, *gates, *readers);
@@ -127,7 +136,13 @@ Result<Snapshot> take_snapshot(const std::vector<Member>& members) {
   const std::vector<SqlRow>& first = seqnos->front();
   if (first.empty() || std::ranges::count(*seqnos, first) != std::ssize(members))
     return Error{Code::Unavailable, "the members did not reach the same seqno in time"};
-  return Snapshot{std::move(*readers), parse_integer<std::int64_t>(first[0][0]).value_or(-1)};
+
+  auto listers = Sessions::open(members, {kDescribeTables});
+  if (!listers) return std::move(listers).error();
+  auto listings = listers->query(kSessionSettings + list_tables_sql(), kListTimeout);
+  if (!listings) return std::move(listings).error();
+  return Snapshot{std::move(*readers), std::move(*listings),
+                  parse_integer<std::int64_t>(first[0][0]).value_or(-1)};
 }
 
 }  // namespace skep::coordinator::verify_data

@@ -15,7 +15,8 @@ namespace skep::coordinator::verify_data {
 
 struct Member {
   NodeId name;
-  std::function<Result<std::unique_ptr<SqlSession>>()> connect;
+  /// Opens a session with a job account, or as root if there are no grants.
+  std::function<Result<std::unique_ptr<SqlSession>>(const Grants&)> connect;
 };
 
 /// The rows that each member returned, in the order of the members.
@@ -24,7 +25,7 @@ using RowsByMember = std::vector<std::vector<SqlRow>>;
 /// One session on each member. They work in parallel. Errors start with the member's name.
 class Sessions {
  public:
-  static Result<Sessions> open(const std::vector<Member>& members);
+  static Result<Sessions> open(const std::vector<Member>& members, const Grants& grants);
 
   /// Sends complete statements to one member, or to all, without waiting.
   Result<void> send(std::size_t member, const std::string& statements);
@@ -44,6 +45,7 @@ inline constexpr const char* kReleaseTables = "ROLLBACK TO SAVEPOINT aligned;\n"
 
 struct Snapshot {
   Sessions readers;
+  RowsByMember listings;  // Of list_tables_sql().
   std::int64_t seqno = -1;
 };
 

@@ -35,6 +35,10 @@ std::string key_is_after(const Table& table, std::string_view variable, std::siz
                      key_is_after(table, variable, part + 1));
 }
 
+std::string qualified_name(const TableName& name) {
+  return quote_identifier(name.database) + "." + quote_identifier(name.table);
+}
+
 void add_key_column(Table& table, const std::string& name, const std::string& position) {
   const auto column = std::ranges::find(table.columns, name, &Column::name);
   const bool is_next = position == std::to_string(table.key.size() + 1);
@@ -44,12 +48,18 @@ void add_key_column(Table& table, const std::string& name, const std::string& po
 
 }  // namespace
 
+std::string base_table_sql(const TableName& name) {
+  return qualified_name(name) + " USE INDEX ()";
+}
+
 std::string list_tables_sql() {
   return fmt::format(
       R"(
 SELECT 'table', TABLE_SCHEMA, TABLE_NAME, ENGINE, CREATE_TIME, TABLE_ROWS
   FROM information_schema.TABLES WHERE {0} AND TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED')
   AND IFNULL(ENGINE, '') IN ('InnoDB', 'MyISAM', 'Aria', 'ARCHIVE', 'CSV', 'ROCKSDB', '');
+SELECT 'view', TABLE_SCHEMA, TABLE_NAME, '', '', '' FROM information_schema.TABLES
+  WHERE {0} AND TABLE_TYPE = 'VIEW';
 SELECT 'column', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, DATA_TYPE, ''
   FROM information_schema.COLUMNS WHERE {0} AND IS_GENERATED = 'NEVER' ORDER BY ORDINAL_POSITION;
 SELECT 'key', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, SEQ_IN_INDEX, ''
@@ -75,9 +85,17 @@ Tables parse_tables(const std::vector<SqlRow>& rows) {
   return tables;
 }
 
+std::set<TableName> parse_views(const std::vector<SqlRow>& rows) {
+  std::set<TableName> views;
+  for (const SqlRow& row : rows) {
+    if (row.size() == 6 && row[0] == "view") views.insert({row[1], row[2]});
+  }
+  return views;
+}
+
 std::string checksum_chunk_sql(const TableName& name, const Table& table, bool first,
                                std::uint64_t size) {
-  std::string source = quote_identifier(name.database) + "." + quote_identifier(name.table);
+  std::string source = base_table_sql(name);
   std::string sql;
   std::vector<std::string> key;
   std::vector<std::string> end;
@@ -88,7 +106,8 @@ std::string checksum_chunk_sql(const TableName& name, const Table& table, bool f
   }
   sql += "SET @end0 = NULL;\n";
   if (!key.empty()) {
-    source += " FORCE INDEX (PRIMARY) WHERE " + (first ? "TRUE" : key_is_after(table, "start"));
+    source = qualified_name(name) + " FORCE INDEX (PRIMARY) WHERE " +
+             (first ? "TRUE" : key_is_after(table, "start"));
     sql += fmt::format("SELECT {0} INTO {1} FROM {2} ORDER BY {0} LIMIT {3}, 1;\n", join(key, ", "),
                        join(end, ", "), source, size - 1);
     source += " AND (@end0 IS NULL OR NOT " + key_is_after(table, "end") + ")";

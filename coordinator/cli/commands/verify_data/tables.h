@@ -5,6 +5,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,10 @@ inline std::string to_string(const TableName& name) {
   return name.database + "." + name.table;
 }
 
+/// Returns the table for a FROM clause. If it has been replaced by a view, the statement fails
+/// without opening that, because a view accepts no index hint. No index is used.
+std::string base_table_sql(const TableName& name);
+
 struct Column {
   std::string name;
   std::string type;  // Without a length: "varchar".
@@ -39,14 +44,16 @@ struct Table {
 
 using Tables = std::map<TableName, Table>;
 
-/// Lists the tables that store rows on disk, except those of MariaDB itself.
+/// Lists the views, and the tables that store rows on disk, except those of MariaDB itself. This
+/// opens every view, so it needs a job account with only kDescribeTables.
 std::string list_tables_sql();
 Tables parse_tables(const std::vector<SqlRow>& rows);
+std::set<TableName> parse_views(const std::vector<SqlRow>& rows);
 
 /// Reads the first or the next `size` rows, or all rows of a table without a key. The position is
 /// kept in the session. The result is one row: whether the table has ended (0 or 1), the number of
 /// rows, and the sum of their hashes modulo 2^64. That sum does not depend on the order of the
-/// rows, and duplicates do not cancel each other.
+/// rows, and duplicates do not cancel each other. Like base_table_sql(), it never reads a view.
 std::string checksum_chunk_sql(const TableName& name, const Table& table, bool first,
                                std::uint64_t size);
 

@@ -45,6 +45,28 @@ TEST(VerifyDataTest, NamesTheOddMembersOfAllTables) {
             "d.a differs on sw1 (sw1: no such table, sw2: 2 rows, sw3: 2 rows)");
 }
 
+TEST(VerifyDataTest, ATableThatHasDisappearedIsNotEqual) {
+  const Readings missing{{NodeId("sw1")}, {NodeId("sw2")}};
+  EXPECT_EQ(compare(missing, with_checksums({1, 2})), TableVerdict::Dropped);
+  Comparison comparison;
+  comparison.tables[{"d", "a"}] = {TableVerdict::Dropped, missing};
+  comparison.tables[{"d", "b"}] = {TableVerdict::ReplacedByView, missing};
+  const auto checks = describe(comparison);
+  ASSERT_EQ(checks.size(), 3U);
+  EXPECT_EQ(checks[0].message, "d.b was not compared: it was replaced by a view");
+  EXPECT_FALSE(checks[0].passed);
+  EXPECT_EQ(checks[1].message, "dropped or renamed meanwhile: d.a");
+  EXPECT_TRUE(checks[1].skipped);
+  EXPECT_THAT(checks[2].message, testing::HasSubstr("for 0 tables"));
+}
+
+TEST(VerifyDataTest, EveryReadHasAnIndexHintThatAViewWouldReject) {
+  EXPECT_THAT(checksum_chunk_sql({"d", "t"}, {}, true, 10),
+              testing::EndsWith(" FROM `d`.`t` USE INDEX ();\n"));
+  EXPECT_THAT(checksum_chunk_sql({"d", "t"}, {.key = {"a"}}, true, 10),
+              testing::Not(testing::ContainsRegex("`t` [^F]")));
+}
+
 TEST(VerifyDataTest, TheChunkKeyEndsAtAColumnThatCannotDelimitChunks) {
   const Tables tables = parse_tables({{"table", "d", "t", "InnoDB", "", "5"},
                                       {"column", "d", "t", "a", "int", ""},
