@@ -1,8 +1,10 @@
-// Prevents an SST in plain text (galera.md 12.2) or between release series of MariaDB (11.2).
+// Prevents an SST in plain text (galera.md 12.2), between release series of MariaDB (11.2), or onto
+// data that is known to differ from the cluster's.
 //
 // The start program is also mounted in place of each SST script, where MariaDB finds it before the
 // real one. A joiner adds its series to the address that it sends to the donor. A donor of another
-// series then fails before the handshake, which is when the joiner would delete its data.
+// series then fails before the handshake, which is when the joiner would delete its data. A
+// joiner that must keep its data sends a series that no donor has.
 
 #pragma once
 
@@ -30,8 +32,9 @@ constexpr std::string_view kSeriesVariable = "SKEP_SERIES";
 Result<void> check_sst_method(std::string_view method, bool can_encrypt_rsync);
 
 /// Returns the arguments for mariabackup's script, given MariaDB's and the server's own `series`.
-/// Fails on a donor that is asked for an SST by a joiner of another series. An IST is allowed.
+/// Fails on a donor that is asked for an SST by a joiner of another series, or by one that was
+/// called with `keeps_data`. An IST is allowed.
 Result<std::vector<std::string>> guard_sst(std::vector<std::string> arguments,
-                                           std::string_view series);
+                                           std::string_view series, bool keeps_data = false);
 
 }  // namespace skep::agent::database

@@ -16,7 +16,11 @@ Kind kind_with_grastate(const Contents& data, const std::vector<std::string>& na
   if (data.open || data.marked_inconsistent || contains(names, database::kInterruptedDdlName)) {
     return Kind::InterruptedDdl;
   }
-  return contains(names, database::kIntactName) ? Kind::SstAbandoned : Kind::NoState;
+  if (contains(names, database::kSstDirectoryName)) return Kind::NoState;
+  if (contains(names, database::kIntactName)) return Kind::SstAbandoned;
+  // An SST deletes this marker, so a server has used the database since and has closed it.
+  const bool was_used = data.has_database && contains(names, database::kSeriesName);
+  return was_used ? Kind::InterruptedDdl : Kind::NoState;
 }
 
 }  // namespace
@@ -29,7 +33,8 @@ Contents classify(const std::vector<std::string>& names, const std::optional<std
                 .open = contains(names, database::kTempTablespaceName),
                 .sst_in_progress = contains(names, database::kSstMarkerName),
                 .marked_ahead = contains(names, database::kAheadName),
-                .marked_inconsistent = contains(names, database::kInconsistentName)};
+                .marked_inconsistent = contains(names, database::kInconsistentName),
+                .marked_no_vote_lost = contains(names, database::kNoVoteLostName)};
   data.ahead_unverified =
       data.marked_ahead && (data.open || contains(names, database::kVerifyingAheadName));
   if (data.sst_in_progress) {

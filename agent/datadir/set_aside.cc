@@ -60,7 +60,7 @@ std::vector<protocol::SetAsideData> find_set_aside(const protocol::NodeSpec& spe
   std::vector<protocol::SetAsideData> found;
   for (const std::string& name : volume) {
     if (!protocol::is_set_aside_name(name)) continue;
-    const bool is_new = name.starts_with(protocol::kInconsistentPrefix) &&
+    const bool is_new = protocol::is_unrequested_copy(name) &&
                         !contains(volume, name + std::string(protocol::kAcknowledgedSuffix));
     found.push_back({.path = spec.disk.mysql_path + "/" + name,
                      .table = label_between(name, "-", '/'),
@@ -76,6 +76,11 @@ std::string set_aside_path(const protocol::NodeSpec& spec, const std::vector<std
   const std::string table = failed_table(log);
   return next_numbered_path(spec, volume, protocol::kInconsistentPrefix) +
          (table.empty() ? "" : "-" + table);
+}
+
+std::string interrupted_path(const protocol::NodeSpec& spec,
+                             const std::vector<std::string>& volume) {
+  return next_numbered_path(spec, volume, protocol::kInterruptedPrefix);
 }
 
 std::string resynced_path(const protocol::NodeSpec& spec, const std::vector<std::string>& volume) {

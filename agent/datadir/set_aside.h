@@ -23,6 +23,10 @@ std::vector<protocol::SetAsideData> find_set_aside(const protocol::NodeSpec& spe
 std::string set_aside_path(const protocol::NodeSpec& spec, const std::vector<std::string>& volume,
                            const std::vector<std::string>& log);
 
+/// Returns an unused path, VOLUME/interrupted.N.
+std::string interrupted_path(const protocol::NodeSpec& spec,
+                             const std::vector<std::string>& volume);
+
 /// Returns an unused path, VOLUME/resynced.N.
 std::string resynced_path(const protocol::NodeSpec& spec, const std::vector<std::string>& volume);
 

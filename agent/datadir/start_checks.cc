@@ -53,6 +53,11 @@ std::optional<Refuse> check_series(const StartFacts& facts) {
 
 std::optional<Refuse> check_join(const StartFacts& facts) {
   if (auto refused = check_any_join(facts)) return refused;
+  if (facts.data.may_have_lost_vote()) {
+    return Refuse{StartExit::UnsuitableData,
+                  "the member stopped without a valid state, and an SST could overwrite rows that "
+                  "only it has. The agent sets the data aside before the member rejoins"};
+  }
   if (facts.data.kind == Kind::Standalone) {
     return refuse_to_overwrite("holds a database without grastate.dat");
   }

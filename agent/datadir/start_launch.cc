@@ -32,7 +32,8 @@ void launch_from_position(StartPlan& plan) {
     plan.remove({database::kSavedViewName});
   }
   plan.write_grastate(position.uuid, /*safe_to_bootstrap=*/true);
-  plan.remove({database::kAheadName, database::kInterruptedDdlName, database::kInconsistentName});
+  plan.remove({database::kAheadName, database::kInterruptedDdlName, database::kNoVoteLostName,
+               database::kInconsistentName});
   plan.add(Launch{.new_cluster = true, .position = position});
 }
 
@@ -62,11 +63,18 @@ void discard_stale_state(StartPlan& plan) {
 void launch_joiner(StartPlan& plan) {
   const StartFacts& facts = plan.facts;
   Launch joiner{.rsync = plan.is_ordered(Order::JoinRsync)};
-  plan.remove({database::kInconsistentName});  // check_join() found it to be stale.
   if (facts.data.kind == Kind::Member) {
     joiner.position = facts.recovered.value();
-    // A corrupt grastate.dat would cause a needless SST.
-    if (!facts.data.saved) plan.write_grastate(joiner.position->uuid);
+    if (!facts.data.saved) {
+      // A corrupt grastate.dat would cause a needless SST. It also hid whose data this is.
+      const std::string& uuid = joiner.position->uuid;
+      plan.write_grastate(uuid);
+      if (protocol::is_uuid(facts.cluster_uuid) && uuid != facts.cluster_uuid) {
+        return plan.add(
+            Refuse{StartExit::UnsuitableData,
+                   "recovered state UUID " + uuid + ", but the cluster has " + facts.cluster_uuid});
+      }
+    }
     record_intact(plan, *joiner.position);
   } else if (facts.data.kind == Kind::InterruptedDdl) {
     // In a restored view this member would count as empty, and copy even from a lagging one.
@@ -133,7 +141,7 @@ void prepare_launch(StartPlan& plan) {
   } else if (const auto refused = check_join(facts)) {
     plan.add(*refused);
   } else if (facts.data.kind == Kind::Member) {
-    plan.remove({database::kAheadName, database::kInterruptedDdlName});
+    plan.remove({database::kAheadName, database::kInterruptedDdlName, database::kNoVoteLostName});
     plan.recover_position();
   }
 }

@@ -40,6 +40,7 @@ void verify_ahead(StartPlan& plan) {
   if (facts.ahead && facts.recovered->seqno <= facts.ahead->cluster) {
     if (facts.data.kind != Kind::Member) {
       plan.write(Directory::Data, database::kInterruptedDdlName, "");
+      plan.write(Directory::Data, database::kNoVoteLostName, "");  // The reversal stopped it.
     }
     plan.remove({database::kIntactName, database::kAheadName});
     plan.add(Log{"the member is at " + to_string(*facts.recovered) +
@@ -63,16 +64,23 @@ void mark_interrupted_ddl(StartPlan& plan) {
 /// unchanged and may be the newest in the cluster.
 void undo_sst_request(StartPlan& plan) {
   const StartFacts& facts = plan.facts;
-  const bool requested = facts.data.sst_in_progress || facts.data.kind == Kind::InterruptedDdl;
-  if (!requested || !facts.intact || facts.data.is_inconsistent()) return;
+  const Contents& data = facts.data;
+  const bool requested =
+      data.sst_in_progress || data.kind == Kind::SstAbandoned || data.kind == Kind::InterruptedDdl;
+  if (!requested || !facts.intact) return;
   const auto fields = split_fields(*facts.intact);
   const bool unchanged = fields.size() == 2 && fields[1] == facts.fingerprint;
   if (const auto position = unchanged ? protocol::parse_position(fields[0]) : std::nullopt) {
-    plan.write_grastate(position->uuid);
+    // Inconsistent data keeps the zero UUID, so that it is set aside before the next request.
+    if (!data.is_inconsistent()) plan.write_grastate(position->uuid);
     plan.remove({database::kSstMarkerName});
     plan.add(Log{"the requested state transfer never began, so the data is intact"});
-  } else {
+  } else if (data.sst_in_progress || !data.has_database ||
+             contains(facts.names, database::kSstDirectoryName)) {
     plan.remove({database::kInterruptedDdlName});
+  } else {
+    // No SST changed the files, so the server did, and it shut down without a valid state.
+    plan.write(Directory::Data, database::kInterruptedDdlName, "");
   }
   plan.remove({database::kIntactName});
 }

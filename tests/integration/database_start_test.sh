@@ -90,7 +90,7 @@ position() { program "$1" recover 2>"$work/$1/recovery" | sed 's/^recovered //';
 unpack_database || exit
 for n in 1 2 3; do member $n; done
 data=$work/1/root/var/lib/mysql control=$work/1/root/skep/control
-volume=$work/3/root/skep/volume
+volume=$work/3/root/skep/volume status_file=$work/3/root/run/mysqld/wsrep-status.json
 
 echo "-- position recovery on an empty directory changes nothing"
 expect_eq "no position" "$(position 1)" 00000000-0000-0000-0000-000000000000:-1
@@ -284,7 +284,6 @@ echo "-- a member that was ahead of the cluster may bootstrap, but not join"
 found=$(position 1)
 sed -i "s/^uuid:.*/uuid:    00000000-0000-0000-0000-000000000000/; s/^seqno:.*/seqno:   -1/" \
     "$data/grastate.dat"
-expect_eq "no position without the marker" "$(position 1)" 00000000-0000-0000-0000-000000000000:-1
 echo "${found##*:} 2" >"$data/skep-ahead"
 expect_eq "its position is found" "$(position 1)" "$found"
 refused 1 66 "transactions that the cluster does not have"
@@ -357,6 +356,7 @@ crash 3
 crash 1
 expect_eq "Galera has zeroed the UUID" \
     "$(sed -n 's/^uuid: *//p' "$data/grastate.dat")" 00000000-0000-0000-0000-000000000000
+expect_eq "the status file lists no error" "$(jq -c .errors "$status_file")" "[]"
 expect_eq "recovery is repeatable" "$(position 1) $(position 1)" "$found $found"
 sed -i "s/pc.recovery=/pc.weight=2;&/" "$work/1/root/etc/mysql/conf.d/skep.cnf"
 token 1 bootstrap-from 12 "$found"
@@ -364,6 +364,8 @@ start 1
 synced 1
 expect_eq "same cluster UUID on member 1" "$(wsrep 1 cluster_state_uuid)" "$state"
 expect_eq "its gcache was discarded" "$(wsrep 1 local_cached_downto)" $((${found##*:} + 1))
+refused 3 66 "without a valid state"
+touch "$volume/data/skep.no-vote-lost" # as the agent does after reading the status file
 # Member 1 keeps quorum on its own, but is not available as a donor.
 sql 1 "SET GLOBAL wsrep_desync=ON"
 start 3
@@ -376,7 +378,8 @@ start 3
 synced 3
 joined_by SST
 expect_eq "rows on member 3" "$(sql 3 'SELECT count(*) FROM d.t')" 4
-expect_eq "the marker is gone" "$(find "$data" "$volume/data" -name skep-interrupted-ddl)" ""
+expect_eq "the markers are gone" \
+    "$(find "$data" "$volume/data" -name skep-interrupted-ddl -o -name skep.no-vote-lost)" ""
 
 echo "-- a member that loses a vote is recognized even if wsrep-notify has not marked it"
 sql 3 "SET wsrep_on=OFF; INSERT INTO d.t VALUES (5)"
@@ -385,6 +388,49 @@ wait_until 60 prints Inconsistent status 3
 crash 3
 rm -f "$volume/data/skep-inconsistent"
 refused 3 66 "data is inconsistent"
+
+# Removes the traces of a lost vote that a power cut can take with it.
+forget_vote() {
+    expect_output "the status file lists an error" '^[1-9]' jq '.errors | length' "$status_file"
+    rm -f "$volume/data/skep-inconsistent" "$status_file"
+}
+rejoin_by_sst() { # EPOCH
+    rm -rf "$volume"/replaced.* "$volume/data/skep-inconsistent"
+    wait_until 60 prints 1 wsrep 1 cluster_size
+    token 3 join-sst "$1"
+    start 3
+    synced 3
+}
+
+echo "-- it is not overwritten if the power fails before anything records the vote"
+rejoin_by_sst 12
+sql 3 "SET wsrep_on=OFF; INSERT INTO d.t VALUES (6)"
+sql 1 "INSERT INTO d.t VALUES (6)"
+wait_until 60 prints Inconsistent status 3
+crash 3
+forget_vote
+refused 3 66 "without a valid state"
+
+echo "-- nor if it had shut down by then"
+rejoin_by_sst 13
+sql 3 "CREATE TABLE d.own (i INT PRIMARY KEY); SET wsrep_on=OFF; INSERT INTO d.own VALUES (1)"
+sql 1 "SET wsrep_sync_wait=1; INSERT INTO d.own VALUES (1)"
+wait_until 60 prints Inconsistent status 3
+stop 3
+forget_vote
+refused 3 66 "without a valid state"
+
+echo "-- nor if a write set failed during IST, where there is no vote"
+rejoin_by_sst 14
+sql 3 "SET wsrep_on=OFF; INSERT INTO d.t VALUES (7)"
+stop 3
+sql 1 "INSERT INTO d.t VALUES (7)"
+start 3
+wait_until 120 grep -q "Inconsistency detected" "$work/3/log"
+wait_until 60 grep -q 00000000-0000 "$volume/data/grastate.dat"
+may_fail crash 3 # It may have exited.
+forget_vote
+refused 3 66 "without a valid state"
 stop 1
 
 echo "-- a server of the wrong release series does not open the data"

@@ -15,6 +15,7 @@
 #include <variant>
 #include <vector>
 
+#include "agent/clients/server_state.h"
 #include "agent/clients/sst_guard.h"
 #include "agent/cmd/db_start/mariadb.h"
 #include "agent/cmd/db_start/mysql_user.h"
@@ -91,7 +92,10 @@ struct Performer {
   if (const auto allowed = database::check_sst_method(method, can_encrypt_rsync()); !allowed)
     refuse_sst(allowed.error());
   if (method == "mariabackup") {
-    const auto guarded = database::guard_sst(argv, environment_or(database::kSeriesVariable, ""));
+    const std::string marker = environment_or("SKEP_DATA", "/var/lib/mysql") + "/" +
+                               std::string(database::kInconsistentName);
+    const auto guarded = database::guard_sst(argv, environment_or(database::kSeriesVariable, ""),
+                                             /*keeps_data=*/status_of(marker).has_value());
     if (!guarded) refuse_sst(guarded.error());
     argv = *guarded;
   }

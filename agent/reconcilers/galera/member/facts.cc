@@ -199,14 +199,14 @@ void read_replication(Facts& facts) {
   if (facts.ist_without_quorum) status.cluster_status = "non-Primary";
 }
 
-/// Returns whether the member is stopped, and its data is inconsistent or blocks a forced SST.
+/// Returns whether the member is stopped, and its data must be kept or blocks a forced SST.
 bool must_set_aside(std::span<const EffectResult> results) {
   const auto member = docker::read_container(results[kMember]);
   if (!member || (*member && (*member)->running())) return false;
   const datadir::Contents data = read_contents(results);
   const bool lacked_space =
       *member && (*member)->exit_code == exit_code(datadir::StartExit::NoSpaceToSetAside);
-  return data.is_inconsistent() || (lacked_space && data.kind != datadir::Kind::Empty);
+  return data.must_be_kept() || (lacked_space && data.kind != datadir::Kind::Empty);
 }
 
 std::vector<Effect> set_aside_probes(const protocol::NodeSpec& spec) {
@@ -225,6 +225,14 @@ std::optional<Bytes> size_in_column(const EffectResult& result, std::size_t colu
   return size ? std::optional(Bytes{*size}) : std::nullopt;
 }
 
+/// The file keeps only the last few errors, so the absence of a particular one proves nothing.
+bool lists_no_errors(std::string_view status_file) {
+  constexpr std::string_view kErrors = R"("errors": [)";
+  const std::size_t list = status_file.find(kErrors);
+  return list != std::string_view::npos &&
+         trim(status_file.substr(list + kErrors.size())).starts_with(']');
+}
+
 /// Reads what determines whether the data must be preserved, and whether it can be.
 Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const EffectResult> results,
                              Facts& facts) {
@@ -233,6 +241,7 @@ Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const Eff
   facts.volume = volume->names.value_or(Names{});
   if (const auto status_file = file_text(results[kReversal]); status_file && *status_file) {
     facts.lost_vote = database::reports_lost_vote(**status_file);
+    facts.ran_without_errors = lists_no_errors(**status_file);
   }
   if (!facts.running() && facts.data.saved) {
     facts.reversal = datadir::read_reversal(spec, results[kReversal], results[kReversal + 1]);

@@ -19,6 +19,10 @@ bool has_partial_view(const Facts& facts, const Desired& desired) {
          has_unlisted_member(desired.spec, facts.view);
 }
 
+constexpr std::string_view kBootstrapAdvice =
+    "If no member is serving, bring all nodes online and run `skep up` to bootstrap from the "
+    "highest seqno.";
+
 /// With an arbitrator, no view is ever restored (../arbitrator/README.md).
 bool has_arbitrator(const Desired& desired) {
   return std::ranges::any_of(desired.spec.peers, &protocol::Peer::arbitrator);
@@ -37,6 +41,15 @@ bool may_restore_view(const Facts& facts, const Desired& desired) {
   return facts.view.saved && (!has_partial_view(facts, desired) || facts.view.was_served());
 }
 
+Wait await_primary_after_ddl() {
+  return {.reason = Reason::SchemaChangeInterrupted,
+          .message = "MariaDB stopped during a schema change; waiting to join a Primary Component",
+          .explanation = {.cause = "Its schema may differ from the other members', so it cannot "
+                                   "restore the cluster by itself.",
+                          .fix = {std::string(kBootstrapAdvice)}},
+          .recheck_after = kPeerRecheckInterval};
+}
+
 std::optional<Wait> await_restorable_view(const Facts& facts, const Desired& desired) {
   const LastView& view = facts.view;
   if (!view.saved || is_bootstrap_due(facts, desired)) return std::nullopt;
@@ -48,18 +61,8 @@ std::optional<Wait> await_restorable_view(const Facts& facts, const Desired& des
   }
   // The waits below end when a Primary Component publishes a newer view.
   if (may_restore_view(facts, desired)) return std::nullopt;
-  const std::string fix =
-      "If no member is serving, bring all nodes online and run `skep up` to bootstrap from the "
-      "highest seqno.";
-  if (facts.data.kind == datadir::Kind::InterruptedDdl) {
-    return Wait{
-        .reason = Reason::SchemaChangeInterrupted,
-        .message = "MariaDB stopped during a schema change; waiting to join a Primary Component",
-        .explanation = {.cause = "Its schema may differ from the other members', so it cannot "
-                                 "restore the cluster by itself.",
-                        .fix = {fix}},
-        .recheck_after = kPeerRecheckInterval};
-  }
+  const std::string fix(kBootstrapAdvice);
+  if (facts.data.kind == datadir::Kind::InterruptedDdl) return await_primary_after_ddl();
   if (has_arbitrator(desired)) {
     if (awaits_eviction(facts)) return std::nullopt;  // await_view_peers() holds the start.
     return Wait{.reason = Reason::AwaitingPrimary,

@@ -12,6 +12,9 @@ namespace skep::agent::galera {
 /// Returns whether the member may restore its saved view after a full outage.
 bool may_restore_view(const Facts& facts, const Desired& desired);
 
+/// A member that died during DDL can only join a Primary Component that others have formed.
+Wait await_primary_after_ddl();
+
 /// Any member with a saved view may have been evicted since, so Consul must be checked first. A
 /// partial view is restored only if a member served in it (last_view.h). A bootstrap skips both
 /// checks.

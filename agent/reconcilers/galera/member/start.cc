@@ -232,9 +232,8 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
   }
   // Another member serves, so it was a manual start that was refused. Its exit code would still
   // look like a refused bootstrap after the data is set aside.
-  if (facts.data.is_inconsistent() && facts.donor_available &&
-      bootstrap_was_refused(facts, desired)) {
-    return remove_member(desired, "remove the MariaDB container: it refused inconsistent data");
+  if (facts.data.must_be_kept() && facts.donor_available && bootstrap_was_refused(facts, desired)) {
+    return remove_member(desired, "remove the MariaDB container: it refused to overwrite its data");
   }
   if (auto allowed = check_data_allows_start(facts, desired); !allowed)
     return std::move(allowed).error();
@@ -243,13 +242,11 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
     if (auto step = set_aside_inconsistent(facts, desired)) return *std::move(step);
   }
   if (must_force_sst(facts, desired)) {
+    // The start program sets the data aside.
     if (auto wait = await_space(facts.space, desired.spec)) return *std::move(wait);
-  }
-  if (facts.data.kind == datadir::Kind::SstAbandoned) {
-    return Change{
-        .description = "restore the marker of an SST that never began",
-        .effect = ReplaceFile{.path = database::data_directory(desired.spec) + "/sst_in_progress",
-                              .text = ""}};
+  } else if (!is_bootstrap_due(facts, desired)) {
+    if (auto change = protect_unique_rows(facts, desired)) return *std::move(change);
+    if (auto step = set_aside_interrupted(facts, desired)) return *std::move(step);
   }
   if (facts.member) {
     if (auto backoff = back_off_after_crash(facts, desired)) return *backoff;

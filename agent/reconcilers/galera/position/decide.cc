@@ -144,13 +144,6 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
         .description = "record that this member was ahead of the cluster",
         .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.ahead.has_value())};
   }
-  // The files only suggest an abandoned SST. The start program verifies that the data is intact.
-  if (facts.data.kind == datadir::Kind::SstAbandoned && !facts.running()) {
-    return Change{
-        .description = "restore the marker of an SST that never began",
-        .effect = ReplaceFile{.path = database::data_directory(desired.spec) + "/sst_in_progress",
-                              .text = ""}};
-  }
   const bool found = known_position(facts, desired).has_value();
   if (!found && needs_position(facts, desired)) return recover(facts, desired);
   // The result is cached, so the container is no longer needed.

@@ -58,7 +58,8 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
 
 bool Facts::has_state() const {
   // The recovery finds out whether a requested SST has begun.
-  return data.has_position() || (data.kind == datadir::Kind::SstRequested && data.saved);
+  return data.has_position() || data.kind == datadir::Kind::SstAbandoned ||
+         (data.kind == datadir::Kind::SstRequested && data.saved);
 }
 
 std::vector<Effect> probes(const protocol::NodeSpec& spec) {

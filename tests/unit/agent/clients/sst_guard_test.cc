@@ -15,6 +15,15 @@ TEST(SstGuardTest, DonorSendsOnlyAnIstToAnotherSeries) {
   EXPECT_TRUE(guard_sst(donor, "10.11"));
 }
 
+TEST(SstGuardTest, DonorSendsOnlyAnIstToAJoinerThatKeepsItsData) {
+  const auto joiner =
+      guard_sst({"--role", "joiner", "--address", "10.78.0.12"}, "11.8", /*keeps_data=*/true);
+  std::vector<std::string> donor{"--role", "donor", "--address", joiner->back() + "//1"};
+  EXPECT_FALSE(guard_sst(donor, "11.8"));
+  donor.emplace_back("--bypass");
+  EXPECT_TRUE(guard_sst(donor, "11.8"));
+}
+
 TEST(SstGuardTest, RefusesAJoinerOfUnknownSeries) {
   EXPECT_FALSE(guard_sst({"--role", "donor", "--address", "a:4444/xtrabackup_sst//1"}, "11.8"));
   EXPECT_FALSE(guard_sst({"--role", "donor", "--address"}, "11.8"));

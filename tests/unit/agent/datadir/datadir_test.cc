@@ -44,6 +44,10 @@ TEST(SetAsideTest, OnlyANewLostVoteNeedsAcknowledgement) {
   EXPECT_EQ(name_for({"inconsistent.1+acknowledged"}, {}), "/v/inconsistent.2");
 }
 
+TEST(SetAsideTest, InterruptedDataNeedsAcknowledgementToo) {
+  EXPECT_TRUE(find_set_aside({}, {"interrupted.1"}).at(0).needs_acknowledgement);
+}
+
 TEST(SetAsideTest, LabelsTheDirectoryWithTheTable) {
   const std::string vote =
       "initiates vote on u:7,9081:  Can't find record in 'm', Error_code: 1032";

@@ -30,6 +30,8 @@ TEST(ClassifyTest, RecognizesEveryKind) {
   EXPECT_EQ(kind("ibtmp1 skep-intact", kZeroed), Kind::InterruptedDdl);
   EXPECT_EQ(kind("skep-intact sst_in_progress", kZeroed), Kind::SstRequested);
   EXPECT_EQ(kind("skep-intact", kZeroed), Kind::SstAbandoned);
+  EXPECT_EQ(kind("ibdata1 skep-series", kZeroed), Kind::InterruptedDdl);
+  EXPECT_EQ(kind(".sst ibdata1 skep-intact skep-series", kZeroed), Kind::NoState);
   EXPECT_EQ(kind("ibdata1 sst_in_progress", kValid), Kind::InterruptedSst);
   EXPECT_EQ(classify({"mysql"}, {}, /*bootstrapping=*/true).kind, Kind::NoState);
 }
@@ -145,8 +147,40 @@ TEST_F(StartPlannerTest, LeavesConfiguredLogsAlone) {
   }
 }
 
+TEST_F(StartPlannerTest, NeverJoinsUnlessALostVoteIsRuledOut) {
+  // The server was killed, or it shut down after a join by IST, or after an SST or a bootstrap.
+  for (const char* trace : {"ibtmp1", "skep-intact", "skep-series"}) {
+    files = {{"/data/grastate.dat", kZeroed}, {"/data/ibdata1", to_string(kPosition)}};
+    files[std::string("/data/") + trace] = "";
+    for (const auto& end : after_every_kill<Refuse>())
+      EXPECT_EQ(end.exit, StartExit::UnsuitableData) << trace;
+  }
+}
+
+TEST_F(StartPlannerTest, ABootstrapForgetsThatNoVoteWasLost) {
+  files["/data/ibtmp1"] = files["/data/skep.no-vote-lost"] = "";
+  files["/control/token"] = serialize(Token{Order::BootstrapFrom, 2, kPosition});
+  EXPECT_TRUE(std::get<Launch>(run(StartMode::Server, 100).value()).new_cluster);
+  EXPECT_FALSE(files.contains("/data/skep.no-vote-lost"));
+}
+
+TEST_F(StartPlannerTest, DifferingDataJoinsOnlyUntilItIsRefusedAnIst) {
+  give_member_files("skep-inconsistent");
+  EXPECT_EQ(std::get<Launch>(run(StartMode::Server, 100).value()).position, kPosition);
+  files["/data/grastate.dat"] = kZeroed;
+  files["/data/sst_in_progress"] = "";
+  for (const auto& end : after_every_kill<Refuse>()) EXPECT_EQ(end.exit, StartExit::UnsuitableData);
+  EXPECT_EQ(std::get<ReportPosition>(run(StartMode::Recover, 100).value()).position, kPosition);
+}
+
+TEST_F(StartPlannerTest, RefusesAnotherClustersDataBehindACorruptGrastate) {
+  files["/data/grastate.dat"] = "";
+  files["/control/cluster-uuid"] = "11111111-7b1e-11f0-9d55-0242ac110002\n";
+  for (const auto& end : after_every_kill<Refuse>()) EXPECT_EQ(end.exit, StartExit::UnsuitableData);
+}
+
 TEST_F(StartPlannerTest, JoinsBySstAfterInterruptedDdl) {
-  files["/data/ibtmp1"] = files["/data/gvwstate.dat"] = "";
+  files["/data/ibtmp1"] = files["/data/gvwstate.dat"] = files["/data/skep.no-vote-lost"] = "";
   files["/data/skep-intact"] = to_string(kPosition) + " " + to_string(kPosition);
   for (const auto& launched : after_every_kill<Launch>()) EXPECT_FALSE(launched.position);
   EXPECT_FALSE(files.contains("/data/gvwstate.dat"));

@@ -12,7 +12,23 @@ class InconsistencyTest : public GaleraTest {
     host.files[in_place] = "rows";
   }
 
+  /// Kills sw2 while its grastate.dat has the zero UUID, as in DDL or just after a lost vote.
+  void kill_without_state() {
+    host.database.notify(ServerState::Synced);
+    host.docker.crash("db-sw2", 137);
+    host.files["/opt/mysql/data/ibtmp1"] = "";
+    host.files["/opt/mysql/data/grastate.dat"] =
+        "uuid: " + std::string(protocol::kZeroUuid) + "\nseqno: -1\n";
+  }
+  /// Has the other members publish a view without sw2.
+  void evict() {
+    cluster.quorum.kv[std::string(kViewKey)] =
+        "1 99 6f1d2c3a-7b1e-11f0-9d55-0242ac110099 10.77.0.11:3306 10.77.0.13:3306";
+  }
+
   ClusterHost& host = world.host(1);
+  const std::string status_file{database::kStatusFilePath};
+  const std::string interrupted = "/opt/mysql/interrupted.1/r/m.ibd";
   const std::string in_place = "/opt/mysql/data/r/m.ibd";
   const std::string set_aside = "/opt/mysql/inconsistent.1/r/m.ibd";
 };
@@ -105,12 +121,75 @@ TEST_F(InconsistencyTest, KeepsTheDataInPlaceWhileNoMemberServes) {
 TEST_F(InconsistencyTest, AKillSetsNothingAsideEvenDuringDdl) {
   host.docker.crash("db-sw2", 137);
   EXPECT_EQ(run(1), "");
-  host.docker.crash("db-sw2", 137);
-  host.files["/opt/mysql/data/ibtmp1"] = "";
-  host.files["/opt/mysql/data/grastate.dat"] =
-      "uuid: " + std::string(protocol::kZeroUuid) + "\nseqno: -1\n";
+  kill_without_state();
+  host.files[status_file] = fakes::kStatusFileWithoutErrors;
   EXPECT_EQ(run(1), "");
-  EXPECT_FALSE(host.has(set_aside));
+  EXPECT_TRUE(host.has(in_place));
+}
+
+TEST_F(InconsistencyTest, KeepsTheDataIfAPowerCutMayHaveHiddenALostVote) {
+  kill_without_state();
+  host.files.erase(std::string(database::kServerStatePath));
+  evict();
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(interrupted));
+}
+
+TEST_F(InconsistencyTest, KeepsTheDataIfALaterErrorMayHaveHiddenALostVote) {
+  kill_without_state();
+  host.files[status_file] = fakes::wsrep_status_file(R"(x\"errors\": [])");
+  evict();
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(interrupted));
+}
+
+TEST_F(InconsistencyTest, IgnoresTheStatusFileOfAPositionRecovery) {
+  kill_without_state();
+  host.files.erase(std::string(database::kServerStatePath));
+  host.files[status_file] = fakes::kStatusFileWithoutErrors;
+  evict();
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(interrupted));
+}
+
+TEST_F(InconsistencyTest, LeavesInterruptedDataInPlaceWhileABootstrapMayNeedIt) {
+  kill_without_state();
+  host.files.erase("/opt/mysql/data/gvwstate.dat");
+  // Consul still lists the members from before the outage.
+  EXPECT_THAT(run(1), WaitsWith(Reason::SchemaChangeInterrupted));
+  evict();
+  cluster.quorum.serving.clear();
+  EXPECT_THAT(run(1), WaitsWith(Reason::SchemaChangeInterrupted));
+  EXPECT_TRUE(host.has(in_place));
+}
+
+TEST_F(InconsistencyTest, InterruptedDataThatDoesNotFitWaitsForTheOperator) {
+  kill_without_state();
+  evict();
+  host.free_bytes = 4499;
+  const std::string outcome = run(1);
+  ASSERT_THAT(outcome, WaitsWith(Reason::NoSpaceToSetAside));
+  EXPECT_THAT(waits.at(outcome).explanation.fix, Contains(HasSubstr("set-aside delete sw2 data")));
+  EXPECT_TRUE(host.has(in_place));
+}
+
+TEST_F(InconsistencyTest, ProtectsDataForAsLongAsItIsKnownToDiffer) {
+  for (const bool differs : {true, false}) {
+    contexts[1].spec.galera.has_unique_rows = differs;
+    host.docker.crash("db-sw2", 137);
+    EXPECT_EQ(run(1), "");
+    EXPECT_EQ(host.has("/opt/mysql/data/skep-inconsistent"), differs);
+    EXPECT_TRUE(host.has(in_place));
+  }
+}
+
+TEST_F(InconsistencyTest, KeepsDataThatIsKnownToDifferAfterAKillDuringDdl) {
+  contexts[1].spec.galera.has_unique_rows = true;
+  kill_without_state();
+  host.files[status_file] = fakes::kStatusFileWithoutErrors;
+  evict();
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(interrupted));
 }
 
 TEST_F(GaleraTest, RestartsCrashedMemberWithoutBootstrap) {
