@@ -6,26 +6,49 @@
 
 #include "common/machine_name.h"
 #include "coordinator/policy/recovery/data_differences.h"
+#include "protocol/set_aside.h"
 
 namespace skep::coordinator {
+namespace {
+
+Condition& report_inconsistent_copy(const protocol::SetAsideData& data, Conditions& conditions) {
+  Condition& condition = conditions.critical(
+      Reason::InconsistentDataSetAside,
+      "data that was inconsistent with the cluster is set aside in " + data.path +
+          (data.table.empty() ? "" : " (MariaDB's log names table " + data.table + ")"));
+  condition.explanation.cause =
+      "This member's data differed from the others', and it had to rejoin with a full copy. The "
+      "old data may hold the only copy of some rows.";
+  return condition;
+}
+
+/// Only a warning, because a schema change is by far the likelier cause.
+Condition& report_interrupted_copy(const protocol::SetAsideData& data, Conditions& conditions) {
+  Condition& condition = conditions.warn(
+      Reason::InterruptedDataSetAside,
+      "MariaDB stopped without a valid state, and its data is set aside in " + data.path);
+  condition.explanation.cause =
+      "It probably lost power during a schema change. But a member that Galera was expelling "
+      "leaves the same files, and may hold the only copy of some rows.";
+  return condition;
+}
+
+}  // namespace
 
 void check_set_aside_data(const NodeState& node, Conditions& conditions) {
   if (!node.health) return;
+  const std::string name = configured_name(node.name).value;
   for (const protocol::SetAsideData& data : node.health->set_aside) {
     if (!data.needs_acknowledgement) continue;
-    const std::string name = configured_name(node.name).value;
-    Condition& condition = conditions.critical(
-        Reason::InconsistentDataSetAside,
-        "data that was inconsistent with the cluster is set aside in " + data.path +
-            (data.table.empty() ? "" : " (MariaDB's log names table " + data.table + ")"));
+    Condition& condition = data.name().starts_with(protocol::kInterruptedPrefix)
+                               ? report_interrupted_copy(data, conditions)
+                               : report_inconsistent_copy(data, conditions);
     condition.subject = data.name();
-    condition.explanation = {
-        .cause =
-            "Galera expelled this member because its data differed from the others'. The old "
-            "data may hold the only copy of some rows.",
-        .evidence = {data.path + " exists"},
-        .fix = {fmt::format("skep set-aside export {} {} > old.sql", name, data.name()),
-                "skep acknowledge " + name + "  # clears this condition and keeps the copy"}};
+    condition.explanation.evidence = {data.path + " exists"};
+    condition.explanation.fix = {
+        fmt::format("skep set-aside export {} {} > old.sql", name, data.name()),
+        "skep acknowledge " + name + "  # clears this condition and keeps the copy",
+        fmt::format("skep set-aside delete {} {}  # frees the space", name, data.name())};
   }
 }
 

@@ -8,7 +8,8 @@
 
 namespace skep::coordinator {
 
-/// Raises Reason::InconsistentDataSetAside for each directory that awaits acknowledgement.
+/// Raises Reason::InconsistentDataSetAside or Reason::InterruptedDataSetAside for each directory
+/// that awaits acknowledgement.
 void check_set_aside_data(const NodeState& node, Conditions& conditions);
 
 /// Raises Reason::DataDiffers if the last `skep verify --data` found the node to be an odd member.

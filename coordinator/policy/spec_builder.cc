@@ -19,6 +19,7 @@
 #include "coordinator/policy/node_number.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_disk.h"
+#include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
@@ -179,6 +180,7 @@ void add_galera_spec(const PolicyInput& input, const NodeState& node, Stage unti
   galera.recovery_generation = galera.epoch;
   galera.run = until == Stage::Serving;
   galera.force_sst = needs_forced_sst(state, node.name);
+  galera.has_unique_rows = has_unique_rows(state, node.name);
   const Intent* intent = bootstrap_intent(state, galera.epoch);
   if (intent == nullptr) return;
   const auto& from = intent->as<BootstrapIntent>().from;

@@ -16,7 +16,9 @@ std::string describe_origin(const set_aside::Copy& copy) {
   if (copy.name.starts_with(protocol::kResyncedPrefix)) return "skep resync";
   if (copy.name.starts_with(protocol::kBeforeRestorePrefix)) return "skep restore";
   if (copy.name.starts_with(protocol::kReplacedPrefix)) return "outage recovery";
-  return copy.needs_acknowledgement ? "lost vote, not acknowledged" : "lost vote";
+  const std::string origin =
+      copy.name.starts_with(protocol::kInterruptedPrefix) ? "crash in DDL or a vote" : "lost vote";
+  return copy.needs_acknowledgement ? origin + ", not acknowledged" : origin;
 }
 
 std::string copies_text(const std::vector<set_aside::Copy>& copies) {

@@ -54,6 +54,8 @@ void add_set_aside_commands(const CommandGroup& group) {
   auto erase = copies.add<SetAsideDeleteOptions>(
       {.name = "delete",
        .summary = "Delete a copy permanently",
+       .details = "A member that lacks the space to set its data aside stays stopped. Meanwhile, "
+                  "its data counts as a copy named \"data\". Deleting that lets it rejoin.",
        .examples = {"set-aside delete sw2 resynced.1",
                     "set-aside delete sw2 resynced.1 --confirm \"delete resynced.1\""}});
   add_node(erase.app, erase.options.node);

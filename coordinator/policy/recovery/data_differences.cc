@@ -31,6 +31,14 @@ bool has_odd_data(const ClusterState& state, const NodeId& node) {
   return std::ranges::count(odd_members(recorded_data_groups(state)), node) > 0;
 }
 
+bool has_unique_rows(const ClusterState& state, const NodeId& node) {
+  const auto own = state.find(fact::kDataGroup.of(node));
+  if (!own) return false;
+  const DataGroups groups = recorded_data_groups(state);
+  const bool is_alone = std::ranges::count(groups, *own, &DataGroups::value_type::second) == 1;
+  return has_odd_data(state, node) || (is_alone && groups.size() > 1);
+}
+
 FactUpdates record_data_report(const ClusterState& state, const DataReport& report) {
   FactUpdates updates{{fact::kDifferingTables, report.tables}};
   for (const NodeId& node : state.facts.nodes_with(fact::kDataGroup))

@@ -22,6 +22,9 @@ DataGroups recorded_data_groups(const ClusterState& state);
 /// Returns whether the node is one of the odd_members() of the recorded groups.
 bool has_odd_data(const ClusterState& state, const NodeId& node);
 
+/// Returns whether the node is an odd member, or no other one is known to have the same rows.
+bool has_unique_rows(const ClusterState& state, const NodeId& node);
+
 /// Returns the changes that replace the recorded report with `report`.
 FactUpdates record_data_report(const ClusterState& state, const DataReport& report);
 

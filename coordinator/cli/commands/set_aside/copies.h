@@ -28,7 +28,8 @@ struct Inventory {
 /// Lists the copies on `node`, or on all nodes if it is empty. Fails for an unknown node.
 Result<Inventory> list_copies(const ClusterContext& context, const std::string& node);
 
-/// Returns the copy with this name or path. Fails with Code::Invalid if the node has none.
+/// Returns the copy with this name or path. Fails with Code::Invalid if the node has none. The data
+/// directory counts as a copy named "data" while its member waits for space to set it aside.
 Result<Copy> find_copy(const ClusterContext& context, const std::string& node,
                        const std::string& name);
 

@@ -694,6 +694,14 @@ TEST_F(HealthMonitorTest, SetAsideDataIsCriticalUntilItIsAcknowledged) {
   EXPECT_EQ(node_health(2).severity, Severity::Ok);
 }
 
+TEST_F(HealthMonitorTest, DataFromAnInterruptedMemberIsOnlyAWarning) {
+  health(2).set_aside = {
+      {.path = "/opt/mysql/interrupted.1", .table = "", .needs_acknowledgement = true}};
+  advance(minutes(1));
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
+  EXPECT_EQ(node_health(2).reason, Reason::InterruptedDataSetAside);
+}
+
 TEST_F(HealthMonitorTest, IgnoresLatencyAfterMembershipChanges) {
   member(1).load.latency_us = 900'000;
   for (int change = 0; change < 4; ++change) {

@@ -49,6 +49,23 @@ TEST_F(ResyncTest, CopiesFromTheNamedDonorAndClearsTheCondition) {
   EXPECT_EQ(critical_nodes(), "");
 }
 
+TEST_F(ResyncTest, ProtectsTheRowsOfEveryMemberThatMayHaveTheOnlyCopy) {
+  const auto protected_nodes = [this] {
+    harness.up();
+    std::vector<NodeId> names;
+    for (const int number : {1, 2, 3}) {
+      if (harness.agent(number).spec()->galera.has_unique_rows) names.push_back(node(number));
+    }
+    return names;
+  };
+  EXPECT_THAT(protected_nodes(), testing::ElementsAre(node(2)));
+  EXPECT_FALSE(resync(2, 3).error);
+  EXPECT_THAT(protected_nodes(), testing::IsEmpty());
+  harness.run({.kind = RunKind::Record,
+               .data_report = DataReport{{{node(1), 0}, {node(2), 1}, {node(3), 2}}, "d.t"}});
+  EXPECT_THAT(protected_nodes(), testing::SizeIs(3));
+}
+
 TEST_F(ResyncTest, GivesUpOnADonorWhoseCopyKeepsFailing) {
   harness.agent(2).fails_to_start = [](const protocol::GaleraSpec& galera) {
     return !galera.required_donor.empty();
