@@ -24,6 +24,13 @@ bool needs_node_in_config(const ActiveCondition& condition) {
   return condition.reason == Reason::OutageNodeNotInConfig;
 }
 
+/// Only the operator can clear the condition for data that is set aside.
+bool should_be_resolved(const ActiveCondition& condition) {
+  return condition.severity >= Severity::Warning &&
+         condition.reason != Reason::InconsistentDataSetAside &&
+         condition.reason != Reason::InterruptedDataSetAside;
+}
+
 /// Whether the service is right to wait for the operator.
 bool needs_intervention(const View& view, const Config& config) {
   // Skep reports that it will resolve this by itself, so hold it to that.
@@ -69,7 +76,8 @@ bool UnattendedPeriod::is_over() {
   if (!must_self_heal_) return true;
   if (!coordinator_.is_running()) return false;
   const View view = coordinator_.view();
-  const bool healthy = all_serve(view) && view.verdict.severity < Severity::Warning;
+  const bool healthy =
+      all_serve(view) && std::ranges::none_of(view.verdict.conditions, should_be_resolved);
   if (!healthy && !needs_intervention(view, coordinator_.loaded_config())) return false;
   ++env_.stats.ledger_events[healthy ? "unattended_self_healed" : "unattended_needed_operator"];
   return true;

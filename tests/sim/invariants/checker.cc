@@ -25,7 +25,8 @@ std::vector<std::unique_ptr<Checker>> all_checkers() {
         check_foreign_resources, check_one_member_out,     check_redundancy_preserved,
         check_no_extra_machines, check_same_series_sst,    check_safe_failover,
         check_one_writer,        check_no_failback,        check_drained_before_stop,
-        check_safe_resync,       check_operations_end,     check_credentials_accepted}) {
+        check_safe_resync,       check_operations_end,     check_credentials_accepted,
+        check_unique_rows_kept}) {
     all.push_back(make());
   }
   return all;

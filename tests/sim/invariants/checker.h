@@ -69,6 +69,7 @@ std::unique_ptr<Checker> check_single_primary();
 std::unique_ptr<Checker> check_quorum_recovery();
 std::unique_ptr<Checker> check_single_uuid();
 std::unique_ptr<Checker> check_no_lost_commits();
+std::unique_ptr<Checker> check_unique_rows_kept();
 std::unique_ptr<Checker> check_disk_safety();
 std::unique_ptr<Checker> check_clean_teardown();
 std::unique_ptr<Checker> check_foreign_resources();

@@ -16,7 +16,8 @@ class SameSeriesSst : public Checker {
     const auto& snapshots = world.galera.snapshots();
     for (; checked_ < snapshots.size(); ++checked_) {
       ++check_count_;
-      const auto& [donor, joiner] = snapshots[checked_];
+      const NodeId& donor = snapshots[checked_].donor;
+      const NodeId& joiner = snapshots[checked_].joiner;
       const std::string& from = world.machines.at(donor)->member_starts().image;
       const std::string& to = world.machines.at(joiner)->member_starts().image;
       if (protocol::series_of_image(from) != protocol::series_of_image(to))

@@ -12,6 +12,12 @@ using agent::database::parse_position;
 using agent::database::serialize;
 using protocol::kZeroUuid;
 
+namespace {
+
+constexpr std::string_view kUniqueRowsName = "unique-rows";
+
+}  // namespace
+
 DataDirectory::DataDirectory(Files& files, const std::string& volume)
     : files_(files), volume_(volume) {}
 
@@ -174,7 +180,27 @@ void DataDirectory::interrupt_schema_change() {
   files_.write(data_path(kTempTablespaceName), "");
 }
 
+void DataDirectory::lose_vote(const std::string& error) {
+  save_state({.uuid = std::string(kZeroUuid)}, false);
+  files_.write(data_path(kUniqueRowsName), "");
+  files_.write(std::string(agent::database::kStatusFilePath), fakes::wsrep_status_file(error));
+}
+
+void DataDirectory::mark_inconsistent() {
+  files_.write(data_path(agent::database::kInconsistentName), "");
+}
+
+bool DataDirectory::has_unique_rows() const {
+  return files_.read(data_path(kUniqueRowsName)).has_value();
+}
+
+void DataDirectory::share_unique_rows() {
+  files_.remove(data_path(kUniqueRowsName));
+}
+
 void DataDirectory::record_state(ServerState state) {
+  if (state == ServerState::Connecting)
+    files_.write(std::string(agent::database::kStatusFilePath), fakes::kStatusFileWithoutErrors);
   const std::string path(agent::database::kServerStatePath);
   if (state != ServerState::Unknown) return files_.write(path, std::string(serialize(state)));
   files_.remove(path);

@@ -80,10 +80,20 @@ class DataDirectory {
 
   /// Leaves the files as a crash during a schema change would (galera.md 2.7).
   void interrupt_schema_change();
+  /// Leaves the files as a lost consistency vote does before wsrep-notify has run (galera.md 2.10).
+  /// `error` is the last one in the status file.
+  void lose_vote(const std::string& error);
+  /// Does what wsrep-notify does after a lost vote.
+  void mark_inconsistent();
+  /// Whether the member has lost a vote, and so may have rows that no other member has.
+  bool has_unique_rows() const;
+  /// Records that the cluster continues from this data, so that its rows are no longer unique.
+  void share_unique_rows();
   /// Leaves ibtmp1 behind, like a server that dies with its database open.
   void leave_open();
 
   /// Writes wsrep-notify's state file. Unknown begins a new run, which removes the status file too.
+  /// With Connecting, the server creates that file again.
   void record_state(ServerState state);
   /// Writes "Reversing history" to the status file and, if `notifies`, to wsrep-notify's marker.
   void record_reversal(std::int64_t own_seqno, std::int64_t cluster_seqno, bool notifies);

@@ -28,6 +28,7 @@ constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::SchemaChanges,        "schema-changes",               1,       4},
     {Fault::UuidComesLate,        "uuid-comes-late",              1,       8},
     {Fault::JoinerAhead,             "joiner-ahead",                 1,       8},
+    {Fault::LostVote,             "lost-vote",                    1,       4},
     {Fault::MessageLost,          "message-lost",                 5,      65},
     {Fault::MessageLate,          "message-late",                 5,      65},
     {Fault::MessageTwice,         "message-twice",                5,      65},
@@ -133,12 +134,13 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
   const std::uint64_t enable_percent = std::array{12U, 12U, 35U, 65U}[rng.below(4)];
   // Newer faults use a side generator, so that older regression seeds keep their runs.
   Rng side_rng(Rng(rng).next());
+  Rng vote_rng(~Rng(rng).next());
   for (const Row& row : kTable) {
     const bool added_later =
         (row.fault >= Fault::SchemaChanges && row.fault <= Fault::JoinerAhead) ||
         (row.fault > Fault::LedgerLost && row.fault < Fault::TakenDown) ||
         row.fault > Fault::Unattended;
-    Rng& source = added_later ? side_rng : rng;
+    Rng& source = row.fault == Fault::LostVote ? vote_rng : added_later ? side_rng : rng;
     const std::uint64_t rate = row.min_period + source.below(row.max_period - row.min_period + 1);
     const bool enabled = source.percent(enable_percent) && !fault_free;
     const bool is_boosted = is_listed(options.boosted, row.fault);

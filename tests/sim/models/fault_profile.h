@@ -27,6 +27,7 @@ enum class Fault : std::uint8_t {
   SchemaChanges,     ///< A member dies during a schema change.
   UuidComesLate,     ///< A joiner briefly reports no state UUID after its SST.
   JoinerAhead,       ///< A joiner has received a write set that the cluster drops.
+  LostVote,          ///< A member dies or shuts down just after losing a consistency vote.
   MessageLost,
   MessageLate,
   MessageTwice,

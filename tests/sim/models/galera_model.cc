@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/strings.h"
+#include "tests/fakes/wsrep_status.h"
 
 namespace skep::sim {
 
@@ -98,11 +99,13 @@ void GaleraModel::stop(const NodeId& node) {
   // Only the sole member of a Primary view is safe to bootstrap. A non-Primary survivor is not.
   const Component* own = db.component;
   const bool last = own != nullptr && own->primary && own->view.size() == 1;
+  const bool voted_out = can_lose_vote(node) && env_.inject(Fault::LostVote);
+  if (voted_out) lose_vote(node);
   leave(node, true);
   ++db.run_id;
   if (db.arbitrator) return set_phase(node, Phase::Down);
   DataDirectory directory = data(node);
-  directory.save_state(db.position, last);
+  if (!voted_out) directory.save_state(db.position, last);
   if (!db.disconnected)
     directory.record_state(last ? ServerState::Disconnected : ServerState::Stopping);
   directory.forget_view();
@@ -115,7 +118,12 @@ void GaleraModel::kill(const NodeId& node, bool after_sigterm) {
   // A lagging member would not have reached the schema change yet.
   const Member& db = member(node);
   const bool caught_up = db.phase == Phase::Synced && db.position.seqno == db.component->committed;
-  if (caught_up && env_.inject(Fault::SchemaChanges)) change_schema(node);
+  if (can_lose_vote(node) && env_.inject(Fault::LostVote)) {
+    data(node).leave_open();
+    lose_vote(node);
+  } else if (caught_up && env_.inject(Fault::SchemaChanges)) {
+    change_schema(node);
+  }
   leave(node, false);
   ++member(node).run_id;
   set_phase(node, Phase::Down);
@@ -127,6 +135,30 @@ void GaleraModel::change_schema(const NodeId& node) {
   // Assume the worst: only this member applied it, so its history is unrelated to all others.
   branches_.emplace_back();
   data(node).commit(member(node).position, branches_.size() - 1);
+}
+
+bool GaleraModel::can_lose_vote(const NodeId& node) const {
+  const Component* own = members_.at(node).component;
+  if (!is_synced(node) || members_.at(node).position.seqno != own->committed) return false;
+  const auto voters = std::ranges::count_if(own->view, [&](const NodeId& name) {
+    return members_.at(name).component == own && is_synced(name) && !members_.at(name).lags;
+  });
+  return voters >= 3 && is_view_intact(*own);
+}
+
+void GaleraModel::lose_vote(const NodeId& node) {
+  if (env_.trace.enabled()) env_.trace.log("db-" + node.value, "loses a consistency vote");
+  const Component& component = *member(node).component;
+  for (const NodeId& voter : component.view) {
+    if (is_synced(voter)) apply(voter, component.committed);
+  }
+  DataDirectory directory = data(node);
+  directory.lose_vote(env_.rng.percent(50) ? fakes::kLostVoteMessage : "WSREP: a later error");
+  branches_.emplace_back();
+  directory.commit(member(node).position, branches_.size() - 1);
+  if (env_.rng.percent(50)) return;
+  directory.forget_view();
+  if (env_.rng.percent(50)) directory.mark_inconsistent();
 }
 
 std::vector<const Component*> GaleraModel::primaries() const {
@@ -456,7 +488,7 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_s
   // The stream starts shortly after the request. Once it has started, the joiner notices a break.
   schedule(node, 500ms, 1s, [=, this] {
     if (!donor_reachable()) return wait_for_stream(node);
-    snapshots_.push_back({donor, node});
+    snapshots_.push_back({donor, node, data(node).has_unique_rows()});
     ++changes_;
     data(node).clear_for_sst();
     data(node).mark_transfer(true);

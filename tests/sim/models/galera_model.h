@@ -30,6 +30,9 @@
 // - Clients commit continuously, and members lag. A member reports a view only after it has applied
 //   all earlier commits.
 // - A crash during a schema change invalidates grastate.dat and may leave unique data.
+// - So does a lost consistency vote. The member may die before wsrep-notify has marked its data,
+// and
+//   later errors may push the vote out of its status file.
 // - Routing tables and accounts exist once for each state UUID, so no member lags in those.
 
 #pragma once
@@ -64,6 +67,7 @@ struct Bootstrap {
 struct SnapshotTransfer {
   NodeId donor;
   NodeId joiner;
+  bool destroyed_unique_rows = false;
 };
 
 /// Records that a member's evs.suspect_timeout was shortened.
@@ -301,6 +305,10 @@ class GaleraModel {
   void bootstrap(const NodeId& node, Epoch epoch);
   void connect(const NodeId& node);
 
+  /// Whether the member has applied every commit, and the others could outvote it.
+  bool can_lose_vote(const NodeId& node) const;
+  /// The member must be stopped or killed next.
+  void lose_vote(const NodeId& node);
   void reverse_history(const NodeId& node, const Component& component);
   std::string local_state(const Member& db) const;
   bool reports_primary(const Member& db) const;

@@ -39,7 +39,8 @@ bool GaleraModel::passes_handshake(const NodeId& node, const NodeId& donor, bool
   const std::string to = members_.at(node).host.series();
   const std::string from = members_.at(donor).host.series();
   if (!needs_sst && from == kNewSeries && to == kOldSeries) return false;
-  const auto joiner = agent::database::guard_sst({"--role", "joiner", "--address", node.value}, to);
+  const auto joiner = agent::database::guard_sst({"--role", "joiner", "--address", node.value}, to,
+                                                 data(node).contents().marked_inconsistent);
   std::vector<std::string> arguments{"--role", "donor", "--address", joiner->back() + "//1"};
   if (!needs_sst) arguments.emplace_back("--bypass");
   return agent::database::guard_sst(std::move(arguments), from).has_value();

@@ -87,6 +87,7 @@ void GaleraModel::launch_server(const NodeId& node, const datadir::Launch& launc
   db.sst_method = launch.rsync ? "rsync" : "mariabackup";
   db.position = launch.position.value_or(Position{.uuid = std::string(kZeroUuid)});
   if (launch.new_cluster) {
+    data(node).share_unique_rows();
     log(node, "skep-db-start: starting mariadbd --wsrep-new-cluster");
     return schedule(node, 20ms, 200ms, [=, this] { bootstrap(node, epoch); });
   }

@@ -234,6 +234,11 @@ EffectResult HostModel::mount_uuids() const {
 std::optional<EffectResult> HostModel::run(const RunTool& tool) {
   const std::string& name = tool.argv[0];
   if (name == "ss") return ToolResult{.out = listeners};
+  if (name == "df" && contains(tool.argv, "--output=size,avail")) {
+    const std::uint64_t size = data_volume_size.count;
+    return ToolResult{.out = "1B-blocks Avail\n" + std::to_string(size) + " " +
+                             std::to_string(size - std::min(size, kDataSize.count)) + "\n"};
+  }
   if (name == "df") return ToolResult{.out = df_output()};
   if (name == "du" && tool.argv.back() == kDataDirectory) {
     const std::string marked = std::string(kDataDirectory) + "/sst_in_progress";
