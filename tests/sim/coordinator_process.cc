@@ -152,6 +152,11 @@ const Operation* CoordinatorProcess::current_operation() const {
   return unfinished.empty() ? nullptr : &unfinished.back();
 }
 
+std::vector<const Ledger*> CoordinatorProcess::ledgers() const {
+  if (has_current_ledger()) return {&ledger()};
+  return {&ledger(), &other_storage_->acknowledged()};
+}
+
 bool CoordinatorProcess::has_classic_swarm() const {
   return swarm_kind(loaded_config_, ledger().facts()) == protocol::SwarmKind::Classic;
 }
@@ -192,7 +197,7 @@ void CoordinatorProcess::lose_ledger() {
 void CoordinatorProcess::switch_ledger(std::unique_ptr<LedgerStorage> other) {
   if (env_.trace.enabled()) env_.trace.log(kTraceSource, "switched to another ledger");
   other_storage_ = std::exchange(storage_, std::move(other));
-  ledger_switched_ = true;
+  ++switches_;
 }
 
 /// Switches to the other ledger if a command has rejected this one. Only a complete `up` of all
@@ -202,6 +207,7 @@ void CoordinatorProcess::choose_ledger() {
   if (final_view_->error) {
     if (other_storage_ == nullptr || !suggests_wrong_ledger(*final_view_)) return;
     std::swap(storage_, other_storage_);
+    ++switches_;
     if (!env_.faults_active()) ++swaps_;
     return;
   }
@@ -214,7 +220,6 @@ void CoordinatorProcess::choose_ledger() {
       std::ranges::find(final_view_->nodes, NodeCondition::Paused, &NodeView::condition) ==
           final_view_->nodes.end()) {
     other_storage_.reset();
-    ledger_switched_ = false;
   }
 }
 

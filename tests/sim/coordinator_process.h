@@ -81,7 +81,11 @@ class CoordinatorProcess {
   const coordinator::Config& loaded_config() const { return loaded_config_; }
   const LedgerStorage& storage() const { return *storage_; }
   /// False from the loss or restore of a ledger until the next complete `up`.
-  bool has_current_ledger() const { return !ledger_switched_; }
+  bool has_current_ledger() const { return other_storage_ == nullptr; }
+  /// Returns ledger(), followed by the other copy unless has_current_ledger().
+  std::vector<const coordinator::Ledger*> ledgers() const;
+  /// Counts how often the operator has changed from one copy to another.
+  int ledger_switches() const { return switches_; }
   /// Whether both ledgers were rejected repeatedly. Only `skep adopt` could fix that.
   bool are_both_ledgers_stale() const { return swaps_ >= kMaxLedgerSwaps; }
   /// Called with true when a requested wipe starts, and with false when a `down` finishes.
@@ -124,7 +128,7 @@ class CoordinatorProcess {
   std::unique_ptr<LedgerStorage> backup_;
   std::unique_ptr<LedgerStorage> other_storage_;  ///< Kept until one ledger is confirmed.
   static constexpr int kMaxLedgerSwaps = 12;
-  bool ledger_switched_ = false;
+  int switches_ = 0;
   int swaps_ = 0;  ///< Since the last successful `up`.
   std::unique_ptr<coordinator::Core> core_;
   std::string build_;  ///< The running version.

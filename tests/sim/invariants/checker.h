@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -41,6 +42,11 @@ struct WorldState {
   bool is_writable(const NodeId& node) const {
     return machines.contains(node) && galera.is_synced(node) && !galera.variables(node).read_only &&
            !links().is_client_port_blocked(node);
+  }
+  /// Whether `holds` is true for the ledger, or for its other copy while there are two.
+  bool in_some_ledger(const auto& holds) const {
+    return std::ranges::any_of(coordinator.ledgers(),
+                               [&](const coordinator::Ledger* ledger) { return holds(*ledger); });
   }
   const Links& links() const { return datacenter.cluster.links; }
 };

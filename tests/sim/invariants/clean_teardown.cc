@@ -20,10 +20,17 @@ class CleanTeardown : public Checker {
     const auto& view = world.coordinator.final_view();
     const bool done =
         view && !view->error && world.coordinator.run_kind() == coordinator::RunKind::Down;
-    if (!done || !world.coordinator.has_current_ledger()) return "";
+    // The ledger can be switched after the command.
+    const int switches = world.coordinator.ledger_switches();
+    if (!done) switches_ = switches;
+    if (!done || switches != switches_) return "";
     for (const auto& [node, machine] : world.machines) {
       // `down` cannot clean a node that was missing from skep.yaml.
       if (!machine->is_installed() || !includes_node(*view, node)) continue;
+      // Nor one that was set up with another copy of the ledger.
+      if (!world.coordinator.has_current_ledger() &&
+          !world.coordinator.ledger().has(coordinator::fact::kAgentKey.of(node)))
+        continue;
       ++check_count_;
       if (const std::string left = machine->describe_leftovers(); !left.empty()) {
         return node.value + ": after `down`, " + left;
@@ -34,6 +41,9 @@ class CleanTeardown : public Checker {
     }
     return "";
   }
+
+ private:
+  int switches_ = 0;  ///< While the command ran.
 };
 
 }  // namespace

@@ -54,10 +54,10 @@ std::string rejected_credential(const WorldState& world, const NodeSpec& user,
 }
 
 /// Returns the name of a settled credential whose old version still works on the node, or "".
-std::string surviving_credential(const WorldState& world, const NodeSpec& spec) {
+std::string surviving_credential(const WorldState& world, const coordinator::Facts& facts,
+                                 const NodeSpec& spec) {
   const auto is_settled = [&](Credential kind) {
-    return credential_state(world.coordinator.ledger().facts(), kind).phase ==
-           coordinator::RotationPhase::Settled;
+    return credential_state(facts, kind).phase == coordinator::RotationPhase::Settled;
   };
   if (is_settled(Credential::GossipKey) && !spec.consul.other_gossip_key.empty())
     return "gossip key";
@@ -78,9 +78,14 @@ class CredentialsAccepted : public Checker {
   bool is_rarely_exercised() const override { return true; }
 
   std::string check(const WorldState& world) override {
-    if (world.now < next_check_ || !world.coordinator.has_current_ledger()) return "";
+    if (world.now < next_check_) return "";
     next_check_ = world.now + kCredentialCheckInterval;
-    const coordinator::Facts& facts = world.coordinator.ledger().facts();
+    // Agents reject a copy of the ledger that is behind in a rotation.
+    const auto revision = [](const coordinator::Ledger* ledger) {
+      return coordinator::credential_revision(ledger->facts());
+    };
+    const coordinator::Facts& facts =
+        std::ranges::max(world.coordinator.ledgers(), {}, revision)->facts();
     if (coordinator::credential_revision(facts) == 0) return "";
     ++check_count_;
     std::vector<const NodeSpec*> specs;
@@ -89,7 +94,7 @@ class CredentialsAccepted : public Checker {
         specs.push_back(&*machine->spec());
     }
     for (const NodeSpec* peer : specs) {
-      if (const std::string old = surviving_credential(world, *peer); !old.empty())
+      if (const std::string old = surviving_credential(world, facts, *peer); !old.empty())
         return peer->node.value + " still accepts the old " + old;
       for (const NodeSpec* user : specs) {
         if (const std::string rejected = rejected_credential(world, *user, *peer);

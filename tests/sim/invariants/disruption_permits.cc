@@ -16,10 +16,6 @@ class DisruptionPermits : public Checker {
   bool is_rarely_exercised() const override { return true; }
 
   std::string check(const WorldState& world) override {
-    if (!world.coordinator.has_current_ledger()) {
-      checked_ = world.recorder.disruptions.size();
-      return "";
-    }
     const auto all = world.coordinator.ledger().intents(coordinator::IntentKind::Permit);
     const auto open = [](const Intent& entry) { return entry.state == IntentState::Open; };
     check_count_ += all.size() - std::min(known_, all.size());
@@ -31,11 +27,13 @@ class DisruptionPermits : public Checker {
       if (entry.requested || !world.galera.is_synced(entry.node)) continue;
       ++check_count_;
       // The agent's permit must be the one that is still open in the ledger.
-      const auto held = std::ranges::find_if(all, [&](const Intent& intent) {
+      const auto is_held = [&](const Intent& intent) {
         return open(intent) && intent.node == entry.node && entry.permit &&
                intent.as<coordinator::PermitIntent>().number == *entry.permit;
-      });
-      if (held == all.end()) {
+      };
+      if (!world.in_some_ledger([&](const coordinator::Ledger& ledger) {
+            return std::ranges::any_of(ledger.intents(coordinator::IntentKind::Permit), is_held);
+          })) {
         return entry.node.value + " disrupted a serving member without a permit: " + entry.message;
       }
     }

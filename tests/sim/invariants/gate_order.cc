@@ -11,7 +11,19 @@ namespace {
 using coordinator::Incarnation;
 using coordinator::Ledger;
 
-bool may_run(const Ledger& ledger, const NodeId& node, Incarnation incarnation) {
+Incarnation incarnation_of(const Ledger& ledger) {
+  return ledger.facts().find(coordinator::fact::kIncarnation).value_or(1);
+}
+
+bool has_swarm_init(const Ledger& ledger, Incarnation oldest) {
+  return std::ranges::any_of(
+      ledger.intents(coordinator::IntentKind::SwarmInit), [&](const auto& intent) {
+        return std::get<coordinator::SwarmInitIntent>(intent.params).incarnation >= oldest;
+      });
+}
+
+bool may_run(const Ledger& ledger, const NodeId& node) {
+  const Incarnation incarnation = incarnation_of(ledger);
   for (const auto key : {coordinator::fact::kJoinAllowed, coordinator::fact::kMember}) {
     if (ledger.get(key.of(node)) == incarnation) return true;
   }
@@ -29,16 +41,14 @@ class GateOrder : public Checker {
   std::string_view name() const override { return "gate-order"; }
 
   std::string check(const WorldState& world) override {
-    if (!world.coordinator.has_current_ledger()) return "";
-    const Ledger& ledger = world.coordinator.ledger();
-    const Incarnation incarnation =
-        ledger.facts().find(coordinator::fact::kIncarnation).value_or(1);
-    if (incarnation < incarnation_ || (incarnation > incarnation_ && down_))
-      oldest_live_ = incarnation;
-    incarnation_ = incarnation;
-    down_ = ledger.has(coordinator::fact::kDown);
-    const bool quorate = ledger.get(coordinator::fact::kQuorateGate) >= oldest_live_;
-    const bool swarmed = has_swarm_init(ledger);
+    if (world.coordinator.has_current_ledger()) follow_incarnations(world.coordinator.ledger());
+    // Two copies of the ledger can be in different incarnations.
+    const Incarnation oldest = world.coordinator.has_current_ledger() ? oldest_live_ : 1;
+    const bool quorate = world.in_some_ledger([&](const Ledger& ledger) {
+      return ledger.get(coordinator::fact::kQuorateGate) >= oldest;
+    });
+    const bool swarmed =
+        world.in_some_ledger([&](const Ledger& ledger) { return has_swarm_init(ledger, oldest); });
     for (const auto& [node, machine] : world.machines) {
       const bool consul = machine->has_container("consul");
       const bool swarm = machine->in_swarm();
@@ -51,7 +61,10 @@ class GateOrder : public Checker {
       if (swarm && !swarmed) {
         return node.value + " is in a swarm that has no intent in the ledger";
       }
-      if (member && !may_run(ledger, node, incarnation)) {
+      const auto allows_member = [&name = node](const Ledger& ledger) {
+        return may_run(ledger, name);
+      };
+      if (member && !world.in_some_ledger(allows_member)) {
         return node.value + " has a member without permission to bootstrap or join";
       }
     }
@@ -59,11 +72,12 @@ class GateOrder : public Checker {
   }
 
  private:
-  bool has_swarm_init(const Ledger& ledger) const {
-    return std::ranges::any_of(
-        ledger.intents(coordinator::IntentKind::SwarmInit), [&](const auto& intent) {
-          return std::get<coordinator::SwarmInitIntent>(intent.params).incarnation >= oldest_live_;
-        });
+  void follow_incarnations(const Ledger& ledger) {
+    const Incarnation incarnation = incarnation_of(ledger);
+    if (incarnation < incarnation_ || (incarnation > incarnation_ && down_))
+      oldest_live_ = incarnation;
+    incarnation_ = incarnation;
+    down_ = ledger.has(coordinator::fact::kDown);
   }
 
   Incarnation incarnation_ = 1;

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "common/machine_name.h"
+#include "coordinator/model/roster.h"
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {
@@ -26,14 +27,22 @@ class NoExtraMachines : public Checker {
       if (operation != nullptr && !orders_.emplace(operation->id, newest, node).second)
         return "a second machine was created for " + node.value + " during " + operation->title;
     }
-    if (operation != nullptr || world.coordinator.is_running() ||
-        world.config.uses_hosts_provider() || !world.coordinator.has_current_ledger() ||
-        !world.coordinator.ledger().has(coordinator::fact::kLastOperation))
+    const bool is_unfinished = world.in_some_ledger([](const coordinator::Ledger& ledger) {
+      return !ledger.facts().get(coordinator::fact::kOperations).empty();
+    });
+    const bool has_operated = world.in_some_ledger([](const coordinator::Ledger& ledger) {
+      return ledger.has(coordinator::fact::kLastOperation);
+    });
+    if (is_unfinished || !has_operated || world.coordinator.is_running() ||
+        world.config.uses_hosts_provider())
       return "";
     ++check_count_;
-    const auto roster = world.coordinator.roster(world.config.intended);
     for (const NodeId& machine : world.datacenter.existing()) {
-      if (std::ranges::count(roster, machine) == 0)
+      const auto knows_machine = [&](const coordinator::Ledger& ledger) {
+        const auto roster = resolve_roster(world.config.intended, ledger.facts()).nodes;
+        return std::ranges::count(roster, machine, &coordinator::NodeConfig::name) > 0;
+      };
+      if (!world.in_some_ledger(knows_machine))
         return machine.value + " still exists, but belongs to no node";
     }
     return "";

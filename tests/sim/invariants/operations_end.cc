@@ -32,7 +32,7 @@ class OperationsEnd : public Checker {
     const bool is_up = world.coordinator.has_succeeded() &&
                        world.coordinator.run_kind() == coordinator::RunKind::Up &&
                        world.coordinator.final_view()->target_stage == protocol::Stage::Serving;
-    if (is_up && !unfinished.empty() && world.coordinator.has_current_ledger())
+    if (is_up && !unfinished.empty())
       return "`up` succeeded without finishing " + unfinished.back().title;
     return "";
   }

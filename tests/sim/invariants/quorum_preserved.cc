@@ -108,10 +108,6 @@ class QuorumPreserved : public Checker {
     const auto& given = world.recorder.permits;
     const int losses = world.swarm.quorum_losses_by_demotion;
     const bool lost_quorum = losses > std::exchange(losses_, losses);
-    if (!world.coordinator.has_current_ledger()) {
-      checked_ = given.size();
-      return "";
-    }
     if (lost_quorum && !has_manager_just_failed(world))
       return "demoting a manager cost the swarm its quorum";
     for (; checked_ < given.size(); ++checked_) {

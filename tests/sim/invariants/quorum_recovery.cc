@@ -12,10 +12,18 @@ class QuorumRecoveryOrder : public Checker {
   bool is_rarely_exercised() const override { return true; }
 
   std::string check(const WorldState& world) override {
-    if (!world.coordinator.has_current_ledger()) return "";
-    const auto& ledger = world.coordinator.ledger();
+    std::string violation;
+    for (const coordinator::Ledger* ledger : world.coordinator.ledgers()) {
+      if (!ledger->has(coordinator::fact::kQuorumRecovery)) continue;
+      violation = check_against(world, *ledger);
+      if (violation.empty()) break;  // With two copies, the nodes may have followed either.
+    }
+    return violation;
+  }
+
+ private:
+  std::string check_against(const WorldState& world, const coordinator::Ledger& ledger) {
     const auto request = ledger.facts().find(coordinator::fact::kQuorumRecovery);
-    if (!request) return "";
     const std::string number = std::to_string(request->epoch);
     const std::string& survivor = request->survivor.value;
     const Epoch known = ledger.get(coordinator::fact::kSwarmForcedEpoch);

@@ -16,18 +16,18 @@ class RollingChanges : public Checker {
     const coordinator::Facts& facts = world.coordinator.ledger().facts();
     const bool stopped = !facts.has(coordinator::fact::kBootstrapGate) ||
                          facts.has(coordinator::fact::kDown) || world.galera.primaries().empty();
+    const int switches = world.coordinator.ledger_switches();
+    const bool switched = std::exchange(switches_, switches) != switches;
     for (const auto& [node, machine] : world.machines) {
       Member& member = members_[node];
       const auto own = coordinator::fact::kNodeSettings.of(node);
       const auto& assigned = facts.get(facts.has(own) ? own : coordinator::fact::kServerSettings);
       if (assigned != member.assigned) {
-        // Only a stopped cluster changes all nodes at once.
-        if (stopped || facts.has(own) || member.had_own) ++member.turns;
+        // Only a stopped cluster, or another copy of the ledger, changes all nodes at once.
+        if (stopped || switched || facts.has(own) || member.had_own) ++member.turns;
         member.assigned = assigned;
       }
       member.had_own = facts.has(own);
-      // The other copy of the ledger may bring other settings, and then the original ones again.
-      if (!world.coordinator.has_current_ledger()) member.turns = std::max(member.turns, 2);
       if (std::exchange(member.machine_id, machine->id()) != machine->id()) member.turns = 1;
       const SimMachine::MemberStarts& now = machine->member_starts();
       if (now.count == member.started.count) continue;
@@ -50,6 +50,7 @@ class RollingChanges : public Checker {
   };
 
   std::map<NodeId, Member> members_;
+  int switches_ = 0;
 };
 
 }  // namespace

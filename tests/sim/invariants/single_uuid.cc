@@ -29,11 +29,15 @@ class SingleUuid : public Checker {
                ", but rows were committed under " + acknowledged.begin()->first;
       }
     }
-    if (!world.coordinator.has_current_ledger()) return "";
-    const auto pinned = world.coordinator.ledger().facts().find(coordinator::fact::kStateUuid);
-    if (pinned && *pinned != acknowledged.begin()->first) {
-      return "the ledger pins UUID " + *pinned + ", but rows were committed under " +
-             acknowledged.begin()->first;
+    // One of two copies may predate a wipe or a restore.
+    const bool agrees = world.in_some_ledger([&](const coordinator::Ledger& ledger) {
+      const auto pinned = ledger.facts().find(coordinator::fact::kStateUuid);
+      return !pinned || *pinned == acknowledged.begin()->first;
+    });
+    if (!agrees) {
+      return "the ledger pins UUID " +
+             world.coordinator.ledger().get(coordinator::fact::kStateUuid) +
+             ", but rows were committed under " + acknowledged.begin()->first;
     }
     const auto& view = world.coordinator.final_view();
     if (view && view->error && view->state_uuid == acknowledged.begin()->first &&

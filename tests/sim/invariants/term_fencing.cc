@@ -1,30 +1,54 @@
-// An agent never accepts a lower term, or the same term from another coordinator instance.
+// An agent follows a ledger that the operator has, and never changes to another cluster, to a lower
+// term, or to another coordinator instance of the same term.
+
+#include <utility>
 
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {
 namespace {
 
+struct Authority {
+  ClusterId cluster;
+  Term term = 0;
+  InstanceId instance;
+  bool operator==(const Authority&) const = default;
+};
+
+Authority authority_of(const coordinator::Ledger& ledger) {
+  namespace fact = coordinator::fact;
+  return {ledger.get(fact::kClusterId), ledger.get(fact::kTerm), ledger.get(fact::kInstanceId)};
+}
+
+std::string describe(const Authority& authority) {
+  return "instance " + authority.instance.value + " of term " + std::to_string(authority.term) +
+         " in cluster " + authority.cluster.value;
+}
+
 class TermFencing : public Checker {
  public:
   std::string_view name() const override { return "term-fencing"; }
 
   std::string check(const WorldState& world) override {
-    if (!world.coordinator.has_current_ledger()) return "";
-    const auto& ledger = world.coordinator.ledger();
-    const auto instance = ledger.get(coordinator::fact::kInstanceId);
-    const auto term = ledger.get(coordinator::fact::kTerm);
     for (const auto& [node, agent] : world.agents) {
       const protocol::PersistentState* state = agent->persistent_state();
-      if (state == nullptr || state->cluster.empty()) continue;
+      if (state == nullptr) continue;
+      const Authority now{state->cluster, state->term, state->instance};
+      const Authority before = std::exchange(followed_[world.machines.at(node)->id()], now);
+      if (now.cluster.empty()) continue;
       check_count_ += agent->foreign_spec_count() > 0 ? 1U : 0U;
-      if (state->instance != instance || state->term != term) {
-        return node.value + " accepted instance " + state->instance.value + " of term " +
-               std::to_string(state->term);
-      }
+      const bool is_known = world.in_some_ledger(
+          [&](const coordinator::Ledger& ledger) { return authority_of(ledger) == now; });
+      if (!is_known) return node.value + " accepted " + describe(now);
+      const bool is_newer = now.cluster == before.cluster && now.term > before.term;
+      if (!before.cluster.empty() && now != before && !is_newer)
+        return node.value + " changed from " + describe(before) + " to " + describe(now);
     }
     return "";
   }
+
+ private:
+  std::map<std::string, Authority> followed_;  ///< By machine ID.
 };
 
 }  // namespace
