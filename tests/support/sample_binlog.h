@@ -38,11 +38,14 @@ struct Change {
   std::string database = "shop";
   std::uint32_t domain = protocol::kClusterGtidDomain;
   std::size_t row_size = 10;
+  std::uint64_t seqno = sequence;  // Galera's.
+  std::uint8_t extra_flags = 0;    // Of the GTID event. 2 is START ALTER.
 };
 
 inline std::string gtid_event(const Change& change, bool standalone) {
   return event(EventType::Gtid,
-               bytes_of(change.sequence) + bytes_of(change.domain) + bytes_of(standalone),
+               bytes_of(change.sequence) + bytes_of(change.domain) + bytes_of(standalone) +
+                   bytes_of(change.extra_flags),
                change.time);
 }
 
@@ -53,7 +56,7 @@ inline std::string rows(const Change& change) {
   return gtid_event(change, false) + event(EventType::AnnotateRows, change.text) +
          event(EventType::TableMap, std::string(8, '\0') + names, change.time) +
          event(EventType::WriteRows, std::string(change.row_size, 'r')) +
-         event(EventType::Xid, bytes_of(change.sequence));
+         event(EventType::Xid, bytes_of(change.seqno));
 }
 
 inline std::string ddl(const Change& change) {

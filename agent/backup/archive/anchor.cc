@@ -27,7 +27,7 @@ Result<void> anchor_backup(const std::string& data_directory, const std::string&
     if (imported_gtid.empty()) imported_gtid = imported_here;
     if (!last) continue;
     backup.gtid = to_string(last->gtid);
-    backup.fingerprint = last->fingerprint;
+    backup.fingerprint = complete_fingerprint(data_directory, number, *last);
     backup.imported_gtid = imported_gtid;
     return {};
   }

@@ -14,6 +14,25 @@
 #include "common/strings.h"
 
 namespace skep::backup {
+namespace {
+
+/// How far to look back for a transaction with an Xid. Each start of a member adds empty files.
+constexpr std::uint32_t kMaxFilesBeforeXid = 16;
+
+/// Returns the fingerprint of the cluster's last transaction up to `end`, or else `previous`.
+std::string last_fingerprint(const std::string& directory, std::uint32_t file, std::uint64_t end,
+                             std::string previous) {
+  binlog::Visitor visitor{.previous_fingerprint = previous};
+  visitor.on_transaction = [&](const binlog::Transaction& transaction) {
+    if (transaction.is_of_cluster()) previous = transaction.fingerprint;
+    return transaction.end < end ? binlog::Next::Continue : binlog::Next::Stop;
+  };
+  BinlogPosition position{.file = file};
+  (void)read_binlog(directory, position, visitor);  // The file may be gone, or end with garbage.
+  return previous;
+}
+
+}  // namespace
 
 std::string binlog_name(std::uint32_t file) {
   return fmt::format("{}.{:06}", protocol::kBinlogName, file);
@@ -67,6 +86,20 @@ Result<binlog::Ending> read_binlog(const std::string& directory, BinlogPosition&
     return visitor.on_transaction(transaction);
   };
   return binlog::read_transactions(events, advancing);
+}
+
+std::string complete_fingerprint(const std::string& directory, std::uint32_t file,
+                                 const binlog::Transaction& transaction) {
+  if (binlog::seqno_of(transaction.fingerprint) != 0) return transaction.fingerprint;
+  std::string previous;
+  std::uint32_t next = file;
+  while (binlog::seqno_of(previous) == 0 && next > 1 && file - next < kMaxFilesBeforeXid) {
+    previous = last_fingerprint(directory, --next, UINT64_MAX, "");
+  }
+  while (++next < file) previous = last_fingerprint(directory, next, UINT64_MAX, previous);
+  const std::string complete = last_fingerprint(directory, file, transaction.end, previous);
+  return binlog::is_same_transaction(complete, transaction.fingerprint) ? complete
+                                                                        : transaction.fingerprint;
 }
 
 }  // namespace skep::backup

@@ -1,7 +1,5 @@
 #include "agent/backup/archive/member_history.h"
 
-#include <fmt/format.h>
-
 #include "agent/backup/binlog/writer.h"
 #include "agent/backup/plan/ranges.h"
 #include "agent/backup/repository/pipe_io.h"
@@ -9,6 +7,28 @@
 
 namespace skep::backup {
 namespace {
+
+/// A longer step is a client's choice. It would soon use up the numbers, and make all later GTIDs
+/// fall into this chain's range.
+constexpr std::uint64_t kMaxSequenceStep = std::uint64_t{1} << 40U;
+
+/// Fails with Reason::BinlogGap unless the cluster's transaction `next` can be archived after
+/// `previous`. `restarted` says that the server was restarted between the two.
+Result<void> check_follows(const protocol::Gtid& previous, const binlog::Transaction& next,
+                           bool restarted) {
+  if (next.is_half_alter) {
+    Error error = binlog_gap("GTID " + to_string(next.gtid) + " is only the start of an ALTER");
+    error.explanation.cause = "A client has set binlog_alter_two_phase.";
+    return error;
+  }
+  // A failed DDL statement uses up a number. Across a restart, a jump may hide real changes.
+  const std::uint64_t step = next.gtid.sequence - previous.sequence;
+  const bool is_ordered = next.gtid.sequence > previous.sequence && step <= kMaxSequenceStep;
+  if (is_ordered && (step == 1 || !restarted)) return {};
+  Error error = binlog_gap("GTID " + to_string(next.gtid) + " follows " + to_string(previous));
+  if (!restarted) error.explanation.cause = "A client has set wsrep_gtid_seq_no.";
+  return error;
+}
 
 Error gap_if_unreadable(const Error& error, std::uint32_t file) {
   if (error.code != Code::NotFound && error.code != Code::Corrupt) return error;
@@ -46,28 +66,37 @@ Result<std::optional<HistoryPoint>> find_in_history(const std::string& directory
                                                     const std::string& fingerprint) {
   const auto files = list_binlogs(directory);
   if (!files) return files.error();
+  // GTIDs can wrap around and repeat, so only Galera's seqno says where to stop looking.
   const std::uint64_t wanted = sequence_of(gtid);
-  std::optional<binlog::Transaction> nearest;  // The last one that is not later than `wanted`.
-  bool has_later = false;
-  const auto visit = [&](const binlog::Transaction& transaction) {
-    if (!transaction.is_of_cluster()) return binlog::Next::Continue;
-    if (transaction.gtid.sequence <= wanted) nearest = transaction;
-    has_later = has_later || transaction.gtid.sequence > wanted;
-    return transaction.gtid.sequence < wanted ? binlog::Next::Continue : binlog::Next::Stop;
-  };
+  const std::uint64_t wanted_seqno = binlog::seqno_of(fingerprint);
+  bool has_earlier = false;
+  bool has_reached = false;
   for (const std::uint32_t file : *files) {
+    std::optional<HistoryPoint> found;
+    bool starts_earlier = false;
+    const auto visit = [&](const binlog::Transaction& transaction) {
+      if (!transaction.is_of_cluster()) return binlog::Next::Continue;
+      if (transaction.gtid.sequence == wanted) {
+        std::string own = complete_fingerprint(directory, file, transaction);
+        if (binlog::is_same_transaction(own, fingerprint))
+          found = {transaction.gtid, std::move(own)};
+      }
+      const std::uint64_t seqno = binlog::seqno_of(transaction.fingerprint);
+      const bool is_later = wanted_seqno != 0 && seqno > wanted_seqno;
+      starts_earlier = starts_earlier || (seqno != 0 && seqno < wanted_seqno);
+      has_earlier = has_earlier || transaction.gtid.sequence < wanted;
+      has_reached = has_reached || transaction.gtid.sequence >= wanted || is_later;
+      return found || is_later ? binlog::Next::Stop : binlog::Next::Continue;
+    };
     BinlogPosition position{.file = file};
     const auto read = read_binlog(directory, position, {visit});
-    if (!read) return gap_if_unreadable(read.error(), file);
-    if (!nearest) continue;
-    if (nearest->gtid.sequence < wanted && !has_later) return std::nullopt;
-    if (nearest->gtid.sequence < wanted) break;
-    if (nearest->fingerprint != fingerprint) {
-      return binlog_gap("GTID " + gtid + " is a different transaction on this member");
-    }
-    return HistoryPoint{nearest->gtid, fingerprint, position};
+    if (found) return HistoryPoint{found->gtid, found->fingerprint, position};
+    // follow_history() decides whether garbage at the end of a file hides anything.
+    if (!read && read.error().code != Code::Corrupt) return gap_if_unreadable(read.error(), file);
+    if (starts_earlier) break;
   }
-  return binlog_gap("GTID " + gtid + " is not in this member's binlogs");
+  if (has_earlier && !has_reached) return std::nullopt;
+  return binlog_gap("GTID " + gtid + " is missing or another transaction on this member");
 }
 
 Result<void> follow_history(const std::string& directory, HistoryPoint& point,
@@ -84,17 +113,15 @@ Result<void> follow_history(const std::string& directory, HistoryPoint& point,
     if (incident) return binlog_gap("MariaDB logged an incident after " + to_string(point.gtid));
     if (transaction.is_local()) return binlog::Next::Continue;
     if (!transaction.is_of_cluster()) return visitor(transaction, position);
-    // A failed DDL statement uses up a number. Across a restart, a jump may hide real changes.
-    const std::uint64_t next = point.gtid.sequence + 1;
-    if (transaction.gtid.sequence < next || (restarted && transaction.gtid.sequence > next)) {
-      return binlog_gap(fmt::format("{}: GTID {} follows {}", binlog_name(position.file),
-                                    to_string(transaction.gtid), to_string(point.gtid)));
+    if (auto follows = check_follows(point.gtid, transaction, restarted); !follows) {
+      return follows.error();
     }
     restarted = false;
     point = {transaction.gtid, transaction.fingerprint, position};
     return visitor(transaction, position);
   };
   while (true) {
+    checking.previous_fingerprint = point.fingerprint;
     const auto ending = read_binlog(directory, position, checking);
     const bool is_newest = files->empty() || position.file >= files->front();
     // A power cut can leave garbage at the end of a file.

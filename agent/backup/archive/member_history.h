@@ -32,7 +32,7 @@ using HistoryVisitor =
 
 /// Reads what follows `point`, except for local transactions. `point` moves past each transaction
 /// of the cluster before `visitor` gets it. Fails with Reason::BinlogGap where transactions may be
-/// missing.
+/// missing, and where a client has made the GTIDs go back or leap ahead.
 Result<void> follow_history(const std::string& directory, HistoryPoint& point,
                             const HistoryVisitor& visitor);
 

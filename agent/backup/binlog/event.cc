@@ -49,4 +49,14 @@ bool is_standalone(const Event& event) {
   return (integer_at<std::uint8_t>(event.body, 12) & 1U) != 0;
 }
 
+// The flags are followed by an optional commit ID (8), an XID only for XA, and more flags (1).
+bool is_start_alter(const Event& event) {
+  constexpr unsigned kHasCommitId = 2;
+  constexpr unsigned kHasXid = 64 | 128;
+  constexpr unsigned kStartAlter = 2;
+  const unsigned flags = integer_at<std::uint8_t>(event.body, 12);
+  const unsigned more = integer_at<std::uint8_t>(event.body, (flags & kHasCommitId) != 0 ? 21 : 13);
+  return (flags & kHasXid) == 0 && (more & kStartAlter) != 0;
+}
+
 }  // namespace skep::backup::binlog

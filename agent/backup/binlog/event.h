@@ -69,4 +69,7 @@ protocol::Gtid decode_gtid(const Event& event);
 /// Returns whether a Gtid event starts a single statement, such as DDL, that no commit follows.
 bool is_standalone(const Event& event);
 
+/// Returns whether a Gtid event starts the first half of an ALTER with binlog_alter_two_phase.
+bool is_start_alter(const Event& event);
+
 }  // namespace skep::backup::binlog

@@ -1,7 +1,5 @@
 #include "agent/backup/binlog/transactions.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
 
@@ -19,6 +17,7 @@ class OpenTransaction {
     transaction_.gtid = decode_gtid(gtid);
     transaction_.time = gtid.time;
     transaction_.begin = offset;
+    transaction_.is_half_alter = transaction_.is_of_cluster() && is_start_alter(gtid);
   }
 
   const Transaction& so_far() const { return transaction_; }
@@ -46,10 +45,10 @@ class OpenTransaction {
   }
 
   // Each member writes its own events, and little else is equal: see README.md.
-  const Transaction& finish(std::uint64_t offset) {
+  const Transaction& finish(std::uint64_t offset, std::string_view previous) {
     transaction_.end = offset;
-    transaction_.fingerprint = fmt::format("{}.{}.{:x}", galera_seqno_,
-                                           rows_time_.time_since_epoch().count(), statement_crc_);
+    transaction_.fingerprint =
+        make_fingerprint(galera_seqno_, rows_time_, statement_crc_, previous);
     return transaction_;
   }
 
@@ -66,6 +65,7 @@ class OpenTransaction {
 Result<Ending> read_transactions(EventReader& events, const Visitor& visitor) {
   if (visitor.on_format) visitor.on_format(events.format());
   std::optional<OpenTransaction> open;
+  std::string previous = visitor.previous_fingerprint;
   const Sink sink = [&](std::string_view bytes) {
     return open && visitor.on_bytes ? visitor.on_bytes(open->so_far(), bytes) : Result<void>{};
   };
@@ -88,7 +88,9 @@ Result<Ending> read_transactions(EventReader& events, const Visitor& visitor) {
     if (event.type == EventType::Incident && visitor.on_incident) visitor.on_incident();
     if (!is_last) continue;
 
-    const auto next = visitor.on_transaction(open->finish(events.offset()));
+    const Transaction& finished = open->finish(events.offset(), previous);
+    if (finished.is_of_cluster()) previous = finished.fingerprint;
+    const auto next = visitor.on_transaction(finished);
     if (!next) return next.error();
     if (*next == Next::Stop) return Ending::Stopped;
     open.reset();

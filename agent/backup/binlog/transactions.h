@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "agent/backup/binlog/event_reader.h"
+#include "agent/backup/binlog/fingerprint.h"
 #include "protocol/binlog_settings.h"
 
 namespace skep::backup::binlog {
@@ -18,8 +19,9 @@ struct Transaction {
   std::uint64_t begin = 0;  // Offsets in the file.
   std::uint64_t end = 0;
   bool internal = true;  // It only changes rows of Skep's own schema.
-  /// The same on all members, and different for another transaction with the same GTID.
-  std::string fingerprint;
+  /// It only announces an ALTER. Galera logs the half that has an effect as a local transaction.
+  bool is_half_alter = false;
+  std::string fingerprint;  // See fingerprint.h.
 
   /// A transaction that is neither of these was imported from another server.
   bool is_of_cluster() const { return gtid.domain == protocol::kClusterGtidDomain; }
@@ -39,6 +41,8 @@ struct Visitor {
   std::function<void(const std::string&)> on_format{};
   /// Is called where the server has noted that it could not log some changes.
   std::function<void()> on_incident{};
+  /// Of the cluster's last transaction before the input, if it is known.
+  std::string previous_fingerprint{};
 };
 
 enum class Ending {

@@ -4,6 +4,7 @@
 #include <map>
 #include <tuple>
 
+#include "agent/backup/binlog/fingerprint.h"
 #include "protocol/gtid.h"
 
 namespace skep::backup {
@@ -11,8 +12,11 @@ namespace {
 
 /// Returns whether a boundary of `segment` shows that `backup` belongs to another history.
 bool contradicts(const SegmentRecord& segment, const BackupRecord& backup, std::uint64_t sequence) {
-  return (segment.first - 1 == sequence && segment.previous_fingerprint != backup.fingerprint) ||
-         (segment.last == sequence && segment.last_fingerprint != backup.fingerprint);
+  const auto differs = [&](const std::string& fingerprint) {
+    return !binlog::is_same_transaction(fingerprint, backup.fingerprint);
+  };
+  return (segment.first - 1 == sequence && differs(segment.previous_fingerprint)) ||
+         (segment.last == sequence && differs(segment.last_fingerprint));
 }
 
 }  // namespace
@@ -62,7 +66,9 @@ protocol::ListedRange range_of(const Catalog& catalog, const BackupRecord& backu
   const Utc from = std::chrono::floor<std::chrono::seconds>(backup.time) + std::chrono::seconds(1);
   protocol::ListedRange range{backup.position.uuid, from, from, backup.gtid, backup.gtid};
   if (const auto path = segments_after(catalog, backup); !path.empty()) {
-    range.to = std::max(from, path.back()->last_time);
+    // A time that a client has set ahead must not make the range cover a gap that follows it.
+    const Utc uploaded = std::chrono::ceil<std::chrono::seconds>(path.back()->snapshot.time);
+    range.to = std::max(from, std::min(path.back()->last_time, uploaded));
     range.to_gtid = gtid_in(*path.back(), path.back()->last);
   }
   return range;

@@ -63,8 +63,10 @@ bool is_valid_record(const BackupRecord& backup) {
          is_plausible_time(backup.time);
 }
 bool is_valid_record(const SegmentRecord& segment) {
-  return protocol::is_uuid(segment.timeline) && segment.first <= segment.last &&
-         is_plausible_time(segment.first_time) && is_plausible_time(segment.last_time);
+  // Skep 1.0 wrote segments that start at 0 when the GTIDs wrapped around.
+  return protocol::is_uuid(segment.timeline) && segment.first > 0 &&
+         segment.first <= segment.last && is_plausible_time(segment.first_time) &&
+         is_plausible_time(segment.last_time);
 }
 bool is_valid_record(const StateRecord& state) {
   return is_plausible_time(state.time);

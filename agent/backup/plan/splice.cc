@@ -31,6 +31,9 @@ Result<void> Splice::pass(const binlog::Transaction& transaction) {
   }
   if (!connected_) return connect(transaction.gtid.sequence, transaction.fingerprint);
   if (!imported_gtid_.empty()) return archive_mismatch("GTID " + imported_gtid_ + " is missing");
+  if (transaction.is_half_alter) {  // Skep 1.0 archived these.
+    return archive_mismatch("GTID " + to_string(transaction.gtid) + " is only half of an ALTER");
+  }
   sequence_ = transaction.gtid.sequence;
   fingerprint_ = transaction.fingerprint;
   return {};
@@ -38,7 +41,7 @@ Result<void> Splice::pass(const binlog::Transaction& transaction) {
 
 Result<void> Splice::connect(std::uint64_t sequence, const std::string& fingerprint) {
   if (sequence < sequence_) return {};
-  connected_ = sequence == sequence_ && fingerprint == fingerprint_;
+  connected_ = sequence == sequence_ && binlog::is_same_transaction(fingerprint, fingerprint_);
   if (connected_) return {};
   return archive_mismatch(fmt::format("expected transaction {} ({}), but found {} ({})", sequence_,
                                       fingerprint_, sequence, fingerprint));

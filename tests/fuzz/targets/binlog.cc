@@ -42,7 +42,9 @@ std::vector<std::string> describe_binlog(std::string_view input, std::size_t pie
     copy.clear();
     const std::string text = search.match().value_or(protocol::ArchivedEvent{}).statement;
     CHECK(std::ranges::none_of(text, [](unsigned char c) { return c < ' '; }), "not printable");
-    lines.push_back(done.fingerprint + text);
+    const std::string next = bin::make_fingerprint(0, {}, 0, done.fingerprint);
+    CHECK(bin::seqno_of(next) == bin::seqno_of(done.fingerprint), "DDL loses the last seqno");
+    lines.push_back(done.fingerprint + (done.is_half_alter ? " half " : " ") + text);
     return bin::Next::Continue;
   };
   const auto ending = bin::sample::parse(input, visitor, piece);
@@ -62,6 +64,8 @@ bool read_binlog(std::string_view input) {
 Target binlog() {
   namespace sample = bin::sample;
   return {{sample::file_start() + sample::run(1, 2) + sample::rotation(),
+           sample::file_start() + sample::rows({UINT64_MAX}) + sample::ddl({0}) +
+               sample::ddl({.sequence = 1, .extra_flags = 2}),
            sample::file_start() + sample::ddl({1, 1, "GRANT ALL ON t TO u IDENTIFIED BY 'p'"})},
           read_binlog};
 }

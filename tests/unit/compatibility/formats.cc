@@ -84,7 +84,10 @@ Listing list_repository() {
   // Stored fingerprints are compared with newly computed ones.
   namespace binlog = backup::binlog;
   const auto add = [&](const binlog::Transaction& transaction) {
-    listing["fingerprints"].insert(transaction.fingerprint);
+    const std::string& computed = transaction.fingerprint;
+    listing["fingerprints"].insert(computed);
+    const std::string as_in_1_0 = computed.substr(0, computed.find('@'));
+    if (binlog::is_same_transaction(as_in_1_0, computed)) listing["fingerprints"].insert(as_in_1_0);
     return binlog::Next::Continue;
   };
   using namespace binlog::sample;
