@@ -12,9 +12,7 @@ namespace skep::backup {
 
 Result<void> cap_local_binlogs(const protocol::BackupSettings& settings) {
   if (!settings.backup.archive_binlogs) return {};
-  // Otherwise a member that is not Synced would reject or delay these local statements.
-  const std::string local = "SET SESSION wsrep_on = OFF";
-  const auto logs = run_sql(settings.paths.socket, {local, "SHOW BINARY LOGS"});
+  const auto logs = run_sql(settings.paths.socket, {kLocalSession, "SHOW BINARY LOGS"});
   if (!logs) return logs.error();
   std::vector<Bytes> sizes;
   for (const SqlRow& log : *logs) {
@@ -26,8 +24,9 @@ Result<void> cap_local_binlogs(const protocol::BackupSettings& settings) {
   const Bytes available{std::filesystem::space(settings.paths.volume, ignored).available};
   const std::size_t count = binlogs_to_purge(sizes, settings.backup.max_local_binlogs, available);
   if (count == 0) return {};
-  const auto purged = run_sql(settings.paths.socket,
-                              {local, "PURGE BINARY LOGS TO " + quote_string((*logs)[count][0])});
+  const auto purged =
+      run_sql(settings.paths.socket,
+              {kLocalSession, "PURGE BINARY LOGS TO " + quote_string((*logs)[count][0])});
   if (!purged) return purged.error();
   return {};
 }

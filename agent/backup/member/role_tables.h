@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "agent/backup/plan/election.h"
+#include "common/sql.h"
 #include "protocol/backup_settings.h"
 
 namespace skep::backup {
@@ -16,24 +17,32 @@ class RoleTables {
 
   /// Returns nullopt if the member is stopped, joining, or outside the cluster's Primary view.
   /// Fails if that is not known, for example because the server has too many connections.
+  /// A failure of only the tables is in MemberView::table_error.
   virtual Result<std::optional<MemberView>> read() = 0;
 
   /// Only the next read() shows whether a RoleChange::Take has won.
   virtual Result<void> write(RoleChange change, const MemberView& view, const Candidate& self) = 0;
 };
 
-/// Uses the node's own member, and creates missing tables.
+/// Uses the node's own member, and replaces tables that are not intact.
 class SqlRoleTables final : public RoleTables {
  public:
   explicit SqlRoleTables(const protocol::BackupSettings& settings)
-      : socket_(settings.paths.socket), state_uuid_(settings.state_uuid) {}
+      : socket_(settings.paths.socket), node_(settings.node), state_uuid_(settings.state_uuid) {}
 
   Result<std::optional<MemberView>> read() override;
   Result<void> write(RoleChange change, const MemberView& view, const Candidate& self) override;
 
  private:
+  Result<std::vector<SqlRow>> read_roles(bool synced);
+  NodeId read_writer();
+  Result<std::vector<SqlRow>> query(const std::string& statement) const;
+
   std::string socket_;
+  NodeId node_;
   std::string state_uuid_;
+  NodeId writer_;
+  int reads_until_check_ = 0;
 };
 
 }  // namespace skep::backup

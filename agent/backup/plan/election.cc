@@ -25,7 +25,8 @@ const Candidate* MemberView::find(const NodeId& node) const {
 
 std::optional<RoleChange> Election::next(const MemberView& view, const Candidate& self, bool busy,
                                          Tick now) {
-  if (const Candidate* stored = view.find(self.node); stored == nullptr || *stored != self) {
+  const Candidate* stored = view.find(self.node);
+  if (stored == nullptr || *stored != self || view.has_impostor) {
     *this = {};
     return RoleChange::Register;
   }

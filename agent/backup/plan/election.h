@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/result.h"
 #include "common/time.h"
 
 namespace skep::backup {
@@ -31,13 +32,16 @@ struct MemberView {
   std::string address{};                // Identifies this member in the view.
   bool synced = true;
   bool has_binlog = true;
+  bool is_first = false;               // No other data member precedes it in the view.
+  bool has_impostor = false;           // Another node's row has this member's address.
+  std::optional<Error> table_error{};  // Why the holder and the candidates are not known.
 
   /// Returns null if `node` is not among the candidates.
   const Candidate* find(const NodeId& node) const;
 };
 
 enum class RoleChange : std::uint8_t {
-  Register,      // Stores the node's own Candidate.
+  Register,      // Stores the node's own Candidate, and removes impostors.
   Withdraw,      // Removes it.
   Take,          // Becomes the backup node, unless the holder has changed since the view.
   Resign,        // Leaves the role to a better candidate.

@@ -10,6 +10,8 @@ using protocol::BackupActivity;
 
 /// Shorter failures of the tables are normal while a member starts, stops or is backed up.
 constexpr Duration kTableFailureGrace{60'000};
+/// After tables have failed for this long, the work goes on without them.
+constexpr Duration kTableFallbackTime{20'000};
 /// Once another member has archived for this long, the archive ends within this one's binlogs.
 constexpr Duration kArchiveRecoveryTime{60'000};
 constexpr Duration kRepositoryProbeInterval{15'000};
@@ -55,23 +57,41 @@ void Candidacy::step(bool busy) {
     last_summary_ = backup_node_->summary();
   }
   reassess_drawbacks();
-  if (backup_node_ && !busy && settled.value_or(false) && self() == published)
+  if (backup_node_ && !busy && settled.value_or(is_without_tables()) && self() == published)
     backup_node_->schedule(*view_);
 }
 
 Result<bool> Candidacy::update_role(bool busy) {
   auto view = tables_.read();
-  if (!view) return view.error();
+  if (!view) {
+    if (view_) view_->synced = false;  // No job starts on a member that does not answer.
+    return view.error();
+  }
   view_ = std::move(*view);
-  if (!view_) election_ = {};
-  const auto change =
-      view_ ? election_.next(*view_, self(), busy, clock_.now().tick) : std::nullopt;
-  set_role(view_ && view_->holder == settings_.node);
+  set_role(should_have_role());
+  if (!view_ || view_->table_error) {
+    election_ = {};
+    return view_ ? Result<bool>(*view_->table_error) : true;
+  }
+  const auto change = election_.next(*view_, self(), busy, clock_.now().tick);
   if (!change) return true;
   if (change == RoleChange::Resign) backup_node_->flush();
   if (auto written = tables_.write(*change, *view_, self()); !written) return written.error();
   if (change == RoleChange::Resign) set_role(false);
   return false;
+}
+
+bool Candidacy::is_without_tables() const {
+  const protocol::BackupProblem* problem = table_problems_.find(BackupActivity::Service);
+  return problem != nullptr && clock_.now().utc >= problem->since + kTableFallbackTime;
+}
+
+bool Candidacy::should_have_role() const {
+  if (!view_) return false;
+  if (view_->holder == settings_.node) return true;
+  if (view_->find(view_->holder) != nullptr) return false;
+  if (is_without_tables()) return backup_node_ || view_->is_first;
+  return backup_node_ && view_->table_error;
 }
 
 void Candidacy::set_role(bool has_role) {
@@ -125,9 +145,8 @@ protocol::BackupStatus Candidacy::status() const {
   const protocol::BackupProblem* tables = table_problems_.find(BackupActivity::Service);
   if (tables != nullptr && clock_.now().utc >= tables->since + kTableFailureGrace) {
     status.problems.push_back(*tables);
-  } else if (backup_node_) {
-    backup_node_->add_status(status);
   }
+  if (backup_node_) backup_node_->add_status(status);
   if (!status.repository) status.repository = last_summary_;
   return status;
 }

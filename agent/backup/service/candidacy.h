@@ -34,6 +34,9 @@ class Candidacy {
   Candidate self() const;
   /// Returns whether the tables needed no change.
   Result<bool> update_role(bool busy);
+  /// Returns whether the tables have been failing for too long to wait for them.
+  bool is_without_tables() const;
+  bool should_have_role() const;
   void set_role(bool has_role);
   void reassess_drawbacks();
 

@@ -88,6 +88,12 @@ TEST_F(ElectionTest, EachMemberTriesAFailingArchiveOnce) {
   }
 }
 
+TEST_F(ElectionTest, RegistersAgainToRemoveAnImpostor) {
+  run(5s);
+  view.has_impostor = true;
+  EXPECT_EQ(Election().next(view, services["sw3"].self, false, now), RoleChange::Register);
+}
+
 TEST_F(ElectionTest, DoesNotKeepWaitingForADeadService) {
   run(5s);
   services.erase("sw3");
