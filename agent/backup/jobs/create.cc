@@ -9,8 +9,6 @@
 #include "agent/backup/jobs/restored_copy.h"
 #include "agent/backup/member/gtid_alignment.h"
 #include "agent/backup/member/member_sql.h"
-#include "agent/backup/plan/listing.h"
-#include "agent/backup/plan/summary.h"
 #include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/scratch/container.h"
 #include "agent/clients/server_state.h"
@@ -122,12 +120,9 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   if (auto synced = check_member_synced(settings); !synced) return synced.error();
   const auto catalog = await_repository(job);
   if (!catalog) return catalog.error();
-  if (job.request.starts_archive || needs_first_backup(list_backups(*catalog), settings, true)) {
-    // The backup is valid without this. Other members may then be unable to continue its archive.
-    if (const auto aligned = align_gtids(settings, *catalog); !aligned)
-      log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
-  }
-
+  // The backup is valid without this. Other members may then be unable to continue its archive.
+  if (const auto aligned = align_gtids(settings, *catalog); !aligned)
+    log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
   // mariadb-backup keeps the redo log that is written meanwhile in a temporary file.
   const auto scratch = ScratchDirectory::create(settings.paths.volume, Bytes{});
   if (!scratch) return scratch.error();

@@ -6,14 +6,16 @@
 
 #include "agent/backup/member/member_sql.h"
 #include "agent/backup/plan/local_binlogs.h"
+#include "agent/backup/plan/ranges.h"
+#include "agent/clients/own_table.h"
 #include "common/strings.h"
 #include "protocol/binlog_settings.h"
 
 namespace skep::backup {
 namespace {
 
-/// Higher numbers in a repository are not genuine, and would exhaust the cluster's.
-constexpr std::uint64_t kMaxPlausibleSequence = std::uint64_t{1} << 56U;
+constexpr agent::OwnTable kAlignmentTable{
+    .name = "gtid_alignment", .columns = "id tinyint(4), seq_no bigint(20) unsigned", .key = "id"};
 
 /// Returns the sequence number of the cluster's domain in a list of GTIDs, or 0.
 std::uint64_t cluster_sequence_in(const std::string& gtids) {
@@ -24,39 +26,57 @@ std::uint64_t cluster_sequence_in(const std::string& gtids) {
   return 0;
 }
 
-std::uint64_t highest_sequence_in(const Catalog& catalog) {
-  std::uint64_t highest = 0;
-  for (const SegmentRecord& segment : catalog.segments) highest = std::max(highest, segment.last);
-  for (const BackupRecord& backup : catalog.backups)
-    highest = std::max(highest, cluster_sequence_in(backup.gtid));
-  return std::min(highest, kMaxPlausibleSequence);
+std::vector<std::uint64_t> sequences_in(const Catalog& catalog) {
+  std::vector<std::uint64_t> sequences;
+  for (const SegmentRecord& segment : catalog.segments) sequences.push_back(segment.last);
+  for (const BackupRecord& backup : catalog.backups) sequences.push_back(sequence_of(backup.gtid));
+  return sequences;
+}
+
+/// Moves every member whose count is lower to `sequence`. The number travels in the write set of
+/// the session's next row change.
+Result<std::vector<SqlRow>> jump_to(const std::string& socket, std::uint64_t sequence) {
+  const std::string number = std::to_string(sequence);
+  return run_sql(
+      socket,
+      {agent::kOwnTableSession, kReplicatedSession, "SET SESSION wsrep_gtid_seq_no = " + number,
+       "REPLACE " + agent::into_base_table(kAlignmentTable.name, "1, " + number)});
+}
+
+/// A count can go down only by wrapping around.
+Result<std::vector<SqlRow>> wrap_around(const std::string& socket) {
+  (void)jump_to(socket, UINT64_MAX);  // It is refused if the member is there already.
+  // This uses up the number 0 without logging it.
+  return run_sql(socket, {agent::kOwnTableSession, kReplicatedSession,
+                          "CREATE TABLE IF NOT EXISTS skep.gtid_alignment (id INT PRIMARY KEY)"});
 }
 
 }  // namespace
 
 Result<void> align_gtids(const protocol::BackupSettings& settings, const Catalog& catalog) {
-  const std::string replicated = "SET SESSION wsrep_on = ON, wsrep_osu_method = 'TOI'";
+  const std::string& socket = settings.paths.socket;
+  if (auto intact = ensure_own_table(socket, kAlignmentTable); !intact) return intact;
   const auto rows = run_sql(
-      settings.paths.socket,
-      {replicated, "CREATE DATABASE IF NOT EXISTS skep",
-       "CREATE TABLE IF NOT EXISTS skep.gtid_alignment"
-       " (id TINYINT PRIMARY KEY, seq_no BIGINT UNSIGNED NOT NULL) ENGINE=InnoDB",
-       "SELECT @@gtid_binlog_pos, (SELECT MAX(seq_no) FROM skep.gtid_alignment), VARIABLE_VALUE"
-       " FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED'"});
+      socket, {agent::kOwnTableSession,
+               "SELECT @@gtid_binlog_pos, WSREP_LAST_SEEN_GTID(), (SELECT MAX(seq_no) FROM " +
+                   agent::base_table(kAlignmentTable.name) +
+                   "), VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
+                   " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED'"});
   if (!rows) return rows.error();
-  if (rows->size() != 1 || rows->front().size() != 3)
+  if (rows->size() != 1 || rows->front().size() != 4)
     return Error{Code::Unavailable, "MariaDB reports no Galera position"};
   const SqlRow& row = rows->front();
-  const std::uint64_t previous = parse_integer<std::uint64_t>(row[1]).value_or(0);
-  const std::uint64_t seqno = parse_integer<std::uint64_t>(row[2]).value_or(0);
-  const std::string next = std::to_string(aligned_sequence(
-      std::max({cluster_sequence_in(row[0]), previous, highest_sequence_in(catalog)}), seqno));
-  // The number travels in the write set of the session's next row change.
-  const auto written =
-      run_sql(settings.paths.socket, {replicated, "SET SESSION wsrep_gtid_seq_no = " + next,
-                                      "REPLACE INTO skep.gtid_alignment VALUES (1, " + next + ")"});
-  if (!written) return written.error();
-  return {};
+  const std::uint64_t own = std::max(cluster_sequence_in(row[0]), cluster_sequence_in(row[1]));
+  std::vector<std::uint64_t> known = sequences_in(catalog);
+  known.insert(known.end(), {own, parse_integer<std::uint64_t>(row[2]).value_or(0)});
+  const std::uint64_t next =
+      aligned_sequence(std::move(known), parse_integer<std::uint64_t>(row[3]).value_or(0));
+
+  if (own >= next) {
+    if (const auto wrapped = wrap_around(socket); !wrapped) return wrapped.error();
+  }
+  const auto jumped = jump_to(socket, next);
+  return jumped ? Result<void>{} : jumped.error();
 }
 
 }  // namespace skep::backup

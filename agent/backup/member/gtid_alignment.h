@@ -1,4 +1,5 @@
-// Makes the members' GTIDs equal. Each member counts them by itself, so a difference would last.
+// Keeps the members' GTIDs equal. Each member counts them by itself, and any client can
+// move that count with wsrep_gtid_seq_no. See agent/reconcilers/galera/member/binlog.md.
 
 #pragma once
 
@@ -8,9 +9,9 @@
 
 namespace skep::backup {
 
-/// Commits one transaction that makes all members continue from the same sequence number. That is
-/// higher than any in `catalog`, so a GTID also identifies its timeline. Fails if the member
-/// cannot commit.
+/// Commits a transaction that makes all members continue from the same sequence number, which
+/// nothing in `catalog` uses. A GTID therefore also identifies its timeline and chain. Fails if the
+/// member cannot commit.
 Result<void> align_gtids(const protocol::BackupSettings& settings, const Catalog& catalog);
 
 }  // namespace skep::backup

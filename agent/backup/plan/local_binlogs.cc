@@ -1,5 +1,7 @@
 #include "agent/backup/plan/local_binlogs.h"
 
+#include <algorithm>
+
 namespace skep::backup {
 
 std::size_t binlogs_to_purge(std::span<const Bytes> sizes, Bytes limit, Bytes available) {
@@ -15,7 +17,13 @@ std::size_t binlogs_to_purge(std::span<const Bytes> sizes, Bytes limit, Bytes av
   return purged;
 }
 
-std::uint64_t aligned_sequence(std::uint64_t highest_known, std::uint64_t seqno) {
+std::uint64_t aligned_sequence(std::vector<std::uint64_t> known, std::uint64_t seqno) {
+  constexpr std::uint64_t kOutlierDistance = std::uint64_t{1} << 52U;
+  std::ranges::sort(known);
+  std::uint64_t highest_known = 0;
+  for (const std::uint64_t number : known) {
+    if (number - highest_known < kOutlierDistance) highest_known = number;
+  }
   // One full step is left for the transactions that commit before the alignment does.
   constexpr std::uint64_t kStep = 100'000;
   return ((highest_known + seqno) / kStep + 2) * kStep;

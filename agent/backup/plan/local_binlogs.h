@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <vector>
 
 #include "common/units.h"
 
@@ -16,8 +17,11 @@ namespace skep::backup {
 /// closed log may exceed `limit`, so that one very large transaction can still be archived.
 std::size_t binlogs_to_purge(std::span<const Bytes> sizes, Bytes limit, Bytes available);
 
-/// Returns a round GTID sequence number that no member has reached. `highest_known` is at least the
-/// previous result. Since then, no member can have used more numbers than Galera's `seqno`.
-std::uint64_t aligned_sequence(std::uint64_t highest_known, std::uint64_t seqno);
+/// Returns a round GTID sequence number above all that are `known`, which include the previous
+/// result. Since then, no member can have used more numbers than Galera's `seqno`.
+///
+/// Numbers that are very far above the others were chosen by a client, and are ignored. The result
+/// is then so far below them that the cluster will not use them again.
+std::uint64_t aligned_sequence(std::vector<std::uint64_t> known, std::uint64_t seqno);
 
 }  // namespace skep::backup

@@ -25,8 +25,13 @@ TEST(LocalBinlogsTest, KeepsOneOversizedLogWhileThereIsSpace) {
 }
 
 TEST(LocalBinlogsTest, AlignsWellAboveWhatAnyMemberCanHaveReached) {
-  EXPECT_EQ(aligned_sequence(40, 45), 200'000U);
-  EXPECT_EQ(aligned_sequence(200'000, 999'999), 1'300'000U);
+  EXPECT_EQ(aligned_sequence({40}, 45), 200'000U);
+  EXPECT_EQ(aligned_sequence({200'000, 7}, 999'999), 1'300'000U);
+}
+
+TEST(LocalBinlogsTest, AlignsBelowNumbersThatAClientChose) {
+  EXPECT_EQ(aligned_sequence({UINT64_MAX, 300'000, 1ULL << 63U}, 45), 500'000U);
+  EXPECT_EQ(aligned_sequence({300'000, 5'000'000'000'000}, 45), 5'000'000'200'000U);
 }
 
 }  // namespace local_binlogs_test
