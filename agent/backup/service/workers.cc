@@ -2,6 +2,7 @@
 
 #include <tuple>
 
+#include "agent/backup/archive/wraparound_guard.h"
 #include "agent/backup/member/binlog_cap.h"
 #include "agent/backup/repository/leftover_locks.h"
 #include "agent/backup/repository/restic_repository.h"
@@ -67,9 +68,11 @@ void Workers::run_candidacy(const std::stop_token& stop, BackupSettings settings
 void Workers::run_housekeeping(const std::stop_token& stop) {
   Problems problems;
   Tick clean_at{};
+  WraparoundGuard wraparound;
   do {
     const BackupSettings settings = current_settings();
     const Tick now = clock_.now().tick;
+    wraparound.step(settings.paths);
     if (now >= clean_at) {
       clean_at = now + kCleanupInterval;
       remove_abandoned_scratch(settings.paths.volume);
