@@ -46,8 +46,11 @@ Result<void> check_name_unused(const JobContext& job) {
 Result<Extraction> isolate_database(RestoredCopy& copy, const std::string& database) {
   if (auto started = copy.start_server(); !started) return started.error();
   ScratchServer& server = copy.server.value();
-  const auto objects = server.query(extraction_queries(database));
+  const auto views = server.query(view_query(database));
+  if (!views) return views.error();
+  auto objects = server.query(drop_views(database, *views) + extraction_queries(database));
   if (!objects) return objects.error();
+  objects->insert(objects->end(), views->begin(), views->end());
   Extraction extraction = plan_extraction(database, *objects);
   if (extraction.collation.empty()) {
     return refusal(Reason::DatabaseNotInBackup,

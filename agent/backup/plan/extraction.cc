@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <map>
-#include <set>
 
 #include "common/strings.h"
 
@@ -13,8 +12,7 @@ namespace {
 // MariaDB stores the name of the database in a default that uses a sequence.
 constexpr std::string_view kExtractionQueries = R"(USE information_schema;
 SELECT 'database', schema_name, default_collation_name FROM schemata WHERE schema_name = {0};
-SELECT IF(table_type = 'VIEW', 'view', 'table'), table_name, data_length + index_length
-  FROM tables WHERE table_schema = {0};
+SELECT 'table', table_name, data_length + index_length FROM tables WHERE table_schema = {0};
 SELECT 'engine', table_name, engine FROM tables WHERE table_schema = {0} AND engine <> 'InnoDB';
 SELECT 'external foreign key', table_name, constraint_name FROM referential_constraints
   WHERE constraint_schema = {0} AND BINARY unique_constraint_schema <> constraint_schema;
@@ -29,6 +27,22 @@ SELECT 'event', name, 0 FROM mysql.event WHERE db = {0};
 
 }  // namespace
 
+std::string view_query(std::string_view database) {
+  return "SELECT 'view', table_name, 0 FROM information_schema.tables WHERE table_type = 'VIEW'"
+         " AND table_schema = " +
+         quote_string(database);
+}
+
+std::string drop_views(std::string_view database, const std::vector<SqlRow>& views) {
+  std::string statements;
+  for (const SqlRow& row : views) {
+    if (row.size() != 3) continue;
+    statements +=
+        fmt::format("DROP VIEW {}.{};\n", quote_identifier(database), quote_identifier(row[1]));
+  }
+  return statements;
+}
+
 std::string extraction_queries(std::string_view database) {
   return fmt::format(kExtractionQueries, quote_string(database));
 }
@@ -37,7 +51,6 @@ Extraction plan_extraction(std::string_view database, const std::vector<SqlRow>&
   Extraction plan{.statements = "USE " + quote_identifier(database) +
                                 ";\nSET system_versioning_alter_history=KEEP;\n"};
   std::map<std::string, int> omitted;
-  std::set<std::string> tables;
   std::map<std::string, std::vector<std::string>> widened;
   plan.widen_floats = plan.statements;
   for (const SqlRow& row : objects) {
@@ -45,12 +58,10 @@ Extraction plan_extraction(std::string_view database, const std::vector<SqlRow>&
     const std::string& kind = row[0];
     const std::string name = quote_identifier(row[1]);
     const std::string detail = quote_identifier(row[2]);
-    const bool is_column = kind == "sequence default" || kind == "float";
-    if (is_column && !tables.contains(name)) continue;  // It belongs to a view.
     if (kind == "database") {
       plan.collation = row[2];
     } else if (kind == "table") {
-      tables.insert(name);
+      ++plan.tables;
       plan.size.count += parse_integer<std::uint64_t>(row[2]).value_or(0);
     } else if (kind == "float") {
       widened[name].push_back("MODIFY " + detail + " DOUBLE");
@@ -59,9 +70,7 @@ Extraction plan_extraction(std::string_view database, const std::vector<SqlRow>&
     } else {
       ++omitted[kind];
     }
-    if (kind == "view") {
-      plan.statements += fmt::format("DROP VIEW {};\n", name);
-    } else if (kind == "external foreign key") {
+    if (kind == "external foreign key") {
       plan.statements += fmt::format("ALTER TABLE {} DROP FOREIGN KEY {};\n", name, detail);
     } else if (kind == "sequence default") {
       plan.statements += fmt::format("ALTER TABLE {} ALTER {} DROP DEFAULT;\n", name, detail);
@@ -70,7 +79,6 @@ Extraction plan_extraction(std::string_view database, const std::vector<SqlRow>&
   for (const auto& [table, changes] : widened) {
     plan.widen_floats += fmt::format("ALTER TABLE {} {};\n", table, join(changes, ", "));
   }
-  plan.tables = tables.size();
   std::vector<std::string> counts;
   counts.reserve(omitted.size());
   for (const auto& [kind, count] : omitted) counts.push_back(plural(count, kind));

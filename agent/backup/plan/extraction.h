@@ -24,10 +24,16 @@ struct Extraction {
   std::string widen_floats;
 };
 
-/// Returns queries that list the objects of `database`, as rows of kind, name and detail.
+/// Returns a query that lists the views of `database` without opening them, and the statements that
+/// drop those `views`. Opening a view can call an application's function with the session's rights.
+std::string view_query(std::string_view database);
+std::string drop_views(std::string_view database, const std::vector<SqlRow>& views);
+
+/// Returns queries that list the objects of `database`, as rows of kind, name and detail. They
+/// open views, so drop those first.
 std::string extraction_queries(std::string_view database);
 
-/// `objects` is the output of extraction_queries().
+/// `objects` is the output of extraction_queries() and view_query().
 Extraction plan_extraction(std::string_view database, const std::vector<SqlRow>& objects);
 
 }  // namespace skep::backup

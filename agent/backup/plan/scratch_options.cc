@@ -19,6 +19,7 @@ constexpr std::string_view kDataOptionPrefixes[] = {
 // clang-format on
 
 // A failed job starts again from the download, so only the clean shutdown has to reach the disk.
+// SQL can use files only in /dev/pts, which every container has, and where none can be created.
 constexpr std::string_view kScratchOptions = R"([client]
 user=mysql
 socket=/run/mysqld/mysqld.sock
@@ -36,6 +37,7 @@ skip_log_bin
 skip_log_error
 skip_slave_start
 event_scheduler=OFF
+secure_file_priv=/dev/pts
 max_allowed_packet=1G
 net_write_timeout=86400
 character_set_server=utf8mb4

@@ -142,13 +142,13 @@ TEST(Extraction, RemovesLinksToLiveData) {
                                                    {"view", "v`", "NULL"},
                                                    {"external foreign key", "t", "fk"},
                                                    {"sequence default", "t", "id"},
-                                                   {"sequence default", "v`", "id"},
                                                    {"trigger", "audited", "0"}});
   EXPECT_EQ(plan.tables, 1U);
   EXPECT_TRUE(
-      plan.statements.ends_with("DROP VIEW `v```;\nALTER TABLE `t` DROP FOREIGN KEY `fk`;\n"
+      plan.statements.ends_with("ALTER TABLE `t` DROP FOREIGN KEY `fk`;\n"
                                 "ALTER TABLE `t` ALTER `id` DROP DEFAULT;\n"));
   EXPECT_TRUE(contains(plan.notes.at(0), "1 trigger, 1 view"));
+  EXPECT_EQ(drop_views("shop", {{"view", "v`", "0"}}), "DROP VIEW `shop`.`v```;\n");
   EXPECT_EQ(plan_extraction("shop", {}).collation, "");
 }
 
