@@ -12,10 +12,11 @@ constexpr const char* kJobOwnerSettings =
     " tx_read_only = OFF, old_passwords = OFF, group_concat_max_len = 1048576,"
     " lock_wait_timeout = 30, wait_timeout = 31536000";
 
-// The password reaches the client through a pipe, so it is in no argument, variable or file.
+// The first client logs in as its system user, root or mysql, both of which have all rights.
+// The password reaches the other client through a pipe, so it is in no argument, variable or file.
 constexpr const char* kJobScript = R"sh(
 IFS= read -rd '' create && IFS= read -rd '' drop || exit 1
-coproc mariadb --user=root --batch --skip-column-names --unbuffered --skip-reconnect --binary-mode \
+coproc mariadb --batch --skip-column-names --unbuffered --skip-reconnect --binary-mode \
   --default-character-set=utf8mb4
 exec 3<&"${COPROC[0]}" 4>&"${COPROC[1]}"
 printf %s "$create" >&4

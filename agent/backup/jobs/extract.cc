@@ -6,7 +6,10 @@
 #include "agent/backup/jobs/restored_copy.h"
 #include "agent/backup/member/member_sql.h"
 #include "agent/backup/plan/extraction.h"
+#include "agent/backup/repository/pipe_io.h"
 #include "common/explanation.h"
+#include "common/job_account.h"
+#include "common/load_grants.h"
 
 namespace skep::backup {
 namespace {
@@ -82,12 +85,16 @@ std::vector<std::string> dump_command(const std::string& database, const char* p
 }
 
 /// `part` is the option of mariadb-dump that selects either the definitions or the rows.
+/// An application has made the tables, so the client has rights only on the new database.
 Result<void> load_dump(const JobContext& job, RestoredCopy& copy, Container& client,
                        const char* part) {
   auto load_command = client_command();
   load_command.push_back("--database=" + job.request.as_name);
-  const auto load = client.launch(load_command);
+  const JobCommand restricted =
+      with_job_account(load_command, {grant_on_database(kLoadPrivileges, job.request.as_name)});
+  const auto load = client.launch(restricted.argv);
   if (!load) return load.error();
+  (void)write_fully((*load)->input(), restricted.input);  // If it has exited, wait() says why.
   const auto dump = copy.container->launch(dump_command(job.request.database, part));
   if (!dump) return dump.error();
   auto moved = move_stream((*dump)->output(), (*load)->input(),

@@ -38,7 +38,7 @@ class JobSessionTest : public testing::Test {
  protected:
   std::unique_ptr<SqlSession> start_job(const std::string& as_root) {
     std::ofstream(directory / "mariadb") << R"(#!/bin/sh
-      if [ "$1" = --user=root ]; then )" << as_root
+      if [ "$1" = --batch ]; then )" << as_root
                                          << R"(; exit; fi
       cat "${1#*=}"
       while IFS="'" read -r _ text _; do echo "$text"; done)";

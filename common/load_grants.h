@@ -1,0 +1,19 @@
+// The rights of the job accounts that load tables into the cluster.
+
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace skep {
+
+/// Allow everything with tables and rows, but no views or stored programs. Other members create a
+/// view with all rights, and run the functions in it.
+inline constexpr std::string_view kLoadPrivileges =
+    "SELECT, INSERT, UPDATE, DELETE, DELETE HISTORY, CREATE, ALTER, DROP, INDEX, REFERENCES, "
+    "CREATE TEMPORARY TABLES";
+
+/// Returns "PRIVILEGES ON `database`.*", with the wildcards in the name escaped.
+std::string grant_on_database(std::string_view privileges, std::string_view database);
+
+}  // namespace skep
