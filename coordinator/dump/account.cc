@@ -46,6 +46,11 @@ std::string tls_requirement(const SystemRow& row) {
   return " REQUIRE" + (details.empty() ? " X509" : details);
 }
 
+bool is_number(std::string_view text) {
+  if (text.starts_with('-')) text.remove_prefix(1);
+  return text.find_first_not_of(".0123456789") == std::string_view::npos;
+}
+
 std::string resource_limits(const SystemRow& row) {
   std::string limits;
   for (const auto& [column, option] :
@@ -54,7 +59,8 @@ std::string resource_limits(const SystemRow& row) {
                      {"max_connections", "MAX_CONNECTIONS_PER_HOUR"},
                      {"max_user_connections", "MAX_USER_CONNECTIONS"},
                      {"max_statement_time", "MAX_STATEMENT_TIME"}}) {
-    if (!trim(row[column], "0.").empty()) limits += " " + option + " " + row[column];
+    const std::string value = row[column];
+    if (is_number(value) && !trim(value, "0.").empty()) limits += " " + option + " " + value;
   }
   return limits.empty() ? "" : " WITH" + limits;
 }

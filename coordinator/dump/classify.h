@@ -15,13 +15,16 @@ enum class Kind : std::uint8_t {
   Set,
   Database,  // CREATE, ALTER or DROP DATABASE.
   Table,     // The same for a table or sequence.
-  Object,    // The same for a view, index or stored program.
-  Insert,    // INSERT or REPLACE.
-  Modify,    // UPDATE, DELETE, TRUNCATE or RENAME TABLE.
-  Account,   // Changes users, roles or privileges.
-  Local,     // Would affect only one member, such as CHANGE MASTER.
-  Unneeded,  // Takes locks, groups transactions or flushes caches.
-  Other,     // Needs no conversion.
+  Index,
+  Program,    // The same for a view, routine, trigger or event.
+  Insert,     // INSERT or REPLACE.
+  Modify,     // UPDATE, DELETE, TRUNCATE or RENAME TABLE.
+  Account,    // Changes users, roles or privileges.
+  Extension,  // Changes plugins, loadable functions or foreign servers.
+  Indirect,   // CALL, or dynamic SQL.
+  Local,      // Would affect only one member, such as CHANGE MASTER.
+  Unneeded,   // Takes locks, groups transactions or flushes caches.
+  Other,      // Needs no conversion.
   Unsupported,
 };
 

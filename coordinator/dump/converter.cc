@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/strings.h"
+#include "coordinator/dump/account_statement.h"
 #include "coordinator/dump/definitions.h"
 #include "coordinator/dump/grant_tables.h"
 #include "coordinator/dump/variables.h"
@@ -11,13 +12,8 @@
 namespace skep::coordinator::dump {
 namespace {
 
-constexpr std::size_t kMaxTokens = 2'000'000;
-
-bool is_system_schema(const std::string& database) {
-  return database == "mysql" || database == "sys" || database == "skep" ||
-         database == "skep_verify" || database == "performance_schema" ||
-         to_lower(database) == "information_schema";
-}
+/// Limits the statements that stay in memory until the end of the dump.
+constexpr Bytes kMaxRetainedSize = mib(256);
 
 bool uses_system_schema(const Tokens& tokens) {
   for (std::size_t i = 0; i < tokens.size(); i = tokens.find(i + 1, {"FROM", "JOIN"})) {
@@ -36,45 +32,82 @@ std::string leading_keywords(const Tokens& tokens) {
   return truncated(trim(tokens[0].keyword + " " + tokens[1].keyword), kMaxLength);
 }
 
-/// Returns "user@host" for the account whose user name is at `index`.
-std::string account_at(const Tokens& tokens, std::size_t index) {
-  return tokens[index].value + "@" + (tokens.is(index + 1, {"@"}) ? tokens[index + 2].value : "%");
+/// Returns the text with nothing before or between the first two tokens. The server then agrees on
+/// the kind of statement, even if it reads a comment differently.
+std::string with_certain_kind(const Tokens& tokens) {
+  return std::string(tokens.spelling(0)) + " " + tokens.text_from(1);
+}
+
+/// Returns whether a statement other than an INSERT can call a function or fire a trigger.
+bool may_run_programs(const Tokens& tokens, Kind kind) {
+  if (kind == Kind::Table) return tokens.find(0, {"SELECT"}) < tokens.size();
+  if (kind == Kind::Set) return tokens.find(0, {"("}) < tokens.size();
+  const bool from_dump_program = tokens.is(1, {"SETVAL"}) || tokens.is(3, {"CURRENT_ROLE"});
+  return kind == Kind::Modify || (kind == Kind::Other && !from_dump_program);
 }
 
 }  // namespace
 
-std::optional<Statement> Converter::convert(Statement statement) {
-  Tokens tokens(statement.text, kLeadingTokens);
+std::optional<Step> Converter::convert(Statement statement) {
+  line_ = statement.line;
+  Tokens tokens(statement.text, kLeadingTokens, statement.dialect);
   Classified object = classify(tokens);
   if (object.database.empty()) object.database = database_;
   // The rows of user tables are nearly all of a dump, and need not be examined.
-  if (object.kind != Kind::Insert || object.database == "mysql")
-    tokens = Tokens(statement.text, kMaxTokens);
+  if (object.kind != Kind::Insert || object.database == "mysql" ||
+      tokens.find(0, {"SELECT"}) < tokens.size())
+    tokens = Tokens(statement.text, kMaxTokens, statement.dialect);
 
   const auto action = decide(tokens, object);
   if (!action)
-    refuse(statement,
-           (object.name.empty() ? "" : full_name(object) + ": ") + action.error().message);
+    refuse(line_, (object.name.empty() ? "" : full_name(object) + ": ") + action.error().message);
   if (action != Action::Run) return std::nullopt;
   if (statement.text.size() >= target_.max_allowed_packet.count) {
-    refuse(statement, "the statement has " + format_bytes({statement.text.size()}) +
-                          "; raise max_allowed_packet in galera.settings");
+    refuse(line_, "the statement has " + format_bytes({statement.text.size()}) +
+                      "; raise max_allowed_packet in galera.settings");
     return std::nullopt;
   }
   ++findings_.statements;
   findings_.size.count += statement.text.size();
-  statement.text = tokens.text();
-  if (tokens.is(0, {"UPDATE", "DELETE"})) {
-    // If the import is interrupted, the client runs the part of a statement that it has received.
-    // The block makes that a syntax error instead of a statement without its WHERE clause.
-    statement.text = "BEGIN NOT ATOMIC " + statement.text + "; END";
-    statement.delimiter = ";;;";
-  }
+  if (object.kind == Kind::Account || object.kind == Kind::Extension) return std::nullopt;
+  if (object.kind == Kind::Program) return std::exchange(program_, {});
+  note_references(tokens, object);
+  statement.text = with_certain_kind(tokens);
+  if (object.kind == Kind::Use) return Use{std::move(statement), database_};
   return statement;
+}
+
+void Converter::add(const CatalogProgram& stored) {
+  const ProgramSettings& settings = stored.settings;
+  if (!selected_.contains(settings.database)) return;
+  Tokens tokens(stored.statement, kMaxTokens,
+                Dialect::of(target_.server.version, settings.sql_mode, settings.character_set));
+  auto program = parse_program(tokens);
+  if (!program || (!program->database.empty() && program->database != settings.database)) {
+    refuse(0, settings.database + " has a stored program whose definition cannot be read");
+    return;
+  }
+  program->database = settings.database;
+  if (programs_.contains(*program)) return;
+  program->replaces = true;
+  program->conditional = false;
+  program->number = ++program_count_;
+  program->settings = settings;
+  read_program_text(tokens, *program);
+  programs_.add(std::move(*program));
 }
 
 Result<Converter::Action> Converter::decide(Tokens& tokens, const Classified& object) {
   switch (object.kind) {
+    case Kind::Indirect:
+      // Dump programs use dynamic SQL to adapt their session to the server.
+      if (tokens[0].in_comment || is_system_schema(database_)) {
+        findings_.skipped.insert(tokens[0].keyword);
+        return Action::Skip;
+      }
+      return Error{Code::Invalid, tokens[0].keyword +
+                                      " cannot be imported, because it could run "
+                                      "any statement; run it with `skep sql`"};
     case Kind::Unsupported:
       return Error{Code::Invalid, "\"" + leading_keywords(tokens) + "\" cannot be imported"};
     case Kind::Unneeded:
@@ -83,24 +116,35 @@ Result<Converter::Action> Converter::decide(Tokens& tokens, const Classified& ob
       findings_.skipped.insert(leading_keywords(tokens));
       return Action::Skip;
     case Kind::Set:
-      for (const auto& name : remove_unsafe_assignments(tokens))
-        findings_.skipped.insert("SET " + name);
-      return check_collations(tokens);
+      return on_set(tokens);
     case Kind::Account:
-      return on_account(tokens);
+    case Kind::Extension:
+      return on_account(tokens, object.kind);
     case Kind::Use:
       database_ = object.database;
       if (is_system_schema(database_)) return Action::Skip;
-      selected_ = database_;
+      if (auto usable = note_database(database_); !usable) return usable.error();
+      selected_.insert(database_);
       return Action::Run;
     case Kind::Other:
-      if (leading_keywords(tokens) == "INSTALL PLUGIN" && !tokens.is(2, {"IF"}))
-        tokens.replace(1, 1, "PLUGIN IF NOT EXISTS");
       return is_system_schema(database_) ? on_system_object(tokens, object) : Action::Run;
     default:
       return is_system_schema(object.database) ? on_system_object(tokens, object)
                                                : on_user_object(tokens, object);
   }
+}
+
+Result<Converter::Action> Converter::on_set(Tokens& tokens) {
+  // Dump programs restore this variable after each stored program, and write the definition as the
+  // server returns it. An application can make that text continue with statements of its choice.
+  if (accounts_after_program_ != 0 && tokens.is(tokens.size() - 1, {"SAVED_SQL_MODE"})) {
+    refuse(std::exchange(accounts_after_program_, 0),
+           "a dump program does not change accounts here, so a trigger, event or routine may have "
+           "injected this statement; if you added it, import it from a file of its own");
+  }
+  for (const auto& name : remove_unsafe_assignments(tokens))
+    findings_.skipped.insert("SET " + name);
+  return check_collations(tokens);
 }
 
 Result<Converter::Action> Converter::on_system_object(const Tokens& tokens,
@@ -119,6 +163,7 @@ Result<Converter::Action> Converter::on_system_object(const Tokens& tokens,
   if (object.kind == Kind::Table && tokens.is(0, {"CREATE"}))
     system_rows_.on_create(table, tokens, object.body);
   if (object.kind == Kind::Insert) {
+    if (is_single_database_) note_accounts();
     if (auto read = system_rows_.on_insert(table, tokens, object.body); !read) return read.error();
   }
   return Action::Skip;
@@ -129,12 +174,18 @@ Result<Converter::Action> Converter::on_user_object(Tokens& tokens, const Classi
     database_ = "(none)";  // Report this only once.
     return Error{Code::Invalid, "the dump selects no database; name one with --database"};
   }
+  if (auto usable = note_database(object.database); !usable) return usable.error();
   note_change(object);
+  if (object.kind == Kind::Program) return on_program(tokens, object);
+  if (tokens.is(0, {"RENAME", "ALTER"})) {
+    if (auto renamed = on_rename(tokens, object); !renamed) return renamed;
+  }
   const bool drops = tokens.is(0, {"DROP"});
   if (object.kind == Kind::Table)
     return drops ? on_drop_tables(tokens, object) : on_table_definition(tokens, object);
   if (object.kind == Kind::Insert && tokens.is(1, {"DELAYED"})) tokens.replace(1, 1, "");
   if (object.kind == Kind::Database && (drops || tokens.is(2, {"REPLACE"}))) {
+    programs_.drop_database(object.database);
     for (const std::string& table : target_.tables) {
       if (table.starts_with(object.database + ".")) findings_.overwritten.insert(table);
     }
@@ -142,12 +193,55 @@ Result<Converter::Action> Converter::on_user_object(Tokens& tokens, const Classi
   // skep.yaml or --database may have created it already.
   if (tokens.is(0, {"CREATE"}) && tokens.is(1, {"DATABASE", "SCHEMA"}) && !tokens.is(2, {"IF"}))
     tokens.replace(1, 1, "DATABASE IF NOT EXISTS");
-  if (tokens.find(0, {"VIEW"}) < object.body && uses_system_schema(tokens))
-    return Error{Code::Invalid, "Galera does not replicate views of system tables"};
-  const std::size_t definer = tokens.find(0, {"DEFINER"});
-  if (definer < object.body && tokens.is(definer + 3, {"@"}))
-    findings_.missing_definers.insert(account_at(tokens, definer + 2));
   return check_collations(tokens);
+}
+
+Result<Converter::Action> Converter::on_program(Tokens& tokens, const Classified& object) {
+  Program program = parse_program(tokens).value_or(Program{});
+  program.database = object.database;
+  program.line = line_;
+  program.number = ++program_count_;
+  if (program.verb == "ALTER") {
+    return Error{Code::Invalid,
+                 "ALTER " + program.type + " cannot be imported; use CREATE OR REPLACE"};
+  }
+  if (program.type == "VIEW" && uses_system_schema(tokens))
+    return Error{Code::Invalid, "Galera does not replicate views of system tables"};
+  if (auto known = check_collations(tokens); !known) return known;
+  read_program_text(tokens, program);
+  if (auto fits = retain(program.text.size()); !fits) return fits.error();
+
+  if (program.verb == "DROP") {
+    programs_.drop(program);
+    for (Classified view = object; tokens.is(view.body, {","});) {
+      view = read_name(Kind::Program, tokens, view.body + 1);
+      if (view.database.empty()) view.database = database_;
+      note_change(view);
+      programs_.drop({.type = program.type, .database = view.database, .name = view.name});
+    }
+    program.conditional = true;  // Its creation may have been postponed.
+  } else if (program.conditional && programs_.contains(program)) {
+    return Action::Skip;
+  } else {
+    programs_.add(program);
+  }
+  if (program.type == "VIEW") {
+    note_references(tokens, object);
+  } else if (!std::exchange(has_stored_program_, true)) {
+    is_single_database_ = selected_.empty();
+  }
+  program_ = std::move(program);
+  return Action::Run;
+}
+
+Result<Converter::Action> Converter::on_rename(const Tokens& tokens, const Classified& table) {
+  for (std::size_t i = tokens.find(0, {"RENAME"}); i < tokens.size(); ++i) {
+    const bool names_table =
+        tokens.is(i, {"RENAME", "TO", "AS"}) || (table.kind == Kind::Modify && tokens.is(i, {","}));
+    if (!names_table || !tokens.is(i + 2, {"."})) continue;
+    if (auto usable = note_database(tokens[i + 1].value); !usable) return usable.error();
+  }
+  return Action::Run;
 }
 
 Result<Converter::Action> Converter::on_table_definition(Tokens& tokens, const Classified& table) {
@@ -177,7 +271,9 @@ Result<Converter::Action> Converter::on_drop_tables(const Tokens& tokens, Classi
     if (table.database.empty()) table.database = database_;
     if (is_system_schema(table.database))
       return Error{Code::Invalid, "the statement also drops " + full_name(table)};
+    if (auto usable = note_database(table.database); !usable) return usable.error();
     note_change(table);
+    programs_.drop_table(table.database, table.name);
     // Older dumps create a table as a placeholder for each view.
     for (auto* names : {&findings_.tables, &findings_.converted, &findings_.without_primary_key})
       names->erase(full_name(table));
@@ -185,36 +281,17 @@ Result<Converter::Action> Converter::on_drop_tables(const Tokens& tokens, Classi
   }
 }
 
-Result<Converter::Action> Converter::on_account(Tokens& tokens) {
-  const std::size_t keyword = tokens.is(0, {"GRANT", "REVOKE", "SET"})
-                                  ? tokens.find(1, {"TO", "FROM", "FOR"})
-                                  : tokens.find(1, {"USER", "ROLE"});
-  const std::size_t first = tokens.skip(keyword + 1, {"IF", "NOT", "EXISTS"});
-  if (first == tokens.size() || (tokens.is(first, {"CURRENT_USER"}) && !tokens.is(0, {"GRANT"}))) {
-    findings_.protected_accounts.insert("root@localhost");
-    return Action::Skip;
-  }
-  // Other members would apply a grant to CURRENT_USER by creating an anonymous account.
-  if (tokens.is(first, {"CURRENT_USER"}))
-    tokens.replace(first, tokens.skip(first + 1, {"(", ")"}) - 1, "root@localhost");
-  for (std::size_t user = first; user < tokens.size(); user = tokens.end_of_item(user) + 1) {
-    if (target_.protects(tokens[user].value)) {
-      if (tokens.end_of_item(first) < tokens.size())
-        return Error{Code::Invalid, "a dump may not change " + account_at(tokens, user)};
-      // The importing user needs its roles in order to grant them to others.
-      const bool grants_role = tokens.is(0, {"GRANT"}) && tokens.find(1, {"ON"}) > keyword;
-      if (grants_role && account_at(tokens, user) == "root@localhost" &&
-          !tokens.is(user + 3, {"IDENTIFIED"}))
-        return Action::Run;
-      findings_.protected_accounts.insert(account_at(tokens, user));
-      return Action::Skip;
-    }
-    if (tokens.is(0, {"CREATE"}) && tokens.is(keyword, {"USER"}))
-      findings_.accounts.insert(account_at(tokens, user));
-  }
-  // An import that has failed must be repeatable.
-  if (tokens.is(0, {"CREATE"}) && first == 2)
-    tokens.replace(keyword, keyword, tokens[keyword].keyword + " IF NOT EXISTS");
+Result<Converter::Action> Converter::on_account(Tokens& tokens, Kind kind) {
+  note_accounts();
+  auto sql = kind == Kind::Account
+                 ? convert_account_statement(tokens, database_, target_, findings_)
+                 : rebuild(tokens);
+  if (!sql) return sql.error();
+  if (sql->empty()) return Action::Skip;
+  if (auto fits = retain(sql->size()); !fits) return fits.error();
+  if (leading_keywords(tokens) == "INSTALL PLUGIN" && !tokens.is(2, {"IF"}))
+    sql->replace(0, std::string_view("INSTALL PLUGIN").size(), "INSTALL PLUGIN IF NOT EXISTS");
+  account_statements_.push_back(std::move(*sql));
   return Action::Run;
 }
 
@@ -230,20 +307,80 @@ Result<Converter::Action> Converter::check_collations(const Tokens& tokens) cons
   return Action::Run;
 }
 
+Result<void> Converter::note_database(const std::string& database) {
+  // The server ignores this prefix when it looks for the database's directory.
+  if (is_system_schema(database) || database.starts_with("#mysql50#"))
+    return Error{Code::Invalid, "a dump may not change the database " + database};
+  findings_.databases.insert(database);
+  return {};
+}
+
 void Converter::note_change(const Classified& object) {
   if (target_.tables.contains(full_name(object))) findings_.overwritten.insert(full_name(object));
 }
 
-void Converter::refuse(const Statement& statement, const std::string& message) {
-  if (findings_.refusals.size() < kMaxRefusals)
-    findings_.refusals.push_back("line " + std::to_string(statement.line) + ": " + message);
+void Converter::note_references(const Tokens& tokens, const Classified& object) {
+  for (std::size_t dot = tokens.find(1, {"."}); dot < tokens.size();
+       dot = tokens.find(dot + 1, {"."})) {
+    const std::string& name = tokens[dot - 1].value;
+    if (target_.databases.contains(name) && (name == "sys" || !is_system_schema(name)))
+      findings_.read_databases.insert(name);
+  }
+  if (!programs_.has_callable()) return;
+  // A table that the dump has not created can be a view, or have other triggers.
+  if (object.kind == Kind::Insert ? !findings_.tables.contains(full_name(object)) ||
+                                        programs_.has_callable(object.database, object.name)
+                                  : may_run_programs(tokens, object.kind))
+    runs_programs_ = true;
+}
+
+void Converter::note_accounts() {
+  if (has_stored_program_ && accounts_after_program_ == 0) accounts_after_program_ = line_;
+}
+
+Result<void> Converter::retain(std::size_t bytes) {
+  retained_.count += bytes + sizeof(Program);
+  if (retained_ <= kMaxRetainedSize) return {};
+  return Error{Code::Invalid, "the stored programs and account statements exceed " +
+                                  format_bytes(kMaxRetainedSize) + "; split the dump"};
+}
+
+void Converter::list_programs(const std::vector<Program>& programs) {
+  for (const Program& program : programs) {
+    const AccountName owner = program.owner();
+    findings_.definers[owner.host ? owner.text() : owner.user].insert(program.full_name());
+    if (program.definer && owner.host && !target_.accounts.contains(owner.text()) &&
+        !findings_.accounts.contains(owner.text()))
+      findings_.missing_definers.insert(owner.text());
+    if (program.type == "EVENT" && target_.runs_events)
+      findings_.disabled_events.insert(program.full_name());
+    // A backtick that follows half a character would not end the definer's name.
+    if (program.dialect.encoding != Dialect::Encoding::Other &&
+        std::ranges::any_of(owner.text(), [](unsigned char c) { return c >= 0x80; }))
+      refuse(program.line, program.full_name() + ": its character set needs a definer in ASCII");
+  }
+}
+
+void Converter::refuse(std::uint64_t line, const std::string& message) {
+  if (findings_.refusals.size() >= kMaxRefusals) return;
+  findings_.refusals.push_back(line == 0 ? message
+                                         : "line " + std::to_string(line) + ": " + message);
 }
 
 Scan Converter::finish() && {
-  auto statements = account_statements(system_rows_, target_, findings_);
-  std::erase_if(findings_.missing_definers, [this](const std::string& account) {
-    return target_.accounts.contains(account) || findings_.accounts.contains(account);
-  });
+  std::vector<std::string> statements = std::move(account_statements_);
+  for (std::string& sql : account_statements(system_rows_, target_, findings_))
+    statements.push_back(std::move(sql));
+  for (const std::string& sql : statements)
+    findings_.account_statements.push_back(without_passwords(sql));
+  for (const SystemRow& row : system_rows_.of("proc")) add(routine_from_row(row));
+  std::vector<Program> programs = std::move(programs_).take();
+  list_programs(programs);
+
+  if (!target_.database.empty() && !is_system_schema(target_.database)) {
+    if (auto usable = note_database(target_.database); !usable) refuse(0, usable.error().message);
+  }
+  for (const std::string& name : findings_.databases) findings_.read_databases.erase(name);
   if (findings_.statements == 0 && statements.empty() && findings_.refusals.empty())
     findings_.refusals.emplace_back("the file has nothing to import");
   // The operator probably wants a copy, and the dump would overwrite the original instead.
@@ -254,7 +391,7 @@ Scan Converter::finish() && {
     findings_.refusals.push_back("--database has no effect, because the dump names its own: " +
                                  *findings_.tables.begin());
   }
-  return {std::move(findings_), std::move(system_rows_), std::move(statements)};
+  return {std::move(findings_), std::move(statements), std::move(programs), runs_programs_};
 }
 
 }  // namespace skep::coordinator::dump

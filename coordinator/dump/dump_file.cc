@@ -45,7 +45,7 @@ struct DumpReader {
   const Descriptor& file;
   Bytes size;
   const StatementHandler& handle;
-  Splitter splitter{};
+  Splitter splitter;
 
   Result<void> deliver(Result<std::vector<Statement>> statements) const {
     if (!statements) return std::move(statements).error();
@@ -91,7 +91,8 @@ struct DumpReader {
 
 }  // namespace
 
-Result<void> read_dump(const std::string& path, const StatementHandler& handle) {
+Result<void> read_dump(const std::string& path, const Server& server,
+                       const StatementHandler& handle) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   struct stat info {};
   if (!file.is_open() || ::fstat(file.get(), &info) != 0)
@@ -99,7 +100,7 @@ Result<void> read_dump(const std::string& path, const StatementHandler& handle) 
   if (!S_ISREG(info.st_mode))
     return Error{Code::Invalid, "not a regular file; a dump is read twice, so save it first"};
 
-  DumpReader reader{file, {static_cast<std::uint64_t>(info.st_size)}, handle};
+  DumpReader reader{file, {static_cast<std::uint64_t>(info.st_size)}, handle, Splitter(server)};
   const auto decompressor = decompressor_for(file);
   auto result = decompressor ? reader.read_compressed(*decompressor) : reader.read_plain(file);
   return result ? reader.deliver(reader.splitter.finish()) : result;

@@ -22,6 +22,7 @@ using StatementHandler = std::function<Result<void>(Statement, const ReadProgres
 /// Calls `handle` for each statement, and stops at its first error. Recognizes gzip, zstd, xz,
 /// bzip2 and lz4 by the file's contents, and runs that program. Fails with Code::Invalid if `path`
 /// is not a readable regular file, or if it is damaged or truncated.
-Result<void> read_dump(const std::string& path, const StatementHandler& handle);
+Result<void> read_dump(const std::string& path, const Server& server,
+                       const StatementHandler& handle);
 
 }  // namespace skep::coordinator::dump

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -21,6 +22,8 @@ struct Findings {
   std::uint64_t statements = 0;       // The number of statements to run.
   Bytes size;                         // Their total size.
   std::vector<std::string> refusals;  // Why the dump cannot be loaded: "line 7: ...".
+  Names databases;                    // The import can change these and no others.
+  Names read_databases;               // It can also read these, because the dump refers to them.
   Names tables;
   Names overwritten;  // Existing tables that the dump drops or changes.
   Names converted;    // Tables that become InnoDB.
@@ -31,6 +34,10 @@ struct Findings {
   Names protected_accounts;  // See Target::protects().
   Names needs_password;      // Accounts whose authentication plugin is not available.
   Names missing_definers;    // Accounts that own a view or stored program, but will not exist.
+  std::map<std::string, Names> definers;  // The views and stored programs of each account.
+  Names disabled_events;
+  /// Everything that runs as root, in order and without passwords.
+  std::vector<std::string> account_statements;
 };
 
 }  // namespace skep::coordinator::dump

@@ -94,7 +94,9 @@ void add_grants(const SystemRows& rows, AccountScript& script) {
     for (std::string& name : privileges) name += " (" + quote_identifier(row["column_name"]) + ")";
     script.grant(row, std::move(privileges), granted_object(row, "table_name"));
   }
+  const std::vector<std::string> routine_types{"FUNCTION", "PROCEDURE", "PACKAGE", "PACKAGE BODY"};
   for (const SystemRow& row : rows.of("procs_priv")) {
+    if (!contains(routine_types, row["routine_type"])) continue;
     script.grant(row, privileges_from_set(row["proc_priv"]),
                  row["routine_type"] + " " + granted_object(row, "routine_name"));
   }

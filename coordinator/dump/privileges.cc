@@ -1,5 +1,6 @@
 #include "coordinator/dump/privileges.h"
 
+#include <algorithm>
 #include <array>
 
 #include "common/strings.h"
@@ -81,6 +82,9 @@ Privileges privileges_from_set(const std::string& value) {
     if (name == "GRANT") name = "GRANT OPTION";
     if (name == "DELETE VERSIONING ROWS") name = "DELETE HISTORY";
   }
+  std::erase_if(names, [](const std::string& name) {
+    return std::ranges::find(kPrivileges, name, &Privilege::name) == kPrivileges.end();
+  });
   return names;
 }
 

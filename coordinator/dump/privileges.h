@@ -19,7 +19,7 @@ Privileges privileges_from_bits(std::uint64_t access);
 /// Reads the Y/N columns of mysql.user or mysql.db.
 Privileges privileges_from_columns(const SystemRow& row);
 
-/// Reads a SET column such as mysql.tables_priv.Table_priv.
+/// Reads a SET column such as mysql.tables_priv.Table_priv. Leaves out unknown names.
 Privileges privileges_from_set(const std::string& value);
 
 }  // namespace skep::coordinator::dump

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/strings.h"
+#include "coordinator/dump/classify.h"
 #include "coordinator/dump/tokens.h"
 
 namespace skep::coordinator::dump {
@@ -20,16 +21,19 @@ Result<std::vector<Statement>> Splitter::feed(std::string_view input) {
     if (!partial_line_.ends_with('\n')) break;
     split_line(partial_line_);
     partial_line_.clear();
+    if (!ambiguity_.empty())
+      return Error{Code::Invalid, "line " + std::to_string(line_) + ": " + ambiguity_};
   }
   return std::exchange(complete_, {});
 }
 
 Result<std::vector<Statement>> Splitter::finish() {
   auto last = feed("\n");
-  if (!current_.text.empty() || in_comment_) {
+  if (!last) return last;
+  if (!current_.text.empty() || comment_) {
     return Error{Code::Invalid, "the file is truncated or is not SQL: the statement at line " +
-                                    std::to_string(in_comment_ ? line_ : current_.line) +
-                                    " does not end with \"" + current_.delimiter + "\""};
+                                    std::to_string(comment_ ? line_ : current_.line) +
+                                    " does not end with \"" + delimiter_ + "\""};
   }
   if (expects_trailer_)
     return Error{Code::Invalid, "the file is truncated: it lacks the line \"-- Dump completed\""};
@@ -39,12 +43,12 @@ Result<std::vector<Statement>> Splitter::finish() {
 void Splitter::split_line(std::string_view line) {
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   if (++line_ == 1 && line.starts_with(kByteOrderMark)) line.remove_prefix(kByteOrderMark.size());
-  if (current_.text.empty() && !in_comment_ && consume_directive(line)) return;
+  if (current_.text.empty() && !comment_ && consume_directive(line)) return;
   while (!line.empty()) {
     if (quote_ != 0) {
       line.remove_prefix(consume_quoted(line));
     } else {
-      line.remove_prefix(in_comment_ ? consume_comment(line) : consume_code(line));
+      line.remove_prefix(comment_ ? consume_comment(line) : consume_code(line));
     }
   }
 }
@@ -58,39 +62,73 @@ bool Splitter::consume_directive(std::string_view line) {
   constexpr std::size_t kMaxDirectiveLength = 80;
   const auto fields = split_fields(line.substr(0, kMaxDirectiveLength));
   if (fields.size() < 2 || to_upper(fields[0]) != "DELIMITER") return false;
-  current_.delimiter = fields[1];
+  delimiter_ = fields[1];
   return true;
 }
 
 std::size_t Splitter::consume_code(std::string_view text) {
   const char first = text.front();
-  if (first == current_.delimiter.front() && text.starts_with(current_.delimiter)) {
-    if (!current_.text.empty())
-      complete_.push_back(std::exchange(current_, {.delimiter = current_.delimiter}));
-    return current_.delimiter.size();
+  const bool delimited = first == delimiter_.front() && text.starts_with(delimiter_);
+  if (delimited || (first == ';' && ends_at_semicolon())) {
+    complete_statement();
+    return delimited ? delimiter_.size() : 1;
   }
   if (is_space(first)) return append_unless_leading(text.substr(0, 1));
   if ((first == '#' || first == '-') && starts_line_comment(text))
     return append_unless_leading(text);
-  if (first == '/' && text.starts_with("/*") && executable_comment_prefix(text) == 0) {
-    in_comment_ = true;
-    return append_unless_leading(text.substr(0, 2));
-  }
-  if (is_quote(first)) quote_ = first;
-  return append(text.substr(0, 1));
+  // Some character sets have spaces and control characters outside ASCII.
+  if (text.starts_with("--") && static_cast<unsigned char>(text[2]) >= 0x80)
+    ambiguity_ = "\"--\" may or may not start a comment here; add a space";
+  if (text.starts_with("/*") || (in_executable_comment_ && text.starts_with("*/")))
+    return consume_comment_mark(text);
+  if (session_.dialect().is_quote(first)) quote_ = first;
+  return append(text.substr(0, session_.dialect().character_length(text)));
 }
 
 std::size_t Splitter::consume_quoted(std::string_view text) {
-  const std::size_t end = find_closing_quote(text, quote_);
+  const std::size_t end = session_.dialect().find_closing_quote(text, quote_);
   if (end == std::string_view::npos) return append(text);
   quote_ = 0;
   return append(text.substr(0, end + 1));
 }
 
 std::size_t Splitter::consume_comment(std::string_view text) {
-  const std::size_t end = text.find("*/");
-  in_comment_ = end == std::string_view::npos;
-  return append_unless_leading(in_comment_ ? text : text.substr(0, end + 2));
+  const std::size_t end = comment_->find_end(text);
+  if (end != std::string_view::npos) comment_.reset();
+  return append_unless_leading(text.substr(0, end));
+}
+
+std::size_t Splitter::consume_comment_mark(std::string_view text) {
+  if (text.starts_with("*/")) {
+    // Dump programs put triggers and events into an executable comment. If a body multiplies as in
+    // `2*/* a */3`, the text of its own comment becomes code.
+    if (text.starts_with("*/*")) ambiguity_ = "\"*/*\" would end the definition early; add a space";
+    in_executable_comment_ = false;
+  } else if (session_.dialect().executable_comment_prefix(text) > 0) {
+    in_executable_comment_ = true;
+  } else {
+    comment_.emplace(text);
+    return append_unless_leading(text.substr(0, 2));
+  }
+  return append(text.substr(0, 2));
+}
+
+/// Whatever the delimiter is, the server ends all statements at ";", except for stored programs.
+bool Splitter::ends_at_semicolon() {
+  if (in_program_) return false;
+  const Tokens tokens(current_.text, kLeadingTokens, session_.dialect());
+  in_program_ = tokens.is(0, {"CREATE"}) && classify(tokens).kind == Kind::Program;
+  return !in_program_;
+}
+
+void Splitter::complete_statement() {
+  in_program_ = false;
+  in_executable_comment_ = false;
+  if (current_.text.empty()) return;
+  current_.dialect = session_.dialect();
+  if (Tokens(current_.text, 1, current_.dialect).is(0, {"SET"}))
+    session_.on_set(Tokens(current_.text, kMaxTokens, current_.dialect));
+  complete_.push_back(std::exchange(current_, {}));
 }
 
 std::size_t Splitter::append(std::string_view text) {

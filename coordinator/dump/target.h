@@ -5,9 +5,18 @@
 #include <set>
 #include <string>
 
+#include "common/strings.h"
 #include "common/units.h"
+#include "coordinator/dump/dialect.h"
 
 namespace skep::coordinator::dump {
+
+/// Returns whether the database belongs to MariaDB or Skep.
+inline bool is_system_schema(const std::string& database) {
+  return database == "mysql" || database == "sys" || database == "skep" ||
+         database == "skep_verify" || database == "performance_schema" ||
+         to_lower(database) == "information_schema";
+}
 
 struct Target {
   std::string database;                  // For a dump that selects none. May be empty.
@@ -16,10 +25,15 @@ struct Target {
   std::set<std::string> declared_users;  // The users in skep.yaml.
   std::set<std::string> collations;
   Bytes max_allowed_packet = mib(16);
+  Server server{};
+  std::set<std::string> databases{};
+  bool runs_events = false;  // event_scheduler is on.
 
   /// Returns whether a dump must not change the user, because Skep or the server manages it.
   /// Anonymous users are included, as they can hide other accounts.
-  bool protects(const std::string& user) const {
+  bool protects(const std::string& name) const {
+    // The grant tables ignore trailing spaces, and the server's cache ends a name at NUL.
+    const std::string user = trim_right(name.substr(0, name.find('\0')));
     return user.empty() || user == "root" || user == "mysql" || user == "mariadb.sys" ||
            user == "debian-sys-maint" || user.starts_with("mysql.") || user.starts_with("skep") ||
            declared_users.contains(user);

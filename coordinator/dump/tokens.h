@@ -10,21 +10,12 @@
 #include <string_view>
 #include <vector>
 
+#include "coordinator/dump/dialect.h"
+
 namespace skep::coordinator::dump {
 
-inline bool is_space(char c) {
-  return c == ' ' || (c >= '\t' && c <= '\r');
-}
-inline bool is_quote(char c) {
-  return c == '\'' || c == '"' || c == '`';
-}
-bool starts_line_comment(std::string_view text);
-
-/// Returns the length of a prefix such as "/*!40101" if MariaDB executes that comment, or else 0.
-std::size_t executable_comment_prefix(std::string_view text);
-
-/// Returns the offset of the first `quote` that is neither escaped nor doubled, or npos.
-std::size_t find_closing_quote(std::string_view text, char quote);
+/// No rule examines more tokens of one statement.
+inline constexpr std::size_t kMaxTokens = 2'000'000;
 
 struct Token {
   std::string value;    // Without quotation marks and escapes.
@@ -32,14 +23,17 @@ struct Token {
   std::size_t begin = 0;
   std::size_t end = 0;
   int depth = 0;  // The number of enclosing parentheses.
+  char quote = 0;
+  bool in_comment = false;  // It is part of an executable comment.
 };
 
 /// Comments are left out, except for the contents of executable ones.
 class Tokens {
  public:
   /// Reads at most `limit` tokens. `text` must outlive this object.
-  Tokens(std::string_view text, std::size_t limit);
+  Tokens(std::string_view text, std::size_t limit, const Dialect& dialect = {});
 
+  const Dialect& dialect() const { return dialect_; }
   std::size_t size() const { return tokens_.size(); }
   /// Returns an empty token for any index that is out of range.
   const Token& operator[](std::size_t index) const;
@@ -55,9 +49,16 @@ class Tokens {
   /// Replaces the tokens from `first` to `last`, inclusive, in the result of text().
   void replace(std::size_t first, std::size_t last, std::string replacement);
   std::string text() const;
+  /// Returns the end of text() from token `first` on, reopening an executable comment if necessary.
+  std::string text_from(std::size_t first) const;
+  /// Returns a token as it was written.
+  std::string_view spelling(std::size_t index) const;
 
  private:
+  std::string text_after(std::size_t offset) const;
+
   std::string_view text_;
+  Dialect dialect_;
   std::vector<Token> tokens_;
   std::map<std::size_t, std::string> replacements_;  // By token index.
 };

@@ -14,10 +14,13 @@
 #include "coordinator/cli/commands/live_import/command.h"
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/dump/dump_file.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
+
+using ImportProgress = std::function<void(const dump::ReadProgress&)>;
 
 /// Shows one pass over the file: a bar on a terminal, and otherwise an occasional line.
 class ImportDisplay {
@@ -67,23 +70,37 @@ std::vector<std::string> import_obstacles(const dump::Findings& findings, const 
   return obstacles;
 }
 
+/// Makes one pass over the file, and calls `run` for each step. Fails like dump::read_dump().
+Result<dump::Scan> convert_dump(const std::string& path, const dump::Target& target,
+                                const ImportProgress& progress, const ImportWork::Run& run) {
+  dump::Converter converter(target);
+  auto read =
+      dump::read_dump(path, target.server, [&](dump::Statement statement, const auto& position) {
+        progress(position);
+        const auto step = converter.convert(std::move(statement));
+        return step && run ? run(*step) : Result<void>{};
+      });
+  if (!read) return std::move(read).error();
+  return std::move(converter).finish();
+}
+
 struct DumpImport {
   const Invocation& invocation;
   const ImportOptions& options;
   const ClusterContext& context;
   const View& view;
-  Connect connect;
+  InContainer member;
 
   int run() const {
     const std::string& cluster = context.config.cluster;
-    auto target = read_import_target(connect);
+    auto target = read_import_target(member);
     if (!target) return fail(invocation, cluster, target.error(), {"skep status"});
     target->database = options.database;
     for (const auto& user : context.config.accounts.spec.users)
       target->declared_users.insert(user.name);
 
-    const auto scan = scan_dump(options.file, *target, ImportDisplay("Scanning").callback());
-    if (!scan) return fail(invocation, cluster, scan.error());
+    auto scan = convert_dump(options.file, *target, ImportDisplay("Scanning").callback(), {});
+    if (!scan) return fail(invocation, cluster, std::move(scan).error().within(options.file));
     const dump::Findings& findings = scan->findings;
     if (auto obstacles = import_obstacles(findings, view); !obstacles.empty()) {
       return fail(invocation, cluster,
@@ -98,7 +115,9 @@ struct DumpImport {
     if (!confirmed(findings)) return refuse_unconfirmed(invocation, cluster, "--yes");
 
     if (auto loaded = load(*target, *scan); !loaded) {
-      loaded.error().explanation.cause = "The import stopped. Earlier statements remain applied.";
+      loaded.error().explanation.cause =
+          "The import stopped. Earlier statements remain applied, but the dump's views and stored "
+          "programs may not work.";
       return fail(invocation, cluster, loaded.error(), {"Correct the problem, and import again."});
     }
     return report(findings);
@@ -112,11 +131,15 @@ struct DumpImport {
   }
 
   Result<void> load(const dump::Target& target, const dump::Scan& scan) const {
-    auto loaded =
-        load_dump(options.file, target, scan, connect, ImportDisplay("Loading").callback());
-    if (!loaded) return std::move(loaded).error().within(options.file);
-    const auto skipped = load_accounts(scan, connect);
-    if (!skipped) return skipped.error();
+    const auto steps = [&](const ImportWork::Run& run_step) -> Result<void> {
+      const auto again =
+          convert_dump(options.file, target, ImportDisplay("Loading").callback(), run_step);
+      if (!again) return again.error();
+      if (again->findings.size == scan.findings.size) return {};
+      return Error{Code::Unavailable, "the file has changed since it was scanned"};
+    };
+    auto skipped = load_import(member, target, scan, {steps});
+    if (!skipped) return std::move(skipped).error().within(options.file);
     for (const std::string& grant : *skipped)
       print_stderr("Skipped, because the object does not exist: " + sanitize(grant) + "\n");
     return {};
@@ -186,8 +209,9 @@ int run_command(const Invocation& invocation, const ImportOptions& options) {
   const auto machine = find_machine(context, view->writer.value);
   if (!machine) return fail(invocation, cluster, machine.error());
   if (live) return import_server(invocation, options, context, *view, machine->node);
-  const auto connect = [&] { return SqlSession::open(context, *machine); };
-  return DumpImport{invocation, options, context, *view, connect}.run();
+  const std::vector<Machine> machines{*machine};
+  const InContainer writer = import_member(context, machines, machine->node).in_container;
+  return DumpImport{invocation, options, context, *view, writer}.run();
 }
 
 }  // namespace skep::coordinator

@@ -17,6 +17,8 @@ struct ImportList {
 };
 
 constexpr auto kImportLists = std::to_array<ImportList>({
+    {"databases", "Databases", &dump::Findings::databases},
+    {"read_databases", "Databases only read", &dump::Findings::read_databases},
     {"converted", "Converted to InnoDB", &dump::Findings::converted},
     {"uncached", "Converted to NOCACHE", &dump::Findings::uncached},
     {"accounts", "Accounts", &dump::Findings::accounts},
@@ -25,6 +27,7 @@ constexpr auto kImportLists = std::to_array<ImportList>({
     {"without_primary_key", "No primary key", &dump::Findings::without_primary_key},
     {"needs_password", "Needs a new password", &dump::Findings::needs_password},
     {"missing_definers", "Definer does not exist", &dump::Findings::missing_definers},
+    {"disabled_events", "Events to enable again", &dump::Findings::disabled_events},
     {"overwritten", "Existing tables changed", &dump::Findings::overwritten},
 });
 
@@ -46,7 +49,12 @@ std::string import_lists_text(const dump::Findings& findings, const Style& style
     const auto& names = findings.*list.names;
     if (!names.empty()) rows.push_back({std::string("  ") + list.label, shortened_names(names)});
   }
-  return rows.empty() ? "" : table_text(rows, style);
+  for (const auto& [definer, names] : findings.definers)
+    rows.push_back({"  Defined as " + sanitize(definer), sanitize(join(names, ", "))});
+  std::string text = rows.empty() ? "" : table_text(rows, style);
+  if (!findings.account_statements.empty()) text += "Statements that run as root:\n";
+  for (const std::string& sql : findings.account_statements) text += "  " + sanitize(sql) + "\n";
+  return text;
 }
 
 std::string import_findings_text(const std::string& file, const dump::Findings& findings,
@@ -59,6 +67,8 @@ Json import_findings_json(const dump::Findings& findings) {
   Json document{{"statements", findings.statements}, {"bytes", findings.size.count}};
   document["tables"] = findings.tables;
   for (const ImportList& list : kImportLists) document[list.key] = findings.*list.names;
+  document["definers"] = findings.definers;
+  document["account_statements"] = findings.account_statements;
   return document;
 }
 

@@ -1,50 +1,95 @@
 #include "coordinator/cli/commands/import/loader.h"
 
+#include <fmt/format.h>
+
 #include <set>
 #include <utility>
 
+#include "common/load_grants.h"
+#include "common/random.h"
 #include "common/sql.h"
 #include "common/strings.h"
-#include "coordinator/dump/line_map.h"
-#include "coordinator/dump/routines.h"
+#include "coordinator/cli/commands/import/program_writer.h"
+#include "coordinator/cli/commands/import/sessions.h"
+#include "coordinator/dump/client_input.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// One statement can take hours, for example if it adds an index.
-constexpr Duration kImportStatementTimeout = std::chrono::hours(24);
-
+// The names in information_schema.TABLES are read without opening a view.
 constexpr const char* kImportTargetQuery = R"(
 SET SESSION wsrep_sync_wait = 1;
+SELECT 'database', SCHEMA_NAME FROM information_schema.SCHEMATA;
 SELECT 'table', CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) FROM information_schema.TABLES;
 SELECT 'account', CONCAT(User, '@', Host) FROM mysql.global_priv WHERE Host <> '';
 SELECT 'collation', COLLATION_NAME FROM information_schema.COLLATIONS;
 SELECT 'collation', FULL_COLLATION_NAME
   FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY;
+SELECT 'sql_mode', @@GLOBAL.sql_mode;
+SELECT 'version', @@version;
+SELECT 'scheduler', @@event_scheduler;
 SELECT 'packet', @@max_allowed_packet)";
 
-/// Streams statements to a member without waiting for each result.
+/// Returns 110803 for "11.8.3-MariaDB".
+int numeric_version(const std::string& version) {
+  int number = 0;
+  for (const std::string& part : split(version.substr(0, version.find('-')), '.'))
+    number = number * 100 + parse_integer<int>(part).value_or(0);
+  return number;
+}
+
+/// Streams the dump's own statements to a member, without waiting for each result.
 class DumpWriter {
  public:
-  DumpWriter(SqlSession& session, const dump::Scan& scan) : session_(session), scan_(scan) {}
+  DumpWriter(std::unique_ptr<SqlSession> session, const dump::Target& target,
+             const dump::Scan& scan, ProgramWriter& programs)
+      : session_(std::move(session)), target_(target), scan_(scan), programs_(programs) {
+    for (int i = 0; i < kImportSetupLines; ++i) lines_.add(0);
+  }
 
   Result<void> write(const dump::Statement& statement) {
-    auto sent = session_.send(lines_.add(statement), kImportStatementTimeout);
+    lines_.add(statement.line);
+    auto sent = session_->send(dump::single_statement(statement.text, target_.max_allowed_packet),
+                               kImportStatementTimeout);
     return sent ? sent : located(sent.error());
   }
 
-  /// Creates the routines of a database when it is first selected, because views may need them.
-  Result<void> on_selected(const std::string& database) {
-    if (!selected_.insert(database).second) return {};
-    for (const auto& statement : dump::routine_statements(scan_.system_rows, database)) {
-      if (auto written = write(statement); !written) return written;
+  /// Adds the programs that come from a catalog, because the database's views may need them.
+  Result<void> write(const dump::Use& use) {
+    if (auto written = write(use.statement); !written) return written;
+    if (!selected_.insert(use.database).second) return {};
+    if (auto settings = wait(); !settings) return settings.error();
+    for (const dump::Program& program : scan_.programs) {
+      if (!program.settings || program.database != use.database) continue;
+      if (auto written = programs_.write(program, *program.settings); !written) return written;
     }
     return {};
   }
 
-  Result<void> finish() {
-    const auto rows = session_.receive(kImportStatementTimeout);
-    return rows ? Result<void>{} : located(rows.error());
+  Result<void> write(const dump::Program& program) {
+    const auto settings = wait();
+    if (!settings) return settings.error();
+    return programs_.write(program, *settings);
+  }
+
+  /// Waits until all statements have run, and returns the state of the session. The random number
+  /// keeps a SELECT in the dump from posing as the end of the results.
+  Result<dump::ProgramSettings> wait() {
+    const std::string number = std::to_string(SystemRandom().next());
+    lines_.add(0);
+    lines_.add(0);
+    const auto rows = session_->query(
+        "SELECT " + number +
+            ", CAST(IFNULL(DATABASE(), '') AS BINARY), @@sql_mode, @@character_set_client,"
+            " @@collation_connection, @@collation_database, @@time_zone LIMIT 1",
+        kImportStatementTimeout);
+    if (!rows) return located(rows.error());
+    if (rows->empty() || rows->back().size() != 7 || rows->back()[0] != number)
+      return Error{Code::Unavailable, "a statement of the dump has imitated the server's answer"};
+    const SqlRow& row = rows->back();
+    const bool has_database = !row[1].empty() && row[1] != "NULL";
+    return dump::ProgramSettings{has_database ? row[1] : "", row[2], row[3], row[4],
+                                 has_database ? row[5] : "", row[6]};
   }
 
  private:
@@ -52,91 +97,94 @@ class DumpWriter {
     return {Code::Unavailable, lines_.translate(error.message)};
   }
 
-  SqlSession& session_;
+  std::unique_ptr<SqlSession> session_;
+  const dump::Target& target_;
   const dump::Scan& scan_;
+  ProgramWriter& programs_;
   dump::LineMap lines_;
   std::set<std::string> selected_;
 };
 
-bool is_missing_object(const Error& error) {
-  const std::vector<std::string> table_column_or_routine{"1146", "1054", "1305"};
-  return contains(table_column_or_routine, text_between(error.message, "ERROR ", " "));
+/// When this returns, the session has ended and its account is being dropped.
+Result<void> run_steps(const InContainer& member, const dump::Target& target,
+                       const dump::Scan& scan, const ImportWork& work, ProgramWriter& programs) {
+  auto session = open_import_session(
+      member, import_grants(scan.findings, fmt::format("{}, EXECUTE", kLoadPrivileges)));
+  if (!session) return std::move(session).error();
+  DumpWriter writer(std::move(*session), target, scan, programs);
+  if (scan.findings.databases.contains(target.database)) {
+    for (const char* verb : {"CREATE DATABASE IF NOT EXISTS ", "USE "}) {
+      auto written = writer.write(dump::Statement{verb + quote_identifier(target.database)});
+      if (!written) return written;
+    }
+  }
+  auto sent = work.steps([&](const dump::Step& step) {
+    return std::visit([&](const auto& each) { return writer.write(each); }, step);
+  });
+  if (!sent) return sent;
+  const auto settings = writer.wait();
+  return settings ? Result<void>{} : settings.error();
+}
+
+Result<std::vector<std::string>> run_account_statements(const InContainer& member,
+                                                        const dump::Target& target,
+                                                        const dump::Scan& scan) {
+  const std::vector<std::string> missing_table_column_or_routine{"1146", "1054", "1305"};
+  std::vector<std::string> skipped;
+  std::unique_ptr<SqlSession> session;
+  std::string set_role;  // For a new session.
+  for (const std::string& statement : scan.account_statements) {
+    const std::string line = dump::single_statement(statement, target.max_allowed_packet);
+    const std::string input = session ? line : set_role + line;
+    if (!session) {
+      auto opened = open_root_session(member);
+      if (!opened) return std::move(opened).error();
+      session = std::move(*opened);
+    }
+    if (to_upper(statement).starts_with("SET ROLE")) set_role = line;
+    const auto result = session->query(input, kImportStatementTimeout);
+    if (result) continue;
+    const std::string shown = dump::without_passwords(statement);
+    if (!contains(missing_table_column_or_routine, error_number(result.error())))
+      return Error{Code::Unavailable, shown + ": " + result.error().message};
+    skipped.push_back(shown);
+    session.reset();  // An error closes the connection.
+  }
+  return skipped;
 }
 
 }  // namespace
 
-Result<dump::Target> read_import_target(const Connect& connect) {
-  const auto session = connect();
+Result<dump::Target> read_import_target(const InContainer& member) {
+  const auto session = open_root_session(member);
   if (!session) return session.error();
   const auto rows = (*session)->query(kImportTargetQuery);
   if (!rows) return Error{Code::Unavailable, rows.error().message};
   dump::Target target;
   for (const SqlRow& row : *rows) {
     if (row.size() != 2) continue;
+    if (row[0] == "database") target.databases.insert(row[1]);
     if (row[0] == "table") target.tables.insert(row[1]);
     if (row[0] == "account") target.accounts.insert(row[1]);
     if (row[0] == "collation") target.collations.insert(row[1]);
+    if (row[0] == "sql_mode") target.server.sql_mode = row[1];
+    if (row[0] == "version") target.server.version = numeric_version(row[1]);
+    if (row[0] == "scheduler") target.runs_events = row[1] == "ON";
     if (row[0] == "packet") parse_integer_into(row[1], target.max_allowed_packet.count);
   }
   return target;
 }
 
-Result<dump::Scan> scan_dump(const std::string& path, const dump::Target& target,
-                             const ImportProgress& progress) {
-  dump::Converter converter(target);
-  auto read = dump::read_dump(path, [&](dump::Statement statement, const auto& position) {
-    progress(position);
-    converter.convert(std::move(statement));
-    return Result<void>{};
-  });
-  if (!read) return std::move(read).error().within(path);
-  return std::move(converter).finish();
-}
-
-Result<void> load_dump(const std::string& path, const dump::Target& target, const dump::Scan& scan,
-                       const Connect& connect, const ImportProgress& progress) {
-  const auto session = connect();
-  if (!session) return session.error();
-  DumpWriter writer(**session, scan);
-  std::string setup = "SET autocommit = 1, max_statement_time = 0";
-  if (!target.database.empty()) {
-    const std::string name = quote_identifier(target.database);
-    setup += "; CREATE DATABASE IF NOT EXISTS " + name + "; USE " + name;
-  }
-  if (auto written = writer.write({.text = setup}); !written) return written;
-
-  dump::Converter converter(target);
-  auto read = dump::read_dump(path, [&](dump::Statement statement, const auto& position) {
-    progress(position);
-    const auto converted = converter.convert(std::move(statement));
-    if (!converted) return Result<void>{};
-    auto written = writer.write(*converted);
-    return written ? writer.on_selected(converter.selected_database()) : written;
-  });
-  if (!read) return read;
-  if (std::move(converter).finish().findings.size != scan.findings.size)
-    return Error{Code::Unavailable, "the file has changed since it was scanned"};
-  return writer.finish();
-}
-
-Result<std::vector<std::string>> load_accounts(const dump::Scan& scan, const Connect& connect) {
-  std::vector<std::string> skipped;
-  std::unique_ptr<SqlSession> session;
-  for (const std::string& statement : scan.account_statements) {
-    if (!session) {
-      auto opened = connect();
-      if (!opened) return std::move(opened).error();
-      session = std::move(*opened);
-    }
-    const auto result = session->query("SET sql_mode = 'NO_AUTO_CREATE_USER'; " + statement);
-    if (result) continue;
-    if (!is_missing_object(result.error())) {
-      const std::string without_password = statement.substr(0, statement.find(" IDENTIFIED"));
-      return Error{Code::Unavailable, without_password + ": " + result.error().message};
-    }
-    skipped.push_back(statement);
-    session.reset();  // An error closes the connection.
-  }
+Result<std::vector<std::string>> load_import(const InContainer& member, const dump::Target& target,
+                                             const dump::Scan& scan, const ImportWork& work) {
+  ProgramWriter programs(member, target, scan);
+  auto done = run_steps(member, target, scan, work, programs);
+  if (done && work.after_steps) done = work.after_steps();
+  if (!done) return std::move(done).error();
+  // A view can be created only if the definers of the views that it reads exist.
+  auto skipped = run_account_statements(member, target, scan);
+  if (!skipped) return skipped;
+  if (auto created = programs.finish(); !created) return std::move(created).error();
   return skipped;
 }
 

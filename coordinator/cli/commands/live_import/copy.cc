@@ -8,6 +8,7 @@
 #include "common/explanation.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/import/loader.h"
+#include "coordinator/cli/commands/import/sessions.h"
 #include "coordinator/cli/commands/live_import/rows.h"
 
 namespace skep::coordinator::live_import {
@@ -64,8 +65,8 @@ Result<void> copy_table(SqlSession& source, SqlSession& target, const verify_dat
 }
 
 Result<void> copy_rows(SqlSession& source, const SourceSnapshot& snapshot, const Member& member,
-                       const OnProgress& on_progress) {
-  const auto target = member.connect();
+                       const Grants& grants, const OnProgress& on_progress) {
+  const auto target = member.connect_as(grants);
   if (!target) return target.error();
   if (auto sent = (*target)->send(kLoadSettings); !sent) return sent;
   if (auto sent = source.send("SET character_set_results = binary;\n"); !sent) return sent;
@@ -106,14 +107,23 @@ Result<SourceSnapshot> start_snapshot(SqlSession& source, const std::string& ddl
 Result<void> copy_snapshot(SqlSession& source, const SourceSnapshot& snapshot,
                            const Definitions& definitions, const Member& member,
                            const OnProgress& on_progress) {
-  on_progress("Creating tables");
-  if (auto made = member.execute(definitions.before_rows, kLongTimeout); !made) return made;
-  if (auto copied = copy_rows(source, snapshot, member, on_progress); !copied) return copied;
-  on_progress("Creating triggers, events and accounts");
-  if (auto made = member.execute(definitions.after_rows, kLongTimeout); !made) return made;
-  if (auto loaded = load_accounts(definitions.scan, [&] { return member.connect(); }); !loaded)
-    return std::move(loaded).error();
-  return {};
+  const auto steps = [&](const ImportWork::Run& run) -> Result<void> {
+    on_progress("Creating tables");
+    for (const dump::Step& step : definitions.steps) {
+      if (auto done = run(step); !done) return done;
+    }
+    return {};
+  };
+  const auto rows = [&] {
+    // A column's default can use a sequence, which needs SELECT as well.
+    const Grants grants = grants_on(definitions.scan.findings.databases, "SELECT, INSERT");
+    auto copied = copy_rows(source, snapshot, member, grants, on_progress);
+    on_progress("Creating accounts and stored programs");
+    return copied;
+  };
+  const auto loaded =
+      load_import(member.in_container, definitions.target, definitions.scan, {steps, rows});
+  return loaded ? Result<void>{} : loaded.error();
 }
 
 }  // namespace skep::coordinator::live_import

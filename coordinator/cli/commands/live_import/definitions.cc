@@ -2,16 +2,23 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "common/strings.h"
-#include "coordinator/dump/line_map.h"
 
 namespace skep::coordinator::live_import {
 namespace {
 
-Argv for_all_databases(Argv options, const ServerFacts& facts) {
-  options.insert(options.end(), {"--no-data", "--no-create-db", "--databases", "--"});
+// Triggers that have the same event must be created in their order.
+constexpr const char* kListPrograms = R"(
+SET character_set_results = binary;
+SELECT type, db, name FROM mysql.proc ORDER BY type;
+SELECT 'TRIGGER', TRIGGER_SCHEMA, TRIGGER_NAME FROM information_schema.TRIGGERS ORDER BY ACTION_ORDER;
+SELECT 'EVENT', db, name FROM mysql.event)";
+
+Argv tables_and_views(const ServerFacts& facts) {
+  Argv options{"--skip-triggers", "--no-data", "--no-create-db", "--databases", "--"};
   for (const auto& [name, collation] : facts.databases) options.push_back(name);
   return options;
 }
@@ -33,42 +40,83 @@ std::string create_databases(const ServerFacts& facts) {
   return sql;
 }
 
-Result<std::string> convert_all(dump::Converter& converter, const std::string& sql) {
-  dump::Splitter splitter;
+/// `name` has the type, database and name.
+Result<dump::CatalogProgram> read_program(SqlSession& source, const SqlRow& name) {
+  const std::string& type = name[0];
+  const auto rows = source.query(fmt::format("SET sql_mode = '{}'; SHOW CREATE {} {}.{}",
+                                             type.starts_with("PACKAGE") ? "ORACLE" : "", type,
+                                             quote_identifier(name[1]), quote_identifier(name[2])));
+  if (!rows) return rows.error();
+  // The columns are the name, sql_mode, an event's time zone, the statement and three settings.
+  const std::size_t statement = type == "EVENT" ? 3 : 2;
+  if (rows->size() != 1 || rows->front().size() < statement + 4)
+    return Error{Code::Corrupt, "the source sent a malformed definition"};
+  const SqlRow& row = rows->front();
+  return dump::CatalogProgram{row[statement],
+                              {.database = name[1],
+                               .sql_mode = row[1],
+                               .character_set = row[statement + 1],
+                               .collation = row[statement + 2],
+                               .database_collation = row[statement + 3],
+                               .time_zone = type == "EVENT" ? row[2] : ""}};
+}
+
+/// Asks for each program by itself. In a dump, its text could pose as further statements.
+Result<std::vector<dump::CatalogProgram>> read_programs(const Member& member, const Source& source,
+                                                        const ServerFacts& facts) {
+  const auto session = member.connect_to(source);
+  if (!session) return session.error();
+  const auto names = (*session)->query(kListPrograms, kLongTimeout);
+  if (!names) return names.error();
+  std::vector<dump::CatalogProgram> programs;
+  for (const SqlRow& name : *names) {
+    if (name.size() != 3 || !facts.databases.contains(name[1])) continue;
+    auto program = read_program(**session, name);
+    if (!program)
+      return std::move(program).error().within("cannot read " + name[1] + "." + name[2]);
+    programs.push_back(std::move(*program));
+  }
+  return programs;
+}
+
+Result<std::vector<dump::Step>> convert_all(dump::Converter& converter, const dump::Server& server,
+                                            const std::string& sql) {
+  dump::Splitter splitter(server);
   auto statements = splitter.feed(sql + "\n");
   if (!statements) return std::move(statements).error();
   if (auto ended = splitter.finish(); !ended) return std::move(ended).error();
-  dump::LineMap lines;
-  std::string input;
+  std::vector<dump::Step> steps;
   for (dump::Statement& statement : *statements) {
-    if (const auto converted = converter.convert(std::move(statement)))
-      input += lines.add(*converted);
+    if (auto step = converter.convert(std::move(statement))) steps.push_back(std::move(*step));
   }
-  return input;
+  return steps;
 }
 
 }  // namespace
 
 Result<Definitions> read_definitions(const Member& member, const Source& source,
                                      const ServerFacts& facts, dump::Target target) {
-  const auto tables =
-      member.dump_from(source, for_all_databases({"--routines", "--skip-triggers"}, facts));
+  const auto tables = member.dump_from(source, tables_and_views(facts));
   if (!tables) return tables.error();
-  const auto triggers =
-      member.dump_from(source, for_all_databases({"--events", "--no-create-info"}, facts));
-  if (!triggers) return triggers.error();
+  const auto programs = read_programs(member, source, facts);
+  if (!programs) return programs.error();
   const auto accounts = member.dump_from(source, grant_tables(facts));
   if (!accounts) return accounts.error();
 
-  const std::string definer = "DEFINER=" + quote_identifier(source.user) + "@";
-  if (!contains(*tables, definer) && !contains(*triggers, definer))
+  const auto names_importer = [&](const std::string& sql) {
+    return contains(sql, "DEFINER=" + quote_identifier(source.user) + "@") ||
+           contains(sql, "DEFINER=\"" + source.user + "\"@");
+  };
+  if (!names_importer(*tables) &&
+      std::ranges::none_of(*programs, names_importer, &dump::CatalogProgram::statement))
     target.declared_users.insert(source.user);
   dump::Converter converter(target);
-  auto before = convert_all(converter, create_databases(facts) + *tables);
-  if (!before) return std::move(before).error();
-  auto after = convert_all(converter, *triggers + "USE mysql;\n" + *accounts);
-  if (!after) return std::move(after).error();
-  return Definitions{std::move(*before), std::move(*after), std::move(converter).finish()};
+  auto steps = convert_all(converter, target.server,
+                           create_databases(facts) + *tables + "USE mysql;\n" + *accounts);
+  if (!steps) return std::move(steps).error();
+  for (const dump::CatalogProgram& program : *programs) converter.add(program);
+  dump::Scan scan = std::move(converter).finish();
+  return Definitions{std::move(target), std::move(*steps), std::move(scan)};
 }
 
 }  // namespace skep::coordinator::live_import

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include <string>
+#include <vector>
 
 #include "coordinator/cli/commands/live_import/member.h"
 #include "coordinator/cli/commands/live_import/server_facts.h"
@@ -11,9 +11,9 @@
 namespace skep::coordinator::live_import {
 
 struct Definitions {
-  std::string before_rows;  // Client input that creates databases, tables, routines and views.
-  std::string after_rows;   // Client input that creates triggers and events.
-  dump::Scan scan;          // The findings and the accounts.
+  dump::Target target;
+  std::vector<dump::Step> steps;  // They create the databases, tables and views.
+  dump::Scan scan;                // The findings, accounts and stored programs.
 };
 
 /// Changes nothing. The account of the import is left out unless it is the definer of an object.

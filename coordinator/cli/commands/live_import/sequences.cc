@@ -2,9 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <set>
 #include <string>
 
+#include "common/strings.h"
+#include "coordinator/cli/commands/import/sessions.h"
 #include "coordinator/cli/commands/live_import/rows.h"
+#include "coordinator/dump/target.h"
 
 namespace skep::coordinator::live_import {
 namespace {
@@ -19,11 +24,13 @@ FROM )";
 Result<std::vector<verify_data::TableName>> list_sequences(SqlSession& source) {
   const auto rows = source.query(
       "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES"
-      " WHERE TABLE_TYPE = 'SEQUENCE' AND TABLE_SCHEMA <> 'mysql'",
+      " WHERE TABLE_TYPE = 'SEQUENCE'",
       kLongTimeout);
   if (!rows) return rows.error();
   std::vector<verify_data::TableName> names;
-  for (const SqlRow& row : *rows) names.push_back({row.front(), row.back()});
+  for (const SqlRow& row : *rows) {
+    if (!dump::is_system_schema(row.front())) names.push_back({row.front(), row.back()});
+  }
   return names;
 }
 
@@ -32,14 +39,23 @@ Result<void> copy_sequences(SqlSession& source, const Member& member) {
   if (!names) return names.error();
   if (names->empty()) return {};
   std::string sql;
+  std::set<std::string> databases;
   for (const auto& name : *names) {
-    const auto options = source.query_value(kSelectSequenceOptions + quote_table(name));
+    const auto options =
+        source.query_value(kSelectSequenceOptions + quote_table(name) + " USE INDEX ()");
     if (!options) return options.error();
+    // An application can replace its sequence with a table that has text in these columns.
+    if (!std::ranges::all_of(*options, [](char c) { return is_letter_digit_or(" -", c); }))
+      return Error{Code::Corrupt, to_string(name) + " is no longer a sequence on the source"};
+    databases.insert(name.database);
     sql +=
         fmt::format("CREATE SEQUENCE IF NOT EXISTS {0} NOCACHE; ALTER SEQUENCE {0} {1} NOCACHE;\n",
                     quote_table(name), *options);
   }
-  return member.execute(sql, kLongTimeout);
+  const auto session = member.connect_as(grants_on(databases, "CREATE, ALTER, SELECT, INSERT"));
+  if (!session) return session.error();
+  const auto copied = (*session)->query(sql, kLongTimeout);
+  return copied ? Result<void>{} : copied.error();
 }
 
 }  // namespace skep::coordinator::live_import

@@ -26,7 +26,8 @@ struct Start {
   }
 
   Result<void> read_both_sides() {
-    const auto member = writer().connect();
+    const auto member =
+        writer().connect_as({kDescribeTables, "SELECT ON mysql.event", "BINLOG MONITOR ON *.*"});
     if (!member) return member.error();
     auto ours = read_settings(**member);
     if (!ours) return std::move(ours).error();
@@ -59,7 +60,7 @@ struct Start {
   }
 
   Result<Definitions> convert_definitions() const {
-    auto target = read_import_target([this] { return writer().connect(); });
+    auto target = read_import_target(writer().in_container);
     if (!target) return std::move(target).error();
     target->declared_users = request.declared_users;
     auto definitions = read_definitions(writer(), request.source, source, std::move(*target));

@@ -12,7 +12,7 @@
 namespace skep::coordinator::dump {
 
 struct Converted : Scan {
-  std::string sql;  // The statements to run, with whitespace collapsed.
+  std::string sql;  // The dump's own statements, with whitespace collapsed.
 };
 
 inline Converted convert(const std::string& text, const Target& target = {.database = "shop"}) {
@@ -20,7 +20,10 @@ inline Converted convert(const std::string& text, const Target& target = {.datab
   std::string sql;
   const auto statements = Splitter().feed(text + "\n");
   for (const Statement& statement : statements.value()) {
-    if (const auto converted = converter.convert(statement)) sql += converted->text + "; ";
+    const auto step = converter.convert(statement);
+    if (!step) continue;
+    if (const auto* plain = std::get_if<Statement>(&*step)) sql += plain->text + "; ";
+    if (const auto* use = std::get_if<Use>(&*step)) sql += use->statement.text + "; ";
   }
   return {std::move(converter).finish(), join(split_fields(sql), " ")};
 }

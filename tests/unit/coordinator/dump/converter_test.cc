@@ -22,15 +22,13 @@ TEST(Converter, RewritesWhatWouldNotReplicate) {
       {"INSERT DELAYED INTO t VALUES ('ENGINE=CSV');", "INSERT INTO t VALUES ('ENGINE=CSV');"},
       {"SET @a=@@AUTOCOMMIT, @@AUTOCOMMIT=0;", "SET @a=@@AUTOCOMMIT, @skipped=0;"},
       {"SET @@SESSION.wsrep_on=OFF, sql_mode='';", "SET @skipped=0, sql_mode='';"},
-      {"GRANT r TO CURRENT_USER(); GRANT PROXY ON a TO b;", "GRANT r TO root@localhost;"},
-      {"DELETE FROM t WHERE i;", "BEGIN NOT ATOMIC DELETE FROM t WHERE i; END;"},
+      {"/*!40101 SET /* a */ b=1 */;", "SET /*! b=1 */;"},
+      {"/*!50112 PREPARE s FROM @a */; /*!50112 EXECUTE s */; DO 1;", "DO 1;"},
       {"SET GLOBAL a=1, b=2;", "SET @skipped=0 , @skipped=0;"},
       {"LOCK TABLES t WRITE; CHANGE MASTER TO MASTER_LOG_POS=4; DO 1;", "DO 1;"},
       {"CREATE SCHEMA a;", "CREATE DATABASE IF NOT EXISTS a;"},
       {"USE mysql; DROP TABLE db; USE skep; DELETE FROM writer; USE a; DROP DATABASE mysql;",
-       "USE a;"},
-      {"DROP USER root@localhost; SET PASSWORD = 'x'; GRANT ALL ON *.* TO mysql; CREATE USER a;",
-       "CREATE USER IF NOT EXISTS a;"}};
+       "USE a;"}};
   for (const auto& [input, expected] : cases) {
     const Converted result = convert(input);
     EXPECT_EQ(result.sql, expected);
@@ -42,12 +40,25 @@ TEST(Converter, RefusesWhatItCannotConvert) {
   for (const std::string input :
        {"CREATE TABLE t (i INT) ENGINE=MRG_MyISAM;",
         "CREATE TABLE t (a INT, b INT AUTO_INCREMENT, PRIMARY KEY (a, b)) ENGINE=MyISAM;",
-        "CREATE TABLE t (a TEXT COLLATE utf8mb4_0900_ai_ci);", "UPDATE mysql.user SET Host='%';",
+        "CREATE TABLE t (a TEXT COLLATE utf8mb4_0900_ai_ci);",
+        "UPDATE mysql.user SET Host='%';",
         "INSERT INTO mysql.user (User, Password) VALUES ('a', PASSWORD('b'));",
-        "INSERT INTO mysql.db VALUES ('%');", "DROP TABLE t, mysql.db;", "DROP USER a, root;",
-        "SET STATEMENT wsrep_on=0 FOR DELETE FROM t;", "LOAD DATA INFILE 'a' INTO TABLE t;",
-        "CREATE VIEW v AS SELECT 1 FROM mysql.db;", "CREATE TABLE t LIKE mysql.db;", "ROLLBACK;",
-        "source other.sql;", "\\! id;"}) {
+        "INSERT INTO mysql.db VALUES ('%');",
+        "DROP TABLE t, mysql.db;",
+        "DROP USER a, root;",
+        "SET STATEMENT wsrep_on=0 FOR DELETE FROM t;",
+        "LOAD DATA INFILE 'a' INTO TABLE t;",
+        "CREATE VIEW v AS SELECT 1 FROM mysql.db;",
+        "CREATE TABLE t LIKE mysql.db;",
+        "ROLLBACK;",
+        "CALL p();",
+        "EXECUTE IMMEDIATE 'DO 1';",
+        "ALTER VIEW v AS SELECT 1;",
+        "ALTER TABLE t RENAME TO mysql.t;",
+        "RENAME TABLE t TO u, skep.writer TO v;",
+        "USE `#mysql50#mysql`;",
+        "source other.sql;",
+        "\\! id;"}) {
     const Converted result = convert("\n" + input);
     EXPECT_EQ(result.sql, "");
     EXPECT_THAT(result.findings.refusals, ElementsAre(HasSubstr("line 2: "))) << input;

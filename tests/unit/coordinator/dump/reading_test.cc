@@ -4,8 +4,8 @@
 #include <fstream>
 
 #include "common/processes.h"
+#include "coordinator/dump/client_input.h"
 #include "coordinator/dump/dump_file.h"
-#include "coordinator/dump/line_map.h"
 #include "coordinator/dump/splitter.h"
 #include "tests/support/temp_directory.h"
 
@@ -17,7 +17,7 @@ using ::testing::HasSubstr;
 
 /// Feeds one byte at a time, and returns "LINE:TEXT" for each statement, or the error.
 std::vector<std::string> split_bytewise(const std::string& text) {
-  Splitter splitter(kib(1));
+  Splitter splitter({}, kib(1));
   std::vector<std::string> result;
   for (std::size_t i = 0; i <= text.size(); ++i) {
     const auto statements = i < text.size() ? splitter.feed(text.substr(i, 1)) : splitter.finish();
@@ -34,8 +34,8 @@ TEST(Splitter, IgnoresDelimitersInQuotesAndComments) {
 }
 
 TEST(Splitter, FollowsDelimiterCommands) {
-  EXPECT_THAT(split_bytewise("delimiter $$\r\nBEGIN a; END$$\nDELIMITER ;\nDO 1;"),
-              ElementsAre("2:BEGIN a; END", "4:DO 1"));
+  EXPECT_THAT(split_bytewise("delimiter $$\r\nCREATE EVENT a; END$$\nDELIMITER ;\nDO 1;"),
+              ElementsAre("2:CREATE EVENT a; END", "4:DO 1"));
 }
 
 TEST(Splitter, KeepsOnlyCommentsThatMariaDbExecutes) {
@@ -49,15 +49,60 @@ TEST(Splitter, RejectsTruncatedAndOversizedInput) {
   EXPECT_THAT(split_bytewise(std::string(2000, 'a')), ElementsAre(HasSubstr("larger than")));
 }
 
+TEST(Splitter, FollowsTheSqlMode) {
+  const std::string body =
+      "CREATE PROCEDURE p() SELECT '\\',';;-- ',\"\nSET @a=1 /*' /* */;;\n"
+      "GRANT ALL ON *.* TO evil IDENTIFIED BY 'x';;\n-- \"\n";
+  EXPECT_THAT(split_bytewise("SET @old = @@sql_mode, sql_mode = 'NO_BACKSLASH_ESCAPES';\n"
+                             "DELIMITER ;;\n" +
+                             body + ";;\nSET sql_mode = @old;; DO '\\';;';;"),
+              ElementsAre(HasSubstr("SET"), "3:" + body, HasSubstr("SET"), "8:DO '\\';;'"));
+  EXPECT_THAT(split_bytewise(R"(SET sql_mode = ORACLE; DO "\"; DO '\'';)"),
+              ElementsAre(HasSubstr("SET"), R"(1:DO "\")", R"(1:DO '\'')"));
+  EXPECT_THAT(split_bytewise("SET sql_mode = CONCAT(@@sql_mode, ',MSSQL'); DO [a]];'];"),
+              ElementsAre(HasSubstr("SET"), "1:DO [a]];']"));
+}
+
+TEST(Splitter, FollowsTheCharacterSet) {
+  for (const std::string name : {"sjis", "cp932", "gbk", "big5"}) {
+    EXPECT_THAT(
+        split_bytewise("SET character_set_client = " + name + "; DO '\xE0\\', a\xE0`; " +
+                       "SET NAMES latin1; DO '\xE0\\'';"),
+        ElementsAre(HasSubstr("SET"), "1:DO '\xE0\\', a\xE0`", HasSubstr("SET"), "1:DO '\xE0\\''"));
+  }
+}
+
+TEST(Splitter, EndsCommentsWhereTheServerDoes) {
+  for (const std::string text : {"DO 1 --\x01;'\n", "DO 1 /*M!990000 ' /* ; */ ; */", "DO 2*/*;*/3",
+                                 "DO /*!1 + */ 1", "DO 1 /* /* */"})
+    EXPECT_THAT(split_bytewise(text + ";"), ElementsAre("1:" + text));
+}
+
+TEST(Splitter, RejectsWhatCanBeReadInTwoWays) {
+  EXPECT_THAT(split_bytewise("/*!50003 SET @a=2*/*1; DO 1; -- */3 */;"),
+              ElementsAre(HasSubstr("*/*")));
+  EXPECT_THAT(split_bytewise("DO 1 --\xA0; DO 2;"), ElementsAre(HasSubstr("may or may not")));
+}
+
+TEST(Splitter, OnlyAStoredProgramContinuesAfterASemicolon) {
+  EXPECT_THAT(split_bytewise("DELIMITER $$\nUSE a; CREATE PROCEDURE p() BEGIN DO 1; END$$"),
+              ElementsAre("2:USE a", "2:CREATE PROCEDURE p() BEGIN DO 1; END"));
+}
+
+TEST(ClientInput, HidesTheStatementFromTheClient) {
+  EXPECT_EQ(single_statement("\\! ';\n", mib(1)), "EXECUTE IMMEDIATE FROM_BASE64('XCEgJzsK');\n");
+  EXPECT_EQ(
+      single_statement("DO 123", {7}),
+      "SET @skep_sql = FROM_BASE64('RE8g'); "
+      "SET @skep_sql = CONCAT(@skep_sql, FROM_BASE64('MTIz')); EXECUTE IMMEDIATE @skep_sql;\n");
+}
+
 TEST(LineMap, NamesTheLineOfTheDump) {
   LineMap lines;
-  lines.add({.text = "USE a"});
-  lines.add({.text = "DO\n1", .line = 10});
-  EXPECT_EQ(lines.add({.text = "a;", .delimiter = "$", .line = 30}),
-            "DELIMITER $\na;\n$\nDELIMITER ;\n");
+  for (const std::uint64_t line : {0U, 10U, 11U, 30U}) lines.add(line);
   EXPECT_EQ(lines.translate("ERROR 1 at line 1: x"), "ERROR 1: x");
   EXPECT_EQ(lines.translate("ERROR 1 at line 2: x"), "ERROR 1 at line 10: x");
-  EXPECT_EQ(lines.translate("ERROR 1 at line 5: x"), "ERROR 1 at line 30: x");
+  EXPECT_EQ(lines.translate("ERROR 1 at line 4: x"), "ERROR 1 at line 30: x");
 }
 
 TEST(DumpFile, DecompressesAndDetectsDamage) {
@@ -73,12 +118,12 @@ TEST(DumpFile, DecompressesAndDetectsDamage) {
       return Result<void>{};
     };
     std::ofstream(path) << stored;
-    EXPECT_TRUE(read_dump(path, collect));
+    EXPECT_TRUE(read_dump(path, {}, collect));
     EXPECT_EQ(seen, "DO 1DO 2");
     std::ofstream(path) << stored.substr(0, stored.size() - 1);
-    EXPECT_FALSE(read_dump(path, collect));
+    EXPECT_FALSE(read_dump(path, {}, collect));
   }
-  EXPECT_FALSE(read_dump(directory.path(), {}));
+  EXPECT_FALSE(read_dump(directory.path(), {}, {}));
 }
 
 }  // namespace
