@@ -144,7 +144,9 @@ int run_live_import(const Invocation& invocation, const ImportOptions& options,
   const std::string& cluster = destination.cluster;
   const auto lock = options.status ? Session() : lock_import(destination.members);
   if (!lock) return fail(invocation, cluster, lock.error());
-  const auto record = read_record(destination.members.front());
+  auto record = read_record(destination.members.front());
+  if (!record && record.error().code == Code::Corrupt && options.abort)
+    record = std::optional<Record>();
   if (!record) return fail(invocation, cluster, import_failure(record.error()));
   const auto report = LiveImport{invocation, options, destination, *record}.run();
   if (!report) return fail(invocation, cluster, report.error());

@@ -54,7 +54,10 @@ Result<FinalState> verify_final_state(const Members& members, const Record& reco
   // This comes first, because a late write also explains a difference.
   if (auto quiet = check_unchanged(**fresh, *position); !quiet) return quiet.error();
   if (!compared) return compared.error();
-  return FinalState{*position, *compared, (*facts)["read_only"] != "OFF"};
+  const auto rights = record.rights.empty() ? Rights() : read_rights(members);
+  if (!rights) return rights.error();
+  return FinalState{*position, *compared, (*facts)["read_only"] != "OFF",
+                    accounts_with_new_rights(record.rights, *rights)};
 }
 
 }  // namespace skep::coordinator::live_import

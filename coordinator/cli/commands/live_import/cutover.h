@@ -2,6 +2,9 @@
 
 #pragma once
 
+#include <set>
+#include <string>
+
 #include "coordinator/cli/commands/live_import/checksums.h"
 #include "coordinator/cli/commands/live_import/gtid_position.h"
 
@@ -11,6 +14,7 @@ struct FinalState {
   GtidPosition position;
   Compared compared;
   bool source_is_read_only = false;
+  std::set<std::string> changed_accounts{};  // They have gained rights since the copy.
 };
 
 /// Resumes replication, waits for the last transaction and compares all tables. Fails with

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "coordinator/cli/commands/live_import/member.h"
+#include "coordinator/cli/commands/live_import/rights.h"
 
 namespace skep::coordinator::live_import {
 
@@ -14,13 +15,18 @@ struct Record {
   Source source{};                    // Its password is not stored.
   std::set<std::string> databases{};  // Those that the copy writes to.
   std::set<std::string> unrelated{};  // The cluster's other databases.
+  Rights rights{};                    // At the end of the copy. Empty if Skep 1.0 made it.
   bool copied = false;
   bool restored = false;  // Set on reading if the row comes from a backup.
 };
 
-/// Returns nullopt if no import is in progress.
+/// Reads the JSON of a row. Fails with Code::Corrupt unless Skep could have written it.
+Result<Record> parse_record(const std::string& text);
+
+/// Returns nullopt if no import is in progress. Fails with Code::Corrupt if the table is damaged.
 Result<std::optional<Record>> read_record(const Member& member);
 Result<void> write_record(const Member& member, const Record& record);
+/// Succeeds whatever has become of the table.
 Result<void> remove_record(const Member& member);
 
 }  // namespace skep::coordinator::live_import

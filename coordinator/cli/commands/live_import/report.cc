@@ -60,6 +60,10 @@ Report cutover_report(const Source& source, const FinalState& state) {
       "The source and all members have equal checksums for {} with {}.\n"
       "Detached from {}. Point the applications at the cluster.\n",
       plural(state.compared.tables, "table"), plural(state.compared.rows, "row"), source.address());
+  if (!state.changed_accounts.empty()) {
+    text += "Check these accounts, which were created or changed after the copy: " +
+            sanitize(join(state.changed_accounts, ", ")) + "\n";
+  }
   if (!state.source_is_read_only)
     text += "The source still accepts writes. Run SET GLOBAL read_only = ON there now.\n";
   return {std::move(text),
@@ -67,7 +71,8 @@ Report cutover_report(const Source& source, const FinalState& state) {
            {"source", source.url()},
            {"position", state.position.text()},
            {"tables", state.compared.tables},
-           {"rows", state.compared.rows}}};
+           {"rows", state.compared.rows},
+           {"changed_accounts", state.changed_accounts}}};
 }
 
 Report abort_report(const Record& record) {

@@ -96,7 +96,11 @@ struct Start {
     if (done) done = record_databases();
     if (done) done = copy_snapshot(session, *snapshot, *definitions, writer(), on_progress);
     if (done) done = set_position(members, snapshot->position);
-    return done;
+    if (!done) return done;
+    auto rights = read_rights(members);
+    if (!rights) return std::move(rights).error();
+    record.rights = std::move(*rights);
+    return {};
   }
 
   Result<std::optional<Replica>> run() {

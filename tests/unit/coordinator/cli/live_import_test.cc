@@ -119,6 +119,20 @@ TEST(LiveImportTest, AFailedStatementIsShownWithoutItsPassword) {
   EXPECT_THAT(full_text(result.error()), AllOf(HasSubstr("user u"), Not(HasSubstr("secret"))));
 }
 
+TEST(LiveImportTest, DistrustsItsRecord) {
+  const auto record = parse_record(R"({"url": "mariadb://u@h", "unrelated": ["a", "mysql"]})");
+  EXPECT_THAT(record.value().unrelated, ElementsAre("a"));
+  for (const char* text : {"", "[]", R"({"url": 1})", R"({"url": "mariadb://u:p@h"})",
+                           R"({"url": "mariadb://u@h", "databases": ["skep"]})"})
+    EXPECT_EQ(parse_record(text).error().code, Code::Corrupt) << text;
+}
+
+TEST(LiveImportTest, NamesTheAccountsThatHaveGainedRights) {
+  EXPECT_THAT(
+      accounts_with_new_rights({"1 a@%", "2 b@%", "3 c@%"}, {"1 a@%", "2 b@%", "4 b@%", "5 d e@%"}),
+      ElementsAre("b@%", "d e@%"));
+}
+
 TEST(LiveImportTest, EveryMemberMustEqualTheSource) {
   verify_data::Readings readings;
   for (const char* name : {"source", "sw1", "sw2"})
