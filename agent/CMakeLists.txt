@@ -29,6 +29,7 @@ target_link_libraries(skep_backup_core PUBLIC skep_messages)
 skep_library(skep_backup
   backup/archive/*.cc backup/commands/*.cc backup/jobs/*.cc backup/scratch/*.cc backup/member/*.cc
   backup/repository/*.cc backup/service/*.cc clients/own_table.cc effects/results.cc
+  runtime/executor/abandoned_sql.cc
   runtime/executor/hangups.cc runtime/executor/pinned_path.cc runtime/executor/sql.cc)
 target_link_libraries(skep_backup PUBLIC skep_backup_core skep_common PRIVATE PkgConfig::MARIADB)
 add_executable(skep-backup cmd/skep_backup.cc)

@@ -24,8 +24,8 @@ constexpr const char* kSessionsSettings =
 
 /// Returns three figures about the server, joined with each running statement if there is any.
 /// A session that is idle in a transaction has a row without a statement, as it may hold locks.
-/// The agent's own statements are left out. They use the socket, and are short unless they write
-/// the sentinel or wait for a causal read, which shows as the state "starting".
+/// The agent's own statements are left out. They use the socket, and begin with a comment. So are
+/// causal reads on the socket, which show as the state "starting".
 constexpr const char* kSessionsQuery = R"(SELECT @@max_connections,
   (SELECT MAX(TIMESTAMPDIFF(SECOND, trx_started, NOW())) FROM information_schema.INNODB_TRX
     WHERE trx_mysql_thread_id > 0),
@@ -37,7 +37,7 @@ FROM (SELECT 1) AS one LEFT JOIN information_schema.PROCESSLIST
     COMMAND = 'Sleep' AND TIME_MS >= 1000
       AND ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX),
     HOST <> 'localhost'
-      OR (TIME_MS >= 1000 AND NOT (STATE <=> 'starting') AND INFO NOT LIKE '%skep.sentinel%'))
+      OR (TIME_MS >= 1000 AND NOT (STATE <=> 'starting') AND INFO NOT LIKE '/* skep %'))
 ORDER BY TIME_MS DESC LIMIT )";
 constexpr std::size_t kSessionsColumns = 9;
 

@@ -107,8 +107,9 @@ class HostExecutor : public Executor {
   }
   EffectResult perform(const RunSql& sql) { return to_effect_result(sql_.run(sql)); }
   EffectResult perform(const RunRemoteSql& sql) {
-    return network_.run(sql.from_container,
-                        [&] { return to_effect_result(executor::run_remote_sql(sql, cancel_)); });
+    return network_.run(sql.from_container, [&] {
+      return to_effect_result(executor::run_remote_sql(sql, remote_batches_, cancel_));
+    });
   }
   EffectResult perform(const GenerateKey& key) {
     return to_effect_result(executor::generate_key(key));
@@ -130,6 +131,7 @@ class HostExecutor : public Executor {
   executor::Docker docker_{http_};
   executor::ContainerNetwork network_{docker_};
   executor::Sql sql_;
+  executor::FinishedBatches remote_batches_;
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "agent/runtime/executor/remote_sql.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -21,19 +22,11 @@ class RemoteSession {
   RemoteSession(const RunRemoteSql& sql, const std::atomic<bool>& cancel)
       : sql_(sql), socket_(sql.timeout, cancel) {}
 
-  Result<RemoteRows> run() {
+  Result<RemoteRows> run(FinishedBatches& finished) {
     const auto challenge = connect();
     if (!challenge) return challenge.error();
     if (auto accepted = log_in(*challenge); !accepted) return accepted.error();
-    RemoteRows result;
-    for (const std::string& statement : sql_.statements) {
-      auto rows = query(statement);
-      if (!rows) {
-        result.failure = std::move(rows).error();
-        break;
-      }
-      result.completed.push_back(*std::move(rows));
-    }
+    auto result = run_statements(finished);
     sequence_ = 0;
     (void)send({packets::kQuit});  // The server would otherwise log an aborted connection.
     return result;
@@ -41,6 +34,31 @@ class RemoteSession {
 
  private:
   bool uses_tls() const { return !sql_.authorities.empty(); }
+
+  Result<RemoteRows> run_statements(FinishedBatches& finished) {
+    const std::string comment = batch_comment(sql_.statements);
+    if (!finished.take(sql_.address, comment)) {
+      const auto sessions = query(kListSessions);
+      if (!sessions && sessions.error().reason == Reason::None)
+        return RemoteRows{.failure = sessions.error()};
+      const auto abandoned = [&](const std::vector<std::string>& session) {
+        return abandoning_user(session, comment, sql_.timeout) == sql_.user;
+      };
+      if (sessions && std::ranges::any_of(sessions->rows, abandoned))
+        return Error{Code::TimedOut, kStillRunning};
+    }
+    RemoteRows result;
+    for (const std::string& statement : sql_.statements) {
+      auto rows = query(comment + statement);
+      if (!rows) {
+        result.failure = std::move(rows).error();
+        return result;
+      }
+      result.completed.push_back(*std::move(rows));
+    }
+    finished.add(sql_.address, comment);
+    return result;
+  }
 
   /// Returns the server's challenge, once the server is verified.
   Result<std::string> connect() {
@@ -126,8 +144,9 @@ class RemoteSession {
 
 }  // namespace
 
-Result<RemoteRows> run_remote_sql(const RunRemoteSql& sql, const std::atomic<bool>& cancel) {
-  return RemoteSession(sql, cancel).run();
+Result<RemoteRows> run_remote_sql(const RunRemoteSql& sql, FinishedBatches& finished,
+                                  const std::atomic<bool>& cancel) {
+  return RemoteSession(sql, cancel).run(finished);
 }
 
 }  // namespace skep::agent::executor

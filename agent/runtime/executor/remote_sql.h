@@ -8,6 +8,7 @@
 #include <atomic>
 
 #include "agent/effects/effect.h"
+#include "agent/runtime/executor/abandoned_sql.h"
 
 namespace skep::agent::executor {
 
@@ -19,7 +20,9 @@ namespace skep::agent::executor {
 /// expired certificate is accepted, because failover would otherwise stop on all nodes at once.
 ///
 /// An error from the server has the reason that sql_error() gives it, or Reason::SqlServerError.
-/// Network errors have no reason, and an expired timeout is Code::TimedOut.
-Result<RemoteRows> run_remote_sql(const RunRemoteSql& sql, const std::atomic<bool>& cancel);
+/// Network errors have no reason, and an expired timeout is Code::TimedOut. So is an earlier run
+/// that is still on the server (abandoned_sql.h).
+Result<RemoteRows> run_remote_sql(const RunRemoteSql& sql, FinishedBatches& finished,
+                                  const std::atomic<bool>& cancel);
 
 }  // namespace skep::agent::executor

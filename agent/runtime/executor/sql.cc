@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <string_view>
 
 #include "agent/effects/results.h"
@@ -57,14 +58,28 @@ class Sql::Connection {
 
   int socket() const { return mysql_get_socket(mysql_); }
 
-  /// Stops at the first error. Returns the rows of the last statement.
-  Result<Rows> run(const std::vector<std::string>& statements) {
+  /// Sends `comment` before each statement, and stops at the first error. Returns the rows of the
+  /// last statement.
+  Result<Rows> run(const std::vector<std::string>& statements, const std::string& comment = "") {
     Result<Rows> last = Rows{};
     for (const std::string& statement : statements) {
-      last = query(statement);
+      last = query(comment + statement);
       if (!last) break;
     }
     return last;
+  }
+
+  /// Fails if the server still runs statements with `comment` that were given up after `timeout`.
+  Result<void> check_none_abandoned(const std::string& comment, Duration timeout) {
+    const auto abandoned = query(kListSessions, [&](const std::vector<std::string>& session) {
+      const std::string_view user = abandoning_user(session, comment, timeout);
+      return user == "root" || user.starts_with("skep_job_");
+    });
+    if (abandoned && !abandoned->rows.empty()) return Error{Code::Unavailable, kStillRunning};
+    // A server that refuses the list may still accept the statements, such as a new password.
+    const unsigned number = mysql_errno(mysql_);
+    if (!abandoned && number >= CR_MIN_ERROR && number <= CR_MAX_ERROR) return abandoned.error();
+    return {};
   }
 
  private:
@@ -96,7 +111,9 @@ class Sql::Connection {
     return {};
   }
 
-  Result<Rows> query(const std::string& statement) {
+  using RowFilter = std::function<bool(const std::vector<std::string>&)>;
+
+  Result<Rows> query(const std::string& statement, const RowFilter& keep = {}) {
     if (mysql_real_query(mysql_, statement.data(), statement.size()) != 0) return last_error();
     const std::unique_ptr<MYSQL_RES, ResultFree> result(mysql_use_result(mysql_));
     if (result == nullptr) {
@@ -118,6 +135,7 @@ class Sql::Connection {
         cells.emplace_back(row[i] == nullptr ? "" : std::string(row[i], lengths[i]));
         bytes += sizeof(std::string) + lengths[i];
       }
+      if (keep && !keep(cells)) rows.rows.pop_back();
     }
     if (mysql_errno(mysql_) != 0) return last_error();
     return rows;
@@ -134,6 +152,8 @@ Sql::~Sql() = default;
 Result<Rows> Sql::run_as_job(const RunSql& sql) {
   Connection owner;
   if (auto opened = owner.open(sql); !opened) return std::move(opened).error();
+  const std::string comment = batch_comment(sql.statements);
+  if (auto clear = owner.check_none_abandoned(comment, sql.timeout); !clear) return clear.error();
   auto login = owner.run(create_job_account_sql(sql.grants));
   if (!login) return std::move(login).error().within("cannot create a job account");
   if (login->rows.size() != 1 || login->rows[0].size() != 2)
@@ -141,7 +161,7 @@ Result<Rows> Sql::run_as_job(const RunSql& sql) {
 
   Connection job;
   const auto opened = job.open(sql, login->rows[0][0].c_str(), login->rows[0][1].c_str());
-  auto rows = opened ? job.run(sql.statements) : opened.error();
+  auto rows = opened ? job.run(sql.statements, comment) : opened.error();
   (void)owner.run({kDropJobAccount});  // If this fails, the next job drops the account.
   return rows;
 }
@@ -155,7 +175,12 @@ Result<Rows> Sql::run(const RunSql& sql) {
     if (hangups_ != nullptr) hangups_->watch(created->socket());
     connection = std::move(created);
   }
-  auto rows = connection->run(sql.statements);
+  const std::string comment = batch_comment(sql.statements);
+  const auto clear = finished_.take(sql.socket, comment)
+                         ? Result<void>{}
+                         : connection->check_none_abandoned(comment, sql.timeout);
+  auto rows = clear ? connection->run(sql.statements, comment) : clear.error();
+  if (rows) finished_.add(sql.socket, comment);
   // The state of the connection is unknown after an error, so reconnect next time.
   if (!rows || hangups_ == nullptr) connection.reset();
   if (!rows) return std::move(rows).error().within(sql.socket);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "agent/effects/effect.h"
+#include "agent/runtime/executor/abandoned_sql.h"
 #include "agent/runtime/executor/hangups.h"
 
 namespace skep::agent::executor {
@@ -24,7 +25,8 @@ class Sql {
   /// Runs the statements as root, with unix_socket authentication, and returns the rows of the last
   /// one. NULL becomes "". Fails with Code::NotFound if no server is listening, and with the result
   /// of sql_error() if the server does not respond or a statement fails. With grants, a job account
-  /// runs them on a new connection.
+  /// runs them on a new connection. Also fails while an earlier run is still on the server
+  /// (abandoned_sql.h).
   Result<Rows> run(const RunSql& sql);
 
  private:
@@ -33,6 +35,7 @@ class Sql {
 
   const HangupWatcher* hangups_;
   std::map<std::string, std::unique_ptr<Connection>> connections_;  // By socket path.
+  FinishedBatches finished_;
 };
 
 }  // namespace skep::agent::executor

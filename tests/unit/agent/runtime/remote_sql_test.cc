@@ -44,11 +44,12 @@ class RemoteSqlTest : public testing::Test {
 
   Descriptor server{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   RunRemoteSql sql{.address = "127.0.0.1", .source_address = "127.0.0.1", .user = "monitor"};
+  FinishedBatches finished;
   std::atomic<bool> cancel{false};
 };
 
 TEST_F(RemoteSqlTest, RefusedConnectionIsNotAServerError) {
-  const auto result = run_remote_sql(sql, cancel);
+  const auto result = run_remote_sql(sql, finished, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::Unavailable);
   EXPECT_EQ(result.error().reason, Reason::None);
@@ -57,7 +58,7 @@ TEST_F(RemoteSqlTest, RefusedConnectionIsNotAServerError) {
 TEST_F(RemoteSqlTest, SilentServerTimesOut) {
   ASSERT_EQ(::listen(server.get(), 1), 0);
   sql.timeout = 50ms;
-  const auto result = run_remote_sql(sql, cancel);
+  const auto result = run_remote_sql(sql, finished, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::TimedOut);
 }
@@ -65,7 +66,7 @@ TEST_F(RemoteSqlTest, SilentServerTimesOut) {
 TEST_F(RemoteSqlTest, NeverFallsBackToPlainText) {
   auto received = greet(false);
   sql.authorities = "a CA";
-  const auto result = run_remote_sql(sql, cancel);
+  const auto result = run_remote_sql(sql, finished, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().reason, Reason::CertificateUntrusted);
   EXPECT_EQ(received.get(), "");
@@ -75,7 +76,7 @@ TEST_F(RemoteSqlTest, RefusedHandshakeIsNotANetworkError) {
   const std::string handshake_failure_alert{21, 3, 3, 0, 2, 2, 40};
   const auto received = greet(true, handshake_failure_alert);
   sql.authorities = "a CA";
-  const auto result = run_remote_sql(sql, cancel);
+  const auto result = run_remote_sql(sql, finished, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().reason, Reason::CertificateUntrusted);
 }
@@ -84,10 +85,40 @@ TEST_F(RemoteSqlTest, StalledHandshakeTimesOutBeforeTheLogin) {
   auto received = greet(true);
   sql.authorities = "a CA";
   sql.timeout = 200ms;
-  const auto result = run_remote_sql(sql, cancel);
+  const auto result = run_remote_sql(sql, finished, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::TimedOut);
   EXPECT_EQ(received.get().find(sql.user), std::string::npos);
+}
+
+std::string framed(const std::string& payload) {
+  return std::string{static_cast<char>(payload.size()), 0, 0, 0} + payload;
+}
+
+/// Returns a successful login, a process list with one session, and the success of a statement.
+std::string replies_with_session(const std::vector<std::string>& session) {
+  std::string row;
+  for (const std::string& cell : session) row += static_cast<char>(cell.size()) + cell;
+  const std::string ok = framed({packets::kOk});
+  return ok + framed("\x08") + framed("\xfe") + framed(row) + framed("\xfe") + ok;
+}
+
+TEST_F(RemoteSqlTest, RepeatsAStatementOnlyIfNoAbandonedOneIsLeft) {
+  sql.statements = {"INSERT INTO t VALUES (2, 'new')"};
+  const std::string earlier = batch_comment({"INSERT INTO t VALUES (1, 'old')"}) + "INSERT";
+  const std::string other = batch_comment({"DELETE FROM t"}) + "DELETE";
+  const auto is_sent = [&](const char* user, const char* seconds, const std::string& statement) {
+    finished = {};
+    auto received =
+        greet(false, replies_with_session({"7", user, "h", "", "Killed", seconds, "", statement}));
+    const bool succeeded = run_remote_sql(sql, finished, cancel).has_value();
+    EXPECT_EQ(received.get().find("VALUES") != std::string::npos, succeeded);
+    return succeeded;
+  };
+  EXPECT_FALSE(is_sent("monitor", "3", earlier));
+  EXPECT_TRUE(is_sent("monitor", "0", earlier));
+  EXPECT_TRUE(is_sent("monitor", "3", other));
+  EXPECT_TRUE(is_sent("app", "3", earlier));
 }
 
 TEST(SqlPacketsTest, ParsesRowsAndRejectsTruncatedOnes) {
