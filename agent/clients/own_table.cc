@@ -7,13 +7,13 @@
 namespace skep::agent {
 namespace {
 
-/// The largest table, the sentinel, has 3,000 rows.
-constexpr int kMaxOwnTableRows = 10'000;
+/// The sentinel has up to 3,000 rows, and the SQL client reads no more than 4,096.
+constexpr int kMaxOwnTableRows = 4'000;
 
 /// One statement, so that its metadata lock keeps the table from becoming a view while
 /// information_schema opens it.
-constexpr std::string_view kIsIntact = R"sql(
-SELECT COUNT(*) <= {max_rows} AND COUNT(*) = COUNT(NULLIF(valid, FALSE))
+constexpr std::string_view kHasDefinition = R"sql(
+SELECT NOT EXISTS (SELECT 1 FROM {table} WHERE 0)
   AND EXISTS (SELECT 1 FROM information_schema.TABLES WHERE {is_table}
     AND TABLE_TYPE = 'BASE TABLE' AND ENGINE = 'InnoDB'
     AND CREATE_OPTIONS NOT LIKE '%partitioned%' AND IFNULL(AUTO_INCREMENT, 0) < 1 << 62)
@@ -26,16 +26,14 @@ SELECT COUNT(*) <= {max_rows} AND COUNT(*) = COUNT(NULLIF(valid, FALSE))
     FROM information_schema.STATISTICS WHERE {is_table})
   AND (SELECT COUNT(*) = 1 FROM information_schema.TABLE_CONSTRAINTS WHERE {is_table})
   AND NOT EXISTS (SELECT 1 FROM information_schema.TRIGGERS
-    WHERE EVENT_OBJECT_SCHEMA = 'skep' AND EVENT_OBJECT_TABLE = '{name}')
-FROM (SELECT {valid_row} AS valid FROM {table} LIMIT {limit}) AS checked)sql";
+    WHERE EVENT_OBJECT_SCHEMA = 'skep' AND EVENT_OBJECT_TABLE = '{name}'))sql";
 
 /// The errors that a table's definition or files cause. Others, such as a lock timeout, say nothing
 /// about the table. Source: MariaDB manual, "MariaDB Error Code Reference".
 constexpr std::string_view kDamageErrors =
     "1017, 1033, 1712, 1814, 1877, 1932,"  // Its files are missing or corrupt.
     " 1049, 1146, 1176,"                   // It is missing, a view, or has no primary key.
-    " 1168, 1286,"                         // Its engine cannot open it.
-    " 1054, 1267, 4078, 4079";             // A column is missing, or has another type.
+    " 1168, 1286";                         // Its engine cannot open it.
 
 std::vector<std::string> list_items(std::string_view list) {
   std::vector<std::string> items = split(list, ',');
@@ -47,17 +45,22 @@ std::string unless_intact(const OwnTable& table, const std::string& statements) 
   using namespace fmt::literals;
   const std::vector<std::string> columns = list_items(table.columns);
   const std::vector<std::string> key = list_items(table.key);
-  const std::string is_intact = fmt::format(
-      kIsIntact, "name"_a = table.name, "table"_a = base_table(table.name),
+  const std::string has_definition = fmt::format(
+      kHasDefinition, "name"_a = table.name, "table"_a = base_table(table.name),
       "is_table"_a = fmt::format("TABLE_SCHEMA = 'skep' AND TABLE_NAME = '{}'", table.name),
       "columns"_a = join(columns, ","), "column_count"_a = columns.size(), "key"_a = join(key, ","),
-      "key_count"_a = key.size(), "valid_row"_a = table.valid_row, "max_rows"_a = kMaxOwnTableRows,
-      "limit"_a = kMaxOwnTableRows + 1);
+      "key_count"_a = key.size());
+  const std::string has_valid_rows = fmt::format(
+      "SELECT COUNT(*) <= {} AND COUNT(*) = COUNT(NULLIF(valid, FALSE))"
+      " FROM (SELECT {} AS valid FROM {} LIMIT {}) AS checked",
+      kMaxOwnTableRows, table.valid_row, base_table(table.name), kMaxOwnTableRows + 1);
+  // The rows come second, because reading a generated column can take any time.
   return fmt::format(
       "BEGIN NOT ATOMIC DECLARE intact BOOL DEFAULT FALSE;"
-      " BEGIN DECLARE EXIT HANDLER FOR {} BEGIN END; SET intact = ({}); END;"
+      " BEGIN DECLARE EXIT HANDLER FOR {} SET intact = FALSE;"
+      " SET intact = ({}); IF intact THEN SET intact = ({}); END IF; END;"
       " IF intact IS NOT TRUE THEN {}; END IF; END",
-      kDamageErrors, is_intact, statements);
+      kDamageErrors, has_definition, has_valid_rows, statements);
 }
 
 }  // namespace
@@ -78,8 +81,11 @@ std::vector<std::string> repair_table(const OwnTable& table) {
       " CREATE TABLE IF NOT EXISTS skep.{0} ({1} NOT NULL, PRIMARY KEY ({2}))"
       " ENGINE=InnoDB CHARSET=ascii COLLATE=ascii_bin",
       table.name, join(list_items(table.columns), " NOT NULL, "), table.key);
-  return {"SET SESSION wsrep_on = ON, wsrep_osu_method = 'TOI'",
-          "CREATE DATABASE IF NOT EXISTS skep", unless_intact(table, replace)};
+  // DDL that times out here, but succeeds on the other members, would get this one expelled.
+  return {
+      "SET SESSION wsrep_on = ON, wsrep_osu_method = 'TOI', foreign_key_checks = 0,"
+      " max_statement_time = 0, lock_wait_timeout = 86400, innodb_lock_wait_timeout = 86400",
+      "CREATE DATABASE IF NOT EXISTS skep", unless_intact(table, replace)};
 }
 
 std::string base_table(std::string_view name) {

@@ -29,12 +29,12 @@ inline constexpr const char* kOwnTableSession =
     " lock_wait_timeout = 1, innodb_lock_wait_timeout = 1";
 
 /// Returns a statement that changes nothing, and fails with Reason::SqlTableMissing unless the
-/// table is intact: it has exactly its definition and no trigger, at most 10,000 rows, all of them
+/// table is intact: it has exactly its definition and no trigger, at most 4,000 rows, all of them
 /// valid, and AUTO_INCREMENT values to spare.
 std::string check_table(const OwnTable& table);
 
-/// Returns statements that replace the table with an empty one, unless it is intact. They need
-/// kOwnTableSession, and fail on a member that would not replicate them.
+/// Returns statements that replace the table with an empty one, unless it is intact. They lift the
+/// session's time limits, and fail on a member that would not replicate them.
 std::vector<std::string> repair_table(const OwnTable& table);
 
 /// Returns the table's name for a FROM or UPDATE clause. Even opening a view can call a function

@@ -1,10 +1,14 @@
 #include "agent/health/sentinel.h"
 
+#include <fmt/format.h>
+
 #include <cstddef>
 #include <cstdint>
 
+#include "agent/clients/own_table.h"
 #include "agent/effects/results.h"
 #include "common/reason.h"
+#include "common/sql.h"
 #include "common/strings.h"
 #include "common/time.h"
 
@@ -16,34 +20,45 @@ constexpr Duration kSentinelTimeout{20'000};
 constexpr std::uint64_t kRetainedBeats = 3'000;
 constexpr std::size_t kMaxDigestLength = 32;
 
+constexpr OwnTable kSentinelTable{
+    "sentinel", "beat bigint(20) unsigned auto_increment, writer varchar(64), at_ms bigint(20)",
+    "beat", "beat < 1 << 62"};
+
 }  // namespace
 
 RunSql checksum_query(const std::string& socket, const std::string& node, bool writes,
-                      bool creates_table) {
+                      bool repairs) {
   RunSql sql{.socket = socket, .statements = {}, .timeout = kSentinelTimeout};
   const auto add = [&sql](std::string statement) {
     sql.statements.push_back(std::move(statement));
   };
-  if (writes && creates_table) {
-    add("CREATE DATABASE IF NOT EXISTS skep");
-    add("CREATE TABLE IF NOT EXISTS skep.sentinel (beat BIGINT UNSIGNED AUTO_INCREMENT PRIMARY KEY,"
-        " writer VARCHAR(64) NOT NULL, at_ms BIGINT NOT NULL) ENGINE=InnoDB");
+  const std::string table = base_table(kSentinelTable.name);
+  if (repairs) {
+    add(kOwnTableSession);
+    for (std::string& statement : repair_table(kSentinelTable)) add(std::move(statement));
   }
+  add(kOwnTableSession);
+  add(fmt::format("SET SESSION wsrep_sync_wait = 1, max_statement_time = {}",
+                  kSentinelTimeout / 1s));
+  // While commits are blocked, a causal read ends by itself. Nothing could end a write.
+  add("SELECT 1");
+  add(check_table(kSentinelTable));
   if (writes) {
-    add("INSERT INTO skep.sentinel (writer, at_ms) VALUES ('" + node +
-        "', ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000))");
+    const std::string row =
+        fmt::format("NULL, {}, ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000)", quote_string(node));
+    add("INSERT " + into_base_table(kSentinelTable.name, row));
     // Prune by ID, so that the same rows remain on every member.
-    add("DELETE FROM skep.sentinel WHERE beat + " + std::to_string(kRetainedBeats) +
-        " < (SELECT newest FROM (SELECT MAX(beat) AS newest FROM skep.sentinel) AS rows_now)");
+    add(fmt::format("DELETE skep.sentinel FROM {} WHERE beat + {} < LAST_INSERT_ID()", table,
+                    kRetainedBeats));
   }
-  add("SET SESSION wsrep_sync_wait = 1");
-  add("SELECT COALESCE(MAX(beat), 0), COUNT(*),"
-      " HEX(COALESCE(BIT_XOR(CRC32(CONCAT_WS(':', beat, writer, at_ms))), 0)),"
-      " (SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
-      " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED') FROM skep.sentinel"
-      // Gives the same checksum before and after the writer's DELETE.
-      " WHERE beat + " +
-      std::to_string(kRetainedBeats) + " >= (SELECT MAX(beat) FROM skep.sentinel)");
+  add(
+      fmt::format("SELECT COALESCE(MAX(beat), 0), COUNT(*),"
+                  " HEX(COALESCE(BIT_XOR(CRC32(CONCAT_WS(':', beat, writer, at_ms))), 0)),"
+                  " (SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
+                  " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED') FROM {0}"
+                  // Gives the same checksum before and after the writer's DELETE.
+                  " WHERE beat + {1} >= (SELECT MAX(beat) FROM {0})",
+                  table, kRetainedBeats));
   return sql;
 }
 

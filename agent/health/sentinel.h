@@ -15,14 +15,14 @@
 namespace skep::agent::sentinel {
 
 /// Returns the query that checksums the table. With `writes`, it first inserts a row and prunes old
-/// ones. If `creates_table` is set too, it creates the table before that.
+/// ones. With `repairs`, it begins by creating the table again unless that is intact.
 RunSql checksum_query(const std::string& socket, const std::string& node, bool writes,
-                      bool creates_table);
+                      bool repairs);
 
 /// Returns a causal read of the seqno alone, for clusters that disable the sentinel table.
 RunSql seqno_query(const std::string& socket);
 
-/// Returns whether the table or its schema is missing. Other failures must not trigger DDL.
+/// Returns whether the table is missing or not intact. Other failures must not trigger DDL.
 bool is_table_missing(const EffectResult& result);
 
 /// Parses the result of either query. Returns nullopt if it failed or is malformed.

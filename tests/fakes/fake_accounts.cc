@@ -41,7 +41,7 @@ std::optional<agent::EffectResult> FakeAccounts::perform(const agent::Effect& ef
   using agent::tasks::accounts::kReplicatedSession;
   const auto* tool = std::get_if<agent::RunTool>(&effect);
   if (tool != nullptr && contains(tool->argv, kReplicatedSession)) {
-    const std::string values = text_between(join(tool->argv, " "), "VALUES", ")");
+    const std::string values = text_between(join(tool->argv, " "), "init_scripts SELECT", ")");
     const std::string name = nth_literal(values, 0);
     if (script_records.contains(name)) return agent::ToolResult{1, "", "ERROR 1062: Duplicate"};
     const bool fails = script_errors.contains(name);
@@ -70,8 +70,10 @@ Result<agent::Rows> FakeAccounts::run(const std::string& statement) {
       result.rows.push_back({join({"GRANT", name, "ON", target, "TO `u`@`h`"}, " ")});
   } else if (contains(statement, "information_schema.VIEWS")) {
     for (const std::string& definer : state.definers) result.rows.push_back({definer});
+  } else if (statement.starts_with("BEGIN") && contains(statement, "SIGNAL")) {
+    if (!tables_.contains("grants")) return agent::sql_error(1146, "skep.grants is missing");
   } else if (statement.starts_with("SELECT")) {
-    const std::string table = text_between(statement, "FROM skep.", "\n");
+    const std::string table = text_between(statement, "FROM skep.", " ");
     if (!tables_.contains(table)) return agent::sql_error(1146, "Table doesn't exist");
     if (table == "grants") return account_rows();
     for (const auto& [name, row] : script_records) result.rows.push_back(row);
@@ -105,7 +107,7 @@ Result<void> FakeAccounts::change(const std::string& statement) {
                                                  nth_literal(statement, 1)};
   const std::string identifier = text_between(statement, "`", "`");
   if (contains(statement, "IF NOT EXISTS skep")) {
-    tables_.insert(text_between(statement, "skep.", " "));
+    tables_.insert(text_between(statement, "IF NOT EXISTS skep.", " "));
   } else if (contains(statement, " DATABASE ")) {
     state.databases[identifier] = {identifier, text_between(statement, "SET '", "'"),
                                    text_between(statement, "COLLATE '", "'")};

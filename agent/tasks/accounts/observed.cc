@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/clients/own_table.h"
 #include "agent/tasks/accounts/session.h"
 #include "common/sql.h"
 
@@ -10,6 +11,10 @@ namespace {
 
 constexpr std::size_t kAccountColumns = 9;
 
+constexpr OwnTable kGrantsTable{
+    "grants", "user varchar(128), host varchar(255), target varchar(255), privilege varchar(64)",
+    "user, host, target, privilege", "privilege RLIKE '^[A-Za-z_ ]+$'"};
+
 /// The first column names the kind of row. The binary values of the first row keep the collations
 /// of the tables from conflicting.
 constexpr const char* kAccountQuery = R"(
@@ -17,9 +22,9 @@ SELECT 'server', BINARY @@lower_case_table_names, BINARY '', BINARY '', BINARY '
 UNION ALL
 SELECT 'database', schema_name, default_character_set_name, default_collation_name,
   '', '', '', '', ''
-FROM information_schema.SCHEMATA WHERE schema_name COLLATE utf8mb3_general_ci IN ({})
+FROM information_schema.SCHEMATA WHERE schema_name COLLATE utf8mb3_general_ci IN ({0})
 UNION ALL
-SELECT 'record', user, host, target, privilege, '', '', '', '' FROM skep.grants
+SELECT 'record', user, host, target, privilege, '', '', '', '' FROM {2}
 UNION ALL
 SELECT 'account', user, host, JSON_VALUE(priv, '$.plugin'),
   JSON_VALUE(priv, '$.authentication_string'),
@@ -27,7 +32,7 @@ SELECT 'account', user, host, JSON_VALUE(priv, '$.plugin'),
   JSON_CONTAINS(priv, 'true', '$.account_locked'), JSON_VALUE(priv, '$.password_last_changed'),
   JSON_VALUE(priv, '$.ssl_type') > 0
 FROM mysql.global_priv
-WHERE host <> '' AND (user IN ({}) OR user IN (SELECT user FROM skep.grants)))";
+WHERE host <> '' AND (user IN ({1}) OR user IN (SELECT user FROM {2})))";
 
 std::string name_list(const auto& entries) {
   std::string list = "NULL";
@@ -38,13 +43,13 @@ std::string name_list(const auto& entries) {
 }  // namespace
 
 RunSql create_grants_table() {
-  return create_record_table("grants",
-                             "user VARCHAR(128), host VARCHAR(255), target VARCHAR(255), "
-                             "privilege VARCHAR(64), PRIMARY KEY (user, host, target, privilege)");
+  return in_session(repair_table(kGrantsTable));
 }
 
 RunSql query_accounts(const protocol::AccountsSpec& spec) {
-  return in_session({fmt::format(kAccountQuery, name_list(spec.databases), name_list(spec.users))});
+  return in_session({check_table(kGrantsTable),
+                     fmt::format(kAccountQuery, name_list(spec.databases), name_list(spec.users),
+                                 base_table(kGrantsTable.name))});
 }
 
 Observed parse_accounts(const Rows& rows) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "agent/clients/own_table.h"
 #include "common/sql.h"
 #include "common/strings.h"
 
@@ -84,16 +85,18 @@ Privileges parse_grants(const Rows& rows) {
 }
 
 std::string record_statement(const AccountName& account, const Privilege& privilege) {
-  return fmt::format("REPLACE INTO skep.grants VALUES ({}, {}, {}, {})", quote_string(account.user),
-                     quote_string(account.host), quote_string(privilege.target),
-                     quote_string(privilege.name));
+  return "REPLACE " +
+         into_base_table(
+             "grants",
+             fmt::format("{}, {}, {}, {}", quote_string(account.user), quote_string(account.host),
+                         quote_string(privilege.target), quote_string(privilege.name)));
 }
 
 std::string forget_statement(const AccountName& account, const Privilege& privilege) {
   return fmt::format(
-      "DELETE FROM skep.grants WHERE user = {} AND host = {} AND target = {} AND privilege = {}",
-      quote_string(account.user), quote_string(account.host), quote_string(privilege.target),
-      quote_string(privilege.name));
+      "DELETE skep.grants FROM {} WHERE user = {} AND host = {} AND target = {} AND privilege = {}",
+      base_table("grants"), quote_string(account.user), quote_string(account.host),
+      quote_string(privilege.target), quote_string(privilege.name));
 }
 
 std::vector<std::string> privilege_statements(const AccountName& account,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/clients/database.h"
+#include "agent/clients/own_table.h"
 #include "agent/effects/results.h"
 #include "agent/tasks/accounts/session.h"
 #include "common/explanation.h"
@@ -36,17 +37,30 @@ client --sandbox ${database:+"--database=$database"}
 client -e "$finish"
 )";
 
-std::string finish_statement(const InitScript& script) {
-  return "UPDATE skep.init_scripts SET finished = 1 WHERE name = " + quote_string(script.name);
+/// Unlike Skep's other tables, this one is never replaced, because the scripts would run again.
+RunSql create_scripts_table() {
+  return in_session({"CREATE DATABASE IF NOT EXISTS skep",
+                     "CREATE TABLE IF NOT EXISTS skep.init_scripts (name VARCHAR(255) PRIMARY KEY,"
+                     " checksum CHAR(64), started_at DATETIME, finished BOOL)"
+                     " ENGINE=InnoDB COLLATE=ascii_bin"});
+}
+
+std::string start_statement(const InitScript& script) {
+  const std::string row = fmt::format("{}, {}, UTC_TIMESTAMP(), 0", quote_string(script.name),
+                                      quote_string(script.checksum));
+  return "INSERT " + into_base_table("init_scripts", row);
+}
+
+std::string finish_statement(const InitScript& script, const std::string& table) {
+  return "UPDATE " + table + " SET finished = 1 WHERE name = " + quote_string(script.name);
 }
 
 RunTool run_script(const NodeSpec& spec, const InitScript& script) {
   const auto& schemas = spec.accounts.databases;
   return {.argv = {"docker", "exec", database::container_name(spec), "sh", "-c", kRunScript, "sh",
-                   kReplicatedSession,
-                   fmt::format("INSERT INTO skep.init_scripts VALUES ({}, {}, UTC_TIMESTAMP(), 0)",
-                               quote_string(script.name), quote_string(script.checksum)),
-                   finish_statement(script), schemas.empty() ? "" : schemas.front().name,
+                   kReplicatedSession, start_statement(script),
+                   finish_statement(script, base_table("init_scripts")),
+                   schemas.empty() ? "" : schemas.front().name,
                    std::string("/skep/control/") + kScriptFile},
           .timeout = kScriptTimeout,
           .idle_timeout = kScriptTimeout};
@@ -73,7 +87,8 @@ Explanation how_to_continue(const NodeSpec& spec, const InitScript& script, std:
       .evidence = {std::move(evidence)},
       .fix = {"Undo its effects, correct it, and allow another run:",
               command("DELETE FROM skep.init_scripts WHERE name = " + quote_string(script.name)),
-              "Or complete it by hand, and record that:", command(finish_statement(script))}};
+              "Or complete it by hand, and record that:",
+              command(finish_statement(script, "skep.init_scripts"))}};
 }
 
 }  // namespace
@@ -85,17 +100,14 @@ Result<Step> RunInitScriptsTask::next(const TaskInput& input) {
     if (error.reason != Reason::SqlTableMissing || std::exchange(table_created_, true))
       return Error(error).within("cannot start the init scripts");
     awaiting_ = Awaiting::Nothing;
-    return Step{Execute{"checking init scripts",
-                        create_record_table("init_scripts",
-                                            "name VARCHAR(255) PRIMARY KEY, checksum CHAR(64), "
-                                            "started_at DATETIME, finished BOOL")}};
+    return Step{Execute{"checking init scripts", create_scripts_table()}};
   }
   switch (awaiting_) {
     case Awaiting::Nothing:
       awaiting_ = Awaiting::Records;
-      return Step{Execute{
-          "checking init scripts",
-          in_session({"SELECT name, checksum, started_at, finished FROM skep.init_scripts"})}};
+      return Step{Execute{"checking init scripts",
+                          in_session({"SELECT name, checksum, started_at, finished FROM " +
+                                      base_table("init_scripts")})}};
     case Awaiting::Records:
       if (auto selected = select_scripts(spec, std::get<Rows>(*input.result)); !selected)
         return std::move(selected).error();

@@ -17,7 +17,7 @@ RunSql in_session(std::vector<std::string> statements) {
   statements.insert(statements.begin(),
                     {kReplicatedSession,
                      "SET NAMES utf8mb4 COLLATE utf8mb4_bin, sql_mode='NO_AUTO_CREATE_USER', "
-                     "sql_quote_show_create=1, max_statement_time=0"});
+                     "sql_quote_show_create=1, max_statement_time=0, foreign_key_checks=0"});
   return {.socket = std::string(database::kSocket),
           .statements = std::move(statements),
           .timeout = kStatementTimeout};
@@ -28,12 +28,6 @@ RunSql in_job_session(const std::string& query, Grants grants) {
           .statements = {"SET NAMES utf8mb4, wsrep_sync_wait=1, max_statement_time=0", query},
           .timeout = kStatementTimeout,
           .grants = std::move(grants)};
-}
-
-RunSql create_record_table(const std::string& name, const std::string& columns) {
-  return in_session(
-      {"CREATE DATABASE IF NOT EXISTS skep", "CREATE TABLE IF NOT EXISTS skep." + name + " (" +
-                                                 columns + ") ENGINE=InnoDB COLLATE=ascii_bin"});
 }
 
 Error statement_failure(const Error& cause) {

@@ -21,9 +21,6 @@ RunSql in_session(std::vector<std::string> statements);
 /// Like in_session(), for a query that a job account runs.
 RunSql in_job_session(const std::string& query, Grants grants);
 
-/// Returns the effect that creates a table for Skep's records in the schema `skep`.
-RunSql create_record_table(const std::string& name, const std::string& columns);
-
 /// Returns the error with which a task ends after a statement has failed with `cause`.
 Error statement_failure(const Error& cause);
 
