@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/effects/limits.h"
+#include "common/strings.h"
+
 namespace skep::agent::catalog {
 namespace {
 
@@ -34,6 +37,7 @@ void Scanner::Tracked::update(protocol::CatalogDigest scanned, std::int64_t befo
 
 void Scanner::set_member(bool running, bool serving) {
   serving_ = running && serving;
+  if (!serving_) run_.failing_since.reset();
   if (running || !run_.requested_at) return;
   run_ = {};
   probe_now();
@@ -67,6 +71,12 @@ void Scanner::on_results(std::span<const EffectResult> results, Tick now) {
     const Duration cost = std::min(now - *run_.requested_at, kMaxScanCost);
     run_.earliest_scan = now + cost * kMinScanPause;
     run_.latest_scan = now + std::max(cost * kMaxScanPause, kMinRescanInterval);
+  }
+  const auto failed = std::ranges::find(results, false, &EffectResult::has_value);
+  if (failed != results.end()) {
+    if (!failure(now)) run_.failing_since = now;
+    run_.error = truncated(failed->error().message, kMaxReportTextBytes);
+    return;
   }
   const auto before = read_marker(results.front());
   const auto after = read_marker(results.back());
@@ -120,6 +130,16 @@ std::optional<protocol::Catalog> Scanner::catalog(Tick now) const {
   result.schemas = run_.schemas.digest;
   result.age = now - *run_.current_at;
   return result;
+}
+
+std::optional<routing::CatalogRecord> Scanner::checksums() const {
+  if (!run_.accounts.confirmed || !run_.schemas.confirmed) return std::nullopt;
+  return {{run_.rest.series, run_.accounts.digest.checksum, run_.schemas.digest.checksum}};
+}
+
+std::optional<protocol::FailingProbe> Scanner::failure(Tick now) const {
+  if (!run_.failing_since || run_.current_at > run_.failing_since) return std::nullopt;
+  return {{"catalog", now - *run_.failing_since, run_.error}};
 }
 
 }  // namespace skep::agent::catalog

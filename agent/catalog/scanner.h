@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "agent/catalog/queries.h"
+#include "agent/routing/records.h"
+#include "protocol/health.h"
 
 namespace skep::agent::catalog {
 
@@ -25,6 +27,10 @@ class Scanner {
 
   /// Returns nullopt until the running server has been scanned.
   std::optional<protocol::Catalog> catalog(Tick now) const;
+  /// Returns nullopt unless two scans in a row have agreed on each checksum.
+  std::optional<routing::CatalogRecord> checksums() const;
+  /// Returns the failure of a query, unless the catalog has been current since.
+  std::optional<protocol::FailingProbe> failure(Tick now) const;
 
  private:
   /// A digest, and what is needed to extend its last range.
@@ -45,6 +51,8 @@ class Scanner {
     Tracked schemas;
     protocol::Catalog rest;  // Without those two.
     std::optional<Tick> current_at;
+    std::optional<Tick> failing_since;
+    std::string error;                 // Of the latest query that failed.
     std::optional<Tick> requested_at;  // Of the latest queries.
     bool scanning = false;             // The next or current queries are those of the schemas.
     Tick earliest_scan{};

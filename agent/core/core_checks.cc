@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/core/core_state.h"
+#include "agent/health/limits.h"
 
 namespace skep::agent {
 namespace {
@@ -22,6 +23,7 @@ void Core::State::run_checks(Tick now) {
   // The spec that is being stored may pause the node.
   if (const auto due = precondition_monitor.due(); due && *due <= now && !pending_assign) {
     auto batch = precondition_monitor.next({enforced_spec, hello.facts, monitor.member(now)}, now);
+    preconditions_requested_at = now;
     start(std::move(batch.effects), ForCheck::Preconditions,
           batch.on_open_connection ? Lane::Member : Lane::Precondition);
   }
@@ -43,10 +45,17 @@ std::optional<protocol::TaskStatus> Core::State::reported_task() const {
                               .message = "checking that the member can start again"};
 }
 
+void Core::State::add_failing_checks(protocol::Health& health, Tick now) const {
+  if (auto failure = catalog_scanner.failure(now)) health.failing_probes.push_back(*failure);
+  const Duration waiting = now - preconditions_requested_at.value_or(now);
+  if (waiting >= kFailingProbeDelay) health.failing_probes.push_back({"preconditions", waiting});
+}
+
 void Core::State::on_check_results(ForCheck check, std::span<const EffectResult> results,
                                    Tick now) {
   status_dirty = precondition_monitor.is_rechecking();
   if (check == ForCheck::Catalog) return catalog_scanner.on_results(results, now);
+  preconditions_requested_at.reset();
   const protocol::PreconditionStatus before = precondition_monitor.status();
   const preconditions::Requests requests = precondition_monitor.on_results(
       {enforced_spec, hello.facts, monitor.member(now), is_task_running(task_runner)}, results,

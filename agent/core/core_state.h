@@ -105,6 +105,7 @@ struct Core::State {
   failover::ExitDetector exit_detector{settings.socket};
   failover::TimeoutOverride timeout_override{settings.socket};
   preconditions::Monitor precondition_monitor;
+  std::optional<Tick> preconditions_requested_at;  // Set while their effects are in flight.
   catalog::Scanner catalog_scanner;
   ReportQueue queue;
 
@@ -119,7 +120,8 @@ struct Core::State {
   std::optional<protocol::NodeSpec> applied_spec;
   protocol::NodeSpec enforced_spec;  // Combines the two: see Context::effective_spec().
   bool assigned = false;             // A coordinator has sent a spec since the agent started.
-  Generation generation = 0;  // The version number of `spec`, or zero until `assigned` is set.
+  Generation generation = 0;     // The version number of `spec`, or zero until `assigned` is set.
+  bool spec_is_current = false;  // See routing::LocalMember.
   PermitTracker permit;
 
   std::optional<PendingAssign> pending_assign;   // Being written to disk.
@@ -175,6 +177,7 @@ struct Core::State {
   void run_task(Tick now);
   void run_checks(Tick now);
   std::optional<protocol::TaskStatus> reported_task() const;
+  void add_failing_checks(protocol::Health& health, Tick now) const;
   void on_check_results(ForCheck check, std::span<const EffectResult> results, Tick now);
   void run_router(Tick now);
   void run_failover(Tick now);

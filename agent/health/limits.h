@@ -18,6 +18,8 @@ inline constexpr Duration kConsulProbeInterval{10'000};
 inline constexpr Duration kDockerProbeInterval{30'000};
 /// Replaces both intervals while the node's role differs from its spec.
 inline constexpr Duration kRoleChangeProbeInterval{2'000};
+/// How long a probe fails or hangs before health samples say so.
+inline constexpr Duration kFailingProbeDelay{30'000};
 /// Limits on the response to one log request. It has to fit in a 1 MiB message after escaping.
 inline constexpr std::uint32_t kMaxLogTailLines = 1'000;
 inline constexpr Bytes kMaxLogTailBytes = kib(512);

@@ -17,6 +17,7 @@
 #include "agent/health/data_directory_probe.h"
 #include "agent/health/disk_probe.h"
 #include "agent/health/docker_probe.h"
+#include "agent/health/limits.h"
 #include "agent/health/manager_probe.h"
 #include "agent/health/member_probe.h"
 #include "agent/health/process_probe.h"
@@ -27,6 +28,7 @@
 #include "agent/health/swarm_leader_probe.h"
 #include "agent/health/thin_pool_probe.h"
 #include "agent/health/transfer_probe.h"
+#include "common/strings.h"
 #include "protocol/server_sizes.h"
 
 namespace skep::agent {
@@ -82,6 +84,32 @@ auto with_probe(ProbeId id, Function function) {
   return function(MemberProbe());
 }
 
+/// Returns the name under which the probe's failure is reported, or null if the sample shows the
+/// failure itself, as it does for the member, Docker and Consul.
+const char* reported_name(ProbeId probe, const HealthState& state) {
+  switch (probe) {
+    case ProbeId::Disk:
+      return "disk";
+    case ProbeId::ThinPool:
+      return state.docker_uses_thin_pool ? "thin pool" : nullptr;
+    case ProbeId::Sentinel:
+      return "sentinel";
+    case ProbeId::Sessions:
+      return "sessions";
+    case ProbeId::SetAside:
+      return "set-aside data";
+    default:
+      return nullptr;
+  }
+}
+
+std::optional<std::string> probe_failure(const EffectResult& result) {
+  if (!result) return result.error().message;
+  if (!std::holds_alternative<ToolResult>(*result)) return std::nullopt;
+  const auto output = tool_output(result);
+  return output ? std::nullopt : std::optional(output.error().message);
+}
+
 protocol::GaleraPhase member_phase(const protocol::GaleraSample& member, const MemberRun& run) {
   using protocol::GaleraPhase;
   if (member.state == "Synced") return GaleraPhase::None;
@@ -132,17 +160,22 @@ void HealthMonitor::set_stage(protocol::Stage stage) {
   if (!BackupProbe().enabled(state_)) state_.backup.reset();
 }
 
+bool HealthMonitor::is_enabled(ProbeId probe) const {
+  return has_context_ && with_probe(probe, [&](const Probe& p) { return p.enabled(state_); });
+}
+
 bool HealthMonitor::can_start(std::size_t probe) const {
-  return has_context_ && !in_flight_[probe] &&
-         with_probe(static_cast<ProbeId>(probe), [&](const Probe& p) { return p.enabled(state_); });
+  return !in_flight_[probe] && is_enabled(static_cast<ProbeId>(probe));
 }
 
 std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
+  std::erase_if(attempts_, [this](const auto& entry) { return !is_enabled(entry.first); });
   std::vector<std::pair<ProbeId, Effect>> started;
   for (std::size_t i = 0; i < kProbeCount; ++i) {
     if (state_.due[i] > now || !can_start(i)) continue;
     const auto id = static_cast<ProbeId>(i);
     in_flight_[i] = true;
+    if (reported_name(id, state_) != nullptr) attempts_.try_emplace(id, Attempt{now});
     state_.due[i] = now;  // Tells the probe when it started.
     if (id == ProbeId::Container) state_.check_container = false;
     started.emplace_back(id, with_probe(id, [&](const Probe& p) { return p.request(state_); }));
@@ -152,6 +185,13 @@ std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
 
 void HealthMonitor::on_result(ProbeId probe, const EffectResult& result, Tick now) {
   in_flight_[static_cast<std::size_t>(probe)] = false;
+  if (const auto attempt = attempts_.find(probe); attempt != attempts_.end()) {
+    if (const auto error = probe_failure(result)) {
+      attempt->second.error = truncated(*error, kMaxReportTextBytes);
+    } else {
+      attempts_.erase(attempt);
+    }
+  }
   const auto is_donor = [this] { return state_.member.state.starts_with("Donor"); };
   const bool was_donor = is_donor();
   const Duration interval =
@@ -237,6 +277,16 @@ std::string HealthMonitor::engine_fault() const {
   return std::to_string(failed_starts_) + " container starts in a row failed: " + start_error_;
 }
 
+std::vector<protocol::FailingProbe> HealthMonitor::failing_probes(Tick now) const {
+  std::vector<protocol::FailingProbe> failing;
+  for (const auto& [probe, attempt] : attempts_) {
+    const char* name = reported_name(probe, state_);
+    if (name != nullptr && now - attempt.since >= kFailingProbeDelay)
+      failing.push_back({name, now - attempt.since, attempt.error});
+  }
+  return failing;
+}
+
 protocol::Health HealthMonitor::sample(Tick now) const {
   protocol::Health health{.galera = member(now)};
   health.age = now - state_.member_at.value_or(now);
@@ -253,6 +303,7 @@ protocol::Health HealthMonitor::sample(Tick now) const {
   health.engine_fault = engine_fault();
   health.good_samples = state_.good_samples;
   health.set_aside = state_.set_aside;
+  health.failing_probes = failing_probes(now);
   if (BackupProbe().enabled(state_)) health.backup = state_.backup;
   if (health.galera.answered) {
     health.workload = state_.run.workload.summarize();

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -68,10 +69,19 @@ class HealthMonitor {
   std::string container() const { return database::container_name(state_.context.spec); }
 
  private:
+  /// A probe that has not succeeded since it was started at `since`.
+  struct Attempt {
+    Tick since;
+    std::string error{};
+  };
+
+  bool is_enabled(ProbeId probe) const;
   bool can_start(std::size_t probe) const;
+  std::vector<protocol::FailingProbe> failing_probes(Tick now) const;
 
   HealthState state_;
   std::array<bool, kProbeCount> in_flight_{};
+  std::map<ProbeId, Attempt> attempts_;
   bool has_context_ = false;
   std::uint32_t failed_starts_ = 0;
   std::string start_error_;

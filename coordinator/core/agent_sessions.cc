@@ -197,7 +197,8 @@ bool AgentSessions::on_message(const MessageReceived& event) {
     if (state_changed) run_.invalidate_health();
     // After a short outage the connection survives and no new Hello arrives, so a sample also
     // brings the node back online.
-    if (node->hello) run_.transition(*node, PhaseEvent::Hello);
+    if (node->hello && node->last_seen == run_.now().tick)
+      run_.transition(*node, PhaseEvent::Hello);
     return !unchanged;
   } else if (const auto* log = std::get_if<protocol::LogLines>(&event.message)) {
     on_donor_log(*node, *log);

@@ -110,22 +110,27 @@ void ConsistencyChecker::check_causal_reads(const Fleet& fleet, Conditions& cond
   }
 }
 
-/// Members that see the same newest sentinel row must have identical tables.
+/// Members that see the same newest sentinel row must have identical tables. A statement that
+/// changes old rows between two readings looks the same, but only until the next row.
 void ConsistencyChecker::check_sentinels(const Fleet& fleet, Conditions& conditions) {
   const auto nodes = nodes_with_fresh_sentinel(fleet);
+  bool all_compared = nodes.size() > 1;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     for (std::size_t k = i + 1; k < nodes.size(); ++k) {
       const protocol::Sentinel& a = *nodes[i]->health->galera.sentinel;
       const protocol::Sentinel& b = *nodes[k]->health->galera.sentinel;
+      all_compared = all_compared && a.heartbeat == b.heartbeat;
       if (a.heartbeat != b.heartbeat || (a.rows == b.rows && a.digest == b.digest)) continue;
+      const std::uint64_t before = std::exchange(differing_heartbeat_, a.heartbeat);
       conditions
           .critical(Reason::DataInconsistent,
                     "members have different data in the sentinel table: " +
                         describe_sentinel(*nodes[i]) + "; " + describe_sentinel(*nodes[k]))
-          .latched = true;
+          .latched = before != 0 && before != a.heartbeat;
       return;
     }
   }
+  if (all_compared) differing_heartbeat_ = 0;
 }
 
 /// A member that becomes Synced has all the data of its Primary Component. If every member came

@@ -10,6 +10,7 @@
 #include "coordinator/health/member.h"
 #include "coordinator/health/proxy.h"
 #include "coordinator/health/registration.h"
+#include "coordinator/health/reports.h"
 #include "coordinator/health/rotation.h"
 #include "coordinator/health/usability.h"
 #include "coordinator/model/serving.h"
@@ -48,18 +49,6 @@ ExpectedMembers expected_members(const PolicyInput& input) {
     if (in_maintenance || is_paused(input.state, node.name)) expected.paused.insert(node.name);
   }
   return expected;
-}
-
-/// A node is not healthy until it has sent a sample since connecting, because earlier samples may
-/// be from a previous boot.
-void check_reporting(const NodeState& node, Conditions& conditions) {
-  if (node.phase == Phase::Lost || node.phase == Phase::Refused) return;
-  if (node.phase != Phase::Online) {
-    conditions.info(Reason::NoHealthSample,
-                    "the agent has not connected yet: " + node.phase_message);
-  } else if (node.samples == 0) {
-    conditions.info(Reason::NoHealthSample, "waiting for the agent's first health sample");
-  }
 }
 
 /// An operation may restart Docker, but a lasting hang is not part of its plan.
@@ -156,7 +145,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     }
     check_host_health(node, trend, input.now, conditions);
     if (expected.members == 0 || !is_member(input.state, node)) continue;
-    check_reporting(node, conditions);
+    check_reports(node, conditions);
     if (predates_restore(input.state, node.name)) {
       conditions.warn(Reason::AwaitingRestoredData,
                       "has not joined since the restore. `skep up` or the service lets it join");
@@ -179,6 +168,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     if (expected.members > 0 && !is_draining_for_restore(input.state))
       check_writer(input.fleet, now, conditions);
     check_flow_control(input.fleet, conditions);
+    check_backup_reports(input, conditions);
     check_outage(input, conditions);
     check_supplied_certificate(input, conditions);
     check_authorities(input, keyring, conditions);

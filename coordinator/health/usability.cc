@@ -160,13 +160,10 @@ void check_usability(const Fleet& fleet, const NodeState& node, Tick now, Condit
                 "the agent cannot use the routing tables, so the writer may not fail over")
       .explanation = {
       .cause =
-          "The routing tables in the database skep are locked or were altered, or the "
+          "The routing tables in the database skep are locked or could not be repaired, or the "
           "account skep_monitor cannot log in, or the member's certificate does not work.",
       .evidence = {report->store_error},
-      .fix = {sql_remedy(node.name,
-                         "DROP TABLE IF EXISTS skep.writer, skep.reachability, "
-                         "skep.monitor_account") +
-                  "  # Skep recreates the tables and the account",
+      .fix = {sql_remedy(node.name, "SHOW PROCESSLIST") + "  # KILL a session that holds a lock",
               "If the evidence names TLS or a certificate, correct client.tls and run `skep up`."}};
 }
 

@@ -267,11 +267,12 @@ void update_node(NodeState& node, const protocol::Report& report, Tick now) {
 }
 
 void update_node(NodeState& node, const protocol::Health& health, Tick now) {
-  node.last_seen = now;
   const bool same_boot = node.health && node.health->boot_id == health.boot_id;
   if (node.health && !same_boot) on_boot_id_changed(node, health.boot_id, now);
-  // After reconnecting, an agent delivers old samples that were still queued.
+  // After reconnecting, an agent delivers old samples that were still queued. An agent that sends
+  // no others counts as silent, or its last sample would look current forever.
   if (same_boot && health.sequence <= node.health->sequence) return;
+  node.last_seen = now;
   // A rising seqno is progress only for a member that is catching up.
   const bool catching_up = health.galera.state != "Synced";
   if (!node.health || node.health->galera.phase != health.galera.phase ||

@@ -264,3 +264,16 @@ tests:
               summary: "A restarted member of vega may need a full state transfer"
               fix: "Raise galera.gcache in skep.yaml, then run skep up."
               runbook: /usr/share/doc/skep/runbook/performance.md#gcachetoosmall
+  - interval: 15s
+    input_series:
+      - series: 'skep_condition{cluster="vega",reason="ReportMissing",severity="warning"}'
+        values: '1x24'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: SkepReportMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega, reason: ReportMissing}
+            exp_annotations:
+              summary: "A health report of vega is missing"
+              fix: "skep status"
+              runbook: /usr/share/doc/skep/runbook/alerts.md#reportmissing

@@ -93,6 +93,14 @@ groups:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} has not been serving for 5 minutes"
           fix: "skep why {{ $labels.node }}"
           runbook: /usr/share/doc/skep/runbook/alerts.md#nodenotserving
+      - alert: SkepReportMissing
+        expr: skep_condition{reason=~"ReportMissing|NoHealthSample",severity="warning"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A health report of {{ $labels.cluster }} is missing"
+          fix: "skep status"
+          runbook: /usr/share/doc/skep/runbook/alerts.md#reportmissing
       - alert: SkepOperationBlocked
         expr: skep_operation_blocked == 1
         for: 1m

@@ -490,11 +490,13 @@ protocol::RoutingStatus FakeAgent::route(const std::vector<FakeAgent*>& all) {
 }
 
 protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
+  constexpr std::uint32_t kSamplesUntilScanned = 30;
   protocol::Health health{.boot_id = node_.value + " boot " + std::to_string(boots_),
                           .sequence = ++sequence_,
                           .generation = assigned_ ? state_.generation : 0};
   health.task = task_;
   health.preconditions = preconditions;
+  health.disk_percent = {{"system", 10}};
   if (spec_ && !spec_->down) health.routing = route(all);
   if (cluster_.reports_roles && spec_) {
     using protocol::ConsulRole, protocol::SwarmRole;
@@ -528,6 +530,10 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.galera.size += health.galera.arbitrators;
   good_samples_ = primary && state_.state_uuid == database.uuid ? good_samples_ + 1 : 0;
   health.good_samples = good_samples_;
+  if (good_samples_ > kSamplesUntilScanned) {
+    health.galera.sentinel = {.committed = database.seqno};
+    health.catalog.emplace();
+  }
   return health;
 }
 

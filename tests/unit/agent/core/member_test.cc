@@ -9,6 +9,7 @@
 #include "agent/core/core.h"
 #include "agent/effects/results.h"
 #include "agent/health/sentinel.h"
+#include "common/strings.h"
 #include "protocol/codec.h"
 #include "protocol/state_file.h"
 #include "tests/unit/agent/core/scripted_node.h"
@@ -409,6 +410,20 @@ TEST_F(MemberTest, ReportsTheSentinelReading) {
   EXPECT_LE(last().galera.sentinel->age, 12s);
 }
 
+TEST_F(MemberTest, ReportsAProbeThatKeepsFailing) {
+  const auto sentinel_fails = testing::Contains(
+      testing::AllOf(testing::Field(&protocol::FailingProbe::name, "sentinel"),
+                     testing::Field(&protocol::FailingProbe::error, HasSubstr("no such table"))));
+  serve();
+  node.advance(15s);
+  EXPECT_THAT(last().failing_probes, Not(sentinel_fails));
+  node.advance(30s);
+  EXPECT_THAT(last().failing_probes, sentinel_fails);
+  node.sentinel = {"40", "14", "9F", "100"};
+  node.advance(15s);
+  EXPECT_THAT(last().failing_probes, Not(sentinel_fails));
+}
+
 TEST_F(MemberTest, ReadsThePositionAfterACausalWaitIfTheSentinelIsOff) {
   node.sentinel = {"0", "0", "0", "100"};
   auto assign = serving(1);
@@ -423,12 +438,14 @@ TEST_F(MemberTest, ReadsThePositionAfterACausalWaitIfTheSentinelIsOff) {
               ElementsAre("SET SESSION wsrep_sync_wait = 1", Not(HasSubstr("skep"))));
 }
 
-TEST(Sentinel, OnlyTheWriterWritesAndCreatesAMissingTable) {
-  using sentinel::checksum_query;
-  EXPECT_EQ(checksum_query("s", "sw1", false, true).statements.size(), 2U);
-  EXPECT_EQ(checksum_query("s", "sw1", true, false).statements.size(), 4U);
-  EXPECT_EQ(checksum_query("s", "sw1", true, true).statements.size(), 6U);
-  EXPECT_EQ(lane_for(checksum_query("s", "sw1", true, true)), Lane::Long);
+TEST(Sentinel, WritesOnlyAfterACausalReadAndACheck) {
+  const auto statements = [](bool writes, bool repairs) {
+    return join(sentinel::checksum_query("s", "sw1", writes, repairs).statements, "\n");
+  };
+  EXPECT_THAT(statements(false, false), Not(HasSubstr("INSERT")));
+  EXPECT_THAT(statements(true, false), Not(HasSubstr("CREATE TABLE")));
+  EXPECT_THAT(statements(true, false), testing::ContainsRegex("\nSELECT 1\n.*SIGNAL.*\nINSERT"));
+  EXPECT_THAT(statements(false, true), HasSubstr("CREATE TABLE"));
   EXPECT_TRUE(sentinel::is_table_missing(sql_error(1146, "Table does not exist")));
   EXPECT_FALSE(sentinel::is_table_missing(sql_error(1205, "Lock wait timeout exceeded")));
   EXPECT_FALSE(sentinel::is_table_missing(EffectResult(Rows{})));

@@ -93,6 +93,22 @@ TEST_F(CatalogScannerTest, DigestIsValidOnlyAfterASecondScan) {
   EXPECT_LT(range.first, range.last);
 }
 
+TEST_F(CatalogScannerTest, PublishesOnlyConfirmedChecksums) {
+  run(1s);
+  EXPECT_FALSE(scanner.checksums());
+  run(30s);
+  EXPECT_EQ(scanner.checksums().value().schemas, scanner.catalog(now).value().schemas.checksum);
+}
+
+TEST_F(CatalogScannerTest, ReportsAFailureUntilTheCatalogIsCurrent) {
+  run(30s);
+  std::vector<EffectResult> results(scanner.next(now).size(), Error{Code::Unavailable, "1030"});
+  scanner.on_results(results, now);
+  EXPECT_EQ(scanner.failure(now + 1min), (protocol::FailingProbe{"catalog", 1min, "1030"}));
+  run(30s);
+  EXPECT_FALSE(scanner.failure(now));
+}
+
 TEST_F(CatalogScannerTest, LargeCatalogIsNotScannedAgainWithoutDdl) {
   scan_time = 3s;
   const auto digest = run(20min);

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "common/strings.h"
 #include "coordinator/health/consistency.h"
 #include "coordinator/health/limits.h"
 #include "coordinator/health/member.h"
@@ -384,6 +385,109 @@ TEST_F(HealthMonitorTest, SentinelDetectsInconsistentData) {
   EXPECT_EQ(cluster().message,
             "members have different data in the sentinel table: sw1 has 40 rows, digest aa; sw3 "
             "has 35 rows, digest bb");
+}
+
+TEST_F(HealthMonitorTest, SentinelDifferenceLatchesOnlyIfItOutlastsABeat) {
+  const auto read = [&](std::uint64_t beat, const char* third_digest) {
+    for (int i = 1; i <= 3; ++i) member(i).sentinel = {beat, 40, i == 3 ? third_digest : "aa", 100};
+    advance(seconds(10));
+    return cluster().severity;
+  };
+  read(40, "bb");  // Somebody has deleted rows between two readings.
+  EXPECT_EQ(read(43, "aa"), Severity::Ok);
+  read(46, "bb");
+  EXPECT_EQ(read(49, "aa"), Severity::Ok);
+  read(52, "bb");
+  read(55, "bb");
+  EXPECT_EQ(read(58, "aa"), Severity::Critical);
+}
+
+class MissingReportTest : public HealthMonitorTest {
+ protected:
+  /// The members have been serving for an hour, and their samples are complete.
+  MissingReportTest() {
+    for (auto& [name, sample] : samples) {
+      sample.good_samples = 1'800;
+      sample.disk_percent = {{"mysql", 10}};
+      sample.galera.sentinel = {.committed = 100};
+      sample.catalog.emplace();
+      sample.routing = {.writer = node(1), .members = {{node(1), protocol::Usability::Usable}}};
+    }
+  }
+
+  /// Returns the parts for which sw2 has a warning after one more sample.
+  std::string missing_parts() {
+    report_all();
+    std::vector<std::string> parts;
+    for (const ActiveCondition& condition : cluster().conditions) {
+      if (condition.reason == Reason::ReportMissing && condition.severity == Severity::Warning)
+        parts.push_back(condition.subject);
+    }
+    return join(parts, " ");
+  }
+};
+
+TEST_F(MissingReportTest, EachAbsentPartIsAWarningAtOnce) {
+  EXPECT_EQ(missing_parts(), "");
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+  health(2).routing = {};
+  health(2).disk_percent.clear();
+  health(2).catalog.reset();
+  member(2).sentinel.reset();
+  EXPECT_EQ(missing_parts(), "catalog disk routing sentinel");
+
+  health(2).good_samples = 20;
+  EXPECT_EQ(missing_parts(), "") << "the member has only just started";
+  health(2).good_samples = 100;
+  EXPECT_EQ(missing_parts(), "disk routing sentinel") << "the first scan can take long";
+}
+
+TEST_F(MissingReportTest, OldPartIsAWarning) {
+  member(2).sentinel->age = seconds(60);
+  health(2).catalog->age = minutes(10);
+  health(2).failing_probes = {{"disk", seconds(60), "df: Input/output error"}};
+  EXPECT_EQ(missing_parts(), "");
+  member(2).sentinel->age = health(2).failing_probes[0].duration = minutes(2);
+  health(2).catalog->age = minutes(30);
+  EXPECT_EQ(missing_parts(), "catalog disk sentinel");
+}
+
+TEST_F(MissingReportTest, ArbitratorHasNoDatabaseToReportOn) {
+  fleet.find(node(2))->arbitrator = true;
+  health(2).catalog.reset();
+  member(2).sentinel.reset();
+  EXPECT_EQ(missing_parts(), "");
+}
+
+TEST_F(MissingReportTest, SomeNodeMustReportOnBackups) {
+  config.backup.enabled = true;
+  advance(minutes(1));
+  EXPECT_EQ(missing_parts(), "");
+  advance(minutes(1));
+  EXPECT_EQ(missing_parts(), "backup");
+  health(3).backup.emplace().is_backup_node = true;
+  EXPECT_EQ(missing_parts(), "");
+}
+
+TEST_F(MissingReportTest, IgnoredSamplesAreNoSignOfLife) {
+  report_all();
+  for (int i = 0; i < 30; ++i) {
+    health(2).sequence = 0;
+    advance(kHeartbeatInterval);
+  }
+  EXPECT_EQ(node_health(2).reason, Reason::AgentSilent);
+}
+
+TEST_F(MissingReportTest, AgentThatNeverSendsASampleIsAWarning) {
+  NodeState& silent = *fleet.find(node(2));
+  silent.samples = 0;
+  evaluate();
+  EXPECT_EQ(node_health(2).severity, Severity::Info);
+  now.tick += minutes(1);
+  silent.last_seen = now.tick;
+  evaluate();
+  EXPECT_EQ(node_health(2).reason, Reason::NoHealthSample);
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
 }
 
 TEST_F(HealthMonitorTest, DoesNotCompareSentinelsOfDifferentBeats) {
