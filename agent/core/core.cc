@@ -166,6 +166,7 @@ void Core::State::on(const Started& event, Now now) {
 
 void Core::State::on(const Connected& /*event*/, Now now) {
   connected = true;
+  spec_is_current = false;
   hellos_sent = 0;
   send_hello(now.tick);
   for (auto& report : queue.take(now.tick)) send(std::move(report));
@@ -178,12 +179,14 @@ void Core::State::on(const Connected& /*event*/, Now now) {
 
 void Core::State::on(const Disconnected& /*event*/, Now /*now*/) {
   connected = false;
+  spec_is_current = false;
 }
 
 void Core::State::on(const MessageReceived& event, Now now) {
   const auto* assign = std::get_if<Assign>(&event.message);
   if (assign == nullptr) hellos_sent = kMaxHellos;
   if (assign != nullptr) {
+    spec_is_current = false;
     if (pending_assign) {
       queued_assign = event;
     } else {

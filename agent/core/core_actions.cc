@@ -69,7 +69,9 @@ void Core::State::advance(Now now) {
 void Core::State::run_router(Tick now) {
   const routing::LocalMember local{.stopped = monitor.serving(now, false) == Serving::No,
                                    .synced = !spec->is_arbitrator() && monitor.good_samples() > 0,
-                                   .highest_seqno = persistent_state.highest_seqno};
+                                   .highest_seqno = persistent_state.highest_seqno,
+                                   .spec_is_current = spec_is_current,
+                                   .catalog = catalog_scanner.checksums()};
   const bool proxy_was_up = router.status().proxy_up;
   for (auto& [id, effect] : router.advance(local, now)) execute(std::move(effect), std::move(id));
   // A proxy that hangs causes no container event.
@@ -164,6 +166,7 @@ void Core::State::send_health(Now now) {
   health.drift = loop.drift();
   health.preconditions = precondition_monitor.status();
   health.catalog = catalog_scanner.catalog(now.tick);
+  add_failing_checks(health, now.tick);
   health.task = reported_task();
   health.routing = router.status();
   health.registration_problems = registrar.problems();
@@ -236,7 +239,9 @@ void Core::State::execute(std::vector<Effect> effects, Purpose purpose) {
   if (std::holds_alternative<ForFailover>(purpose)) lane = Lane::Member;
   if (std::holds_alternative<routing::RequestId>(purpose)) lane = Lane::Routing;
   const auto* probe = std::get_if<ForProbe>(&purpose);
-  if (probe != nullptr && probe->id == ProbeId::Sessions) lane = Lane::Routing;  // Delays nothing.
+  // These wait for a busy server. There, they delay nothing, and nothing delays them.
+  if (probe != nullptr && (probe->id == ProbeId::Sessions || probe->id == ProbeId::Sentinel))
+    lane = Lane::Routing;
   if (std::holds_alternative<ForRegistrar>(purpose)) {
     lane = Lane::Routing;
     is_info_request.clear();  // An application's stuck container must not get Docker restarted.

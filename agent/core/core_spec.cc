@@ -74,6 +74,7 @@ void Core::State::activate_spec(Now now) {
   Assign assign = std::move(pending_assign->assign);
   pending_assign.reset();
   const bool first = !std::exchange(assigned, true);
+  spec_is_current = connected && !queued_assign;
   generation = assign.generation;
   loop.set_generation(generation);
   permit.update(assign.permit, now.tick);

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "agent/routing/odd_catalogs.h"
 #include "common/log.h"
 #include "common/strings.h"
 
@@ -119,15 +120,23 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
   }
   if (const auto& sample = target.tracker.sample(); sample && result) {
     target.accepts_our_proxy = sample->accepts_our_proxy;
-    if (sample->tables && sample->tables->record.version >= record_.version &&
-        sample->tables->record != record_) {
-      record_ = sample->tables->record;
-      record_since_ = now;
-      writer_failing_since_.reset();
-      log::info("writer_changed", {{"writer", record_.writer.value}, {"version", record_.version}});
-    }
+    if (sample->tables) follow_record(sample->tables->record, now);
   }
+  if (const Sample* newest = newest_sample(true); newest != nullptr && newest->tables->catalogs)
+    odd_catalogs_ = find_odd_catalogs(spec.peers, *newest->tables->catalogs, odd_catalogs_);
   target.due = now + interval(target, local, now);
+}
+
+void Observer::follow_record(const WriterRecord& record, Tick now) {
+  // A recovery can take the seqno back, and the table would then refuse the remembered version.
+  const Sample* newest = newest_sample(false);
+  const bool too_high =
+      newest != nullptr && record_.version > max_writer_version(newest->last_committed);
+  if (record == record_ || (record.version < record_.version && !too_high)) return;
+  record_ = record;
+  record_since_ = now;
+  writer_failing_since_.reset();
+  log::info("writer_changed", {{"writer", record_.writer.value}, {"version", record_.version}});
 }
 
 Duration Observer::interval(const Target& target, const LocalMember& local, Tick now) const {
@@ -194,10 +203,14 @@ std::optional<Snapshot> Observer::snapshot(const protocol::NodeSpec& spec, Tick 
     ++in_view;
     Member& member = result.members.emplace_back(assess(targets_.at(peer.node)));
     if (member.usability == Usability::Unreachable) result.unreachable.push_back(peer.node.value);
+    member.differs = odd_catalogs_.contains(peer.node) ||
+                     std::ranges::count(spec.endpoint.differing, peer.node) > 0;
     if (result.tables) count_votes(spec, *result.tables, member);
     if (const auto& sample = targets_.at(peer.node).tracker.sample(); sample && sample->tables) {
       const std::uint64_t revision = sample->tables->account.revision;
       result.account_revision = std::min(revision, result.account_revision.value_or(revision));
+      const WriterRecord& record = sample->tables->record;
+      if (record.version == record_.version && record != record_) result.record_disputed = true;
     }
   }
   result.spec_outdated = view != nullptr && in_view < view->view_hosts.size();

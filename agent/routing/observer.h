@@ -5,18 +5,12 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "agent/routing/snapshot.h"
 
 namespace skep::agent::routing {
-
-/// What the rest of the agent knows about this node's own member.
-struct LocalMember {
-  bool stopped = false;
-  bool synced = false;
-  std::int64_t highest_seqno = -1;  // The node's own high-water mark.
-};
 
 class Observer {
  public:
@@ -48,6 +42,7 @@ class Observer {
 
   /// Returns the sample with the newest view and, within it, the highest seqno, or null.
   const Sample* newest_sample(bool with_tables) const;
+  void follow_record(const WriterRecord& record, Tick now);
   Duration interval(const Target& target, const LocalMember& local, Tick now) const;
   Member assess(const Target& target) const;
 
@@ -55,6 +50,7 @@ class Observer {
   bool first_round_done_ = false;
   WriterRecord record_;
   Tick record_since_{};
+  std::set<NodeId> odd_catalogs_;  // See find_odd_catalogs().
   Tick change_expected_at_{};
   std::optional<Tick> writer_failing_since_;
 };

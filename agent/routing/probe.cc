@@ -12,6 +12,7 @@ namespace {
 constexpr std::size_t kStatusQuery = 1;
 constexpr std::size_t kVariablesQuery = 2;
 constexpr std::size_t kTablesQuery = 3;
+constexpr std::size_t kCatalogsQuery = 4;
 
 void read_status(std::string_view name, const std::string& value, Sample& sample) {
   if (name == "wsrep_cluster_status") sample.primary = value == "Primary";
@@ -36,6 +37,7 @@ RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& 
       "SELECT @@global.read_only OR @@global.tx_read_only, @@global.wsrep_on,"
       " @@global.wsrep_reject_queries, @@global.proxy_protocol_networks, USER()");
   sql.statements.push_back(select_tables(spec));
+  sql.statements.push_back(select_catalogs(spec));
   return sql;
 }
 
@@ -61,9 +63,12 @@ Result<Sample> read_sample(const EffectResult& result) {
     if (network == "*" || variables[0][4].ends_with("@" + trim(network)))
       sample.accepts_our_proxy = true;
   }
-  sample.tables = remote->completed.size() > kTablesQuery
-                      ? Result<Tables>(parse_tables(remote->completed[kTablesQuery]))
-                      : Result<Tables>(failure());
+  sample.tables =
+      remote->completed.size() > kTablesQuery
+          ? Result<Tables>(parse_tables(remote->completed[kTablesQuery], sample.last_committed))
+          : Result<Tables>(failure());
+  if (remote->completed.size() > kCatalogsQuery)
+    sample.tables->catalogs = parse_catalogs(remote->completed[kCatalogsQuery]);
   return sample;
 }
 

@@ -9,7 +9,16 @@
 
 namespace skep::agent::routing {
 
-enum class RequestKind : std::uint8_t { Probe, Record, Reachability, Repair, Proxy, Dns };
+enum class RequestKind : std::uint8_t {
+  Probe,
+  Record,
+  Reachability,
+  Catalog,
+  Check,
+  Repair,
+  Proxy,
+  Dns
+};
 
 struct RequestId {
   RequestKind kind = RequestKind::Probe;

@@ -43,7 +43,7 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
   if (auto call = has_proxy ? proxy_.next(*spec_, snapshot, now) : std::nullopt)
     requests.push_back({{RequestKind::Proxy}, *std::move(call)});
   if (snapshot) {
-    tables_.advance(*spec_, *snapshot, local.synced, now, requests);
+    tables_.advance(*spec_, *snapshot, local, now, requests);
     if (auto call = dns_.next(*spec_, *snapshot, now))
       requests.push_back({{RequestKind::Dns}, *std::move(call)});
   }
@@ -65,9 +65,13 @@ void Router::on_result(const RequestId& id, const EffectResult& result, Tick now
       break;
     case RequestKind::Record:
     case RequestKind::Reachability:
+    case RequestKind::Catalog:
     case RequestKind::Repair:
       tables_.on_result(id.kind, result, now);
       observer_.expect_change(now);
+      break;
+    case RequestKind::Check:
+      tables_.on_result(id.kind, result, now);
       break;
     case RequestKind::Proxy:
       proxy_.on_result(result, now);

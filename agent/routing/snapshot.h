@@ -11,6 +11,16 @@
 
 namespace skep::agent::routing {
 
+/// What the rest of the agent knows about this node and its member.
+struct LocalMember {
+  bool stopped = false;
+  bool synced = false;
+  std::int64_t highest_seqno = -1;  // The node's own high-water mark.
+  /// The coordinator that sent the spec is still connected, and has sent no other since.
+  bool spec_is_current = false;
+  std::optional<CatalogRecord> catalog{};  // Unset until the running server has been scanned.
+};
+
 struct Member {
   protocol::Peer peer;
   /// This node's verdict, unless Galera's view or a majority of the nodes overrules it.
@@ -23,6 +33,7 @@ struct Member {
   bool unreachable_only_here = false;  // It is Unreachable, but not for a majority of the nodes.
   bool accepts_our_proxy = true;       // It accepts PROXY headers from this node.
   std::optional<Error> access_error{};
+  bool differs = false;  // Its accounts, schemas or rows are known to differ from the others'.
 };
 
 struct Snapshot {
@@ -31,6 +42,7 @@ struct Snapshot {
   bool spec_outdated = false;    // Its view has a member that this node's spec lacks.
   WriterRecord record;           // The newest that this node has seen, even if the table lost it.
   Duration record_age{0};        // The time since this node first saw `record`.
+  bool record_disputed = false;  // A member has another record with the same version.
   std::optional<Tables> tables;  // From the most advanced member that could read them.
   std::vector<std::string> unreachable;  // The members of the view that this node cannot reach.
   /// The lowest AccountRecord::revision among the members that could read it.

@@ -18,6 +18,15 @@ constexpr int kMaxRetryGrowth = 16;
 /// A dump drops, creates and fills each table, and would fail if a repair came in between.
 constexpr Duration kRepairDelay{5'000};
 constexpr Duration kReportErrorAfter{30'000};
+/// A check finds the damage that a probe does not, such as a trigger that would block a failover.
+constexpr Duration kCheckInterval{10'000};
+/// How long a member that differs has to be the only choice. Just after a view change, a better one
+/// may not have answered yet.
+constexpr Duration kLastResortDelay{5'000};
+/// Much longer than a new spec takes to reach all nodes, or a lost connection to be noticed.
+constexpr Duration kFalseRevisionDelay{15'000};
+/// A node without a coordinator may have missed rotations, but not this many.
+constexpr std::uint64_t kMaxMissedRevisions = 1'000;
 
 /// Returns how long `condition` has held without interruption, and keeps its start in `since`.
 Duration time_true(bool condition, std::optional<Tick>& since, Tick now) {
@@ -49,9 +58,13 @@ bool TableUpdater::Pacer::start(bool needed, Duration first_delay, Tick now) {
   return needed;
 }
 
-void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snapshot, bool synced,
-                           Tick now, std::vector<Request>& requests) {
-  repair(spec, snapshot, synced, now, requests);
+void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                           const LocalMember& local, Tick now, std::vector<Request>& requests) {
+  if (local.synced && check_due_ && *check_due_ <= now && !repair_.in_flight) {
+    check_due_.reset();
+    requests.push_back({{RequestKind::Check}, check_tables(spec)});
+  }
+  repair(spec, snapshot, local, now, requests);
   if (!snapshot.tables) return;
   const auto write = [&](RequestKind kind, const Member& member, std::string statement) {
     RunRemoteSql sql = monitor_session(spec, member.peer);
@@ -59,9 +72,7 @@ void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snaps
     requests.push_back({{kind}, std::move(sql)});
   };
 
-  auto record = propose_writer(snapshot, spec.endpoint.switchover);
-  const bool lost = snapshot.tables->record.version < snapshot.record.version;
-  if (time_true(lost, record_lost_since_, now) >= kRepairDelay && !record) record = snapshot.record;
+  const auto record = next_record(spec, snapshot, now);
   // Committing on the new writer proves that it can write and has applied all earlier writes.
   const Member* member = record ? member_for_write(snapshot, record->writer) : nullptr;
   if (record_.start(member != nullptr, kWriteRetryDelay, now))
@@ -74,34 +85,77 @@ void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snaps
   member = stored ? nullptr : member_for_write(snapshot, snapshot.record.writer);
   if (reachability_.start(member != nullptr, kWriteRetryDelay, now))
     write(RequestKind::Reachability, *member, store_unreachable(spec, snapshot.unreachable));
+
+  const auto& catalogs = snapshot.tables->catalogs;
+  const bool changed = local.synced && local.catalog && catalogs &&
+                       (!catalogs->contains(spec.node) || catalogs->at(spec.node) != local.catalog);
+  member = changed ? member_for_write(snapshot, snapshot.record.writer) : nullptr;
+  if (catalog_.start(member != nullptr, kRepairRetryDelay, now))
+    write(RequestKind::Catalog, *member, store_catalog(spec, *local.catalog));
 }
 
-void TableUpdater::repair(const protocol::NodeSpec& spec, const Snapshot& snapshot, bool synced,
-                          Tick now, std::vector<Request>& requests) {
-  const Member* own = snapshot.find(spec.node);
-  const bool failing = synced && own != nullptr && own->access_error;
-  const Duration elapsed = time_true(failing, inaccessible_since_, now);
-  error_.clear();
-  if (failing && elapsed >= kReportErrorAfter)
-    error_ = truncated(own->access_error->message, kMaxReportTextBytes);
+std::optional<WriterRecord> TableUpdater::next_record(const protocol::NodeSpec& spec,
+                                                      const Snapshot& snapshot, Tick now) {
+  auto record = propose_writer(snapshot, spec.endpoint.switchover);
+  const bool last_resort = record && record->switchover == snapshot.record.switchover &&
+                           snapshot.find(record->writer)->differs;
+  if (time_true(last_resort, last_resort_since_, now) < kLastResortDelay && last_resort)
+    record.reset();
 
-  const Reason reason = failing ? own->access_error->reason : Reason::None;
-  const bool missing = reason == Reason::SqlAccessDenied || reason == Reason::SqlTableMissing;
+  const bool lost =
+      snapshot.tables->record.version < snapshot.record.version || snapshot.record_disputed;
+  if (time_true(lost, record_lost_since_, now) < kRepairDelay || record) return record;
+  record = snapshot.record;
+  if (snapshot.record_disputed) ++record->version;
+  return record;
+}
+
+void TableUpdater::repair(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                          const LocalMember& local, Tick now, std::vector<Request>& requests) {
+  if (!local.synced) damage_.reset();
+  const Member* own = snapshot.find(spec.node);
+  const bool inaccessible = local.synced && own != nullptr && own->access_error;
+  const std::optional<Error>& failure = inaccessible ? own->access_error : damage_;
+  const Duration elapsed = time_true(failure.has_value(), failing_since_, now);
+  error_.clear();
+  if (failure && elapsed >= kReportErrorAfter)
+    error_ = truncated(failure->message, kMaxReportTextBytes);
+
+  const Reason reason = failure ? failure->reason : Reason::None;
+  const bool missing =
+      damage_ || reason == Reason::SqlAccessDenied || reason == Reason::SqlTableMissing;
   const bool waited = snapshot.record.version == 0 || elapsed >= kRepairDelay;
-  const bool outdated =
-      synced && snapshot.tables && is_outdated(snapshot.tables->account, spec.endpoint.monitor);
+  const bool outdated = local.synced && snapshot.tables &&
+                        is_outdated(snapshot.tables->account, spec.endpoint.monitor);
   // The writer's agent makes the change. The others do so only if it does not.
   const bool leads =
       outdated && snapshot.record.writer == spec.node && snapshot.tables->account.revision > 0;
   const bool overdue = time_true(outdated, account_outdated_since_, now) >= kRepairDelay;
-  if (repair_.start((missing && waited) || leads || overdue, kRepairRetryDelay, now))
-    requests.push_back({{RequestKind::Repair}, create_tables_and_account(spec)});
+
+  const std::uint64_t max_revision =
+      spec.endpoint.monitor.revision + (local.spec_is_current ? 0 : kMaxMissedRevisions);
+  const bool too_high =
+      local.synced && snapshot.tables && snapshot.tables->account.revision > max_revision;
+  const bool is_false = time_true(too_high, revision_false_since_, now) >= kFalseRevisionDelay;
+
+  if (repair_.start((missing && waited) || leads || overdue || is_false, kRepairRetryDelay, now))
+    requests.push_back({{RequestKind::Repair}, repair_tables_and_account(spec, max_revision)});
 }
 
 void TableUpdater::on_result(RequestKind kind, const EffectResult& result, Tick now) {
-  Pacer& pacer = kind == RequestKind::Record   ? record_
-                 : kind == RequestKind::Repair ? repair_
-                                               : reachability_;
+  if (kind == RequestKind::Check) {
+    const bool damaged = !result && result.error().reason == Reason::SqlTableMissing;
+    if (damaged && !damage_)
+      log::warn("routing_tables_damaged", {{"error", result.error().message}});
+    damage_ = damaged ? std::optional(result.error()) : std::nullopt;
+    check_due_ = damaged ? now + kRepairRetryDelay : now + kCheckInterval;
+    return;
+  }
+  if (kind == RequestKind::Repair && check_due_) check_due_ = now;
+  Pacer& pacer = kind == RequestKind::Record    ? record_
+                 : kind == RequestKind::Repair  ? repair_
+                 : kind == RequestKind::Catalog ? catalog_
+                                                : reachability_;
   pacer.in_flight = false;
   pacer.not_before = now + pacer.delay;
   const auto* remote = result ? std::get_if<RemoteRows>(&*result) : nullptr;

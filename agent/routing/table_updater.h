@@ -13,13 +13,13 @@ namespace skep::agent::routing {
 
 class TableUpdater {
  public:
-  /// Appends the writes that are needed now. `synced` is whether the local member is Synced.
-  void advance(const protocol::NodeSpec& spec, const Snapshot& snapshot, bool synced, Tick now,
-               std::vector<Request>& requests);
-  /// Takes the result of a request of kind Record, Reachability or Repair.
+  /// Appends the checks and writes that are needed now.
+  void advance(const protocol::NodeSpec& spec, const Snapshot& snapshot, const LocalMember& local,
+               Tick now, std::vector<Request>& requests);
+  /// Takes the result of a request that advance() has made.
   void on_result(RequestKind kind, const EffectResult& result, Tick now);
 
-  /// Returns why the tables have been unusable on the local member for a long time, or "".
+  /// Returns why the tables have been unusable for a long time, or "".
   const std::string& error() const { return error_; }
   bool is_repairing() const { return repair_.in_flight; }
 
@@ -34,15 +34,22 @@ class TableUpdater {
     bool start(bool needed, Duration first_delay, Tick now);
   };
 
-  void repair(const protocol::NodeSpec& spec, const Snapshot& snapshot, bool synced, Tick now,
-              std::vector<Request>& requests);
+  std::optional<WriterRecord> next_record(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                                          Tick now);
+  void repair(const protocol::NodeSpec& spec, const Snapshot& snapshot, const LocalMember& local,
+              Tick now, std::vector<Request>& requests);
 
   Pacer record_;
   Pacer reachability_;
+  Pacer catalog_;
   Pacer repair_;
+  std::optional<Tick> check_due_ = Tick{};  // Unset while a check is in flight.
+  std::optional<Error> damage_;             // What the latest check has found.
   std::optional<Tick> record_lost_since_;
-  std::optional<Tick> inaccessible_since_;
+  std::optional<Tick> last_resort_since_;
+  std::optional<Tick> failing_since_;
   std::optional<Tick> account_outdated_since_;
+  std::optional<Tick> revision_false_since_;
   std::string error_;
 };
 

@@ -1,17 +1,79 @@
 #include "agent/routing/tables.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "agent/clients/client_path.h"
 #include "agent/clients/database.h"
+#include "agent/clients/own_table.h"
 #include "common/sql.h"
 #include "common/strings.h"
 
 namespace skep::agent::routing {
 namespace {
 
+/// Allows for the seqno of a probe, which is older than the rows that it reads.
+constexpr std::uint64_t kVersionMargin = 1'000'000;
+
+struct RoutingTable {
+  OwnTable definition;
+  std::string_view privileges;  // Of the monitor account, in the order of mysql.tables_priv.
+};
+
+constexpr std::string_view kWritable = "Select,Insert,Update";
+/// A key ignores trailing spaces, so such a row would take the place of the node's own.
+constexpr std::string_view kHasPlainName = "node NOT LIKE '% '";
+
+constexpr std::array kRoutingTables{
+    RoutingTable{{"writer",
+                  "cluster char(36), node varchar(255), version bigint(20) unsigned,"
+                  " switchover bigint(20) unsigned",
+                  "cluster", "version <= @max_version OR cluster <> @cluster"},
+                 kWritable},
+    RoutingTable{{"reachability", "cluster char(36), node varchar(255), unreachable varchar(4096)",
+                  "cluster, node", kHasPlainName},
+                 kWritable},
+    RoutingTable{{"catalog",
+                  "cluster char(36), node varchar(255), series varchar(16),"
+                  " accounts bigint(20) unsigned, definitions bigint(20) unsigned",
+                  "cluster, node", kHasPlainName},
+                 kWritable},
+    RoutingTable{
+        {"monitor_account",
+         "cluster varchar(64), revision bigint(20) unsigned, requires_tls tinyint(1)", "cluster"},
+        "Select"}};
+
+/// Returns a session with the variables that the rows of skep.writer are checked against.
+RunSql root_session(const protocol::NodeSpec& spec) {
+  return {.socket = std::string(database::kSocket),
+          .statements = {kOwnTableSession,
+                         fmt::format("SELECT {}, VARIABLE_VALUE + {} INTO @cluster, @max_version"
+                                     " FROM information_schema.GLOBAL_STATUS"
+                                     " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED'",
+                                     quote_string(spec.galera.state_uuid), kVersionMargin)}};
+}
+
 std::string account_row(const protocol::NodeSpec& spec) {
-  return "skep.monitor_account WHERE cluster = " + quote_string(spec.cluster.value);
+  return base_table("monitor_account") + " WHERE cluster = " + quote_string(spec.cluster.value);
+}
+
+std::string rows_of_peers(std::string_view table, const protocol::NodeSpec& spec) {
+  std::string nodes = "NULL";
+  for (const protocol::Peer& peer : spec.peers) nodes += ", " + quote_string(peer.node.value);
+  return fmt::format("{} WHERE cluster = {} AND node IN ({})", base_table(table),
+                     quote_string(spec.galera.state_uuid), nodes);
+}
+
+/// Tests wsrep_on, because a row that is not replicated makes the member inconsistent.
+std::string upsert(std::string_view table, const protocol::NodeSpec& spec, const NodeId& node,
+                   const std::string& other_values, std::string_view updates) {
+  const std::string values = fmt::format("{}, {}, {}", quote_string(spec.galera.state_uuid),
+                                         quote_string(node.value), other_values);
+  return fmt::format("INSERT {} AND @@wsrep_on ON DUPLICATE KEY UPDATE {}",
+                     into_base_table(table, values), updates);
 }
 
 /// MariaDB tries each authentication method in turn, so an account can have two passwords.
@@ -28,9 +90,12 @@ std::string login_options(const protocol::MonitorLogin& login) {
 
 }  // namespace
 
+std::uint64_t max_writer_version(std::int64_t seqno) {
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(seqno, 0)) + kVersionMargin;
+}
+
 RunRemoteSql monitor_session(const protocol::NodeSpec& spec, const protocol::Peer& member) {
   const ClientPath path = client_path(spec, member);
-  // The lock timeouts keep abandoned sessions from piling up while commits are blocked.
   return {.address = path.address,
           .port = path.port,
           .source_address = path.source_address,  // The same as the proxy's.
@@ -38,21 +103,21 @@ RunRemoteSql monitor_session(const protocol::NodeSpec& spec, const protocol::Pee
           .password = spec.endpoint.monitor.password,
           .authorities = spec.endpoint.monitor.authorities,
           .server_name = spec.endpoint.monitor.server_name,
-          .statements = {"SET SESSION autocommit = 1, wsrep_sync_wait = 0, sql_mode = '',"
-                         " sql_select_limit = 1000, max_statement_time = 0,"
-                         " tx_isolation = 'READ-COMMITTED',"
-                         " lock_wait_timeout = 1, innodb_lock_wait_timeout = 1"},
+          // A table that is slow to read must not make the member look unreachable.
+          .statements = {std::string(kOwnTableSession) + ", max_statement_time = 2"},
           .from_container = path.from_container};
 }
 
 std::string select_tables(const protocol::NodeSpec& spec) {
-  const std::string ours = " WHERE cluster = " + quote_string(spec.galera.state_uuid);
-  return "SELECT 'writer', node, version, switchover FROM skep.writer" + ours +
-         " UNION ALL SELECT 'reachability', node, unreachable, 0 FROM skep.reachability" + ours +
-         " UNION ALL SELECT 'account', '', revision, requires_tls FROM " + account_row(spec);
+  return fmt::format(
+      "SELECT 'writer', node, version, switchover FROM {} WHERE cluster = {}"
+      " UNION ALL SELECT 'reachability', node, unreachable, 0 FROM {}"
+      " UNION ALL SELECT 'account', '', revision, requires_tls FROM {}",
+      base_table("writer"), quote_string(spec.galera.state_uuid),
+      rows_of_peers("reachability", spec), account_row(spec));
 }
 
-Tables parse_tables(const Rows& rows) {
+Tables parse_tables(const Rows& rows, std::int64_t seqno) {
   Tables tables;
   for (const auto& row : rows.rows) {
     if (row.size() != 4) continue;
@@ -62,6 +127,7 @@ Tables parse_tables(const Rows& rows) {
     } else if (row[0] == "account") {
       tables.account = {parse_integer<std::uint64_t>(row[2]).value_or(0), row[3] == "1"};
     } else if (parse_integer_into(row[2], record.version) &&
+               record.version <= max_writer_version(seqno) &&
                parse_integer_into(row[3], record.switchover)) {
       tables.record = std::move(record);
     }
@@ -69,23 +135,40 @@ Tables parse_tables(const Rows& rows) {
   return tables;
 }
 
-// Both writes test wsrep_on, because a row that is not replicated makes the member inconsistent.
+std::string select_catalogs(const protocol::NodeSpec& spec) {
+  return "SELECT node, series, accounts, definitions FROM " + rows_of_peers("catalog", spec);
+}
+
+std::map<NodeId, CatalogRecord> parse_catalogs(const Rows& rows) {
+  std::map<NodeId, CatalogRecord> catalogs;
+  for (const auto& row : rows.rows) {
+    if (row.size() != 4) continue;
+    CatalogRecord catalog{.series = row[1]};
+    if (parse_integer_into(row[2], catalog.accounts) && parse_integer_into(row[3], catalog.schemas))
+      catalogs[NodeId(row[0])] = std::move(catalog);
+  }
+  return catalogs;
+}
 
 std::string store_record(const protocol::NodeSpec& spec, const WriterRecord& record) {
-  return "INSERT INTO skep.writer SELECT " + quote_string(spec.galera.state_uuid) + ", " +
-         quote_string(record.writer.value) + ", " + std::to_string(record.version) + ", " +
-         std::to_string(record.switchover) +
-         " FROM DUAL WHERE @@wsrep_on ON DUPLICATE KEY UPDATE"
-         " node = IF(version < VALUES(version), VALUES(node), node),"
-         " switchover = IF(version < VALUES(version), VALUES(switchover), switchover),"
-         " version = GREATEST(version, VALUES(version))";
+  return upsert("writer", spec, record.writer,
+                fmt::format("{}, {}", record.version, record.switchover),
+                "node = IF(version < VALUES(version), VALUES(node), node),"
+                " switchover = IF(version < VALUES(version), VALUES(switchover), switchover),"
+                " version = GREATEST(version, VALUES(version))");
 }
 
 std::string store_unreachable(const protocol::NodeSpec& spec,
                               const std::vector<std::string>& members) {
-  return "INSERT INTO skep.reachability SELECT " + quote_string(spec.galera.state_uuid) + ", " +
-         quote_string(spec.node.value) + ", " + quote_string(join(members, ",")) +
-         " FROM DUAL WHERE @@wsrep_on ON DUPLICATE KEY UPDATE unreachable = VALUES(unreachable)";
+  return upsert("reachability", spec, spec.node, quote_string(join(members, ",")),
+                "unreachable = VALUES(unreachable)");
+}
+
+std::string store_catalog(const protocol::NodeSpec& spec, const CatalogRecord& catalog) {
+  return upsert(
+      "catalog", spec, spec.node,
+      fmt::format("{}, {}, {}", quote_string(catalog.series), catalog.accounts, catalog.schemas),
+      "series = VALUES(series), accounts = VALUES(accounts), definitions = VALUES(definitions)");
 }
 
 bool is_outdated(const AccountRecord& account, const protocol::MonitorLogin& login) {
@@ -93,37 +176,38 @@ bool is_outdated(const AccountRecord& account, const protocol::MonitorLogin& log
   return !account.requires_tls && !login.authorities.empty();
 }
 
-RunSql create_tables_and_account(const protocol::NodeSpec& spec) {
+RunSql check_tables(const protocol::NodeSpec& spec) {
+  RunSql sql = root_session(spec);
+  for (const auto& [table, privileges] : kRoutingTables) {
+    sql.statements.push_back(check_table(table));
+    sql.statements.push_back(fmt::format(
+        "IF NOT EXISTS (SELECT 1 FROM mysql.tables_priv WHERE Host = '%' AND Db = 'skep'"
+        " AND User = '{0}' AND Table_name = '{1}' AND Table_priv LIKE '{2}%')"
+        " THEN SIGNAL SQLSTATE '42S02' SET MYSQL_ERRNO = 1146,"
+        " MESSAGE_TEXT = '{0} lacks privileges on skep.{1}'; END IF",
+        kMonitorUser, table.name, privileges));
+  }
+  return sql;
+}
+
+RunSql repair_tables_and_account(const protocol::NodeSpec& spec, std::uint64_t max_revision) {
   const protocol::MonitorLogin& monitor = spec.endpoint.monitor;
   const std::string account = quote_string(kMonitorUser) + "@'%'";
-  const std::string login = account + login_options(monitor);
-  const std::string revision = std::to_string(monitor.revision);
-  const std::string options = " ENGINE=InnoDB CHARSET=ascii COLLATE=ascii_bin";
-  return {.socket = std::string(database::kSocket),
-          .statements = {
-              // This fails if the statements would not be replicated.
-              "SET SESSION wsrep_on = ON, wsrep_osu_method = 'TOI', sql_mode = '', autocommit = 1",
-              "CREATE DATABASE IF NOT EXISTS skep",
-              "CREATE TABLE IF NOT EXISTS skep.writer (cluster CHAR(36) PRIMARY KEY,"
-              " node VARCHAR(255) NOT NULL, version BIGINT UNSIGNED NOT NULL,"
-              " switchover BIGINT UNSIGNED NOT NULL)" +
-                  options,
-              "CREATE TABLE IF NOT EXISTS skep.reachability (cluster CHAR(36), node VARCHAR(255),"
-              " unreachable VARCHAR(4096) NOT NULL, PRIMARY KEY (cluster, node))" +
-                  options,
-              "CREATE TABLE IF NOT EXISTS skep.monitor_account (cluster VARCHAR(64) PRIMARY KEY,"
-              " revision BIGINT UNSIGNED NOT NULL, requires_tls BOOL NOT NULL)" +
-                  options,
-              "IF (SELECT revision FROM " + account_row(spec) + ") > " + revision +
-                  " THEN SIGNAL SQLSTATE '45000'"
-                  " SET MESSAGE_TEXT = 'this node has a retired password'; END IF",
-              "CREATE USER IF NOT EXISTS " + login,
-              "ALTER USER " + login + " ACCOUNT UNLOCK PASSWORD EXPIRE NEVER",
-              "GRANT SELECT ON skep.monitor_account TO " + account,
-              "GRANT SELECT, INSERT, UPDATE ON skep.writer TO " + account,
-              "GRANT SELECT, INSERT, UPDATE ON skep.reachability TO " + account,
-              "REPLACE INTO skep.monitor_account VALUES (" + quote_string(spec.cluster.value) +
-                  ", " + revision + (monitor.authorities.empty() ? ", 0)" : ", 1)")}};
+  const std::string record = fmt::format("{}, {}, {:d}", quote_string(spec.cluster.value),
+                                         monitor.revision, !monitor.authorities.empty());
+  RunSql sql = root_session(spec);
+  for (const RoutingTable& table : kRoutingTables)
+    std::ranges::move(repair_table(table.definition), std::back_inserter(sql.statements));
+  sql.statements.push_back(fmt::format(
+      "IF NOT EXISTS (SELECT 1 FROM {0} AND revision > {1} AND revision <= {2}) THEN"
+      " CREATE USER IF NOT EXISTS {3}; ALTER USER {3} ACCOUNT UNLOCK PASSWORD EXPIRE NEVER;"
+      " REPLACE {4}; END IF",
+      account_row(spec), monitor.revision, max_revision, account + login_options(monitor),
+      into_base_table("monitor_account", record)));
+  for (const auto& [table, privileges] : kRoutingTables)
+    sql.statements.push_back(
+        fmt::format("GRANT {} ON skep.{} TO {}", privileges, table.name, account));
+  return sql;
 }
 
 }  // namespace skep::agent::routing

@@ -1,6 +1,8 @@
 #include "agent/routing/writer_choice.h"
 
+#include <algorithm>
 #include <cstdint>
+#include <limits>
 
 namespace skep::agent::routing {
 namespace {
@@ -8,13 +10,26 @@ namespace {
 /// Another node may have chosen the writer under a newer spec, in which it is no longer drained.
 constexpr Duration kSpecDeliveryTime{2'000};
 
-enum class WriterClass : std::uint8_t { Usable, Desynced, Drained, Unfit };  // The best first.
+/// The best first.
+enum class WriterClass : std::uint8_t { Usable, Desynced, Differs, Drained, Unfit };
 
 WriterClass writer_class(const Member& member) {
   const bool usable = member.usability == Usability::Usable;
   if (!usable && member.usability != Usability::Desynced) return WriterClass::Unfit;
   if (member.peer.drained) return WriterClass::Drained;
   return usable ? WriterClass::Usable : WriterClass::Desynced;
+}
+
+/// A difference does not remove the current writer: only the operator can tell which copy is right.
+WriterClass candidate_class(const Member& member) {
+  return std::max(writer_class(member),
+                  member.differs ? WriterClass::Differs : WriterClass::Usable);
+}
+
+/// The coordinator counts on from the recorded number, so after the highest one it starts again.
+bool is_new_request(const protocol::Switchover& request, std::uint64_t last) {
+  return last == std::numeric_limits<std::uint64_t>::max() ? request.number != last
+                                                           : request.number > last;
 }
 
 /// In doubt, the current writer counts as usable.
@@ -33,15 +48,15 @@ std::optional<WriterRecord> propose_writer(const Snapshot& snapshot,
                                            const protocol::Switchover& request) {
   const WriterRecord& current = snapshot.record;
   const Member* requested = snapshot.find(request.node);
-  if (request.number > current.switchover && requested != nullptr && requested->responds &&
+  if (is_new_request(request, current.switchover) && requested != nullptr && requested->responds &&
       writer_class(*requested) == WriterClass::Usable) {
     return WriterRecord{current.version + 1, request.node, request.number};
   }
   std::optional<WriterRecord> proposal;
   WriterClass best = current_class(snapshot);
   for (const Member& member : snapshot.members) {
-    if (!member.responds || writer_class(member) >= best) continue;
-    best = writer_class(member);
+    if (!member.responds || candidate_class(member) >= best) continue;
+    best = candidate_class(member);
     proposal = WriterRecord{current.version + 1, member.peer.node, current.switchover};
   }
   return proposal;

@@ -11,8 +11,9 @@ namespace skep::agent::routing {
 /// Returns the next version of the writer record, or nullopt if the current one should stay.
 ///
 /// The writer moves on `request`, or to a member of a strictly better class: usable, then desynced,
-/// then drained, then all others. It therefore never fails back, and the last member stays the
-/// writer whatever its verdict. Nodes with the same snapshot choose the same member.
+/// then differing, then drained, then all others. It therefore never fails back, and the last
+/// member stays the writer whatever its verdict. Nodes with the same snapshot choose the same
+/// member.
 std::optional<WriterRecord> propose_writer(const Snapshot& snapshot,
                                            const protocol::Switchover& request);
 

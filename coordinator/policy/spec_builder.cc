@@ -104,6 +104,7 @@ protocol::EndpointSpec build_endpoint_spec(const PolicyInput& input,
                                            const SpecEnvironment& environment) {
   protocol::EndpointSpec endpoint = input.config.client;
   endpoint.monitor = monitor_login(input, environment.keyring);
+  endpoint.differing = odd_members(recorded_data_groups(input.state));
   if (const Operation* operation = current_operation(input.state)) {
     const Step& step = operation->steps[operation->current];
     if (step.kind == StepKind::MoveWriter && step.state == StepState::Running)

@@ -40,11 +40,28 @@ agent::Rows routing_rows(const std::string& query, const FakeRoutingTables& tabl
   return rows;
 }
 
+agent::Rows catalog_rows(const FakeRoutingTables& tables) {
+  agent::Rows rows;
+  for (const auto& [node, catalog] : tables.catalogs) {
+    rows.rows.push_back(
+        {node, catalog.series, std::to_string(catalog.accounts), std::to_string(catalog.schemas)});
+  }
+  return rows;
+}
+
+bool are_tables_intact(const FakeRoutingTables& tables) {
+  return tables.exist && tables.damage == TableDamage::None &&
+         tables.record.version <= agent::routing::max_writer_version(tables.seqno);
+}
+
 void insert_routing_row(const std::string& statement, FakeRoutingTables& tables) {
   std::vector<std::string> values = split_fields(text_between(statement, " SELECT ", " FROM DUAL"));
   for (std::string& value : values) value = trim(value, "',");
   if (statement.starts_with("INSERT INTO skep.reachability")) {
     tables.unreachable[values.at(1)] = values.at(2);
+  } else if (statement.starts_with("INSERT INTO skep.catalog")) {
+    tables.catalogs[values.at(1)] = {values.at(2), std::stoull(values.at(3)),
+                                     std::stoull(values.at(4))};
   } else if (std::stoull(values.at(2)) > tables.record.version) {
     tables.record = {std::stoull(values.at(2)), NodeId(values.at(1)), std::stoull(values.at(3))};
   }
@@ -63,9 +80,15 @@ Result<agent::Rows> run_routing_statement(const std::string& statement,
   if (!ready || member.rejects_queries)
     return Error{Code::Unavailable, "1047 WSREP is not ready", Reason::SqlServerError};
   if (!tables.exist) return agent::sql_error(1146, "Table 'skep.writer' doesn't exist");
+  if (tables.damage == TableDamage::Unreadable)
+    return Error{Code::Unavailable, "1054 Unknown column", Reason::SqlServerError};
+  if (statement.starts_with("SELECT node")) return catalog_rows(tables);
   if (statement.starts_with("SELECT ")) return routing_rows(statement, tables);
   if (member.read_only) return Error{Code::Unavailable, "1290 read-only", Reason::SqlServerError};
-  if (member.wsrep_on) insert_routing_row(statement, tables);
+  if (tables.damage == TableDamage::RejectsWrites)
+    return Error{Code::Unavailable, "4025 CONSTRAINT failed", Reason::SqlServerError};
+  if (member.wsrep_on && tables.damage != TableDamage::IgnoresWrites)
+    insert_routing_row(statement, tables);
   return agent::Rows{};
 }
 
@@ -79,6 +102,7 @@ agent::EffectResult run_remote_sql(const agent::RunRemoteSql& sql, const FakeCli
     return Error{Code::Unavailable, "unknown issuer", Reason::CertificateUntrusted};
   if (!tables.passwords.contains(sql.password.reveal()) || (plain && tables.requires_tls))
     return agent::sql_error(1045, "Access denied");
+  tables.seqno = std::max(tables.seqno, member.last_committed);
   agent::RemoteRows result;
   result.completed.reserve(sql.statements.size());
   for (const std::string& statement : sql.statements) {
@@ -92,17 +116,28 @@ agent::EffectResult run_remote_sql(const agent::RunRemoteSql& sql, const FakeCli
   return result;
 }
 
+std::optional<agent::EffectResult> run_routing_check(const agent::RunSql& sql,
+                                                     const FakeRoutingTables& tables) {
+  if (!contains(sql.statements.back(), "lacks privileges on skep.")) return std::nullopt;
+  if (are_tables_intact(tables)) return agent::Rows{};
+  return agent::sql_error(1146, "skep.writer is missing or was changed");
+}
+
 bool run_routing_setup(const agent::RunSql& sql, FakeRoutingTables& tables) {
+  if (!sql.statements.back().starts_with("GRANT Select ON skep.monitor_account")) return false;
   const auto alter = std::ranges::find_if(sql.statements, [](const std::string& statement) {
-    return statement.starts_with("ALTER USER") && contains(statement, agent::routing::kMonitorUser);
+    return contains(statement, "ALTER USER");
   });
-  if (alter == sql.statements.end()) return false;
+  if (!are_tables_intact(tables)) tables.record = {};
   tables.exist = true;
-  const auto values = split(text_between(sql.statements.back(), "(", ")"), ',');
+  tables.damage = TableDamage::None;
+  const auto values = split(text_between(*alter, "monitor_account SELECT ", " FROM DUAL"), ',');
+  const std::uint64_t revision = std::stoull(values.at(1));
+  const std::uint64_t max_revision = std::stoull(text_between(*alter, "revision <= ", ")"));
   agent::routing::AccountRecord& account = tables.accounts[trim(values.at(0), "'")];
-  if (account.revision > std::stoull(values.at(1))) return true;
+  if (account.revision > revision && account.revision <= max_revision) return true;
   tables.requires_tls = contains(*alter, "REQUIRE SSL");
-  account = {std::stoull(values.at(1)), tables.requires_tls};
+  account = {revision, tables.requires_tls};
   tables.passwords.clear();
   for (const std::string& word : split_fields(*alter)) {
     if (word.starts_with("PASSWORD(")) tables.passwords.insert(text_between(word, "'", "'"));

@@ -15,7 +15,8 @@ constexpr Duration kSwitchoverTimeout{20'000};
 std::uint64_t next_switchover_number(const StepInput& input) {
   std::uint64_t last = input.state.get(fact::kLastSwitchover);
   for (const NodeState& node : input.fleet.nodes) {
-    if (node.health) last = std::max(last, node.health->routing.switchover);
+    if (node.phase == Phase::Online && node.health)
+      last = std::max(last, node.health->routing.switchover);
   }
   return last + 1;
 }

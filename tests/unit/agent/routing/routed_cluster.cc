@@ -35,6 +35,7 @@ RoutedCluster::RoutedCluster() {
   install_view({0, 1, 2});
   run(10s);
   for (Node& node : nodes) node.proxy_changes = 0;
+  repairs = 0;
 }
 
 void RoutedCluster::run(Duration time) {
@@ -46,7 +47,9 @@ void RoutedCluster::run(Duration time) {
         node.results.erase(node.results.begin());
       }
       const LocalMember local{.stopped = !node.running,
-                              .synced = node.running && node.member.primary};
+                              .synced = node.running && node.member.primary,
+                              .spec_is_current = node.spec_is_current,
+                              .catalog = node.catalog};
       for (const Request& request : node.router.advance(local, now_)) {
         const EffectResult result = execute(node, request.effect);
         const bool hangs = !result && result.error().code == Code::TimedOut;
@@ -78,6 +81,8 @@ EffectResult RoutedCluster::execute(Node& node, const Effect& effect) {
     if (contains(call->path, "deregister")) node.services.erase(id);
     return HttpResult{.status = found ? 200 : 404};
   }
+  if (auto result = fakes::run_routing_check(std::get<RunSql>(effect), tables)) return *result;
+  ++repairs;
   EXPECT_TRUE(fakes::run_routing_setup(std::get<RunSql>(effect), tables));
   return Rows{};
 }

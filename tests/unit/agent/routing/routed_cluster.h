@@ -23,6 +23,8 @@ class RoutedCluster : public testing::Test {
     fakes::FakeProxy proxy;
     bool running = true;
     bool denies_logins = false;
+    bool spec_is_current = false;
+    std::optional<CatalogRecord> catalog;
     bool consul_hangs = false;
     std::set<std::size_t> cannot_reach;
     std::map<std::string, std::string> services;  // Registrations by service ID.
@@ -48,6 +50,7 @@ class RoutedCluster : public testing::Test {
   std::array<Node, 3> nodes;
   fakes::FakeRoutingTables tables;
   int failed_logins = 0;
+  int repairs = 0;
 
  private:
   EffectResult execute(Node& node, const Effect& effect);

@@ -66,6 +66,14 @@ TEST_F(ResyncTest, ProtectsTheRowsOfEveryMemberThatMayHaveTheOnlyCopy) {
   EXPECT_THAT(protected_nodes(), testing::SizeIs(3));
 }
 
+TEST_F(ResyncTest, TellsTheAgentsWhichMemberShouldNotBecomeTheWriter) {
+  harness.up();
+  EXPECT_THAT(harness.agent(3).spec()->endpoint.differing, testing::ElementsAre(node(2)));
+  EXPECT_FALSE(resync(2, 3).error);
+  harness.up();
+  EXPECT_THAT(harness.agent(3).spec()->endpoint.differing, testing::IsEmpty());
+}
+
 TEST_F(ResyncTest, GivesUpOnADonorWhoseCopyKeepsFailing) {
   harness.agent(2).fails_to_start = [](const protocol::GaleraSpec& galera) {
     return !galera.required_donor.empty();
