@@ -1,5 +1,6 @@
 #include "tests/sim/fault_injector.h"
 
+#include <limits>
 #include <utility>
 
 namespace skep::sim {
@@ -49,6 +50,8 @@ void FaultInjector::start() {
   schedule(Fault::EditedByHand, [this] { random_machine().edit_by_hand(); });
   schedule(Fault::MemberReadOnly, [this] { make_read_only(random_node()); });
   schedule(Fault::ClientPortBlocked, [this] { block_client_port(random_node()); });
+  schedule(Fault::TablesDamaged, [this] { damage_tables(random_node()); });
+  schedule(Fault::SchemaDiffers, [this] { add_local_table(random_node()); });
 }
 
 void FaultInjector::schedule(Fault fault, std::function<void()> callback) {
@@ -182,6 +185,39 @@ void FaultInjector::block_client_port(const NodeId& node) {
   };
   set(true);
   env_.queue.after(env_.rng.between(1s, 60s), [set] { set(false); });
+}
+
+void FaultInjector::damage_tables(const NodeId& node) {
+  using fakes::TableDamage;
+  constexpr auto kMax = std::numeric_limits<std::uint64_t>::max();
+  GaleraModel& galera = datacenter_.cluster.galera;
+  if (!galera.can_commit(node) || !galera.tables(node).routing.exist) return;
+  galera.tables(node).tampered_at = env_.queue.now();
+  fakes::FakeRoutingTables& tables = galera.tables(node).routing;
+  const std::uint64_t kind = env_.rng.below(6);
+  env_.trace.log("db-" + node.value, "routing tables damaged, kind " + std::to_string(kind));
+  ++env_.recorder.changes;
+  if (kind == 0) tables.record = {.version = kMax - env_.rng.below(2), .writer = NodeId("x")};
+  if (kind == 1) tables.record.writer = NodeId("x");
+  if (kind == 2) tables.record.version /= 2;
+  if (kind == 3) {
+    for (auto& [cluster, account] : tables.accounts) account.revision = kMax;
+  }
+  if (kind == 4) tables.damage = TableDamage::Unreadable;
+  if (kind == 5)
+    tables.damage = env_.rng.percent(50) ? TableDamage::RejectsWrites : TableDamage::IgnoresWrites;
+}
+
+void FaultInjector::add_local_table(const NodeId& node) {
+  if (!datacenter_.cluster.galera.is_synced(node) || std::exchange(has_local_table_, true)) return;
+  env_.trace.log("db-" + node.value, "has a table of its own");
+  ++datacenter_.cluster.galera.variables(node).local_ddl;
+  env_.queue.after(env_.rng.between(40s, 120s), [this, node] {
+    std::uint64_t& statements = datacenter_.cluster.galera.variables(node).local_ddl;
+    statements += statements % 2;
+    has_local_table_ = false;
+    ++env_.recorder.changes;
+  });
 }
 
 /// Sends a teardown and wipe request from another coordinator. The agent must reject it.

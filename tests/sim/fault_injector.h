@@ -32,12 +32,15 @@ class FaultInjector {
   void slow_disk(SimMachine& machine);
   void make_read_only(const NodeId& node);
   void block_client_port(const NodeId& node);
+  void damage_tables(const NodeId& node);
+  void add_local_table(const NodeId& node);
   void send_foreign_spec(const NodeId& node);
 
   World& world_;
   Environment& env_;
   Datacenter& datacenter_;
   std::set<NodeId> cut_off_;
+  bool has_local_table_ = false;
 };
 
 }  // namespace skep::sim

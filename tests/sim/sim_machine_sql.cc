@@ -26,6 +26,17 @@ bool uses_replicated_tables(const Effect& effect) {
                             fakes::run_routing_setup(*sql, discarded));
 }
 
+/// Answers the queries of agent/catalog that a table on this member alone affects.
+std::optional<Rows> describe_local_table(const std::string& query, const ClientVariables& member) {
+  if (member.local_ddl == 0) return std::nullopt;
+  if (query.starts_with("SELECT @seqno"))
+    return Rows{{{"0", "0", std::to_string(member.local_ddl), "0", "11.8"}}};
+  const bool lists_tables =
+      query.starts_with("SELECT BINARY name") && contains(query, "information_schema.STATISTICS");
+  if (lists_tables && member.local_ddl % 2 == 1) return Rows{{{"table app.local", "1", "1"}}};
+  return std::nullopt;
+}
+
 }  // namespace
 
 EffectResult SimMachine::run_sql(const RunSql& sql) {
@@ -34,9 +45,12 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
   if (host_.agent_is_locked_out) {
     return agent::sql_error(1698, "Access denied for user 'root'@'localhost'");
   }
-  if (auto answer = fakes::answer_precondition(sql)) return *answer;
   Rows rows;
   const std::string& last = sql.statements.back();
+  if (auto answer = describe_local_table(last, cluster_.galera.variables(node_))) return *answer;
+  if (auto answer = fakes::answer_precondition(sql)) return *answer;
+  if (auto answer = fakes::run_routing_check(sql, cluster_.galera.tables(node_).routing))
+    return *answer;
   if (last.starts_with("SELECT @@wsrep_provider_options"))
     return Rows{{std::vector{cluster_.galera.provider_options(node_)}}};
   if (last.starts_with("SET GLOBAL wsrep_provider_options")) {
@@ -62,7 +76,7 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
   }
   if (auto answer = fakes::answer_preflight(last)) return *answer;
   if (last.starts_with(kSentinelQuery)) {
-    const bool creates = sql.statements.front().starts_with("CREATE");
+    const bool creates = contains(sql.statements, "CREATE DATABASE IF NOT EXISTS skep");
     if (creates) cluster_.galera.create_sentinel();
     if (!cluster_.galera.has_sentinel()) return agent::sql_error(1146, "no such table");
     rows.rows.push_back(cluster_.galera.sentinel(node_));

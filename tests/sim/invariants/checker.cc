@@ -26,7 +26,7 @@ std::vector<std::unique_ptr<Checker>> all_checkers() {
         check_no_extra_machines, check_same_series_sst,    check_safe_failover,
         check_one_writer,        check_no_failback,        check_drained_before_stop,
         check_safe_resync,       check_operations_end,     check_credentials_accepted,
-        check_unique_rows_kept}) {
+        check_unique_rows_kept,  check_no_odd_writer,      check_tables_repaired}) {
     all.push_back(make());
   }
   return all;

@@ -54,6 +54,9 @@ struct WorldState {
 /// Returns the members to which one port of a proxy sends new clients.
 std::vector<NodeId> proxy_targets(const agent::haproxy::Port& port);
 
+/// Returns whether the routing tables are in a state that needs a repair.
+bool is_damaged(const fakes::FakeRoutingTables& tables);
+
 class Checker {
  public:
   virtual ~Checker() = default;
@@ -99,6 +102,8 @@ std::unique_ptr<Checker> check_same_series_sst();
 std::unique_ptr<Checker> check_safe_failover();
 std::unique_ptr<Checker> check_one_writer();
 std::unique_ptr<Checker> check_no_failback();
+std::unique_ptr<Checker> check_no_odd_writer();
+std::unique_ptr<Checker> check_tables_repaired();
 std::unique_ptr<Checker> check_drained_before_stop();
 std::unique_ptr<Checker> check_safe_resync();
 std::unique_ptr<Checker> check_restore_is_final();

@@ -31,11 +31,16 @@ class NoFailback : public Checker {
     const bool unfit = may_lose_writer_role(world, record_.writer);
     if (std::exchange(was_unfit_, unfit) || unfit) unfit_at_ = world.now;
     const ReplicatedTables* tables = world.galera.primary_tables();
+    // An agent that starts while the tables are damaged does not know the writer.
+    if (tables != nullptr && (is_damaged(tables->routing) || tables->tampered_at > unfit_at_))
+      unfit_at_ = world.now;
     if (tables == nullptr || tables->routing.record == record_) return "";
+    if (tables->routing.record.version == 0) return "";  // It is about to be written back.
     const auto before = std::exchange(record_, tables->routing.record);
     ++check_count_;
     // The first record of restored data is not a move.
     if (record_.version <= 1) return "";
+    if (record_.writer == before.writer) return "";
     if (record_.switchover > before.switchover || world.now - unfit_at_ <= kMaxVerdictAge)
       return "";
     return "the writer moved from " + before.writer.value + " to " + record_.writer.value +

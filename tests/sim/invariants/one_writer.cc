@@ -89,7 +89,7 @@ class OneWriter : public Checker {
       if (auto text = describe_route_outside_primary(world, *router); !text.empty()) return text;
     }
     const ReplicatedTables* tables = world.galera.primary_tables();
-    if (tables == nullptr || !tables->routing.exist) return "";
+    if (tables == nullptr || !tables->routing.exist || is_damaged(tables->routing)) return "";
     const Component& primary = *world.galera.primaries().front();
     std::erase_if(routers, [&](const SimMachine* router) {
       return router->spec()->galera.state_uuid != primary.uuid ||

@@ -65,6 +65,8 @@ constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::LedgerLost,           "ledger-lost",             15'000, 120'000},
     {Fault::MemberReadOnly,       "member-read-only",        15'000,  90'000},
     {Fault::ClientPortBlocked,    "client-port-blocked",     15'000,  90'000},
+    {Fault::TablesDamaged,        "tables-damaged",          30'000, 120'000},
+    {Fault::SchemaDiffers,        "schema-differs",          15'000,  90'000},
     {Fault::TakenDown,            "taken-down",                   1,       4},
     {Fault::DataWiped,            "data-wiped",                   1,       6},
     {Fault::NodePaused,           "node-paused",                  1,       6},

@@ -65,6 +65,8 @@ enum class Fault : std::uint8_t {
   LedgerLost,      ///< An empty ledger replaces the ledger.
   MemberReadOnly,
   ClientPortBlocked,  ///< A firewall drops the other nodes' connections to one member.
+  TablesDamaged,      ///< An administrator changes the routing tables.
+  SchemaDiffers,      ///< One member has a table that the others lack.
   // Chosen by the operator, at one in N idle turns.
   TakenDown,
   DataWiped,  ///< Only together with a `down`.

@@ -102,12 +102,16 @@ struct Component {
 struct ReplicatedTables {
   fakes::FakeRoutingTables routing;
   fakes::FakeAccounts accounts;
+  std::optional<Tick> tampered_at;  ///< When an administrator last changed `routing`.
 };
 
 /// The global variables that concern clients. A restart resets them.
 struct ClientVariables {
   bool read_only = false;
   std::string proxy_networks;
+  /// Counts the statements that have created or dropped a table on this member alone. If it is odd,
+  /// the table exists.
+  std::uint64_t local_ddl = 0;
 };
 
 class GaleraModel {
