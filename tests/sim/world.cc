@@ -157,6 +157,8 @@ std::string World::describe_coordinator() const {
     text += "\n    " + node.name.value + " " + std::string(protocol::to_string(node.stage)) + " " +
             node.activity + " " + node.condition_message;
   }
+  for (const auto& condition : view.verdict.conditions)
+    text += "\n    condition: " + condition.node.value + " " + condition.message;
   return text;
 }
 
