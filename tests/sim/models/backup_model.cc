@@ -42,10 +42,11 @@ void BackupModel::cancel(const std::string& id) {
   job->second.status.error = Error{Code::Unavailable, "the job was canceled"};
 }
 
-/// Every agent reads it every 2 s, so it is not built with the codec.
+/// Every agent reads it every 2 s, so it is not built with the codec. The election of a backup node
+/// is not modeled, so every service claims that role.
 agent::FileContents BackupModel::status_file() const {
   if (!host_.is_active(agent::backup_service::kUnit)) return {};
-  return {R"({"status":{"alive":true},"written_ms":)" +
+  return {R"({"status":{"alive":true,"is_backup_node":true},"written_ms":)" +
           std::to_string(env_.queue.now().time_since_epoch().count()) + "}"};
 }
 
