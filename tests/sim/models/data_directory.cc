@@ -202,6 +202,12 @@ void DataDirectory::record_state(ServerState state) {
   if (state == ServerState::Connecting)
     files_.write(std::string(agent::database::kStatusFilePath), fakes::kStatusFileWithoutErrors);
   const std::string path(agent::database::kServerStatePath);
+  // An SST deletes the series marker, and wsrep-notify restores it from the socket directory.
+  const std::string marker(agent::database::kSeriesName);
+  if (state == ServerState::Synced && !files_.read(data_path(marker))) {
+    const auto series = files_.read(path.substr(0, path.rfind('/') + 1) + marker);
+    files_.write(data_path(marker), series.value_or(""));
+  }
   if (state != ServerState::Unknown) return files_.write(path, std::string(serialize(state)));
   files_.remove(path);
   files_.remove(std::string(agent::database::kStatusFilePath));
