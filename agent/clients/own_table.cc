@@ -72,9 +72,12 @@ std::string check_table(const OwnTable& table) {
 }
 
 std::vector<std::string> repair_table(const OwnTable& table) {
+  // Galera does not order DROP VIEW against writes to a table of that name, so the two can deadlock
+  // the cluster ("MDL BF-BF conflict", seen with 11.8). Only a real view may therefore be named.
   // With STRICT_REPLICATION, a table of another engine can be converted, but not dropped.
   const std::string replace = fmt::format(
-      "DROP VIEW IF EXISTS skep.{0};"
+      "IF (SELECT TABLE_TYPE = 'VIEW' FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'skep'"
+      " AND TABLE_NAME = '{0}') THEN DROP VIEW IF EXISTS skep.{0}; END IF;"
       " IF (SELECT ENGINE <> 'InnoDB' FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'skep'"
       " AND TABLE_NAME = '{0}') THEN ALTER TABLE skep.{0} ENGINE=InnoDB; END IF;"
       " DROP TABLE IF EXISTS skep.{0};"
