@@ -74,13 +74,17 @@ Outcome reserve_node(const StepInput& input) {
   if (obstacle.empty()) return Done{{set_maintenance(input, Maintenance::Reserved)}};
 
   bool all_serving = true;
+  std::optional<Error> worst;
   for (const NodeState& node : input.fleet.nodes) {
     const bool is_target = &node == input.node && node.phase == Phase::Online;
     if (is_target || is_detached(input.state, node.name) || is_known_serving(input, node)) continue;
     if (is_seen_by_resync_donor(input, node)) continue;
     all_serving = false;
-    if (auto stall = find_stall(input, node)) return Blocked{std::move(*stall)};
+    // A node that keeps failing must not hide one that needs the operator.
+    if (auto stall = find_stall(input, node); stall && (!worst || stall->code == Code::Refused))
+      worst = std::move(stall);
   }
+  if (worst) return Blocked{*std::move(worst)};
   if (!all_serving || !has_waited_too_long(input)) return Wait{obstacle};
   return Blocked{refusal(Reason::NodeCannotBeSpared,
                          "cannot take " + input.name.value + " out of service: " + obstacle,
