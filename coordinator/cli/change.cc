@@ -82,7 +82,7 @@ Result<View> execute_request(const ClusterContext& context, CoordinatorLock& loc
   if (prepared) prepared = check_needed_archives(context, ledger, request);
   if (!prepared) return std::move(prepared).error();
   ClusterContext effective = context;
-  if (request.maintains()) effective.config = operating_config(context);
+  if (request.maintains() || request.data_report) effective.config = operating_config(context);
   auto sources = load_image_sources(effective);
   if (!sources) return std::move(sources).error();
   effective.config.image_sources = std::move(*sources);

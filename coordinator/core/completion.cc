@@ -97,8 +97,9 @@ std::optional<RunOutcome> CompletionChecker::check(bool operating,
   if (operating) return check_operating();
   switch (run_.request().kind) {
     case RunKind::Observe:
-    case RunKind::Record:
       return check_observe();
+    case RunKind::Record:
+      return check_observe() ? after_specs_arrive({}) : std::nullopt;
     case RunKind::Recover:
       return check_recover();
     case RunKind::Up:

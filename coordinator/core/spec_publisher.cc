@@ -44,11 +44,18 @@ bool needs_resend(const ClusterState& state, const NodeState& node, Tick now) {
                          : verified_stage(node, true) != protocol::Stage::Serving;
 }
 
+/// Returns whether the cluster is bootstrapped or being recovered, and `skep down` has not run.
+bool is_started(const ClusterState& state) {
+  const bool bootstrapped =
+      is_gate_open(state, fact::kBootstrapGate) || open_recovery(state) != nullptr;
+  return bootstrapped && !is_down_in_progress(state) && !is_down_complete(state);
+}
+
 }  // namespace
 
 void SpecPublisher::publish() {
   if (!run_.listening() || !may_publish()) return;
-  record_decisions();
+  if (run_.request().kind != RunKind::Record) record_decisions();
   renew_due_authorities(run_);
   if (!run_.awaits_material()) send_specs();
 }
@@ -62,11 +69,13 @@ bool SpecPublisher::may_publish() const {
       return !run_.state().has(fact::kDown) ||
              (is_down_complete(run_.state()) && run_.request().kind == RunKind::Operate);
     }
-    const bool bootstrapped =
-        is_gate_open(run_.state(), fact::kBootstrapGate) || open_recovery(run_.state()) != nullptr;
-    return bootstrapped && !is_down_in_progress(run_.state()) && !is_down_complete(run_.state());
+    return is_started(run_.state());
   }
-  if (run_.request().kind == RunKind::Record) return false;
+  // Agents must learn at once whose rows to protect. Resuming an operation tells them as well.
+  if (run_.request().kind == RunKind::Record) {
+    return run_.request().data_report && is_started(run_.state()) &&
+           current_operation(run_.state()) == nullptr;
+  }
   // This teardown will be refused, so nothing of it may be recorded or sent.
   const bool starts_teardown =
       run_.request().kind == RunKind::Down && !is_down_in_progress(run_.state());

@@ -16,7 +16,7 @@ namespace skep::coordinator {
 
 /// Observe only reads the cluster's status. Watch monitors and maintains it, as `skep serve` does
 /// between commands. Operate starts, resumes or aborts an operation, and waits for its result.
-/// Record stores the result of `verify --data`, `acknowledge` or `uninstall`, and changes no node.
+/// Record stores the result of `verify --data`, `acknowledge` or `uninstall`.
 /// The others are the commands of the same name. See coordinator/README.md.
 enum class RunKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch, Operate, Record };
 
@@ -25,7 +25,7 @@ struct Request {
   RunKind kind = RunKind::Observe;
   bool purge = false;      // Down: also remove the packages that Skep installed.
   bool wipe_data = false;  // Down: also delete the databases.
-  Duration timeout{0};     // Observe: how long to wait for agents.
+  Duration timeout{0};     // Observe, Record: how long to wait for agents.
   bool watch = false;      // Observe: continue until stopped.
   /// Up: the stage at which nodes stop. Ignored once the cluster is bootstrapped.
   protocol::Stage until = protocol::Stage::Serving;

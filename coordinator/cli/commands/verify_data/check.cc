@@ -14,6 +14,9 @@
 namespace skep::coordinator::verify_data {
 namespace {
 
+/// How long to wait for the agents to connect, so that they can be told the result.
+constexpr Duration kAgentTimeout{10'000};
+
 Result<Member> find_synced_member(const ClusterContext& context,
                                   const std::vector<Machine>& machines, const NodeId& node) {
   const auto machine = std::ranges::find(machines, node, &Machine::node);
@@ -41,8 +44,9 @@ bool submit_report(Invocation invocation, const ClusterContext& context, const D
     if (ledger && recorded_data_groups(read_cluster_state(**ledger)).empty()) return true;
   }
   invocation.json = false;
-  const auto result =
-      run_change(invocation, context, {.kind = RunKind::Record, .data_report = report});
+  const auto result = run_change(
+      invocation, context,
+      {.kind = RunKind::Record, .timeout = kAgentTimeout, .data_report = report});
   return std::holds_alternative<ChangeResult>(result);
 }
 

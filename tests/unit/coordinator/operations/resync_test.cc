@@ -51,7 +51,6 @@ TEST_F(ResyncTest, CopiesFromTheNamedDonorAndClearsTheCondition) {
 
 TEST_F(ResyncTest, ProtectsTheRowsOfEveryMemberThatMayHaveTheOnlyCopy) {
   const auto protected_nodes = [this] {
-    harness.up();
     std::vector<NodeId> names;
     for (const int number : {1, 2, 3}) {
       if (harness.agent(number).spec()->galera.has_unique_rows) names.push_back(node(number));
@@ -67,10 +66,8 @@ TEST_F(ResyncTest, ProtectsTheRowsOfEveryMemberThatMayHaveTheOnlyCopy) {
 }
 
 TEST_F(ResyncTest, TellsTheAgentsWhichMemberShouldNotBecomeTheWriter) {
-  harness.up();
   EXPECT_THAT(harness.agent(3).spec()->endpoint.differing, testing::ElementsAre(node(2)));
   EXPECT_FALSE(resync(2, 3).error);
-  harness.up();
   EXPECT_THAT(harness.agent(3).spec()->endpoint.differing, testing::IsEmpty());
 }
 
