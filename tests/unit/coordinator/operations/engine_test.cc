@@ -137,6 +137,15 @@ TEST_F(EngineTest, BlocksWhileAnotherNodeIsDownAndTheServiceContinuesLater) {
   EXPECT_EQ(later.operations.at(0).state, OperationState::Succeeded);
 }
 
+TEST_F(EngineTest, PrefersTheObstacleThatNeedsTheOperator) {
+  harness.power_off(2);
+  harness.agent(3).database.running = harness.agent(3).database.primary = false;
+  harness.agent(3).refuse("galera");
+  operate(RestartParams{.nodes = {node(1)}});
+  harness.run({.kind = RunKind::Watch}, 5min);
+  EXPECT_EQ(harness.ledger().get(fact::kOperations).at(0).obstacle->reason, Reason::NoUsableDisk);
+}
+
 TEST_F(EngineTest, RefusesSecondOperationButResumesTheSameOne) {
   interrupt_restart();
   EXPECT_EQ(reason(operate(RestartParams{.reboot = true})), Reason::OperationInProgress);
