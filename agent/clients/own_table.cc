@@ -73,11 +73,15 @@ std::string check_table(const OwnTable& table) {
 
 std::vector<std::string> repair_table(const OwnTable& table) {
   // Galera does not order DROP VIEW against writes to a table of that name, so the two can deadlock
-  // the cluster ("MDL BF-BF conflict", seen with 11.8). Only a real view may therefore be named.
+  // the cluster ("MDL BF-BF conflict", seen with 11.8). Another agent may have replaced the view by
+  // now, so it is first moved to a name that nobody writes to.
   // With STRICT_REPLICATION, a table of another engine can be converted, but not dropped.
   const std::string replace = fmt::format(
       "IF (SELECT TABLE_TYPE = 'VIEW' FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'skep'"
-      " AND TABLE_NAME = '{0}') THEN DROP VIEW IF EXISTS skep.{0}; END IF;"
+      " AND TABLE_NAME = '{0}') THEN"
+      " DROP VIEW IF EXISTS skep.{0}_old; DROP TABLE IF EXISTS skep.{0}_old;"
+      " RENAME TABLE IF EXISTS skep.{0} TO skep.{0}_old;"
+      " DROP VIEW IF EXISTS skep.{0}_old; DROP TABLE IF EXISTS skep.{0}_old; END IF;"
       " IF (SELECT ENGINE <> 'InnoDB' FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'skep'"
       " AND TABLE_NAME = '{0}') THEN ALTER TABLE skep.{0} ENGINE=InnoDB; END IF;"
       " DROP TABLE IF EXISTS skep.{0};"
