@@ -108,7 +108,7 @@ class HostExecutor : public Executor {
   EffectResult perform(const RunSql& sql) { return to_effect_result(sql_.run(sql)); }
   EffectResult perform(const RunRemoteSql& sql) {
     return network_.run(sql.from_container, [&] {
-      return to_effect_result(executor::run_remote_sql(sql, remote_batches_, cancel_));
+      return to_effect_result(executor::run_remote_sql(sql, executor::finished_batches(), cancel_));
     });
   }
   EffectResult perform(const GenerateKey& key) {
@@ -131,7 +131,6 @@ class HostExecutor : public Executor {
   executor::Docker docker_{http_};
   executor::ContainerNetwork network_{docker_};
   executor::Sql sql_;
-  executor::FinishedBatches remote_batches_;
 };
 
 }  // namespace

@@ -39,12 +39,19 @@ std::string_view abandoning_user(const std::vector<std::string>& session, std::s
 }
 
 bool FinishedBatches::take(const std::string& server, const std::string& comment) {
+  const std::scoped_lock lock(mutex_);
   return batches_.erase(comment + server) > 0;
 }
 
 void FinishedBatches::add(const std::string& server, const std::string& comment) {
+  const std::scoped_lock lock(mutex_);
   if (batches_.size() >= kMaxFinishedBatches) batches_.clear();
   batches_.insert(comment + server);
+}
+
+FinishedBatches& finished_batches() {
+  static FinishedBatches batches;
+  return batches;
 }
 
 }  // namespace skep::agent::executor

@@ -7,6 +7,7 @@
 
 #pragma once
 
+#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
@@ -29,7 +30,7 @@ std::string batch_comment(const std::vector<std::string>& statements);
 std::string_view abandoning_user(const std::vector<std::string>& session, std::string_view comment,
                                  Duration timeout);
 
-/// The batches whose last run ended in time, so that the next needs no kListSessions.
+/// The batches whose last run ended in time, so that the next needs no kListSessions. Thread-safe.
 class FinishedBatches {
  public:
   /// Returns whether the batch had finished on `server`, and forgets that.
@@ -37,7 +38,11 @@ class FinishedBatches {
   void add(const std::string& server, const std::string& comment);
 
  private:
+  std::mutex mutex_;
   std::set<std::string> batches_;
 };
+
+/// Returns those of the whole process. The next run of a batch may be on another thread.
+FinishedBatches& finished_batches();
 
 }  // namespace skep::agent::executor

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "agent/effects/results.h"
+#include "agent/runtime/executor/abandoned_sql.h"
 #include "agent/runtime/executor/pinned_path.h"
 #include "common/job_account.h"
 
@@ -176,11 +177,11 @@ Result<Rows> Sql::run(const RunSql& sql) {
     connection = std::move(created);
   }
   const std::string comment = batch_comment(sql.statements);
-  const auto clear = finished_.take(sql.socket, comment)
+  const auto clear = finished_batches().take(sql.socket, comment)
                          ? Result<void>{}
                          : connection->check_none_abandoned(comment, sql.timeout);
   auto rows = clear ? connection->run(sql.statements, comment) : clear.error();
-  if (rows) finished_.add(sql.socket, comment);
+  if (rows) finished_batches().add(sql.socket, comment);
   // The state of the connection is unknown after an error, so reconnect next time.
   if (!rows || hangups_ == nullptr) connection.reset();
   if (!rows) return std::move(rows).error().within(sql.socket);

@@ -7,7 +7,6 @@
 #include <string>
 
 #include "agent/effects/effect.h"
-#include "agent/runtime/executor/abandoned_sql.h"
 #include "agent/runtime/executor/hangups.h"
 
 namespace skep::agent::executor {
@@ -35,7 +34,6 @@ class Sql {
 
   const HangupWatcher* hangups_;
   std::map<std::string, std::unique_ptr<Connection>> connections_;  // By socket path.
-  FinishedBatches finished_;
 };
 
 }  // namespace skep::agent::executor

@@ -108,10 +108,10 @@ TEST_F(RemoteSqlTest, RepeatsAStatementOnlyIfNoAbandonedOneIsLeft) {
   const std::string earlier = batch_comment({"INSERT INTO t VALUES (1, 'old')"}) + "INSERT";
   const std::string other = batch_comment({"DELETE FROM t"}) + "DELETE";
   const auto is_sent = [&](const char* user, const char* seconds, const std::string& statement) {
-    finished = {};
+    FinishedBatches none;
     auto received =
         greet(false, replies_with_session({"7", user, "h", "", "Killed", seconds, "", statement}));
-    const bool succeeded = run_remote_sql(sql, finished, cancel).has_value();
+    const bool succeeded = run_remote_sql(sql, none, cancel).has_value();
     EXPECT_EQ(received.get().find("VALUES") != std::string::npos, succeeded);
     return succeeded;
   };
