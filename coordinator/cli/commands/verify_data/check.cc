@@ -44,9 +44,9 @@ bool submit_report(Invocation invocation, const ClusterContext& context, const D
     if (ledger && recorded_data_groups(read_cluster_state(**ledger)).empty()) return true;
   }
   invocation.json = false;
-  const auto result = run_change(
-      invocation, context,
-      {.kind = RunKind::Record, .timeout = kAgentTimeout, .data_report = report});
+  const auto result =
+      run_change(invocation, context,
+                 {.kind = RunKind::Record, .timeout = kAgentTimeout, .data_report = report});
   return std::holds_alternative<ChangeResult>(result);
 }
 
