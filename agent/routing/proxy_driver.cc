@@ -11,12 +11,16 @@ constexpr Duration kProxyRetryDelay{25};
 /// A busy proxy may miss a call or two before it counts as down.
 constexpr std::uint32_t kMaxProxyFailures = 3;
 
-/// A restarted agent that cannot read the writer record leaves a working proxy as it is.
-bool knows_routes(const Snapshot& snapshot) {
-  return snapshot.record.version > 0 ||
-         std::ranges::all_of(snapshot.members, [](const Member& member) {
-           return member.usability == Usability::Down;
-         });
+/// A restarted agent that cannot read the writer record changes no other routes than these.
+haproxy::Port without_down_members(haproxy::Port port, const Snapshot& snapshot) {
+  std::erase_if(port.servers, [&](const haproxy::Server& server) {
+    const Member* member = snapshot.find(server.node);
+    return server.state == haproxy::ServerState::Closed ||
+           (member != nullptr && member->usability == Usability::Down);
+  });
+  if (std::ranges::count(port.servers, haproxy::ServerState::Ready, &haproxy::Server::state) == 0)
+    port.listening = false;
+  return port;
 }
 
 }  // namespace
@@ -25,11 +29,17 @@ std::optional<CallProxy> ProxyDriver::next(const protocol::NodeSpec& spec,
                                            const std::optional<Snapshot>& snapshot, Tick now) {
   if (in_flight_) return std::nullopt;
   std::optional<CallProxy> change;
-  if (observed_ && failures_ == 0 && snapshot && knows_routes(*snapshot)) {
-    haproxy::State desired{.writer = desired_port(spec, *snapshot, writer_access(*snapshot),
-                                                  observed_->writer, writer_deadlines_, now),
-                           .reader = desired_port(spec, *snapshot, reader_access(*snapshot),
-                                                  observed_->reader, reader_deadlines_, now)};
+  if (observed_ && failures_ == 0 && snapshot) {
+    haproxy::State desired;
+    if (snapshot->record.version == 0) {
+      desired = {.writer = without_down_members(observed_->writer, *snapshot),
+                 .reader = without_down_members(observed_->reader, *snapshot)};
+    } else {
+      desired = {.writer = desired_port(spec, *snapshot, writer_access(*snapshot),
+                                        observed_->writer, writer_deadlines_, now),
+                 .reader = desired_port(spec, *snapshot, reader_access(*snapshot),
+                                        observed_->reader, reader_deadlines_, now)};
+    }
     // Only the repetition of a change has to wait.
     if (!changing_ || desired != desired_ || now >= due_)
       change = haproxy::change_state(*observed_, desired);

@@ -183,12 +183,6 @@ void DataDirectory::interrupt_schema_change() {
 void DataDirectory::lose_vote(const std::string& error) {
   save_state({.uuid = std::string(kZeroUuid)}, false);
   files_.write(data_path(kUniqueRowsName), "");
-  // If an SST deleted the series marker, wsrep-notify has restored it from the socket directory.
-  if (const std::string name(agent::database::kSeriesName); !files_.read(data_path(name))) {
-    const std::string state(agent::database::kServerStatePath);
-    const auto series = files_.read(state.substr(0, state.rfind('/') + 1) + name);
-    files_.write(data_path(name), series.value_or(""));
-  }
   files_.write(std::string(agent::database::kStatusFilePath), fakes::wsrep_status_file(error));
 }
 
@@ -208,6 +202,12 @@ void DataDirectory::record_state(ServerState state) {
   if (state == ServerState::Connecting)
     files_.write(std::string(agent::database::kStatusFilePath), fakes::kStatusFileWithoutErrors);
   const std::string path(agent::database::kServerStatePath);
+  // An SST deletes the series marker, and wsrep-notify restores it from the socket directory.
+  const std::string marker(agent::database::kSeriesName);
+  if (state == ServerState::Synced && !files_.read(data_path(marker))) {
+    const auto series = files_.read(path.substr(0, path.rfind('/') + 1) + marker);
+    files_.write(data_path(marker), series.value_or(""));
+  }
   if (state != ServerState::Unknown) return files_.write(path, std::string(serialize(state)));
   files_.remove(path);
   files_.remove(std::string(agent::database::kStatusFilePath));

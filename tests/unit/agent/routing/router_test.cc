@@ -197,6 +197,17 @@ TEST_F(RouterTest, AgentRestartDisturbsNothing) {
   expect_undisturbed();
 }
 
+TEST_F(RouterTest, RestartedAgentClosesRoutesToDownMembersWithoutTheRecord) {
+  install_view({});
+  nodes[1].router = {};
+  nodes[1].results.clear();
+  nodes[1].cannot_reach = {1, 2};
+  send_spec();
+  run(20s);
+  EXPECT_EQ(writer_port(1), "refuses");
+  EXPECT_EQ(reader_port(1), "sw2 sw3");
+}
+
 TEST_F(RouterTest, RestartedAgentToleratesLagBehindTheHighWaterMark) {
   nodes[1].router = {};
   nodes[1].results.clear();
