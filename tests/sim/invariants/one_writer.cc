@@ -56,7 +56,9 @@ std::string describe_wrong_writer(const WorldState& world, const Routers& router
     return "the writer is \"" + writer.value + "\" although a better member exists";
   const auto trusted = split(world.galera.variables(writer).proxy_networks, ',');
   for (const SimMachine* router : routers) {
-    const bool must_forward = router->runs_proxy() && !router->spec()->self().drained &&
+    // After a change to `client.publish: false`, a proxy may still await its removal.
+    const bool must_forward = router->spec()->is_published() && router->runs_proxy() &&
+                              !router->spec()->self().drained &&
                               contains(trusted, router->address());
     if (must_forward && proxy_targets(router->proxy().writer) != std::vector{writer})
       return router->node().value + " does not forward to the writer " + writer.value + " alone";
