@@ -4,6 +4,7 @@
 
 #include "common/explanation.h"
 #include "coordinator/model/roster.h"
+#include "coordinator/model/servers.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/steps/removal_support.h"
 #include "coordinator/operations/steps/support.h"
@@ -43,6 +44,19 @@ bool may_be_restarting(const StepInput& input, const NodeState& node) {
          !has_waited_too_long(input);
 }
 
+/// `skep down` can interrupt a removal. If Consul cannot start again without the node's vote, the
+/// removal continues only once the cluster runs.
+std::optional<Outcome> await_consul_restart(const StepInput& input, const NodeState& node) {
+  const auto running = require_running_cluster(input);
+  if (running || !node.server || !input.state.has(fact::kStateUuid) ||
+      !std::holds_alternative<RemoveParams>(input.operation.params) ||
+      surviving_servers(input.fleet.nodes, std::span(&node.name, 1)).has_quorum())
+    return std::nullopt;
+  if (!input.request.brings_up()) return Blocked{running.error()};
+  if (auto stuck = stuck_error(node, input.now.tick)) return Blocked{*std::move(stuck)};
+  return Wait{"waiting for the cluster to start"};
+}
+
 /// Members receive transactions before they apply them, so the last ones of a member that has just
 /// stopped may exist nowhere else. Raising the high-water mark makes every later check ask for
 /// them.
@@ -73,6 +87,7 @@ Outcome hand_over_votes(const StepInput& input) {
   const NodeState& node = *input.node;
   if (!is_retiring(input.state, input.name)) return mark_retiring(input);
   const bool votes = node.server || input.state.get(fact::kChangingRole) == input.name;
+  if (auto held = await_consul_restart(input, node)) return *std::move(held);
   if (node.phase != Phase::Online || !require_running_cluster(input)) return Done{};
   if (is_paused(input.state, input.name)) return Blocked{*find_stall(input, node)};
 

@@ -101,6 +101,20 @@ TEST_F(RemoveTest, KeepsAVoterThatAStoppedConsulNeeds) {
   EXPECT_EQ(error_of(scale_to(1, {node(2)})), "");
 }
 
+TEST_F(RemoveTest, AnInterruptedRemovalKeepsAVoterUntilConsulHasStarted) {
+  scale_to(2);
+  harness.config().nodes.back().name = node(3);  // The votes stay until the new node serves.
+  for (auto limit = std::chrono::seconds(1); harness.ledger().get(fact::kOperations).empty();
+       ++limit)
+    harness.run({.kind = RunKind::Up, .confirmed_removals = {node(2)}}, limit);
+  ASSERT_EQ(servers(), "sw1 sw2");
+  harness.down();
+  track([&] { return members(); });
+  ASSERT_EQ(error_of(harness.up()), "");
+  EXPECT_THAT(history, Contains(testing::HasSubstr("sw2")));
+  EXPECT_EQ(recorded(), "sw1 sw3");
+}
+
 TEST_F(RemoveTest, KeepsAMemberThatTheQuorumNeeds) {
   harness.up();
   lose(node(2));
