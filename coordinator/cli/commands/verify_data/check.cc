@@ -1,6 +1,7 @@
 #include "coordinator/cli/commands/verify_data/check.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "coordinator/cli/change.h"
@@ -9,6 +10,7 @@
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/model/status_summary.h"
 #include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::verify_data {
@@ -36,18 +38,31 @@ Result<Member> find_synced_member(const ClusterContext& context,
   return member;
 }
 
-/// Returns false if that failed, after printing the error on stderr.
-bool submit_report(Invocation invocation, const ClusterContext& context, const DataReport& report) {
+/// Stores the report and tells the agents. Returns a failed check for each part that was left out.
+std::vector<VerifyCheck> submit_report(Invocation invocation, const ClusterContext& context,
+                                       const DataReport& report) {
   if (report.groups.empty()) {
     // With nothing to clear, the command does not need the coordinator lock.
     const auto ledger = open_ledger_or_empty(context);
-    if (ledger && recorded_data_groups(read_cluster_state(**ledger)).empty()) return true;
+    if (ledger && recorded_data_groups(read_cluster_state(**ledger)).empty()) return {};
   }
   invocation.json = false;
   const auto result =
       run_change(invocation, context,
                  {.kind = RunKind::Record, .timeout = kAgentTimeout, .data_report = report});
-  return std::holds_alternative<ChangeResult>(result);
+  const auto* recorded = std::get_if<ChangeResult>(&result);
+  if (recorded == nullptr)
+    return {{"Data", "the result could not be recorded, so `skep status` is out of date"}};
+  std::vector<VerifyCheck> failed;
+  if (recorded->via_service) return failed;
+  for (const NodeView& node : recorded->view.nodes) {
+    if (!node.data_differs || (node.last_seen && current_operation(recorded->view) == nullptr))
+      continue;
+    failed.push_back({"Data", node.name.value +
+                                  "'s agent could not be told, so an SST would overwrite its "
+                                  "rows. Run `skep up`"});
+  }
+  return failed;
 }
 
 }  // namespace
@@ -79,8 +94,8 @@ std::vector<VerifyCheck> check_data(const Invocation& invocation, const ClusterC
   const DataReport report = make_report(*comparison);
   const bool conclusive =
       !report.groups.empty() || std::ranges::all_of(checks, &VerifyCheck::passed);
-  if (conclusive && !submit_report(invocation, context, report))
-    checks.push_back({"Data", "the result could not be recorded, so `skep status` is out of date"});
+  if (conclusive)
+    std::ranges::move(submit_report(invocation, context, report), std::back_inserter(checks));
   return checks;
 }
 
