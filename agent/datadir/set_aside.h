@@ -5,12 +5,17 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "agent/clients/database.h"
 #include "protocol/health.h"
 
 namespace skep::agent::datadir {
+
+/// An empty file on the MariaDB volume: when the member last ran, its accounts or schemas differed
+/// from those of a majority.
+inline constexpr std::string_view kDiffersName = "catalog-differs";
 
 /// Returns the directories that were set aside, at most 16. `volume` lists the MariaDB volume.
 /// Those that need acknowledgement come first.

@@ -14,6 +14,7 @@ enum class RequestKind : std::uint8_t {
   Record,
   Reachability,
   Catalog,
+  Marker,
   Check,
   Repair,
   Proxy,

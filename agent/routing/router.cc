@@ -46,6 +46,8 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
     tables_.advance(*spec_, *snapshot, local, now, requests);
     if (auto call = dns_.next(*spec_, *snapshot, now))
       requests.push_back({{RequestKind::Dns}, *std::move(call)});
+    if (auto change = marker_.next(*spec_, *snapshot, local, now))
+      requests.push_back({{RequestKind::Marker}, *std::move(change)});
   }
   for (const protocol::Peer& member : observer_.start_probes(now))
     requests.push_back({{RequestKind::Probe, member.node}, probe_member(*spec_, member)});
@@ -72,6 +74,9 @@ void Router::on_result(const RequestId& id, const EffectResult& result, Tick now
       break;
     case RequestKind::Check:
       tables_.on_result(id.kind, result, now);
+      break;
+    case RequestKind::Marker:
+      marker_.on_result(result, now);
       break;
     case RequestKind::Proxy:
       proxy_.on_result(result, now);

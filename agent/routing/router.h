@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "agent/routing/difference_marker.h"
 #include "agent/routing/dns_publisher.h"
 #include "agent/routing/observer.h"
 #include "agent/routing/proxy_driver.h"
@@ -42,6 +43,7 @@ class Router {
   TableUpdater tables_;
   ProxyDriver proxy_;
   DnsPublisher dns_;
+  DifferenceMarker marker_;
   protocol::RoutingStatus status_;
   bool changed_ = false;  // Something has happened since the last advance().
   std::optional<Tick> due_;

@@ -8,6 +8,7 @@
 #include "agent/datadir/set_aside.h"
 #include "agent/reconcilers/galera/member/saved_view.h"
 #include "common/machine_name.h"
+#include "common/strings.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -32,6 +33,10 @@ bool cannot_have_lost_vote(const Facts& facts) {
   const database::ServerState state = facts.server_state;
   return facts.ran_without_errors &&
          (state == Joining || state == Synced || state == NonPrimary || state == Stopping);
+}
+
+bool is_known_to_differ(const Facts& facts, const Desired& desired) {
+  return desired.spec.galera.has_unique_rows || contains(facts.volume, datadir::kDiffersName);
 }
 
 /// After a full outage, Consul can still list members that are down. Only a view without this
@@ -104,7 +109,7 @@ std::optional<Decision> set_aside_inconsistent(const Facts& facts, const Desired
 
 std::optional<Change> protect_unique_rows(const Facts& facts, const Desired& desired) {
   // A server that is killed just after it has lost a vote still has its UUID.
-  const bool differs = desired.spec.galera.has_unique_rows || facts.lost_vote;
+  const bool differs = is_known_to_differ(facts, desired) || facts.lost_vote;
   if (!facts.has_state() || facts.data.marked_inconsistent == differs) return std::nullopt;
   if (differs) {
     return create_marker("protect the data from an SST: it differs from the cluster's", desired,
@@ -117,7 +122,7 @@ std::optional<Change> protect_unique_rows(const Facts& facts, const Desired& des
 std::optional<Decision> set_aside_interrupted(const Facts& facts, const Desired& desired) {
   if (!facts.data.may_have_lost_vote()) return std::nullopt;
   const auto& spec = desired.spec;
-  if (cannot_have_lost_vote(facts) && !spec.galera.has_unique_rows) {
+  if (cannot_have_lost_vote(facts) && !is_known_to_differ(facts, desired)) {
     return create_marker("record that MariaDB stopped without losing a consistency vote", desired,
                          database::kNoVoteLostName);
   }

@@ -1,4 +1,4 @@
-// A member that is known to differ becomes the writer only if no other can.
+// A member that is known to differ becomes the writer only if no other can, and marks its data.
 
 #include "tests/unit/agent/routing/routed_cluster.h"
 
@@ -18,6 +18,7 @@ class DifferingMemberTest : public RoutedCluster {
     run(wait);
     return tables.record.writer.value;
   }
+  bool is_marked(std::size_t node) { return !nodes[node].files.empty(); }
 };
 
 TEST_F(DifferingMemberTest, FailoverSkipsOtherSchemas) {
@@ -84,6 +85,33 @@ TEST_F(DifferingMemberTest, DoesNotMoveTheCurrentWriter) {
   scan_schemas({6, 5, 5});
   run(30s);
   EXPECT_EQ(writer_port(1), "sw1");
+}
+
+TEST_F(DifferingMemberTest, MarksItsDataUntilItAgreesAgain) {
+  scan_schemas({5, 6, 5});
+  run(15s);
+  EXPECT_TRUE(is_marked(1));
+  EXPECT_FALSE(is_marked(0) || is_marked(2));
+  scan_schemas({5, 5, 5});
+  EXPECT_FALSE(is_marked(1));
+}
+
+TEST_F(DifferingMemberTest, TheFirstMemberToBeScannedAfterDdlIsNotMarked) {
+  scan_schemas({5, 5, 5});
+  scan_schemas({5, 6, 5});
+  EXPECT_FALSE(is_marked(1));
+}
+
+TEST_F(DifferingMemberTest, TheMarkOutlastsARestartWithoutAMajority) {
+  scan_schemas({5, 6, 5});
+  run(15s);
+  nodes[1].router = {};
+  nodes[1].results.clear();
+  nodes[2].running = false;
+  install_view({0, 1});
+  send_spec();
+  run(30s);
+  EXPECT_TRUE(is_marked(1));
 }
 
 }  // namespace

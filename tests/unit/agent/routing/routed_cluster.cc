@@ -81,6 +81,14 @@ EffectResult RoutedCluster::execute(Node& node, const Effect& effect) {
     if (contains(call->path, "deregister")) node.services.erase(id);
     return HttpResult{.status = found ? 200 : 404};
   }
+  if (const auto* write = std::get_if<ReplaceFile>(&effect)) {
+    node.files.insert(write->path);
+    return Done{};
+  }
+  if (const auto* removal = std::get_if<RemoveFile>(&effect)) {
+    node.files.erase(removal->path);
+    return Done{};
+  }
   if (auto result = fakes::run_routing_check(std::get<RunSql>(effect), tables)) return *result;
   ++repairs;
   EXPECT_TRUE(fakes::run_routing_setup(std::get<RunSql>(effect), tables));

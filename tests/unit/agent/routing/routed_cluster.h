@@ -30,6 +30,7 @@ class RoutedCluster : public testing::Test {
     std::map<std::string, std::string> services;  // Registrations by service ID.
     std::multimap<Tick, std::pair<RequestId, EffectResult>> results;
     int proxy_changes = 0;
+    std::set<std::string> files;
   };
 
   /// Runs until the routes have settled, with sw1 as the writer.

@@ -183,6 +183,13 @@ TEST_F(InconsistencyTest, ProtectsDataForAsLongAsItIsKnownToDiffer) {
   }
 }
 
+TEST_F(InconsistencyTest, ProtectsDataWhoseCatalogDiffered) {
+  host.files["/opt/mysql/catalog-differs"] = "";
+  host.docker.crash("db-sw2", 137);
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has("/opt/mysql/data/skep-inconsistent"));
+}
+
 TEST_F(InconsistencyTest, KeepsDataThatIsKnownToDifferAfterAKillDuringDdl) {
   contexts[1].spec.galera.has_unique_rows = true;
   kill_without_state();
