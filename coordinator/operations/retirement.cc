@@ -15,6 +15,8 @@
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/permit.h"
+#include "coordinator/policy/recovery/data_differences.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/removal.h"
 #include "coordinator/policy/stop_order.h"
 #include "coordinator/policy/swarm/swarm.h"
@@ -45,6 +47,12 @@ bool has_majority_without(const Fleet& fleet, const NodeState& node, protocol::R
            is_voter(*other.health, group);
   });
   return 2 * static_cast<std::size_t>(voters) > count_servers(fleet.nodes);
+}
+
+/// Returns whether the node is reachable, and has a difference that nobody has acknowledged.
+bool raises_data_differs(const PolicyInput& input, const NodeState& node) {
+  return node.phase == Phase::Online && has_odd_data(input.state, node.name) &&
+         !input.state.get(fact::kDifferingTables).empty();
 }
 
 /// Until a state UUID is pinned, only the bootstrap node can have data.
@@ -150,6 +158,7 @@ Result<void> require_retirable(const PolicyInput& input, const NodeState& node,
     return refusal(Reason::NodePaused, node.name.value + " is paused. Nothing was changed",
                    {.fix = {"skep resume " + node.name.value}});
   }
+  if (raises_data_differs(input, node)) return unique_rows_refusal(node.name, Reason::DataDiffers);
   auto refused = check_known_to_provider(node);
   const bool needs_check = !refused && !is_unused_machine(input.state, node.name);
   if (needs_check && !input.state.has(fact::kStateUuid)) {
@@ -165,6 +174,7 @@ Result<void> require_retirable(const PolicyInput& input, const NodeState& node,
 
 std::optional<Error> find_removal_risk(const PolicyInput& input, const NodeState& node,
                                        std::optional<Seqno> lose_after) {
+  if (raises_data_differs(input, node)) return unique_rows_refusal(node.name, Reason::DataDiffers);
   auto refused = check_known_to_provider(node);
   const bool needs_check = !refused && !is_unused_machine(input.state, node.name);
   if (needs_check && !input.state.has(fact::kStateUuid)) {

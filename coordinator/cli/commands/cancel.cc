@@ -11,6 +11,7 @@
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/cluster_state.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/removal.h"
 
 namespace skep::coordinator {
@@ -73,6 +74,8 @@ int cancel_members(const Invocation& invocation, const CancelOptions& options,
     return refuse(invocation, cluster, blocker->reason,
                   blocker->message + "; nothing was cancelled", blocker->fix);
   }
+  if (auto ok = check_no_unique_rows(*view, removal.nodes); !ok && !removal.whole_cluster)
+    return fail(invocation, cluster, ok.error());
   if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, guests)) {
     return *status;
   }

@@ -18,6 +18,7 @@
 #include "coordinator/cli/render/operation.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/status_summary.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/removal.h"
 
 namespace skep::coordinator {
@@ -78,6 +79,7 @@ Result<void> check_replaceable(const View& view, const ReplaceParams& params) {
     return refusal(Reason::MachineNotFound, name.value + " has no machine to replace",
                    {.fix = {"skep up"}});
   }
+  if (auto ok = check_no_unique_rows(view, params.nodes); !ok) return ok;
   // Whether a later node can be replaced depends on the replacements before it.
   if (params.nodes.size() > 1 || view.state_uuid.empty() || current_operation(view) != nullptr)
     return {};

@@ -23,6 +23,7 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/pki/client_certificate.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
@@ -39,6 +40,8 @@ std::optional<int> confirm_removals(const Invocation& invocation, const UpOption
     const std::string name = configured_name(node.name).value;
     if (!contains(names, name)) names.push_back(name);
   }
+  if (auto ok = check_no_unique_rows(view, request.confirmed_removals); !ok)
+    return fail(invocation, view.cluster, ok.error());
   print_stderr("skep.yaml no longer lists " + join(names, ", ") + ".\n");
   const std::string question =
       view.capabilities.manages_machines

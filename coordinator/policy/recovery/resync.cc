@@ -33,6 +33,31 @@ bool is_known_to_differ(const NodeView& node) {
          });
 }
 
+Error unique_rows_refusal(const NodeId& node, Reason difference) {
+  const std::string name = configured_name(node).value;
+  Explanation explanation{
+      .fix = {"skep why " + name, "skep resync " + name + "  # sets its data aside first"}};
+  if (difference == Reason::DataDiffers)
+    explanation.fix.emplace_back("skep acknowledge  # to give those rows up");
+  return refusal(difference,
+                 name + " differs from the other members, and may have the only copy of some rows",
+                 explanation);
+}
+
+Result<void> check_no_unique_rows(const View& view, const std::vector<NodeId>& nodes) {
+  for (const NodeView& node : view.nodes) {
+    if (!node.health || node.condition == NodeCondition::Lost ||
+        std::ranges::count(nodes, node.name) == 0)
+      continue;
+    for (const ActiveCondition& condition : node.verdict.conditions) {
+      if (condition.reason == Reason::DataDiffers || condition.reason == Reason::SchemasDiffer ||
+          condition.reason == Reason::AccountsDiffer)
+        return unique_rows_refusal(node.name, condition.reason);
+    }
+  }
+  return {};
+}
+
 Result<NodeId> choose_resync_donor(const View& view, const NodeId& node) {
   std::vector<NodeId> differing;
   NodeId donor;

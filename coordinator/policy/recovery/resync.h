@@ -10,6 +10,13 @@ namespace skep::coordinator {
 /// Returns whether the member's rows, accounts or schemas are known to differ from the others'.
 bool is_known_to_differ(const NodeView& node);
 
+/// Explains why the machine of a member that differs is not destroyed.
+Error unique_rows_refusal(const NodeId& node, Reason difference);
+
+/// Fails with unique_rows_refusal() if one of `nodes` is reachable and has a condition that says
+/// that it differs. `view` must have verdicts.
+Result<void> check_no_unique_rows(const View& view, const std::vector<NodeId>& nodes);
+
 /// Returns a serving member that is not known to differ. Fails with Reason::NoResyncDonor if there
 /// is none, or if only other members differ, because the operator may then want their data.
 Result<NodeId> choose_resync_donor(const View& view, const NodeId& node);

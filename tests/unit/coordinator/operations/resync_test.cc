@@ -49,6 +49,14 @@ TEST_F(ResyncTest, CopiesFromTheNamedDonorAndClearsTheCondition) {
   EXPECT_EQ(critical_nodes(), "");
 }
 
+TEST_F(ResyncTest, AMemberThatDiffersIsNotRemoved) {
+  EXPECT_FALSE(check_no_unique_rows(observe(), {node(2)}));
+  EXPECT_TRUE(check_no_unique_rows(observe(), {node(1)}));
+  const View view = harness.run({.kind = RunKind::Operate, .operation = RemoveParams{{node(2)}}});
+  ASSERT_TRUE(view.error);
+  EXPECT_EQ(view.error->reason, Reason::DataDiffers);
+}
+
 TEST_F(ResyncTest, ProtectsTheRowsOfEveryMemberThatMayHaveTheOnlyCopy) {
   const auto protected_nodes = [this] {
     std::vector<NodeId> names;
