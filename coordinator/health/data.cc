@@ -69,6 +69,7 @@ void check_data_report(const NodeState& node, const ClusterState& state, Conditi
        .evidence = {evidence},
        .fix = {"skep resync " + name + "  # if the others are right",
                "skep resync OTHER --from " + name + "  # for each of them, if this member is right",
+               "skep verify --data  # if it has received an SST since",
                "skep acknowledge  # to accept the difference"}};
 }
 

@@ -17,7 +17,7 @@ std::string describe_origin(const set_aside::Copy& copy) {
   if (copy.name.starts_with(protocol::kBeforeRestorePrefix)) return "skep restore";
   if (copy.name.starts_with(protocol::kReplacedPrefix)) return "outage recovery";
   const std::string origin =
-      copy.name.starts_with(protocol::kInterruptedPrefix) ? "crash in DDL or a vote" : "lost vote";
+      copy.name.starts_with(protocol::kInterruptedPrefix) ? "crash in DDL or a vote" : "differed";
   return copy.needs_acknowledgement ? origin + ", not acknowledged" : origin;
 }
 
