@@ -56,7 +56,7 @@ std::vector<VerifyCheck> submit_report(Invocation invocation, const ClusterConte
   std::vector<VerifyCheck> failed;
   if (recorded->via_service) return failed;
   for (const NodeView& node : recorded->view.nodes) {
-    if (!node.data_differs || (node.last_seen && current_operation(recorded->view) == nullptr))
+    if (!node.data_differs || (node.health && current_operation(recorded->view) == nullptr))
       continue;
     failed.push_back({"Data", node.name.value +
                                   "'s agent could not be told, so an SST would overwrite its "
