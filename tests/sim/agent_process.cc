@@ -7,6 +7,7 @@
 
 #include "agent/clients/database.h"
 #include "agent/core/report_queue.h"
+#include "agent/datadir/set_aside.h"
 #include "agent/effects/limits.h"
 #include "agent/failover/timeout_override.h"
 #include "agent/reconcile/reconcile_loop.h"
@@ -63,9 +64,9 @@ bool violates_pause(const Effect& effect) {
   const auto* written = std::get_if<ReplaceFile>(&effect);
   const auto* removed = std::get_if<RemoveFile>(&effect);
   const std::string path = written ? written->path : removed ? removed->path : "";
-  const bool is_agent_state = path.starts_with("/var/lib/skep/") ||
-                              path == agent::failover::kUndoPath ||
-                              path == protocol::kBackupSettingsPath;
+  const bool is_agent_state =
+      path.starts_with("/var/lib/skep/") || path.ends_with(agent::datadir::kDiffersName) ||
+      path == agent::failover::kUndoPath || path == protocol::kBackupSettingsPath;
   // Node entries and join tokens belong to the swarm, not to this host.
   const auto* call = std::get_if<CallDocker>(&effect);
   const bool is_swarm_state = call != nullptr && (call->path.starts_with("/nodes/") ||
