@@ -24,6 +24,8 @@ class CleanTeardown : public Checker {
     const int switches = world.coordinator.ledger_switches();
     if (!done) switches_ = switches;
     if (!done || switches != switches_) return "";
+    // An old copy of the ledger can say that the cluster is down already. No node is asked then.
+    if (!world.coordinator.has_current_ledger() && view->changes == 0) return "";
     for (const auto& [node, machine] : world.machines) {
       // `down` cannot clean a node that was missing from skep.yaml.
       if (!machine->is_installed() || !includes_node(*view, node)) continue;
