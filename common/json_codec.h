@@ -1,4 +1,4 @@
-// Converts structs to and from JSON by their fields() tables (see protocol/fields.h).
+// Converts structs to and from JSON by their fields() tables (see protocol/encoding/fields.h).
 //
 // A Duration or Utc is a number of milliseconds, Bytes is a count, and an empty optional is null.
 // An enum is stored by name if it is Reason or has enum_names(). Any other enum E is stored by

@@ -3,8 +3,8 @@ skep_library(skep_server_options options/*.cc)
 target_link_libraries(skep_server_options PUBLIC skep_messages)
 
 # Pure code: every cluster-wide decision. The simulator links this library.
-skep_library(skep_coordinator_core core/*.cc health/*.cc model/*.cc operations/*.cc
-  operations/*/*.cc policy/*.cc policy/*/*.cc checks/*.cc)
+skep_library(skep_coordinator_core core/*.cc health/*.cc model/*.cc model/*/*.cc
+  operations/*.cc operations/*/*.cc policy/*.cc policy/*/*.cc checks/*.cc)
 target_link_libraries(skep_coordinator_core PUBLIC skep_messages skep_server_options)
 
 skep_library(skep_store store/*.cc)
@@ -27,7 +27,7 @@ skep_library(skep_dump dump/*.cc)
 target_link_libraries(skep_dump PUBLIC skep_common)
 
 # Pure code: terminal and JSON output.
-skep_library(skep_render cli/render/*.cc)
+skep_library(skep_render cli/render/*.cc cli/render/*/*.cc)
 target_link_libraries(skep_render PUBLIC skep_coordinator_core)
 
 skep_library(skep_providers providers/*.cc providers/*/*.cc ssh/*.cc)

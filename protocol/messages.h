@@ -11,11 +11,11 @@
 #include "common/ids.h"
 #include "common/result.h"
 #include "common/time.h"
-#include "protocol/findings.h"
-#include "protocol/health.h"
-#include "protocol/member_exited.h"
-#include "protocol/node_spec.h"
 #include "protocol/reconciler_names.h"
+#include "protocol/report/findings.h"
+#include "protocol/report/health.h"
+#include "protocol/report/member_exited.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::protocol {
 

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "protocol/enum_names.h"
+#include "protocol/encoding/enum_names.h"
 
 namespace skep::protocol {
 

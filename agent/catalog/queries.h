@@ -11,7 +11,7 @@
 #include <string>
 
 #include "agent/effects/effect.h"
-#include "protocol/catalog.h"
+#include "protocol/report/catalog.h"
 
 namespace skep::agent::catalog {
 

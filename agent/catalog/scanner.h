@@ -8,7 +8,7 @@
 
 #include "agent/catalog/queries.h"
 #include "agent/routing/records.h"
-#include "protocol/health.h"
+#include "protocol/report/health.h"
 
 namespace skep::agent::catalog {
 

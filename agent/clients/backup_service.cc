@@ -6,8 +6,8 @@
 #include "agent/clients/service_users.h"
 #include "agent/effects/results.h"
 #include "common/json_codec.h"
-#include "protocol/fields.h"
-#include "protocol/server_settings.h"
+#include "protocol/encoding/fields.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::backup_service {
 

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "agent/effects/effect.h"
-#include "protocol/backup_job.h"
-#include "protocol/backup_settings.h"
-#include "protocol/node_spec.h"
+#include "protocol/backup/job.h"
+#include "protocol/backup/settings.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::backup_service {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent {
 

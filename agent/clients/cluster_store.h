@@ -11,7 +11,7 @@
 
 #include "agent/effects/effect.h"
 #include "common/result.h"
-#include "protocol/docker_spec.h"
+#include "protocol/spec/docker.h"
 
 namespace skep::agent::cluster_store {
 

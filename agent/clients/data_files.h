@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocol/position.h"
+#include "protocol/mariadb/position.h"
 
 namespace skep::agent::database {
 

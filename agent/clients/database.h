@@ -13,7 +13,7 @@
 #include "agent/clients/docker.h"
 #include "common/result.h"
 #include "protocol/messages.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::database {
 

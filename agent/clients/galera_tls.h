@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/clients/docker.h"
-#include "protocol/tls_spec.h"
+#include "protocol/spec/tls.h"
 
 namespace skep::agent::database {
 

@@ -30,7 +30,7 @@
 
 #include "common/ids.h"
 #include "common/time.h"
-#include "protocol/position.h"
+#include "protocol/mariadb/position.h"
 
 namespace skep::agent::galera {
 

@@ -8,9 +8,9 @@
 #include "agent/clients/haproxy.h"
 #include "agent/clients/server_state.h"
 #include "common/strings.h"
-#include "protocol/binlog_settings.h"
-#include "protocol/server_settings.h"
-#include "protocol/server_sizes.h"
+#include "protocol/mariadb/binlog_settings.h"
+#include "protocol/mariadb/server_settings.h"
+#include "protocol/mariadb/server_sizes.h"
 
 namespace skep::agent::database {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "common/units.h"
 #include "protocol/messages.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::database {
 

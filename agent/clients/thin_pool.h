@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "agent/effects/effect.h"
-#include "protocol/health.h"
+#include "protocol/report/health.h"
 
 namespace skep::agent::thin_pool {
 

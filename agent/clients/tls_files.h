@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/effects/effect.h"
-#include "protocol/tls_spec.h"
+#include "protocol/spec/tls.h"
 
 namespace skep::agent::tls {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "agent/effects/identity.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::tls {
 

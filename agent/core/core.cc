@@ -14,8 +14,8 @@
 #include "agent/health/log_tail.h"
 #include "common/check.h"
 #include "common/log.h"
-#include "protocol/codec.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::agent {
 namespace {

@@ -17,7 +17,7 @@
 #include "agent/reconcile/registry.h"
 #include "common/random.h"
 #include "common/time.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::agent {
 

@@ -7,8 +7,8 @@
 #include "agent/health/limits.h"
 #include "common/log.h"
 #include "common/time.h"
-#include "protocol/codec.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::agent {
 namespace {

@@ -5,8 +5,8 @@
 #include "agent/core/fencing.h"
 #include "agent/health/limits.h"
 #include "common/log.h"
-#include "protocol/codec.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::agent {
 

@@ -6,7 +6,7 @@
 
 #include "agent/core/spec_formats.h"
 #include "common/explanation.h"
-#include "protocol/daemon_keys.h"
+#include "protocol/spec/daemon_keys.h"
 
 namespace skep::agent {
 namespace {

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "common/result.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent {
 

@@ -9,7 +9,7 @@
 
 #include "agent/clients/database.h"
 #include "common/strings.h"
-#include "protocol/set_aside.h"
+#include "protocol/report/set_aside.h"
 
 namespace skep::agent::datadir {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/clients/database.h"
-#include "protocol/health.h"
+#include "protocol/report/health.h"
 
 namespace skep::agent::datadir {
 

@@ -5,8 +5,8 @@
 
 #include "agent/datadir/start_steps.h"
 #include "common/strings.h"
-#include "protocol/binlog_settings.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/binlog_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::datadir {
 namespace {

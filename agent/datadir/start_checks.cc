@@ -1,7 +1,7 @@
 // The conditions under which a start would damage or destroy data.
 
 #include "agent/datadir/start_steps.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::datadir {
 namespace {

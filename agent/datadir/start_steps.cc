@@ -2,7 +2,7 @@
 
 #include "agent/clients/server_state.h"
 #include "common/strings.h"
-#include "protocol/set_aside.h"
+#include "protocol/report/set_aside.h"
 
 namespace skep::agent::datadir {
 

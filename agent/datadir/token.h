@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "common/result.h"
-#include "protocol/position.h"
+#include "protocol/mariadb/position.h"
 
 namespace skep::agent::datadir {
 

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "agent/effects/effect.h"
-#include "protocol/member_exited.h"
-#include "protocol/node_spec.h"
+#include "protocol/report/member_exited.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::failover {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::failover {
 

@@ -9,8 +9,8 @@
 
 #include "agent/effects/effect.h"
 #include "agent/failover/timeouts.h"
-#include "protocol/member_exited.h"
-#include "protocol/node_spec.h"
+#include "protocol/report/member_exited.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::failover {
 

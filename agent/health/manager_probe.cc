@@ -6,7 +6,7 @@
 
 #include "agent/clients/json.h"
 #include "common/strings.h"
-#include "protocol/manager.h"
+#include "protocol/spec/manager.h"
 
 namespace skep::agent {
 namespace {

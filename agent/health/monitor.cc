@@ -29,7 +29,7 @@
 #include "agent/health/thin_pool_probe.h"
 #include "agent/health/transfer_probe.h"
 #include "common/strings.h"
-#include "protocol/server_sizes.h"
+#include "protocol/mariadb/server_sizes.h"
 
 namespace skep::agent {
 namespace {

@@ -13,7 +13,7 @@
 #include "agent/reconcile/context.h"
 #include "agent/workload/history.h"
 #include "common/time.h"
-#include "protocol/health.h"
+#include "protocol/report/health.h"
 
 namespace skep::agent {
 

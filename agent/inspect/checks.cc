@@ -6,7 +6,7 @@
 #include "agent/reconcilers/erasure/scope.h"
 #include "agent/reconcilers/host/packages/cluster_store.h"
 #include "agent/reconcilers/host/packages/docker_packages.h"
-#include "protocol/capacity.h"
+#include "protocol/spec/capacity.h"
 
 namespace skep::agent::inspect {
 namespace {

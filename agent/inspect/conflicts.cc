@@ -11,7 +11,7 @@
 #include "agent/reconcilers/shared/routes.h"
 #include "common/ipv4.h"
 #include "common/strings.h"
-#include "protocol/ports.h"
+#include "protocol/spec/ports.h"
 
 namespace skep::agent::inspect {
 namespace {

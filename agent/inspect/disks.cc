@@ -8,7 +8,7 @@
 #include "agent/reconcilers/storage/mount/decide.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
 #include "common/strings.h"
-#include "protocol/capacity.h"
+#include "protocol/spec/capacity.h"
 
 namespace skep::agent::inspect {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
-#include "protocol/check_result.h"
+#include "protocol/report/check_result.h"
 
 namespace skep::agent::inspect {
 

@@ -5,7 +5,7 @@
 #include "agent/reconcilers/host/packages/kernel.h"
 #include "agent/reconcilers/host/time/reconciler.h"
 #include "common/strings.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::inspect {
 

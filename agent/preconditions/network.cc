@@ -9,7 +9,7 @@
 #include "agent/preconditions/checks.h"
 #include "agent/routing/tables.h"
 #include "common/strings.h"
-#include "protocol/ports.h"
+#include "protocol/spec/ports.h"
 
 namespace skep::agent::preconditions {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "agent/effects/effect.h"
 #include "agent/reconcile/context.h"
-#include "protocol/precondition_status.h"
+#include "protocol/report/precondition_status.h"
 
 namespace skep::agent::preconditions {
 

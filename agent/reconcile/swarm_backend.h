@@ -1,5 +1,5 @@
 // What differs on a node between swarm mode and a classic swarm. The two implementations are in
-// swarm_backend.cc, and the ports of each kind are in protocol/ports.h.
+// swarm_backend.cc, and the ports of each kind are in protocol/spec/ports.h.
 
 #pragma once
 

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "agent/routing/probe.h"
-#include "protocol/routing_status.h"
+#include "protocol/report/routing_status.h"
 
 namespace skep::agent::routing {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "agent/routing/records.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::routing {
 

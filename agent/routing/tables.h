@@ -15,7 +15,7 @@
 
 #include "agent/effects/effect.h"
 #include "agent/routing/records.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::routing {
 

@@ -8,7 +8,7 @@
 
 #include "common/ids.h"
 #include "common/result.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::agent {
 

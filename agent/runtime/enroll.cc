@@ -5,8 +5,8 @@
 
 #include "common/files.h"
 #include "common/strings.h"
-#include "protocol/state_file.h"
-#include "protocol/transport.h"
+#include "protocol/encoding/state_file.h"
+#include "protocol/transport/transport.h"
 
 namespace skep::agent {
 namespace {

@@ -5,7 +5,7 @@
 #include "common/log.h"
 #include "common/reason.h"
 #include "common/time.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 
 namespace skep::agent {
 namespace {

@@ -20,7 +20,7 @@
 #include "agent/runtime/worker.h"
 #include "common/systemd_notifier.h"
 #include "common/time.h"
-#include "protocol/transport.h"
+#include "protocol/transport/transport.h"
 
 namespace skep::agent {
 

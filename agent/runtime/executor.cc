@@ -18,7 +18,7 @@
 #include "agent/runtime/executor/sql.h"
 #include "agent/runtime/executor/tools.h"
 #include "agent/runtime/executor/units.h"
-#include "protocol/manager.h"
+#include "protocol/spec/manager.h"
 
 namespace skep::agent {
 namespace {

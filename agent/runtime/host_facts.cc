@@ -9,7 +9,7 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent {
 namespace {

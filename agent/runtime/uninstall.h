@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "common/result.h"
-#include "protocol/uninstall_report.h"
+#include "protocol/report/uninstall_report.h"
 
 namespace skep::agent {
 

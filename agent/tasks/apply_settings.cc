@@ -7,7 +7,7 @@
 #include "agent/clients/option_file.h"
 #include "common/explanation.h"
 #include "common/strings.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::tasks {
 namespace {

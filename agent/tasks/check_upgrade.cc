@@ -7,7 +7,7 @@
 #include "agent/effects/results.h"
 #include "common/explanation.h"
 #include "common/strings.h"
-#include "protocol/server_sizes.h"
+#include "protocol/mariadb/server_sizes.h"
 
 namespace skep::agent::tasks {
 namespace {

@@ -1,4 +1,4 @@
-// The interface for one-time work on a node (protocol/task.h).
+// The interface for one-time work on a node (protocol/spec/task.h).
 //
 // A task is pure: it returns effects and is given their results. Its progress is kept only in
 // memory. After a restart of the agent, an unfinished task starts from the beginning, so each of

@@ -1,7 +1,7 @@
 #include "agent/tasks/task_record.h"
 
 #include "common/json_codec.h"
-#include "protocol/fields.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::agent::tasks {
 

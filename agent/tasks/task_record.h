@@ -9,7 +9,7 @@
 
 #include "agent/effects/effect.h"
 #include "common/ids.h"
-#include "protocol/task.h"
+#include "protocol/spec/task.h"
 
 namespace skep::agent::tasks {
 

@@ -8,7 +8,7 @@
 #include "common/explanation.h"
 #include "common/sql.h"
 #include "common/strings.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::tasks {
 namespace {

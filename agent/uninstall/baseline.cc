@@ -4,7 +4,7 @@
 
 #include "agent/uninstall/steps.h"
 #include "common/json.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::agent::uninstall {
 

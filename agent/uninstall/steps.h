@@ -8,8 +8,8 @@
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "agent/uninstall/baseline.h"
 #include "agent/uninstall/host.h"
-#include "protocol/node_spec.h"
-#include "protocol/uninstall_report.h"
+#include "protocol/report/uninstall_report.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::uninstall {
 

@@ -3,8 +3,8 @@
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "agent/uninstall/steps.h"
 #include "common/explanation.h"
-#include "protocol/codec.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::agent::uninstall {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "agent/reconcile/registry.h"
 #include "agent/uninstall/host.h"
-#include "protocol/uninstall_report.h"
+#include "protocol/report/uninstall_report.h"
 
 namespace skep::agent::uninstall {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/effects/effect.h"
-#include "protocol/health.h"
+#include "protocol/report/health.h"
 
 namespace skep::agent::workload {
 

@@ -9,7 +9,7 @@
 
 #include "agent/workload/counters.h"
 #include "common/time.h"
-#include "protocol/workload.h"
+#include "protocol/report/workload.h"
 
 namespace skep::agent::workload {
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "common/time.h"
-#include "coordinator/model/check_target.h"
-#include "protocol/inspection.h"
+#include "coordinator/model/nodes/check_target.h"
+#include "protocol/report/inspection.h"
 
 namespace skep::coordinator::checks {
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "common/machine_name.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/policy/pause.h"
-#include "coordinator/policy/plan_disk.h"
-#include "coordinator/policy/server_settings.h"
-#include "coordinator/policy/spec_builder.h"
-#include "protocol/server_settings.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/policy/bringup/plan_disk.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/spec/server_settings.h"
+#include "coordinator/policy/spec/spec_builder.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::checks {
 namespace {

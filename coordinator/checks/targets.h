@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "coordinator/model/check_target.h"
+#include "coordinator/model/nodes/check_target.h"
 #include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator::checks {

@@ -12,7 +12,7 @@
 #include "common/reason.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/config/limits.h"
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/options/rules.h"
 #include "coordinator/policy/security/security_settings.h"
 #include "coordinator/policy/swarm/swarm.h"

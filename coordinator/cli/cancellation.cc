@@ -6,7 +6,7 @@
 #include "common/reason.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/policy/removal.h"
+#include "coordinator/policy/maintenance/removal.h"
 
 namespace skep::coordinator {
 

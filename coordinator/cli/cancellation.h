@@ -13,8 +13,8 @@
 #include "common/result.h"
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/cli/render/guests.h"
-#include "coordinator/model/view.h"
+#include "coordinator/cli/render/changes/guests.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/providers/billing_account.h"
 
 namespace skep::coordinator {

@@ -20,7 +20,7 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/config/spelling.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/runtime/service/installation.h"
 

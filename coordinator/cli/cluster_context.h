@@ -39,8 +39,8 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_context(
     const Invocation& invocation, ConfigWarnings warnings = ConfigWarnings::Hide,
     const std::optional<std::vector<std::string>>& server_options = std::nullopt);
 
-/// Returns the cluster's machines (model/roster.h). A user who may not read the ledger gets only
-/// their names, from the service. If neither is available, returns the nodes of skep.yaml.
+/// Returns the cluster's machines (model/nodes/roster.h). A user who may not read the ledger gets
+/// only their names, from the service. If neither is available, returns the nodes of skep.yaml.
 std::vector<NodeConfig> read_roster(const ClusterContext& context);
 
 /// Returns the selected machines. Fails with Code::Invalid for an unknown name, and unless exactly

@@ -17,7 +17,7 @@
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/event_json.h"
+#include "coordinator/model/ledger/event_json.h"
 #include "coordinator/model/limits.h"
 
 namespace skep::coordinator {

@@ -8,7 +8,7 @@
 
 #include "common/result.h"
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/runtime/coordinator.h"
 
 namespace skep::coordinator {

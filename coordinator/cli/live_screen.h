@@ -9,7 +9,7 @@
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/invocation.h"
 #include "coordinator/cli/render/text.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/random.h"
-#include "coordinator/cli/render/operation_result.h"
+#include "coordinator/cli/render/changes/operation_result.h"
 #include "coordinator/cli/service_client.h"
 #include "coordinator/cli/terminal.h"
 

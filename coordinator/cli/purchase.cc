@@ -5,9 +5,9 @@
 
 #include "common/reason.h"
 #include "coordinator/cli/provider_factory.h"
+#include "coordinator/cli/render/changes/guests.h"
+#include "coordinator/cli/render/changes/plan.h"
 #include "coordinator/cli/render/errors.h"
-#include "coordinator/cli/render/guests.h"
-#include "coordinator/cli/render/plan.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/providers/billing_account.h"
 

@@ -10,8 +10,8 @@
 #include <variant>
 
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/operation.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/ledger/operation.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

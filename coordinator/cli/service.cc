@@ -20,7 +20,7 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/status_summary.h"
 #include "coordinator/runtime/alerts/receivers.h"
 
 namespace skep::coordinator {

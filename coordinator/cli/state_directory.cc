@@ -7,7 +7,7 @@
 
 #include "common/files.h"
 #include "common/reason.h"
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
 
 namespace skep::coordinator {
 namespace {

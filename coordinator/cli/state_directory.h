@@ -8,7 +8,7 @@
 
 #include "common/result.h"
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 
 namespace skep::coordinator {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/accounts_spec.h"
+#include "protocol/spec/accounts.h"
 
 namespace skep::coordinator {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "common/units.h"
-#include "protocol/backup_spec.h"
+#include "protocol/spec/backup.h"
 
 namespace skep::coordinator {
 

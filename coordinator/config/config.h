@@ -18,7 +18,7 @@
 #include "coordinator/config/host_keys.h"
 #include "coordinator/config/provider_capabilities.h"
 #include "coordinator/config/security.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::coordinator {
 
@@ -34,7 +34,7 @@ inline bool is_ssh_address(const std::string& text) {
   return !text.starts_with('-') && text.find_first_of(" @/'\"\\") == std::string::npos;
 }
 
-/// How a machine relates to skep.yaml (model/roster.h).
+/// How a machine relates to skep.yaml (model/nodes/roster.h).
 enum class Listing : std::uint8_t {
   Current,      // It is the machine of a listed node.
   Replacement,  // It is about to take over from such a machine.
@@ -105,7 +105,7 @@ struct Config {
   /// The kind that skep.yaml asks for. model/swarm_kind.h has the one that is in force.
   protocol::SwarmKind swarm = protocol::SwarmKind::Native;
   protocol::ConsulSpec consul;
-  /// `image` and `series` are empty unless they are set; see policy/server_settings.h.
+  /// `image` and `series` are empty unless they are set; see policy/spec/server_settings.h.
   protocol::GaleraSpec galera;
   std::string option_file;  // galera.config_file, as written. Its options are in galera.settings.
   protocol::EndpointSpec client;
@@ -124,7 +124,7 @@ struct Config {
   protocol::ImageSources image_sources{};
   HostKeys host_keys{};
   ClassicConfig classic{};
-  std::size_t max_servers = 5;      // consul.servers; see model/servers.h.
+  std::size_t max_servers = 5;      // consul.servers; see model/nodes/servers.h.
   std::vector<std::string> motd{};  // One item for each line.
   BackupConfig backup{};
   ConsoleConfig console{};

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "common/result.h"
-#include "protocol/accounts_spec.h"
+#include "protocol/spec/accounts.h"
 
 namespace skep::coordinator::config {
 

@@ -8,7 +8,7 @@
 #include "coordinator/config/host_name.h"
 #include "coordinator/config/readers.h"
 #include "coordinator/config/spelling.h"
-#include "protocol/daemon_keys.h"
+#include "protocol/spec/daemon_keys.h"
 
 namespace skep::coordinator::config {
 namespace {

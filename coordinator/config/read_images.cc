@@ -4,7 +4,7 @@
 
 #include "common/strings.h"
 #include "coordinator/config/readers.h"
-#include "protocol/image_sources.h"
+#include "protocol/spec/image_sources.h"
 
 namespace skep::coordinator::config {
 namespace {

@@ -6,7 +6,7 @@
 #include "coordinator/config/readers.h"
 #include "coordinator/options/resolve.h"
 #include "coordinator/options/spelling.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::config {
 namespace {

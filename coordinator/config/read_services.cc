@@ -7,7 +7,7 @@
 #include "coordinator/config/host_name.h"
 #include "coordinator/config/provider_schema.h"
 #include "coordinator/config/readers.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::config {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "coordinator/core/completion.h"
 #include "coordinator/core/run_state.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

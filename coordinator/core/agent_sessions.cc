@@ -9,12 +9,12 @@
 #include "common/limits.h"
 #include "common/time.h"
 #include "coordinator/core/call_scheduler.h"
-#include "coordinator/model/donor.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/report.h"
-#include "coordinator/model/routing.h"
-#include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/view_builder.h"
+#include "coordinator/model/nodes/donor.h"
+#include "coordinator/model/nodes/report.h"
+#include "coordinator/model/nodes/routing.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/explain/view_builder.h"
 
 namespace skep::coordinator {
 namespace {

@@ -5,7 +5,7 @@
 #include "common/limits.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 
 namespace skep::coordinator {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "common/time.h"
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/fleet.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/nodes/fleet.h"
 #include "coordinator/model/policy_input.h"
 #include "coordinator/model/request.h"
 

@@ -8,11 +8,11 @@
 #include "coordinator/health/backups.h"
 #include "coordinator/health/database.h"
 #include "coordinator/health/expiry.h"
-#include "coordinator/model/critical_path.h"
+#include "coordinator/model/view/critical_path.h"
+#include "coordinator/policy/explain/view_builder.h"
+#include "coordinator/policy/explain/why.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/recovery/data_differences.h"
-#include "coordinator/policy/view_builder.h"
-#include "coordinator/policy/why.h"
 
 namespace skep::coordinator {
 namespace {

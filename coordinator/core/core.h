@@ -23,7 +23,7 @@
 #include "coordinator/core/run_state.h"
 #include "coordinator/core/spec_publisher.h"
 #include "coordinator/health/health_monitor.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -9,11 +9,11 @@
 
 #include "common/result.h"
 #include "coordinator/config/config.h"
-#include "coordinator/model/check_target.h"
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/enrollment.h"
 #include "coordinator/model/keyring.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/nodes/check_target.h"
+#include "coordinator/model/nodes/enrollment.h"
+#include "coordinator/model/nodes/machine.h"
 #include "protocol/messages.h"
 
 namespace skep::coordinator {

@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/maintenance/pause.h"
 
 namespace skep::coordinator {
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "coordinator/core/run_state.h"
-#include "protocol/member_exited.h"
+#include "protocol/report/member_exited.h"
 
 namespace skep::coordinator {
 

@@ -4,7 +4,7 @@
 
 #include "common/explanation.h"
 #include "coordinator/core/call_scheduler.h"
-#include "coordinator/policy/gate_join.h"
+#include "coordinator/policy/bringup/gate_join.h"
 
 namespace skep::coordinator {
 namespace {

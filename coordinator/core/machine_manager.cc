@@ -8,9 +8,9 @@
 #include "common/strings.h"
 #include "coordinator/checks/targets.h"
 #include "coordinator/core/ssh_access.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/policy/node_number.h"
-#include "coordinator/policy/pause.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/policy/bringup/node_number.h"
+#include "coordinator/policy/maintenance/pause.h"
 
 namespace skep::coordinator {
 namespace {

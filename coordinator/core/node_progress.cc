@@ -8,12 +8,12 @@
 #include "common/explanation.h"
 #include "coordinator/core/signing.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/report.h"
-#include "coordinator/model/serving.h"
-#include "coordinator/policy/drain.h"
-#include "coordinator/policy/permit.h"
+#include "coordinator/model/nodes/report.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/maintenance/drain.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/outage.h"
-#include "coordinator/policy/spec_builder.h"
+#include "coordinator/policy/spec/spec_builder.h"
 
 namespace skep::coordinator {
 namespace {

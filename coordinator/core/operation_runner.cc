@@ -6,7 +6,7 @@
 
 #include "common/explanation.h"
 #include "coordinator/core/completion.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/recovery/rebuild.h"

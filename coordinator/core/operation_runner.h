@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "coordinator/core/run_state.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/operations/engine.h"
 
 namespace skep::coordinator {

@@ -4,8 +4,8 @@
 #include <cstddef>
 
 #include "common/explanation.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/policy/node_number.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/policy/bringup/node_number.h"
 #include "coordinator/policy/security/security_settings.h"
 
 namespace skep::coordinator {

@@ -18,7 +18,7 @@ class RunState {
   /// `state` is the content of the ledger (the coordinator's database) at the start time `now`.
   RunState(Config config, Request request, ClusterState state, Now now, Keyring keyring = {});
 
-  /// Returns skep.yaml with the roster (model/roster.h) as its nodes, in node order.
+  /// Returns skep.yaml with the roster (model/nodes/roster.h) as its nodes, in node order.
   const Config& config() const { return config_; }
   const Request& request() const { return request_; }
   /// Returns the ledger's content, including entries that are queued but not yet written.

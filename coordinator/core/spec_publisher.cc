@@ -6,15 +6,15 @@
 
 #include "common/time.h"
 #include "coordinator/core/signing.h"
-#include "coordinator/policy/pause.h"
-#include "coordinator/policy/permit.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/recovery/rebuild.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/security/revocation.h"
 #include "coordinator/policy/security/rotation.h"
-#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 namespace {

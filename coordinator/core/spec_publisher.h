@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "coordinator/core/run_state.h"
-#include "coordinator/policy/spec_builder.h"
+#include "coordinator/policy/spec/spec_builder.h"
 
 namespace skep::coordinator {
 

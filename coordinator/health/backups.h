@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "coordinator/model/backup_view.h"
-#include "coordinator/model/fleet.h"
+#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/view/backup_view.h"
 
 namespace skep::coordinator {
 

@@ -7,7 +7,7 @@
 
 #include "common/machine_name.h"
 #include "common/strings.h"
-#include "coordinator/model/serving.h"
+#include "coordinator/model/nodes/serving.h"
 
 namespace skep::coordinator {
 namespace {

@@ -8,8 +8,8 @@
 #include <set>
 #include <utility>
 
-#include "coordinator/model/condition.h"
 #include "coordinator/model/policy_input.h"
+#include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
 

@@ -9,7 +9,7 @@
 #include "common/time.h"
 #include "coordinator/health/limits.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/serving.h"
+#include "coordinator/model/nodes/serving.h"
 
 namespace skep::coordinator {
 namespace {

@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "coordinator/model/condition.h"
-#include "coordinator/model/fleet.h"
+#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
 

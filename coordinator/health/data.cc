@@ -6,7 +6,7 @@
 
 #include "common/machine_name.h"
 #include "coordinator/policy/recovery/data_differences.h"
-#include "protocol/set_aside.h"
+#include "protocol/report/set_aside.h"
 
 namespace skep::coordinator {
 namespace {

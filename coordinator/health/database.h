@@ -5,9 +5,9 @@
 #include <optional>
 
 #include "common/time.h"
-#include "coordinator/model/database_view.h"
-#include "coordinator/model/fleet.h"
-#include "coordinator/model/verdict.h"
+#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/view/database_view.h"
+#include "coordinator/model/view/verdict.h"
 
 namespace skep::coordinator {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/security/certificate_profile.h"
 #include "coordinator/policy/security/client_tls.h"
 

@@ -2,10 +2,10 @@
 
 #pragma once
 
-#include "coordinator/model/condition.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/policy_input.h"
-#include "coordinator/model/security_view.h"
+#include "coordinator/model/view/condition.h"
+#include "coordinator/model/view/security_view.h"
 
 namespace skep::coordinator {
 

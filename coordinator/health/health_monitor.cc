@@ -13,13 +13,13 @@
 #include "coordinator/health/reports.h"
 #include "coordinator/health/rotation.h"
 #include "coordinator/health/usability.h"
-#include "coordinator/model/serving.h"
-#include "coordinator/policy/pause.h"
-#include "coordinator/policy/planned_maintenance.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/planned_maintenance.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/outage.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
-#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 namespace {

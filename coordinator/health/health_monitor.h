@@ -14,11 +14,11 @@
 #include "coordinator/health/consistency.h"
 #include "coordinator/health/quorum.h"
 #include "coordinator/health/trend.h"
-#include "coordinator/model/condition.h"
-#include "coordinator/model/fleet.h"
 #include "coordinator/model/keyring.h"
+#include "coordinator/model/nodes/fleet.h"
 #include "coordinator/model/policy_input.h"
-#include "coordinator/model/verdict.h"
+#include "coordinator/model/view/condition.h"
+#include "coordinator/model/view/verdict.h"
 
 namespace skep::coordinator {
 

@@ -5,8 +5,8 @@
 
 #include "common/time.h"
 #include "coordinator/health/trend.h"
-#include "coordinator/model/condition.h"
-#include "coordinator/model/fleet.h"
+#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
 

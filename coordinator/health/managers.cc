@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "coordinator/model/managers.h"
+#include "coordinator/model/nodes/managers.h"
 
 namespace skep::coordinator {
 namespace {

@@ -10,7 +10,7 @@
 #include "coordinator/health/limits.h"
 #include "coordinator/health/trend.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/policy/positions.h"
+#include "coordinator/policy/bringup/positions.h"
 
 namespace skep::coordinator {
 namespace {

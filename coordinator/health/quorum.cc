@@ -7,9 +7,9 @@
 
 #include "common/time.h"
 #include "coordinator/health/limits.h"
+#include "coordinator/model/nodes/servers.h"
+#include "coordinator/model/nodes/serving.h"
 #include "coordinator/model/policy_input.h"
-#include "coordinator/model/servers.h"
-#include "coordinator/model/serving.h"
 #include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {

@@ -8,9 +8,9 @@
 
 #include "common/time.h"
 #include "coordinator/health/member.h"
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/condition.h"
-#include "coordinator/model/fleet.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "coordinator/model/limits.h"
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/maintenance/pause.h"
 
 namespace skep::coordinator {
 namespace {

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/condition.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "coordinator/model/routing.h"
+#include "coordinator/model/nodes/routing.h"
 
 namespace skep::coordinator {
 namespace {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "common/secret.h"
-#include "coordinator/model/credential.h"
-#include "coordinator/model/facts.h"
+#include "coordinator/model/ledger/credential.h"
+#include "coordinator/model/ledger/facts.h"
 
 namespace skep::coordinator {
 

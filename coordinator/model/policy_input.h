@@ -11,8 +11,8 @@
 #include "common/reason.h"
 #include "common/time.h"
 #include "coordinator/config/config.h"
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/fleet.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/nodes/fleet.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {

@@ -8,8 +8,8 @@
 
 #include "common/ids.h"
 #include "common/time.h"
-#include "coordinator/model/data_report.h"
-#include "coordinator/model/operation.h"
+#include "coordinator/model/ledger/data_report.h"
+#include "coordinator/model/ledger/operation.h"
 #include "protocol/stage.h"
 
 namespace skep::coordinator {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "coordinator/config/config.h"
-#include "coordinator/model/facts.h"
+#include "coordinator/model/ledger/facts.h"
 
 namespace skep::coordinator {
 

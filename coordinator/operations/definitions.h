@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/model/operation.h"
+#include "coordinator/model/ledger/operation.h"
 #include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator::operations {

@@ -21,7 +21,7 @@ constexpr Duration kObstacleRecheckTime{90'000};
 
 constexpr Outcome (*kStepFunctions[])(const StepInput&) = {
 #define STEP(kind, function, title, reversibility) function,
-#include "coordinator/model/steps.def"
+#include "coordinator/model/ledger/steps.def"
 #undef STEP
 };
 

@@ -4,8 +4,8 @@
 
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/permit.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::operations {
 namespace {

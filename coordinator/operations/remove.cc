@@ -4,8 +4,8 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/servers.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/servers.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/targets.h"

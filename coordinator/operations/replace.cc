@@ -8,7 +8,7 @@
 #include "common/explanation.h"
 #include "common/ipv4.h"
 #include "common/machine_name.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/roster_changes.h"

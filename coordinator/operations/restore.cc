@@ -6,12 +6,12 @@
 #include <tuple>
 
 #include "common/explanation.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/routing.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/routing.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/recovery/recovery_state.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::operations {
 namespace {

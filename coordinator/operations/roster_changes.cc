@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "common/machine_name.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/retirement.h"
-#include "coordinator/policy/node_number.h"
+#include "coordinator/policy/bringup/node_number.h"
 #include "coordinator/policy/security/revocation.h"
 
 namespace skep::coordinator::operations {

@@ -1,4 +1,4 @@
-// The ledger entries that add a machine to the roster (model/roster.h) or delete one from it.
+// The ledger entries that add a machine to the roster (model/nodes/roster.h) or delete one from it.
 
 #pragma once
 

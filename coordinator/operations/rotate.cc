@@ -5,9 +5,9 @@
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/security/client_tls.h"
 #include "coordinator/policy/security/rotation.h"
-#include "coordinator/policy/stop_order.h"
 #include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator::operations {

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "coordinator/model/operation.h"
+#include "coordinator/model/ledger/operation.h"
 #include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator::operations {
@@ -74,7 +74,7 @@ using Outcome = std::variant<Done, Record, Wait, Perform, Blocked, Release, Fail
 
 // The steps. Each is documented at its definition in steps/.
 #define STEP(kind, function, title, reversibility) Outcome function(const StepInput& input);
-#include "coordinator/model/steps.def"
+#include "coordinator/model/ledger/steps.def"
 #undef STEP
 
 }  // namespace skep::coordinator::operations

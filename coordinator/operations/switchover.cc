@@ -1,11 +1,11 @@
 // `skep switchover`: makes another member the writer.
 
 #include "common/explanation.h"
-#include "coordinator/model/routing.h"
+#include "coordinator/model/nodes/routing.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/drain.h"
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/maintenance/drain.h"
+#include "coordinator/policy/maintenance/pause.h"
 
 namespace skep::coordinator::operations {
 namespace {

@@ -5,7 +5,7 @@
 #include "common/explanation.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::operations {
 

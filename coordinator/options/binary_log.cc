@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocol/binlog_settings.h"
+#include "protocol/mariadb/binlog_settings.h"
 
 namespace skep::coordinator::options {
 namespace {

@@ -7,7 +7,7 @@
 #include "coordinator/options/binary_log.h"
 #include "coordinator/options/rules.h"
 #include "coordinator/options/spelling.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::options {
 namespace {

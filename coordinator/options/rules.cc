@@ -4,7 +4,7 @@
 
 #include "common/strings.h"
 #include "coordinator/options/option.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::options {
 namespace {

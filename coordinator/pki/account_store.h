@@ -17,7 +17,7 @@
 #include "common/random.h"
 #include "common/result.h"
 #include "coordinator/config/accounts.h"
-#include "coordinator/model/facts.h"
+#include "coordinator/model/ledger/facts.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {

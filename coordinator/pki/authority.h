@@ -8,7 +8,7 @@
 #include "common/openssl.h"
 #include "common/result.h"
 #include "common/x509.h"
-#include "coordinator/model/credential.h"
+#include "coordinator/model/ledger/credential.h"
 
 namespace skep::coordinator {
 

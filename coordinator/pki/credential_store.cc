@@ -10,7 +10,7 @@
 #include "common/strings.h"
 #include "coordinator/pki/authority.h"
 #include "coordinator/pki/random_secret.h"
-#include "protocol/transport.h"
+#include "protocol/transport/transport.h"
 
 namespace skep::coordinator {
 namespace {

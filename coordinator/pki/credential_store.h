@@ -1,5 +1,5 @@
-// Stores the material of the cluster's credentials (model/credential.h). Each version is one file
-// with mode 0600. In all functions, `directory` is the state directory.
+// Stores the material of the cluster's credentials (model/ledger/credential.h). Each version is one
+// file with mode 0600. In all functions, `directory` is the state directory.
 
 #pragma once
 

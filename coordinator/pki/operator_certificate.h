@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/result.h"
-#include "coordinator/model/facts.h"
+#include "coordinator/model/ledger/facts.h"
 
 namespace skep::coordinator {
 

@@ -3,7 +3,7 @@
 #include "common/files.h"
 #include "common/sha256.h"
 #include "coordinator/pki/account_store.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::coordinator {
 namespace {

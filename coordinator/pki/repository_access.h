@@ -6,7 +6,7 @@
 #include <string>
 
 #include "common/result.h"
-#include "protocol/backup_spec.h"
+#include "protocol/spec/backup.h"
 
 namespace skep::coordinator {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/result.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator {
 

@@ -7,7 +7,7 @@
 
 #include "common/result.h"
 #include "common/secret.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator {
 

@@ -10,11 +10,11 @@
 #include "common/ids.h"
 #include "common/result.h"
 #include "coordinator/config/config.h"
-#include "coordinator/model/facts.h"
-#include "coordinator/model/intent.h"
-#include "coordinator/model/machine.h"
-#include "coordinator/model/operation.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/ledger/facts.h"
+#include "coordinator/model/ledger/intent.h"
+#include "coordinator/model/ledger/operation.h"
+#include "coordinator/model/nodes/machine.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -11,7 +11,7 @@
 
 #include "common/secret.h"
 #include "coordinator/config/provider_schema.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/providers/provider.h"
 
 namespace skep::coordinator {

@@ -11,9 +11,9 @@
 
 #include "common/result.h"
 #include "coordinator/config/config.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/model/request.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/providers/provider.h"
 #include "coordinator/ssh/installer.h"
 

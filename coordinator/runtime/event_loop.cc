@@ -22,7 +22,7 @@
 #include "coordinator/policy/security/client_tls.h"
 #include "coordinator/runtime/checked_install.h"
 #include "coordinator/store/identity.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 
 namespace skep::coordinator {
 namespace {

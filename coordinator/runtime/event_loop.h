@@ -16,7 +16,7 @@
 #include "coordinator/runtime/coordinator.h"
 #include "coordinator/runtime/worker_pool.h"
 #include "coordinator/ssh/relay.h"
-#include "protocol/transport.h"
+#include "protocol/transport/transport.h"
 
 namespace skep::coordinator {
 

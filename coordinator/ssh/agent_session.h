@@ -13,7 +13,7 @@
 
 #include "common/descriptor.h"
 #include "common/result.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/time.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator::install {
 

@@ -8,7 +8,7 @@
 
 #include "common/reason.h"
 #include "common/strings.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::coordinator::install {
 namespace {

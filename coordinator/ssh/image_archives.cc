@@ -8,7 +8,7 @@
 #include "common/sha256.h"
 #include "common/strings.h"
 #include "coordinator/config/installed_files.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::install {
 namespace {

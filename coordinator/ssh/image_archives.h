@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/result.h"
-#include "protocol/image_sources.h"
+#include "protocol/spec/image_sources.h"
 
 namespace skep::coordinator::install {
 

@@ -8,7 +8,7 @@
 #include "coordinator/checks/evaluate.h"
 #include "coordinator/checks/network.h"
 #include "coordinator/ssh/host_output.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 
 namespace skep::coordinator {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <span>
 
-#include "coordinator/model/check_target.h"
+#include "coordinator/model/nodes/check_target.h"
 #include "coordinator/ssh/agent_session.h"
-#include "protocol/check_result.h"
+#include "protocol/report/check_result.h"
 
 namespace skep::coordinator {
 

@@ -3,11 +3,11 @@
 #pragma once
 
 #include "common/result.h"
-#include "coordinator/model/check_target.h"
-#include "coordinator/model/enrollment.h"
-#include "coordinator/model/machine.h"
-#include "protocol/check_result.h"
-#include "protocol/image_sources.h"
+#include "coordinator/model/nodes/check_target.h"
+#include "coordinator/model/nodes/enrollment.h"
+#include "coordinator/model/nodes/machine.h"
+#include "protocol/report/check_result.h"
+#include "protocol/spec/image_sources.h"
 
 namespace skep::coordinator {
 

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "common/result.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator {
 

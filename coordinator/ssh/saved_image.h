@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "common/result.h"
-#include "protocol/image_sources.h"
+#include "protocol/spec/image_sources.h"
 
 namespace skep::coordinator::install {
 

@@ -8,7 +8,7 @@
 #include "coordinator/ssh/banner.h"
 #include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/inspector.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::coordinator {
 namespace {

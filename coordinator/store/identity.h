@@ -7,7 +7,7 @@
 #include "common/ids.h"
 #include "common/random.h"
 #include "common/result.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 
 namespace skep::coordinator {
 

@@ -8,7 +8,7 @@
 #include "common/json_codec.h"
 #include "common/reason.h"
 #include "coordinator/store/ledger_fields.h"
-#include "protocol/enum_names.h"
+#include "protocol/encoding/enum_names.h"
 
 namespace skep::coordinator {
 
@@ -70,7 +70,7 @@ constexpr FactUpdate (*kFactDecoders[])(FactId, const FactRow&) = {
 #define FACT(key, name, type) decode_update<type>,
 #define NODE_FACT FACT
 #define NAMED_FACT FACT
-#include "coordinator/model/facts.def"
+#include "coordinator/model/ledger/facts.def"
 #undef FACT
 #undef NODE_FACT
 #undef NAMED_FACT

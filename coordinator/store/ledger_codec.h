@@ -12,9 +12,9 @@
 #include <string_view>
 
 #include "common/result.h"
-#include "coordinator/model/facts.h"
-#include "coordinator/model/intent.h"
-#include "coordinator/model/ledger_event.h"
+#include "coordinator/model/ledger/facts.h"
+#include "coordinator/model/ledger/intent.h"
+#include "coordinator/model/ledger/ledger_event.h"
 
 namespace skep::coordinator {
 
@@ -29,7 +29,7 @@ Result<void> check_ledger_format(std::int64_t version);
 Error ledger_corruption(const std::string& problem);
 
 struct FactRow {
-  std::string name;     // The fact's stored name, as listed in model/facts.def.
+  std::string name;     // The fact's stored name, as listed in model/ledger/facts.def.
   std::string subject;  // The node or item that the fact is about. Empty for the whole cluster.
   std::string value;    // JSON. Empty if the update removes the fact.
 };

@@ -2,10 +2,10 @@
 
 #pragma once
 
-#include "coordinator/model/facts.h"
-#include "coordinator/model/intent.h"
-#include "protocol/fields.h"
-#include "protocol/is.h"
+#include "coordinator/model/ledger/facts.h"
+#include "coordinator/model/ledger/intent.h"
+#include "protocol/encoding/fields.h"
+#include "protocol/encoding/is.h"
 
 namespace skep::coordinator {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "common/result.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/store/ledger_codec.h"
 
 namespace skep::coordinator::sqlite {

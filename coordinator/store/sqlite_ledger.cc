@@ -17,10 +17,10 @@
 
 #include "common/descriptor.h"
 #include "common/random.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/store/ledger_codec.h"
 #include "coordinator/store/sqlite.h"
-#include "protocol/enum_names.h"
+#include "protocol/encoding/enum_names.h"
 
 namespace skep::coordinator {
 namespace {

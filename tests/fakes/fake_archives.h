@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/clients/docker.h"
-#include "protocol/image_sources.h"
+#include "protocol/spec/image_sources.h"
 
 namespace skep::fakes {
 

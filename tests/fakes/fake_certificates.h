@@ -15,7 +15,7 @@
 
 #include "common/time.h"
 #include "common/x509.h"
-#include "protocol/tls_spec.h"
+#include "protocol/spec/tls.h"
 
 namespace skep::fakes {
 

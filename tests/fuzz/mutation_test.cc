@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "common/random.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 #include "tests/support/sample_messages.h"
 
 namespace skep::protocol {

@@ -13,8 +13,8 @@ inside() { chroot "$work/1/root" "$@"; }
 sql() { inside mariadb -NBe "$1" 2>&1; }
 # Like Skep, this goes by the log: the exit status does not show every error.
 validation_errors() { may_fail inside mariadbd "$@" --help --verbose 2>&1 > /dev/null | filter -F '[ERROR] '; }
-mapfile -t variables < <(sed -n 's/^DYNAMIC(\(.*\))$/\1/p' "$root/protocol/dynamic_variables.def")
-strict_mode=$(sed -n 's/.*kStrictWsrepMode = "\(.*\)";/\1/p' "$root/protocol/server_settings.h")
+mapfile -t variables < <(sed -n 's/^DYNAMIC(\(.*\))$/\1/p' "$root/protocol/mariadb/dynamic_variables.def")
+strict_mode=$(sed -n 's/.*kStrictWsrepMode = "\(.*\)";/\1/p' "$root/protocol/mariadb/server_settings.h")
 
 check_plugins() {
   local plugin

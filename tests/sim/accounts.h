@@ -5,7 +5,7 @@
 #include <string>
 
 #include "coordinator/config/config.h"
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/request.h"
 #include "tests/fakes/fake_accounts.h"
 

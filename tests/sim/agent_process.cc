@@ -13,8 +13,8 @@
 #include "agent/reconcile/reconcile_loop.h"
 #include "agent/reconcile/registry.h"
 #include "agent/reconcile/runner.h"
-#include "protocol/backup_settings.h"
-#include "protocol/codec.h"
+#include "protocol/backup/settings.h"
+#include "protocol/encoding/codec.h"
 #include "tests/sim/describe_effect.h"
 
 namespace skep::sim {

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "common/machine_name.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/policy/removal.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/policy/maintenance/removal.h"
+#include "coordinator/policy/spec/server_settings.h"
 #include "tests/fakes/fake_server_tools.h"
 #include "tests/sim/accounts.h"
 #include "tests/sim/world.h"

@@ -8,9 +8,9 @@
 
 #include "common/check.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/swarm_kind.h"
-#include "coordinator/policy/setting_changes.h"
+#include "coordinator/policy/explain/setting_changes.h"
 #include "coordinator/store/ledger_codec.h"
 #include "tests/fakes/coordinator/fake_credentials.h"
 #include "tests/fakes/fake_archives.h"

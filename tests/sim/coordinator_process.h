@@ -16,7 +16,7 @@
 
 #include "coordinator/config/config.h"
 #include "coordinator/core/core.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "tests/sim/environment.h"
 #include "tests/sim/network.h"
 #include "tests/sim/provider.h"

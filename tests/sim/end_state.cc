@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "coordinator/model/servers.h"
+#include "coordinator/model/nodes/servers.h"
 #include "tests/sim/accounts.h"
 #include "tests/sim/world.h"
 

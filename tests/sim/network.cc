@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "common/check.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 #include "protocol/version.h"
 
 namespace skep::sim {

@@ -14,7 +14,7 @@
 #include <string>
 
 #include "common/ids.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 #include "protocol/messages.h"
 #include "tests/sim/environment.h"
 

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
 #include "tests/sim/changes.h"
 #include "tests/sim/manual_repair.h"
 

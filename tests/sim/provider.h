@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/model/enrollment.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/enrollment.h"
+#include "coordinator/model/nodes/machine.h"
 #include "tests/sim/config_file.h"
 #include "tests/sim/datacenter.h"
 

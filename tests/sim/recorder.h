@@ -11,7 +11,7 @@
 #include "common/ids.h"
 #include "common/time.h"
 #include "protocol/messages.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::sim {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "protocol/docker_spec.h"
+#include "protocol/spec/docker.h"
 #include "tests/sim/environment.h"
 
 namespace skep::sim {

@@ -15,8 +15,8 @@
 #include "common/files.h"
 #include "common/ids.h"
 #include "common/time.h"
-#include "protocol/codec.h"
-#include "protocol/transport.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/transport/transport.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::test {

@@ -2,7 +2,7 @@
 
 #include <cstdio>
 
-#include "coordinator/cli/render/replace.h"
+#include "coordinator/cli/render/changes/replace.h"
 
 namespace skep::coordinator::sample {
 namespace {

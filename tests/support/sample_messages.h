@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 
 namespace skep::protocol {
 

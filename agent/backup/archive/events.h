@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/backup/repository/repository.h"
-#include "protocol/backup_events.h"
+#include "protocol/backup/events.h"
 
 namespace skep::backup {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "agent/backup/repository/repository.h"
-#include "protocol/backup_target.h"
+#include "protocol/backup/target.h"
 
 namespace skep::backup {
 

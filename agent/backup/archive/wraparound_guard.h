@@ -8,7 +8,7 @@
 #include <string>
 
 #include "agent/backup/archive/binlog_files.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "common/time.h"
-#include "protocol/gtid.h"
+#include "protocol/mariadb/gtid.h"
 
 namespace skep::backup::binlog {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "agent/backup/binlog/event.h"
-#include "protocol/backup_events.h"
+#include "protocol/backup/events.h"
 
 namespace skep::backup::binlog {
 

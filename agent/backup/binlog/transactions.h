@@ -9,7 +9,7 @@
 
 #include "agent/backup/binlog/event_reader.h"
 #include "agent/backup/binlog/fingerprint.h"
-#include "protocol/binlog_settings.h"
+#include "protocol/mariadb/binlog_settings.h"
 
 namespace skep::backup::binlog {
 

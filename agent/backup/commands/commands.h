@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/json.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -7,7 +7,7 @@
 #include "agent/backup/service/job_spool.h"
 #include "agent/backup/service/json_file.h"
 #include "agent/backup/service/service.h"
-#include "protocol/backup_status.h"
+#include "protocol/backup/status.h"
 
 namespace skep::backup {
 namespace {

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "agent/backup/repository/repository.h"
-#include "protocol/backup_job.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/job.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -9,7 +9,7 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "common/units.h"
-#include "protocol/position.h"
+#include "protocol/mariadb/position.h"
 
 namespace skep::backup {
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "agent/backup/repository/repository.h"
-#include "protocol/backup_list.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/list.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -13,7 +13,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/strings.h"
-#include "protocol/binlog_settings.h"
+#include "protocol/mariadb/binlog_settings.h"
 
 namespace skep::backup {
 namespace {

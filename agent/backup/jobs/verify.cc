@@ -5,7 +5,7 @@
 #include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/plan/verification.h"
 #include "common/strings.h"
-#include "protocol/gtid.h"
+#include "protocol/mariadb/gtid.h"
 
 namespace skep::backup {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/result.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -9,7 +9,7 @@
 #include "agent/backup/plan/ranges.h"
 #include "agent/clients/own_table.h"
 #include "common/strings.h"
-#include "protocol/binlog_settings.h"
+#include "protocol/mariadb/binlog_settings.h"
 
 namespace skep::backup {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "agent/backup/plan/election.h"
 #include "common/sql.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

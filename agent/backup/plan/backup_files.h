@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/position.h"
+#include "protocol/mariadb/position.h"
 
 namespace skep::backup {
 

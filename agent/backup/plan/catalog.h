@@ -13,7 +13,7 @@
 #include "common/ids.h"
 #include "common/time.h"
 #include "common/units.h"
-#include "protocol/position.h"
+#include "protocol/mariadb/position.h"
 
 namespace skep::backup {
 

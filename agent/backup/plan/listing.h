@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/backup/plan/catalog.h"
-#include "protocol/backup_list.h"
+#include "protocol/backup/list.h"
 
 namespace skep::backup {
 

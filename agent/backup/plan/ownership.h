@@ -8,7 +8,7 @@
 
 #include "agent/backup/plan/catalog.h"
 #include "common/result.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <vector>
 
-#include "protocol/backup_status.h"
+#include "protocol/backup/status.h"
 
 namespace skep::backup {
 

@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "agent/backup/binlog/fingerprint.h"
-#include "protocol/gtid.h"
+#include "protocol/mariadb/gtid.h"
 
 namespace skep::backup {
 namespace {

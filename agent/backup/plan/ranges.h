@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "agent/backup/plan/catalog.h"
-#include "protocol/backup_list.h"
+#include "protocol/backup/list.h"
 
 namespace skep::backup {
 

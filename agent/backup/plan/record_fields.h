@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/backup/plan/catalog.h"
-#include "protocol/is.h"
+#include "protocol/encoding/is.h"
 
 namespace skep::backup {
 

@@ -11,7 +11,7 @@
 
 #include "common/result.h"
 #include "common/secret.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "agent/backup/plan/catalog.h"
-#include "protocol/backup_list.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/list.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::backup {
 namespace {

@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "protocol/backup_settings.h"
-#include "protocol/backup_status.h"
+#include "protocol/backup/settings.h"
+#include "protocol/backup/status.h"
 
 namespace skep::backup {
 

@@ -7,8 +7,8 @@
 
 #include "agent/backup/plan/ranges.h"
 #include "common/explanation.h"
-#include "protocol/binlog_settings.h"
-#include "protocol/gtid.h"
+#include "protocol/mariadb/binlog_settings.h"
+#include "protocol/mariadb/gtid.h"
 
 namespace skep::backup {
 namespace {

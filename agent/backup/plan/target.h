@@ -6,7 +6,7 @@
 
 #include "agent/backup/plan/catalog.h"
 #include "common/result.h"
-#include "protocol/backup_target.h"
+#include "protocol/backup/target.h"
 
 namespace skep::backup {
 

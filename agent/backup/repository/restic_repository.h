@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "agent/backup/repository/repository.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

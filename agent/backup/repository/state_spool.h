@@ -6,8 +6,8 @@
 #include <string>
 
 #include "agent/backup/repository/repository.h"
-#include "protocol/backup_settings.h"
-#include "protocol/backup_state.h"
+#include "protocol/backup/settings.h"
+#include "protocol/backup/state.h"
 
 namespace skep::backup {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/backup/service/job_spool.h"
-#include "protocol/backup_status.h"
+#include "protocol/backup/status.h"
 
 namespace skep::backup {
 

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "protocol/backup_job.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/job.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

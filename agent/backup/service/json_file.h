@@ -7,7 +7,7 @@
 
 #include "common/files.h"
 #include "common/json_codec.h"
-#include "protocol/fields.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::backup {
 

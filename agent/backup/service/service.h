@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -16,7 +16,7 @@
 #include "agent/cmd/db_start/server_options.h"
 #include "agent/cmd/db_start/time_zone.h"
 #include "common/strings.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::db_start {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "protocol/consul_spec.h"
+#include "protocol/spec/consul.h"
 
 namespace skep::agent::consul {
 

@@ -8,7 +8,7 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/consul/facts.h"
 #include "common/result.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::consul {
 

@@ -1,8 +1,8 @@
 #include "agent/reconcilers/consul/versions.h"
 
 #include "common/strings.h"
-#include "protocol/image_sources.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
+#include "protocol/spec/image_sources.h"
 
 namespace skep::agent::consul {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "protocol/host_spec.h"
+#include "protocol/spec/host.h"
 
 namespace skep::agent::erasure {
 

@@ -7,7 +7,7 @@
 
 #include "agent/clients/docker.h"
 #include "common/reason.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::proxy {
 

@@ -16,7 +16,7 @@
 #include "agent/reconcile/reconciler.h"
 #include "common/ids.h"
 #include "common/units.h"
-#include "protocol/host_spec.h"
+#include "protocol/spec/host.h"
 
 namespace skep::agent {
 

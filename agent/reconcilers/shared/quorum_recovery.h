@@ -8,7 +8,7 @@
 #include <string>
 
 #include "agent/reconcile/reconciler.h"
-#include "protocol/quorum_recovery.h"
+#include "protocol/spec/quorum_recovery.h"
 
 namespace skep::agent {
 

@@ -17,7 +17,7 @@
 #include "common/base64.h"
 #include "common/files.h"
 #include "common/json_codec.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 
 namespace skep::agent::inspect {
 namespace {

@@ -1,4 +1,4 @@
-// `skep-agent inspect`: the host's side of protocol/inspection.h.
+// `skep-agent inspect`: the host's side of protocol/report/inspection.h.
 
 #pragma once
 

@@ -12,7 +12,7 @@
 
 #include "common/descriptor.h"
 #include "common/result.h"
-#include "protocol/inspection.h"
+#include "protocol/report/inspection.h"
 
 namespace skep::agent::inspect {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/inspection.h"
+#include "protocol/report/inspection.h"
 
 namespace skep::agent::inspect {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "protocol/accounts_spec.h"
+#include "protocol/spec/accounts.h"
 
 namespace skep::agent::tasks::accounts {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/strings.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {

@@ -11,7 +11,7 @@
 #include "common/reason.h"
 #include "common/time.h"
 #include "coordinator/api/control/limits.h"
-#include "protocol/fields.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::coordinator {
 namespace {

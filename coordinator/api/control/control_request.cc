@@ -9,8 +9,8 @@
 #include "common/json_codec.h"
 #include "common/strings.h"
 #include "coordinator/api/control/limits.h"
-#include "coordinator/model/ledger.h"
-#include "protocol/fields.h"
+#include "coordinator/model/ledger/ledger.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::coordinator {
 

@@ -9,9 +9,9 @@
 #include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/orphan.h"
 #include "coordinator/api/control/view_codec.h"
-#include "coordinator/model/event_json.h"
+#include "coordinator/model/ledger/event_json.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {
 namespace {

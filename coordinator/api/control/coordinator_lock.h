@@ -16,8 +16,8 @@
 #include "common/result.h"
 #include "coordinator/api/control/change_lock.h"
 #include "coordinator/api/control/socket.h"
-#include "coordinator/model/ledger.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/ledger/ledger.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -1,7 +1,7 @@
 #include "coordinator/api/control/view_codec.h"
 
 #include "common/json_codec.h"
-#include "coordinator/model/view_fields.h"
+#include "coordinator/model/view/view_fields.h"
 
 namespace skep::coordinator {
 

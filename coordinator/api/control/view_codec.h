@@ -1,11 +1,11 @@
 // Converts a View (a snapshot of the cluster's status) to and from JSON, so that a running
-// coordinator can send it to other commands. The keys are in model/view_fields.h.
+// coordinator can send it to other commands. The keys are in model/view/view_fields.h.
 
 #pragma once
 
 #include "common/json.h"
 #include "common/result.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -3,7 +3,7 @@
 #include <optional>
 #include <string_view>
 
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {

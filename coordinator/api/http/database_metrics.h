@@ -3,7 +3,7 @@
 #pragma once
 
 #include "coordinator/api/http/gauge_writer.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

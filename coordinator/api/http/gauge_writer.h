@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

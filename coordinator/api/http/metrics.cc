@@ -7,9 +7,9 @@
 
 #include "coordinator/api/http/database_metrics.h"
 #include "coordinator/api/http/gauge_writer.h"
-#include "coordinator/model/availability.h"
-#include "coordinator/model/json_output.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/availability.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "common/time.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -2,7 +2,7 @@
 //
 // The new ledger is written first. Every later step is idempotent, so running it again resumes.
 
-#include "coordinator/cli/render/adopt.h"
+#include "coordinator/cli/render/changes/adopt.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -18,11 +18,11 @@
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/summary.h"
+#include "coordinator/cli/render/changes/summary.h"
+#include "coordinator/cli/render/status/status.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/runtime/state/adopted_credentials.h"
 #include "coordinator/runtime/state/reconstruct.h"

@@ -9,7 +9,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/runtime/alerts/receivers.h"
 #include "coordinator/runtime/service/installation.h"
 

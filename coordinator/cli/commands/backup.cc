@@ -6,13 +6,13 @@
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/nodes/backup_client.h"
-#include "coordinator/cli/render/backup_events.h"
-#include "coordinator/cli/render/backup_job.h"
-#include "coordinator/cli/render/backup_list.h"
+#include "coordinator/cli/render/backup/events.h"
+#include "coordinator/cli/render/backup/job.h"
+#include "coordinator/cli/render/backup/list.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cli/time_argument.h"
-#include "coordinator/model/json_output.h"
-#include "coordinator/policy/backup_spec.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/policy/spec/backup_spec.h"
 
 namespace skep::coordinator {
 namespace {

@@ -10,9 +10,9 @@
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/policy/maintenance/removal.h"
 #include "coordinator/policy/recovery/resync.h"
-#include "coordinator/policy/removal.h"
 
 namespace skep::coordinator {
 namespace {

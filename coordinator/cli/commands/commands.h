@@ -15,7 +15,7 @@
 
 #include "coordinator/cli/commands/limits.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/model/operation_params.h"
+#include "coordinator/model/ledger/operation_params.h"
 #include "protocol/stage.h"
 
 namespace skep::coordinator {

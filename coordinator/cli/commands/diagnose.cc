@@ -13,7 +13,7 @@
 #include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/known_secrets.h"
 #include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/render/diagnosis.h"
+#include "coordinator/cli/render/status/diagnosis.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/version.h"
 

@@ -4,7 +4,7 @@
 
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/summary.h"
+#include "coordinator/cli/render/changes/summary.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {

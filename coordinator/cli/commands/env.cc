@@ -11,10 +11,10 @@
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
 #include "coordinator/model/swarm_kind.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/ssh/argv.h"
-#include "protocol/manager.h"
+#include "protocol/spec/manager.h"
 
 namespace skep::coordinator {
 namespace {

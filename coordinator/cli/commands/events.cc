@@ -8,7 +8,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 
 namespace skep::coordinator {
 namespace {

@@ -1,6 +1,6 @@
 // skep import: loads a dump in a form that Galera replicates. For servers, see live_import/.
 
-#include "coordinator/cli/render/import.h"
+#include "coordinator/cli/render/changes/import.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -15,7 +15,7 @@
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/dump/dump_file.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {

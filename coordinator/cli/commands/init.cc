@@ -12,7 +12,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {

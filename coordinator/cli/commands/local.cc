@@ -14,7 +14,7 @@
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/providers/machine_control.h"
 #include "coordinator/store/identity.h"
 

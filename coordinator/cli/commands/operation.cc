@@ -1,6 +1,6 @@
 // skep operation: lists, shows, resumes and aborts operations.
 
-#include "coordinator/cli/render/operation.h"
+#include "coordinator/cli/render/changes/operation.h"
 
 #include <nlohmann/json.hpp>
 
@@ -9,8 +9,8 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {
 namespace {

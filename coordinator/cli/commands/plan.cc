@@ -1,6 +1,6 @@
 // skep plan: shows the changes that `skep up` would make.
 
-#include "coordinator/cli/render/plan.h"
+#include "coordinator/cli/render/changes/plan.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -15,11 +15,11 @@
 #include "coordinator/cli/inputs/manager_archive.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/policy/pending_changes.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/policy/explain/pending_changes.h"
+#include "coordinator/policy/explain/setting_changes.h"
 #include "coordinator/policy/security/accounts.h"
-#include "coordinator/policy/setting_changes.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator {
 

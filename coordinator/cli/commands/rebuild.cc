@@ -1,6 +1,6 @@
 // skep rebuild: erases Docker, the swarm and Consul on every node, and sets them up again.
 
-#include "coordinator/cli/render/rebuild.h"
+#include "coordinator/cli/render/changes/rebuild.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -14,11 +14,11 @@
 #include "coordinator/cli/inputs/image_inputs.h"
 #include "coordinator/cli/nodes/host_checks.h"
 #include "coordinator/cli/nodes/workloads.h"
-#include "coordinator/cli/render/summary.h"
+#include "coordinator/cli/render/changes/summary.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {
 namespace {

@@ -1,6 +1,6 @@
 // skep recover: restarts the cluster after a full outage.
 
-#include "coordinator/cli/render/recover.h"
+#include "coordinator/cli/render/changes/recover.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -9,8 +9,8 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/summary.h"
+#include "coordinator/cli/render/changes/summary.h"
+#include "coordinator/cli/render/status/status.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {

@@ -1,6 +1,6 @@
 // skep replace: confirms, submits and follows the operation that moves nodes to new machines.
 
-#include "coordinator/cli/render/replace.h"
+#include "coordinator/cli/render/changes/replace.h"
 
 #include <algorithm>
 #include <utility>
@@ -15,11 +15,11 @@
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/parser/command_line.h"
 #include "coordinator/cli/purchase.h"
-#include "coordinator/cli/render/operation.h"
+#include "coordinator/cli/render/changes/operation.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/status_summary.h"
+#include "coordinator/policy/maintenance/removal.h"
 #include "coordinator/policy/recovery/resync.h"
-#include "coordinator/policy/removal.h"
 
 namespace skep::coordinator {
 namespace {

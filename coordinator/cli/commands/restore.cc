@@ -14,11 +14,11 @@
 #include "coordinator/cli/inputs/backup_inputs.h"
 #include "coordinator/cli/inputs/recovery_key.h"
 #include "coordinator/cli/operation_client.h"
-#include "coordinator/cli/render/backup_status.h"
+#include "coordinator/cli/render/backup/status.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
-#include "protocol/server_settings.h"
+#include "coordinator/model/view/json_output.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator {
 namespace {

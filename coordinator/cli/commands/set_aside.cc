@@ -1,6 +1,6 @@
 // skep set-aside list, export and delete: manage the copies of old data on the nodes.
 
-#include "protocol/set_aside.h"
+#include "protocol/report/set_aside.h"
 
 #include "common/machine_name.h"
 #include "coordinator/cli/commands/commands.h"

@@ -10,7 +10,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/recovery/resync.h"
 
 namespace skep::coordinator {

@@ -13,7 +13,7 @@
 #include "coordinator/cli/inputs/recovery_key.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/runtime/state/encryption.h"
 #include "coordinator/runtime/state/state_file.h"
 #include "coordinator/runtime/state/transfer.h"

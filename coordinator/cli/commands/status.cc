@@ -1,6 +1,6 @@
 // skep status: shows the health of the cluster and its nodes.
 
-#include "coordinator/cli/render/status.h"
+#include "coordinator/cli/render/status/status.h"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 // skep top: shows the load on each member and the longest-running statements.
 
-#include "coordinator/cli/render/top.h"
+#include "coordinator/cli/render/status/top.h"
 
 #include <nlohmann/json.hpp>
 

@@ -17,7 +17,7 @@
 #include "coordinator/cli/inputs/certificate_inputs.h"
 #include "coordinator/cli/nodes/host_checks.h"
 #include "coordinator/cli/purchase.h"
-#include "coordinator/cli/render/backup_status.h"
+#include "coordinator/cli/render/backup/status.h"
 #include "coordinator/cli/render/check.h"
 #include "coordinator/cli/render/credentials.h"
 #include "coordinator/cli/state_directory.h"

@@ -19,7 +19,7 @@
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/swarm_kind.h"
 
 namespace skep::coordinator {

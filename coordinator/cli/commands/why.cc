@@ -1,14 +1,14 @@
 // skep why: explains why a node is waiting or unhealthy, or lists all problems.
 
-#include "coordinator/cli/render/why.h"
+#include "coordinator/cli/render/status/why.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/problems.h"
-#include "coordinator/cli/render/remedies.h"
+#include "coordinator/cli/render/status/problems.h"
+#include "coordinator/cli/render/status/remedies.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {

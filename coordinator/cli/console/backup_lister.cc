@@ -4,9 +4,9 @@
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/nodes/backup_program.h"
 #include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/render/backup_list.h"
+#include "coordinator/cli/render/backup/list.h"
 #include "coordinator/cli/render/errors.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {

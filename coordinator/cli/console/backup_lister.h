@@ -8,8 +8,8 @@
 
 #include "coordinator/api/console/feed.h"
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/view.h"
-#include "protocol/backup_list.h"
+#include "coordinator/model/view/view.h"
+#include "protocol/backup/list.h"
 
 namespace skep::coordinator {
 

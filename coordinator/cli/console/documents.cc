@@ -4,11 +4,11 @@
 
 #include "common/files.h"
 #include "common/log.h"
-#include "coordinator/cli/render/node_json.h"
-#include "coordinator/cli/render/operation.h"
-#include "coordinator/cli/render/problems.h"
-#include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/timeline.h"
+#include "coordinator/cli/render/changes/operation.h"
+#include "coordinator/cli/render/status/node_json.h"
+#include "coordinator/cli/render/status/problems.h"
+#include "coordinator/cli/render/status/status.h"
+#include "coordinator/cli/render/status/timeline.h"
 
 namespace skep::coordinator {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/pki/account_store.h"
 
 namespace skep::coordinator {

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "coordinator/cli/cluster_context.h"
-#include "protocol/backup_spec.h"
+#include "protocol/spec/backup.h"
 
 namespace skep::coordinator {
 

@@ -15,7 +15,7 @@
 #include "coordinator/pki/random_secret.h"
 #include "coordinator/pki/repository_access.h"
 #include "coordinator/providers/machine_control.h"
-#include "protocol/backup_settings.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::coordinator {
 namespace {

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/machine.h"
-#include "coordinator/model/view.h"
-#include "protocol/check_result.h"
+#include "coordinator/model/nodes/machine.h"
+#include "coordinator/model/view/view.h"
+#include "protocol/report/check_result.h"
 
 namespace skep::coordinator {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -13,8 +13,8 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/policy/spec/server_settings.h"
 #include "coordinator/ssh/image_archives.h"
 
 namespace skep::coordinator {

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/model/request.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

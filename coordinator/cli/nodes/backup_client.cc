@@ -14,9 +14,9 @@
 #include "coordinator/cli/inputs/backup_inputs.h"
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/progress_line.h"
-#include "coordinator/cli/render/backup_job.h"
+#include "coordinator/cli/render/backup/job.h"
 #include "coordinator/cli/state_directory.h"
-#include "protocol/fields.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::coordinator {
 namespace {

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "coordinator/cli/nodes/backup_program.h"
-#include "coordinator/model/view.h"
-#include "protocol/backup_job.h"
-#include "protocol/backup_status.h"
+#include "coordinator/model/view/view.h"
+#include "protocol/backup/job.h"
+#include "protocol/backup/status.h"
 
 namespace skep::coordinator {
 

@@ -13,8 +13,8 @@
 #include "coordinator/providers/machine_control.h"
 #include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/host_output.h"
-#include "protocol/backup_settings.h"
-#include "protocol/backup_state.h"
+#include "protocol/backup/settings.h"
+#include "protocol/backup/state.h"
 
 namespace skep::coordinator {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "common/json.h"
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator {
 

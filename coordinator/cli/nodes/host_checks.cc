@@ -13,13 +13,13 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/recovery/rebuild.h"
 #include "coordinator/providers/machine_control.h"
 #include "coordinator/providers/ssh_keys.h"
 #include "coordinator/ssh/inspector.h"
 #include "coordinator/ssh/ssh_installer.h"
-#include "protocol/capacity.h"
+#include "protocol/spec/capacity.h"
 
 namespace skep::coordinator {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/providers/provider.h"
-#include "protocol/check_result.h"
+#include "protocol/report/check_result.h"
 
 namespace skep::coordinator {
 

@@ -16,7 +16,7 @@
 #include "common/sql.h"
 #include "common/time.h"
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator {
 

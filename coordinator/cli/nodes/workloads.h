@@ -6,7 +6,7 @@
 
 #include "common/processes.h"
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/cli/render/rebuild.h"
+#include "coordinator/cli/render/changes/rebuild.h"
 
 namespace skep::coordinator {
 

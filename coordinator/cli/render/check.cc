@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/strings.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "common/json.h"
 #include "coordinator/cli/render/text.h"
-#include "protocol/check_result.h"
+#include "protocol/report/check_result.h"
 
 namespace skep::coordinator {
 

@@ -7,7 +7,7 @@
 
 #include "common/explanation.h"
 #include "common/strings.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/security/client_tls.h"
 
 namespace skep::coordinator {

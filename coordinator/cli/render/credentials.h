@@ -9,7 +9,7 @@
 #include "common/json.h"
 #include "common/secret.h"
 #include "coordinator/config/config.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

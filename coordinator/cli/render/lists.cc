@@ -3,9 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "coordinator/model/event_json.h"
-#include "coordinator/model/json_output.h"
-#include "protocol/enum_names.h"
+#include "coordinator/model/ledger/event_json.h"
+#include "coordinator/model/view/json_output.h"
+#include "protocol/encoding/enum_names.h"
 
 namespace skep::coordinator {
 namespace {

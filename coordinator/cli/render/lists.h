@@ -7,8 +7,8 @@
 
 #include "common/json.h"
 #include "coordinator/cli/render/text.h"
-#include "coordinator/model/ledger.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/ledger/ledger.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/time.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -5,7 +5,7 @@
 
 #include "common/json.h"
 #include "common/strings.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 

@@ -6,15 +6,15 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/serving.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/roster_changes.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/permit.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/recovery_state.h"
-#include "coordinator/policy/spec_builder.h"
+#include "coordinator/policy/spec/spec_builder.h"
 
 namespace skep::coordinator::operations {
 namespace {

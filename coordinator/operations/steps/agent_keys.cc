@@ -6,7 +6,7 @@
 
 #include "coordinator/model/keyring.h"
 #include "coordinator/operations/steps/support.h"
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/maintenance/pause.h"
 
 namespace skep::coordinator::operations {
 namespace {

@@ -7,7 +7,7 @@
 #include "coordinator/model/limits.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/security/certificates.h"
 #include "coordinator/policy/security/rotation.h"

@@ -2,7 +2,7 @@
 
 #include "common/explanation.h"
 #include "coordinator/operations/steps/support.h"
-#include "coordinator/policy/permit.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/recovery/resync.h"
 

@@ -4,15 +4,15 @@
 #include <algorithm>
 
 #include "common/explanation.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/servers.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/servers.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/roster_changes.h"
 #include "coordinator/operations/steps/removal_support.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/recovery_state.h"
-#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator::operations {
 namespace {

@@ -2,13 +2,13 @@
 // members join, so these steps mostly watch. They never fail, as there is nothing to go back to.
 
 #include "common/explanation.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/serving.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/permit.h"
-#include "coordinator/policy/plan_bootstrap.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/bringup/plan_bootstrap.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/security/accounts.h"
 

@@ -1,7 +1,7 @@
 // The steps that concern a node's operating system and disks.
 
 #include "coordinator/operations/steps/support.h"
-#include "coordinator/policy/plan_disk.h"
+#include "coordinator/policy/bringup/plan_disk.h"
 
 namespace skep::coordinator::operations {
 namespace {

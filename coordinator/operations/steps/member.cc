@@ -4,15 +4,15 @@
 
 #include "common/explanation.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/serving.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/drain.h"
-#include "coordinator/policy/pause.h"
-#include "coordinator/policy/permit.h"
-#include "coordinator/policy/preconditions.h"
+#include "coordinator/policy/maintenance/drain.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/maintenance/preconditions.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/resync.h"
 #include "protocol/reconciler_names.h"
@@ -91,8 +91,8 @@ Outcome reserve_node(const StepInput& input) {
                          {.fix = {"skep status"}})};
 }
 
-/// Takes the clients off the member and its proxy (policy/drain.h). Draining only reduces client
-/// errors, so a failure does not stop the operation.
+/// Takes the clients off the member and its proxy (policy/maintenance/drain.h). Draining only
+/// reduces client errors, so a failure does not stop the operation.
 Outcome drain_member(const StepInput& input) {
   if (has_nothing_to_stop(input)) return Done{};
   if (maintenance_of(input) == Maintenance::None) return Release{"the machine was replaced"};

@@ -8,7 +8,7 @@
 #include "common/explanation.h"
 #include "common/machine_name.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/serving.h"
+#include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/recovery/restore.h"

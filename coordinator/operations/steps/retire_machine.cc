@@ -3,15 +3,15 @@
 #include <algorithm>
 
 #include "common/explanation.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/servers.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/servers.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/steps/removal_support.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/pause.h"
-#include "coordinator/policy/permit.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 
 namespace skep::coordinator::operations {
@@ -81,7 +81,8 @@ Outcome verify_stopped_member(const StepInput& input, const NodeState& node) {
 
 }  // namespace
 
-/// Marks the machine as retiring, and waits until policy/server_roles.h has moved its votes.
+/// Marks the machine as retiring, and waits until policy/maintenance/server_roles.h has moved its
+/// votes.
 Outcome hand_over_votes(const StepInput& input) {
   if (input.node == nullptr) return Done{};
   const NodeState& node = *input.node;

@@ -2,7 +2,7 @@
 
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::operations {
 namespace {
@@ -58,7 +58,7 @@ Outcome switch_series(const StepInput& input) {
                  {.fix = {"skep logs " + input.name.value + " --container db", "skep up"}}}};
 }
 
-/// A member that lost its data may be back on the old series (policy/mixed_series.h).
+/// A member that lost its data may be back on the old series (policy/spec/mixed_series.h).
 Outcome upgrade_tables(const StepInput& input) {
   if (!is_any_node_upgraded(input)) {
     return Failed{{Code::Unavailable,

@@ -1,10 +1,10 @@
 // The steps that roll out MariaDB's settings and roll them back.
 
-#include "coordinator/model/report.h"
-#include "coordinator/model/serving.h"
+#include "coordinator/model/nodes/report.h"
+#include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/steps/support.h"
-#include "coordinator/policy/permit.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::operations {
 namespace {

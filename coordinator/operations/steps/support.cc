@@ -4,14 +4,14 @@
 
 #include "common/explanation.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/report.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/report.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/mixed_series.h"
-#include "coordinator/policy/pause.h"
-#include "coordinator/policy/permit.h"
-#include "coordinator/policy/spec_builder.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/spec/mixed_series.h"
+#include "coordinator/policy/spec/spec_builder.h"
 
 namespace skep::coordinator::operations {
 namespace {

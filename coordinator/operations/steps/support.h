@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "coordinator/operations/step.h"
-#include "protocol/task.h"
+#include "protocol/spec/task.h"
 
 namespace skep::coordinator::operations {
 

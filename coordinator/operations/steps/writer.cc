@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "coordinator/model/routing.h"
+#include "coordinator/model/nodes/routing.h"
 #include "coordinator/operations/step.h"
 
 namespace skep::coordinator::operations {

@@ -8,8 +8,8 @@
 
 #include <vector>
 
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/data_report.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/ledger/data_report.h"
 
 namespace skep::coordinator {
 

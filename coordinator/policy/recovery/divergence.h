@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "coordinator/policy/positions.h"
+#include "coordinator/policy/bringup/positions.h"
 
 namespace skep::coordinator {
 

@@ -8,15 +8,15 @@
 
 #include "common/machine_name.h"
 #include "common/strings.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/serving.h"
-#include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/pause.h"
-#include "coordinator/policy/positions.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/bringup/positions.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/policy/recovery/recovery_state.h"
-#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 namespace {

@@ -6,12 +6,12 @@
 #include <map>
 
 #include "common/explanation.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/model/servers.h"
-#include "coordinator/policy/pause.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/servers.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/gate_recovery.h"
 #include "coordinator/policy/recovery/recovery_state.h"
-#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 namespace {

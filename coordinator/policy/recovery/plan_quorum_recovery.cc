@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "coordinator/model/servers.h"
+#include "coordinator/model/nodes/servers.h"
 #include "coordinator/policy/recovery/outage.h"
 #include "coordinator/policy/swarm/swarm.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "coordinator/policy/gate_bootstrap.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
 #include "coordinator/policy/recovery/gate_recovery.h"
 #include "coordinator/policy/recovery/outage.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"

@@ -4,11 +4,11 @@
 #include <string>
 
 #include "common/explanation.h"
-#include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/security/rotation.h"
-#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 namespace {

@@ -8,7 +8,7 @@
 
 #include <optional>
 
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/policy/plan.h"
 
 namespace skep::coordinator {

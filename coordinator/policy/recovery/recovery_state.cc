@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "coordinator/model/roster.h"
-#include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/gate_join.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/bringup/gate_join.h"
 
 namespace skep::coordinator {
 

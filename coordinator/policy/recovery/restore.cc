@@ -3,17 +3,17 @@
 #include <algorithm>
 
 #include "common/explanation.h"
-#include "coordinator/model/servers.h"
-#include "coordinator/model/serving.h"
-#include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/pause.h"
+#include "coordinator/model/nodes/servers.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/recovery/gate_recovery.h"
 #include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/security/accounts.h"
-#include "coordinator/policy/server_settings.h"
-#include "coordinator/policy/stop_order.h"
+#include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator {
 namespace {

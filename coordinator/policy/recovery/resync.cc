@@ -6,9 +6,9 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
-#include "coordinator/model/status_summary.h"
-#include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/permit.h"
+#include "coordinator/model/view/status_summary.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "coordinator/model/policy_input.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

@@ -4,9 +4,9 @@
 #include <string_view>
 
 #include "common/strings.h"
-#include "coordinator/model/routing.h"
-#include "coordinator/policy/pause.h"
-#include "coordinator/policy/permit.h"
+#include "coordinator/model/nodes/routing.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/permit.h"
 
 namespace skep::coordinator {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "coordinator/model/policy_input.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

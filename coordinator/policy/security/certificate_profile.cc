@@ -1,6 +1,6 @@
 #include "coordinator/policy/security/certificate_profile.h"
 
-#include "coordinator/policy/node_number.h"
+#include "coordinator/policy/bringup/node_number.h"
 #include "coordinator/policy/security/client_tls.h"
 #include "coordinator/policy/swarm/managers.h"
 

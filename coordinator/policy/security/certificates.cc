@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/explain/view_builder.h"
+#include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/security/certificate_profile.h"
-#include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/policy_input.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::coordinator {
 

@@ -2,9 +2,9 @@
 
 #pragma once
 
-#include "coordinator/model/facts.h"
 #include "coordinator/model/keyring.h"
-#include "protocol/consul_spec.h"
+#include "coordinator/model/ledger/facts.h"
+#include "protocol/spec/consul.h"
 
 namespace skep::coordinator {
 

@@ -4,13 +4,13 @@
 #include <string>
 #include <utility>
 
-#include "coordinator/model/enrollment.h"
 #include "coordinator/model/keyring.h"
-#include "coordinator/model/report.h"
+#include "coordinator/model/nodes/enrollment.h"
+#include "coordinator/model/nodes/report.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/security/certificates.h"
 #include "coordinator/policy/security/client_tls.h"
 #include "coordinator/policy/security/revocation.h"
-#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 namespace {

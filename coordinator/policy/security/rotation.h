@@ -1,5 +1,5 @@
 // The rules that all rotations share: which credentials a command covers, and when a node has
-// completed a phase (model/credential.h). A cluster can stay in any phase indefinitely.
+// completed a phase (model/ledger/credential.h). A cluster can stay in any phase indefinitely.
 
 #pragma once
 
@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "coordinator/model/credential.h"
+#include "coordinator/model/ledger/credential.h"
 #include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator {

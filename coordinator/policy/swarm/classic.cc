@@ -3,7 +3,7 @@
 #include <array>
 
 #include "common/explanation.h"
-#include "coordinator/policy/creation.h"
+#include "coordinator/policy/bringup/creation.h"
 #include "coordinator/policy/swarm/managers.h"
 #include "coordinator/policy/swarm/store_tokens.h"
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/swarm_kind.h"
+#include "coordinator/policy/maintenance/server_roles.h"
 #include "coordinator/policy/security/certificates.h"
-#include "coordinator/policy/server_roles.h"
 
 namespace skep::coordinator {
 

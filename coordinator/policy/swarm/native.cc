@@ -4,13 +4,13 @@
 #include <array>
 #include <tuple>
 
-#include "coordinator/policy/creation.h"
-#include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/gate_join.h"
+#include "coordinator/policy/bringup/creation.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/policy/recovery/recovery_state.h"
-#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 namespace {

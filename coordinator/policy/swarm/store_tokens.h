@@ -8,7 +8,7 @@
 
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/policy_input.h"
-#include "protocol/store_spec.h"
+#include "protocol/spec/store.h"
 
 namespace skep::coordinator {
 

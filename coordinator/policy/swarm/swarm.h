@@ -7,7 +7,7 @@
 
 #include "coordinator/model/keyring.h"
 #include "coordinator/policy/plan.h"
-#include "protocol/check_result.h"
+#include "protocol/report/check_result.h"
 
 namespace skep::coordinator {
 

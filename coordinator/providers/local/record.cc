@@ -6,7 +6,7 @@
 #include "common/files.h"
 #include "common/json_codec.h"
 #include "common/reason.h"
-#include "protocol/fields.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::coordinator::local {
 

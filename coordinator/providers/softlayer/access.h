@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 #include "coordinator/providers/softlayer/config.h"
 #include "coordinator/providers/softlayer/guest.h"
 #include "coordinator/providers/softlayer/keys.h"

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "common/result.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/providers/softlayer/guest.h"
 
 namespace skep::coordinator::softlayer {

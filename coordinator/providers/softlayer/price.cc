@@ -6,7 +6,7 @@
 
 #include "common/json.h"
 #include "common/strings.h"
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/providers/softlayer/catalog.h"
 
 namespace skep::coordinator::softlayer {

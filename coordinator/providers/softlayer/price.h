@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/json.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/providers/softlayer/api_client.h"
 #include "coordinator/providers/softlayer/config.h"
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "common/json.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {

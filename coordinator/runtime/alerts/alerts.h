@@ -13,7 +13,7 @@
 
 #include "common/json.h"
 #include "common/time.h"
-#include "coordinator/model/facts.h"
+#include "coordinator/model/ledger/facts.h"
 #include "coordinator/runtime/alerts/problem.h"
 
 namespace skep::coordinator {

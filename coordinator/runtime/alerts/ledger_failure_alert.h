@@ -8,7 +8,7 @@
 
 #include "common/result.h"
 #include "common/time.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/runtime/alerts/alert_dispatcher.h"
 #include "coordinator/runtime/alerts/alerts.h"
 

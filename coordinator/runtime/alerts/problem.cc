@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "coordinator/model/availability.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/availability.h"
+#include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {
 namespace {

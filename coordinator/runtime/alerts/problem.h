@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

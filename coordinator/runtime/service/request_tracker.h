@@ -13,9 +13,9 @@
 #include "common/json.h"
 #include "common/result.h"
 #include "coordinator/api/control/control_request.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/model/lock_holder.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 

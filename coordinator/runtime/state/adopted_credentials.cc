@@ -6,8 +6,8 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/x509.h"
-#include "coordinator/model/cluster_state.h"
 #include "coordinator/model/keyring.h"
+#include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/pki/credential_store.h"
 
 namespace skep::coordinator {

@@ -8,7 +8,7 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/runtime/state/claims.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator {
 namespace {

@@ -6,9 +6,9 @@
 
 #include "common/sha256.h"
 #include "common/strings.h"
-#include "coordinator/model/credential.h"
-#include "protocol/codec.h"
-#include "protocol/server_settings.h"
+#include "coordinator/model/ledger/credential.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator {
 namespace {

@@ -5,8 +5,8 @@
 #include "common/base64.h"
 #include "common/machine_name.h"
 #include "common/strings.h"
-#include "protocol/codec.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::coordinator {
 namespace {

@@ -9,7 +9,7 @@
 #include "common/ids.h"
 #include "common/result.h"
 #include "protocol/messages.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::coordinator {
 

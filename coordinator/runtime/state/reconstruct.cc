@@ -6,14 +6,14 @@
 #include "common/reason.h"
 #include "common/strings.h"
 #include "coordinator/config/limits.h"
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/roster.h"
-#include "coordinator/policy/gate_bootstrap.h"
-#include "coordinator/policy/node_number.h"
-#include "coordinator/policy/positions.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/bringup/node_number.h"
+#include "coordinator/policy/bringup/positions.h"
 #include "coordinator/runtime/state/adopted_credentials.h"
 #include "coordinator/runtime/state/agreement.h"
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator {
 namespace {

@@ -12,7 +12,7 @@
 #include "common/result.h"
 #include "common/secret.h"
 #include "coordinator/runtime/state/state_file.h"
-#include "protocol/backup_state.h"
+#include "protocol/backup/state.h"
 
 namespace skep::coordinator {
 

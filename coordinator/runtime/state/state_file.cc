@@ -9,7 +9,7 @@
 
 #include "common/json.h"
 #include "common/sha256.h"
-#include "coordinator/model/event_json.h"
+#include "coordinator/model/ledger/event_json.h"
 #include "coordinator/store/ledger_codec.h"
 
 namespace skep::coordinator {

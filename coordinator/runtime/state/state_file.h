@@ -14,7 +14,7 @@
 
 #include "common/result.h"
 #include "common/units.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 
 namespace skep::coordinator {
 

@@ -6,7 +6,7 @@
 #include "common/files.h"
 #include "common/log.h"
 #include "common/sha256.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/runtime/state/sealing.h"
 #include "coordinator/runtime/state/transfer.h"
 

@@ -10,9 +10,9 @@
 
 #include "common/time.h"
 #include "coordinator/config/config.h"
-#include "coordinator/model/ledger.h"
-#include "coordinator/model/view.h"
-#include "protocol/backup_state.h"
+#include "coordinator/model/ledger/ledger.h"
+#include "coordinator/model/view/view.h"
+#include "protocol/backup/state.h"
 
 namespace skep::coordinator {
 

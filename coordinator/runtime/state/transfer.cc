@@ -7,7 +7,7 @@
 
 #include "common/files.h"
 #include "common/reason.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/runtime/state/state_file.h"
 
 namespace skep::coordinator {

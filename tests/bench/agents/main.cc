@@ -24,9 +24,9 @@
 
 #include "common/time.h"
 #include "coordinator/core/core.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 #include "protocol/limits.h"
-#include "protocol/transport.h"
+#include "protocol/transport/transport.h"
 
 namespace skep {
 namespace {

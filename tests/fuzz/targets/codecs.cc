@@ -9,7 +9,7 @@
 #include "common/sha256.h"
 #include "coordinator/api/control/control_request.h"
 #include "coordinator/runtime/state/state_file.h"
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 #include "tests/fuzz/targets/targets.h"
 #include "tests/support/sample_messages.h"
 

@@ -6,7 +6,7 @@
 #include "agent/health/log_tail.h"
 #include "agent/runtime/watchers/log_frames.h"
 #include "common/check.h"
-#include "coordinator/model/donor.h"
+#include "coordinator/model/nodes/donor.h"
 #include "tests/fuzz/targets/targets.h"
 
 namespace skep::fuzz {

@@ -10,7 +10,7 @@
 #include "agent/effects/limits.h"
 #include "agent/health/limits.h"
 #include "agent/reconcile/reconcile_loop.h"
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {

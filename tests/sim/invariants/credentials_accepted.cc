@@ -3,8 +3,8 @@
 // node accepts the old credential.
 
 #include "common/strings.h"
-#include "coordinator/model/enrollment.h"
 #include "coordinator/model/keyring.h"
+#include "coordinator/model/nodes/enrollment.h"
 #include "tests/fakes/fake_certificates.h"
 #include "tests/sim/invariants/checker.h"
 

@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "common/machine_name.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/set_aside.h"
+#include "protocol/report/set_aside.h"
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {

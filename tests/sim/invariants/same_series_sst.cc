@@ -1,7 +1,7 @@
 // The donor and the joiner of an SST run the same release series of MariaDB. mariabackup cannot
 // prepare the files of another series, and the joiner has deleted its own data by then.
 
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 #include "tests/sim/invariants/checker.h"
 
 namespace skep::sim {

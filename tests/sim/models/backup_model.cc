@@ -2,8 +2,8 @@
 
 #include "agent/clients/backup_service.h"
 #include "common/json_codec.h"
-#include "protocol/backup_status.h"
-#include "protocol/fields.h"
+#include "protocol/backup/status.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::sim {
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "agent/effects/effect.h"
-#include "protocol/backup_job.h"
+#include "protocol/backup/job.h"
 #include "tests/sim/environment.h"
 #include "tests/sim/models/galera_model.h"
 #include "tests/sim/models/host_model.h"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "coordinator/config/config.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "coordinator/providers/softlayer/api_client.h"
 #include "coordinator/providers/softlayer/http_client.h"
 #include "tests/fakes/softlayer/fake_softlayer.h"

@@ -1,4 +1,4 @@
-// A model of the durability guarantees in coordinator/model/ledger.h.
+// A model of the durability guarantees in coordinator/model/ledger/ledger.h.
 //
 // Acknowledged facts and intents survive any failure, and so does everything written before them.
 // Later events survive a process crash, but only a prefix of them survives a power cut. A failed
@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 
 namespace skep::sim {
 

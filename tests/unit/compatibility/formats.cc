@@ -3,10 +3,10 @@
 #include "agent/clients/data_files.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/check.h"
-#include "coordinator/model/ledger_event.h"
+#include "coordinator/model/ledger/ledger_event.h"
 #include "coordinator/store/ledger_fields.h"
-#include "protocol/fields.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/fields.h"
+#include "protocol/encoding/state_file.h"
 #include "tests/support/sample_binlog.h"
 #include "tests/unit/compatibility/interfaces.h"
 #include "tests/unit/compatibility/types.h"
@@ -40,7 +40,7 @@ Listing list_ledger() {
 #define FACT(key, name, type) list_fact<type>(listing, "facts", name);
 #define NODE_FACT(key, name, type) list_fact<type>(listing, "facts_by_node", name);
 #define NAMED_FACT(key, name, type) list_fact<type>(listing, "facts_by_name", name);
-#include "coordinator/model/facts.def"
+#include "coordinator/model/ledger/facts.def"
 #undef FACT
 #undef NODE_FACT
 #undef NAMED_FACT

@@ -14,7 +14,7 @@
 #include "coordinator/runtime/state/sealing.h"
 #include "coordinator/store/ledger_codec.h"
 #include "coordinator/store/ledger_fields.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/state_file.h"
 #include "protocol/version.h"
 #include "tests/support/sample_messages.h"
 #include "tests/support/temp_directory.h"
@@ -61,7 +61,7 @@ StateFile complete_state() {
 #define FACT(key, name, type) state.facts.apply({{fact::key, example_fact<type>()}});
 #define NODE_FACT(key, name, type) FACT(key.of(node), name, type)
 #define NAMED_FACT(key, name, type) FACT(key.of("a"), name, type)
-#include "coordinator/model/facts.def"
+#include "coordinator/model/ledger/facts.def"
 #undef FACT
 #undef NODE_FACT
 #undef NAMED_FACT

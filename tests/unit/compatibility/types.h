@@ -6,8 +6,8 @@
 
 #include "common/json_codec.h"
 #include "common/secret.h"
-#include "protocol/enum_names.h"
-#include "protocol/position.h"
+#include "protocol/encoding/enum_names.h"
+#include "protocol/mariadb/position.h"
 #include "tests/unit/compatibility/listing.h"
 
 namespace skep::compatibility {

@@ -1,4 +1,4 @@
-#include "protocol/capacity.h"
+#include "protocol/spec/capacity.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "protocol/codec.h"
+#include "protocol/encoding/codec.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "common/reason.h"
-#include "protocol/fields.h"
+#include "protocol/encoding/fields.h"
 #include "protocol/limits.h"
 #include "protocol/version.h"
 #include "source_root.h"

@@ -1,4 +1,4 @@
-#include "protocol/server_settings.h"
+#include "protocol/mariadb/server_settings.h"
 
 #include <gtest/gtest.h>
 

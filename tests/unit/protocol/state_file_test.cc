@@ -1,4 +1,4 @@
-#include "protocol/state_file.h"
+#include "protocol/encoding/state_file.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

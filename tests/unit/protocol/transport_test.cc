@@ -1,7 +1,7 @@
 // Tests both endpoints on real sockets. Expected events are polled for with a long timeout. To show
 // that something does not happen, a test waits for a later message or for a short timeout.
 
-#include "protocol/transport.h"
+#include "protocol/transport/transport.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

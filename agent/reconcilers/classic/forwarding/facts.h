@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/clients/cluster_store.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::forwarding {
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "agent/clients/tls_files.h"
-#include "protocol/manager.h"
+#include "protocol/spec/manager.h"
 
 namespace skep::agent::manager {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/clients/docker.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::manager {
 

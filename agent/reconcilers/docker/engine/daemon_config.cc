@@ -6,7 +6,7 @@
 #include "agent/clients/tls_files.h"
 #include "agent/reconcilers/docker/engine/drop_in.h"
 #include "common/json.h"
-#include "protocol/daemon_keys.h"
+#include "protocol/spec/daemon_keys.h"
 
 namespace skep::agent::engine {
 namespace {

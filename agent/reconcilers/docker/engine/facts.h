@@ -12,7 +12,7 @@
 #include "agent/reconcilers/shared/routes.h"
 #include "agent/reconcilers/shared/suspect_layers.h"
 #include "common/result.h"
-#include "protocol/host_spec.h"
+#include "protocol/spec/host.h"
 
 namespace skep::agent::engine {
 

@@ -10,7 +10,7 @@
 #include "agent/effects/effect.h"
 #include "common/ids.h"
 #include "common/result.h"
-#include "protocol/image_sources.h"
+#include "protocol/spec/image_sources.h"
 
 namespace skep::agent::images {
 

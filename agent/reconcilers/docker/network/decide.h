@@ -9,7 +9,7 @@
 #include "agent/reconcilers/docker/network/facts.h"
 #include "common/result.h"
 #include "common/time.h"
-#include "protocol/docker_spec.h"
+#include "protocol/spec/docker.h"
 
 namespace skep::agent::network {
 

@@ -9,7 +9,7 @@
 
 #include "agent/clients/json.h"
 #include "agent/reconcile/reconciler.h"
-#include "protocol/docker_spec.h"
+#include "protocol/spec/docker.h"
 
 namespace skep::agent::swarm {
 

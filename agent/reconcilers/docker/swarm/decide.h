@@ -9,7 +9,7 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/docker/swarm/facts.h"
 #include "common/result.h"
-#include "protocol/docker_spec.h"
+#include "protocol/spec/docker.h"
 
 namespace skep::agent::swarm {
 

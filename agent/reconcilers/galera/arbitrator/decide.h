@@ -4,7 +4,7 @@
 
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/galera/arbitrator/facts.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::arbitrator {
 

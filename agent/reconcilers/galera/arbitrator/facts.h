@@ -13,7 +13,7 @@
 #include "agent/effects/effect.h"
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/result.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::arbitrator {
 

@@ -25,7 +25,7 @@
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/ids.h"
 #include "common/result.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::galera {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "agent/clients/last_view.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::galera {
 

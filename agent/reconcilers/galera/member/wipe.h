@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "agent/reconcile/reconciler.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::galera {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocol/ports.h"
+#include "protocol/spec/ports.h"
 
 namespace skep::agent::connectivity {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "agent/effects/results.h"
 #include "common/strings.h"
-#include "protocol/ports.h"
+#include "protocol/spec/ports.h"
 
 namespace skep::agent::connectivity {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "agent/effects/effect.h"
 #include "common/result.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::connectivity {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "protocol/node_spec.h"
-#include "protocol/ports.h"
+#include "protocol/spec/node_spec.h"
+#include "protocol/spec/ports.h"
 
 namespace skep::agent::firewall {
 

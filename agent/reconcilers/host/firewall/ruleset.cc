@@ -5,7 +5,7 @@
 #include "agent/effects/limits.h"
 #include "agent/effects/results.h"
 #include "common/strings.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::firewall {
 namespace {

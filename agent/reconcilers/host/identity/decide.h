@@ -7,7 +7,7 @@
 
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/identity/facts.h"
-#include "protocol/node_spec.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::identity {
 

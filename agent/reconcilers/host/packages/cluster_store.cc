@@ -4,7 +4,7 @@
 
 #include "agent/reconcilers/host/packages/transaction.h"
 #include "common/explanation.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::packages {
 

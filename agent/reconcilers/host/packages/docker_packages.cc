@@ -4,7 +4,7 @@
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/explanation.h"
 #include "common/strings.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::packages {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "agent/reconcilers/host/packages/version.h"
 #include "common/strings.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::packages {
 

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "agent/reconcilers/shared/disk_claim.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::packages {
 namespace {

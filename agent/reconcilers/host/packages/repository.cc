@@ -1,7 +1,7 @@
 #include "agent/reconcilers/host/packages/repository.h"
 
 #include "agent/reconcilers/host/packages/commands.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::packages {
 namespace {

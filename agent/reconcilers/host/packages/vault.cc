@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "common/strings.h"
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::packages {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/resolv/facts.h"
-#include "protocol/host_spec.h"
+#include "protocol/spec/host.h"
 
 namespace skep::agent::resolv {
 

@@ -1,6 +1,6 @@
 #include "agent/reconcilers/host/time/reconciler.h"
 
-#include "protocol/operating_system.h"
+#include "protocol/report/operating_system.h"
 
 namespace skep::agent::time {
 

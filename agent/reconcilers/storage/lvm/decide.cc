@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "agent/clients/thin_pool.h"
-#include "protocol/capacity.h"
+#include "protocol/spec/capacity.h"
 
 namespace skep::agent::lvm {
 namespace {

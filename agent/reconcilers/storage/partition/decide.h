@@ -10,7 +10,7 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/storage/partition/facts.h"
 #include "common/ids.h"
-#include "protocol/host_spec.h"
+#include "protocol/spec/host.h"
 
 namespace skep::agent::partition {
 

@@ -11,7 +11,7 @@
 #include "coordinator/cli/commands/live_import/start.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator::live_import {
 namespace {

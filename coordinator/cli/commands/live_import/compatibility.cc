@@ -6,8 +6,8 @@
 
 #include "common/explanation.h"
 #include "common/strings.h"
-#include "coordinator/cli/render/import.h"
-#include "protocol/server_settings.h"
+#include "coordinator/cli/render/changes/import.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::live_import {
 namespace {

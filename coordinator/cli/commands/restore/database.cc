@@ -6,7 +6,7 @@
 
 #include "common/strings.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator::restoring {
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/explanation.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::restoring {
 

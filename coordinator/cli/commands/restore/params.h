@@ -5,8 +5,8 @@
 #include <string>
 
 #include "coordinator/config/config.h"
-#include "coordinator/model/view.h"
-#include "protocol/backup_target.h"
+#include "coordinator/model/view/view.h"
+#include "protocol/backup/target.h"
 
 namespace skep::coordinator::restoring {
 

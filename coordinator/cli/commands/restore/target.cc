@@ -6,7 +6,7 @@
 #include "common/json_codec.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/cli/time_argument.h"
-#include "protocol/gtid.h"
+#include "protocol/mariadb/gtid.h"
 
 namespace skep::coordinator::restoring {
 

@@ -6,7 +6,7 @@
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/nodes/backup_client.h"
-#include "protocol/backup_target.h"
+#include "protocol/backup/target.h"
 
 namespace skep::coordinator::restoring {
 

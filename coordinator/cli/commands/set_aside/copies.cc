@@ -10,10 +10,10 @@
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/json_output.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/model/view/status_summary.h"
 #include "coordinator/ssh/argv.h"
-#include "protocol/set_aside.h"
+#include "protocol/report/set_aside.h"
 
 namespace skep::coordinator::set_aside {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "common/units.h"
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator::set_aside {
 

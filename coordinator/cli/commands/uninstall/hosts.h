@@ -6,9 +6,9 @@
 
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/uninstall.h"
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/cli/render/changes/uninstall.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator::uninstall {
 

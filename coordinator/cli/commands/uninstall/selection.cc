@@ -7,7 +7,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/commands/uninstall/hosts.h"
 #include "coordinator/cli/nodes/remote.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 
 namespace skep::coordinator::uninstall {
 namespace {

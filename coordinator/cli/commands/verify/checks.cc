@@ -11,7 +11,7 @@
 #include "coordinator/cli/render/text.h"
 #include "coordinator/health/host.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/servers.h"
+#include "coordinator/model/nodes/servers.h"
 
 namespace skep::coordinator::verify {
 namespace {

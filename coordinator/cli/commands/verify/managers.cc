@@ -5,7 +5,7 @@
 #include "common/explanation.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cluster_reader.h"
-#include "coordinator/cli/render/swarm.h"
+#include "coordinator/cli/render/status/swarm.h"
 
 namespace skep::coordinator::verify {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/render/verify.h"
-#include "coordinator/model/view.h"
+#include "coordinator/model/view/view.h"
 
 namespace skep::coordinator::verify {
 

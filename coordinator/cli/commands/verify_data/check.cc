@@ -10,7 +10,7 @@
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::verify_data {

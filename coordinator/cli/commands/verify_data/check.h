@@ -6,7 +6,7 @@
 
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/render/verify.h"
-#include "coordinator/model/machine.h"
+#include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator::verify_data {
 

@@ -10,7 +10,7 @@
 
 #include "coordinator/cli/commands/verify_data/tables.h"
 #include "coordinator/cli/render/verify.h"
-#include "coordinator/model/data_report.h"
+#include "coordinator/model/ledger/data_report.h"
 
 namespace skep::coordinator::verify_data {
 

@@ -6,8 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "agent/reconcile/reconcile_loop.h"
-#include "protocol/codec.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/encoding/state_file.h"
 #include "tests/unit/agent/core/scripted_node.h"
 
 namespace skep::agent {

@@ -10,8 +10,8 @@
 #include "agent/effects/results.h"
 #include "agent/health/sentinel.h"
 #include "common/strings.h"
-#include "protocol/codec.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/encoding/state_file.h"
 #include "tests/unit/agent/core/scripted_node.h"
 
 namespace skep::agent {

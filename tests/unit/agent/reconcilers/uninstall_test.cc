@@ -9,8 +9,8 @@
 #include "agent/reconcilers/storage/mount/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
 #include "agent/uninstall/steps.h"
-#include "protocol/codec.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/encoding/state_file.h"
 #include "tests/support/host_fixture.h"
 
 namespace skep::agent::uninstall {

@@ -8,7 +8,7 @@
 
 #include "common/files.h"
 #include "common/reason.h"
-#include "protocol/state_file.h"
+#include "protocol/encoding/state_file.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::agent {

@@ -1,10 +1,10 @@
 #include <gmock/gmock.h>
 
-#include "coordinator/cli/render/backup_events.h"
-#include "coordinator/cli/render/backup_job.h"
-#include "coordinator/cli/render/backup_list.h"
-#include "coordinator/cli/render/backup_status.h"
-#include "coordinator/cli/render/operation_result.h"
+#include "coordinator/cli/render/backup/events.h"
+#include "coordinator/cli/render/backup/job.h"
+#include "coordinator/cli/render/backup/list.h"
+#include "coordinator/cli/render/backup/status.h"
+#include "coordinator/cli/render/changes/operation_result.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {

@@ -13,7 +13,7 @@
 #include "coordinator/cli/parser/command_line.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/providers/billing_account.h"
 #include "tests/fakes/softlayer/server.h"
 #include "tests/support/sample_cluster.h"

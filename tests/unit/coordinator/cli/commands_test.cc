@@ -32,8 +32,8 @@
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/model/ledger/ledger.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

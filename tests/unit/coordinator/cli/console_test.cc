@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "coordinator/cli/console/certificate.h"
-#include "coordinator/cli/render/problems.h"
+#include "coordinator/cli/render/status/problems.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/runtime/alerts/problem.h"
 #include "tests/support/golden.h"

@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 
 #include "coordinator/cli/commands/verify/managers.h"
-#include "coordinator/cli/render/summary.h"
-#include "coordinator/cli/render/swarm.h"
+#include "coordinator/cli/render/changes/summary.h"
+#include "coordinator/cli/render/status/swarm.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {

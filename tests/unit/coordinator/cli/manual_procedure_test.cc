@@ -10,7 +10,7 @@
 #include "coordinator/cli/parser/command_line.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/policy/spec_builder.h"
+#include "coordinator/policy/spec/spec_builder.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/config.h"
 #include "source_root.h"

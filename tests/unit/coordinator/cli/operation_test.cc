@@ -1,6 +1,6 @@
 // The commands and the output for operations.
 
-#include "coordinator/cli/render/operation.h"
+#include "coordinator/cli/render/changes/operation.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,12 +12,12 @@
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/parser/command_line.h"
-#include "coordinator/cli/render/operation_result.h"
-#include "coordinator/cli/render/progress.h"
-#include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/summary.h"
+#include "coordinator/cli/render/changes/operation_result.h"
+#include "coordinator/cli/render/changes/progress.h"
+#include "coordinator/cli/render/changes/summary.h"
+#include "coordinator/cli/render/status/status.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/runtime/service/request_tracker.h"
 #include "tests/support/golden.h"
 #include "tests/support/sample_cluster.h"

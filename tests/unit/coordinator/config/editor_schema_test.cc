@@ -12,7 +12,7 @@
 #include "coordinator/providers/local/config.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/config.h"
-#include "protocol/daemon_keys.h"
+#include "protocol/spec/daemon_keys.h"
 
 namespace skep::coordinator::editor_schema {
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "coordinator/model/status_summary.h"
+#include "coordinator/model/view/status_summary.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
-#include "coordinator/model/fleet.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/model/nodes/fleet.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

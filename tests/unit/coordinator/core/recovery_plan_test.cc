@@ -5,15 +5,15 @@
 #include <algorithm>
 
 #include "coordinator/core/core.h"
-#include "coordinator/model/fleet.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/policy/plan_bootstrap.h"
+#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/policy/bringup/plan_bootstrap.h"
 #include "coordinator/policy/recovery/gate_recovery.h"
 #include "coordinator/policy/recovery/outage.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/recovery/recovery_state.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/spec/server_settings.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

@@ -12,9 +12,9 @@
 #include "coordinator/health/member.h"
 #include "coordinator/health/quorum.h"
 #include "coordinator/health/trend.h"
-#include "coordinator/model/condition.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/transfer.h"
+#include "coordinator/model/nodes/transfer.h"
+#include "coordinator/model/view/condition.h"
 #include "coordinator/policy/recovery/plan_recover.h"
 #include "tests/fakes/coordinator/bring_up.h"
 

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "coordinator/health/managers.h"
-#include "coordinator/model/managers.h"
+#include "coordinator/model/nodes/managers.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "coordinator/model/routing.h"
+#include "coordinator/model/nodes/routing.h"
 
 namespace skep::coordinator {
 namespace {

@@ -1,4 +1,4 @@
-#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger/cluster_state.h"
 
 #include <gtest/gtest.h>
 

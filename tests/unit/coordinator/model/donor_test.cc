@@ -1,4 +1,4 @@
-#include "coordinator/model/donor.h"
+#include "coordinator/model/nodes/donor.h"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "coordinator/model/fleet.h"
+#include "coordinator/model/nodes/fleet.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -7,10 +7,10 @@
 #include <sstream>
 
 #include "coordinator/core/call_scheduler.h"
-#include "coordinator/model/critical_path.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/model/report.h"
-#include "coordinator/model/serving.h"
+#include "coordinator/model/nodes/report.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/model/view/critical_path.h"
 #include "source_root.h"
 
 namespace skep::coordinator {

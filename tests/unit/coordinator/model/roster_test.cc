@@ -1,4 +1,4 @@
-#include "coordinator/model/roster.h"
+#include "coordinator/model/nodes/roster.h"
 
 #include <gtest/gtest.h>
 

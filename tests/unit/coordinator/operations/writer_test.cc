@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "coordinator/policy/drain.h"
+#include "coordinator/policy/maintenance/drain.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "coordinator/policy/spec_builder.h"
+#include "coordinator/policy/spec/spec_builder.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

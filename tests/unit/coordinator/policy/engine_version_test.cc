@@ -1,4 +1,4 @@
-#include "coordinator/policy/engine_version.h"
+#include "coordinator/policy/spec/engine_version.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "coordinator/policy/gate_bootstrap.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "coordinator/policy/gate_join.h"
+#include "coordinator/policy/bringup/gate_join.h"
 
 #include <gmock/gmock.h>
 

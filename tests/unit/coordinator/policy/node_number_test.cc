@@ -1,4 +1,4 @@
-#include "coordinator/policy/node_number.h"
+#include "coordinator/policy/bringup/node_number.h"
 
 #include <gmock/gmock.h>
 

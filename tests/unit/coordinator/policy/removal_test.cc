@@ -1,8 +1,8 @@
-#include "coordinator/policy/removal.h"
+#include "coordinator/policy/maintenance/removal.h"
 
 #include <gmock/gmock.h>
 
-#include "coordinator/policy/view_builder.h"
+#include "coordinator/policy/explain/view_builder.h"
 #include "tests/fakes/coordinator/bring_up.h"
 #include "tests/support/sample_cluster.h"
 

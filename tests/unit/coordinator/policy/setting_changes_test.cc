@@ -1,9 +1,9 @@
-#include "coordinator/policy/setting_changes.h"
+#include "coordinator/policy/explain/setting_changes.h"
 
 #include <gmock/gmock.h>
 
-#include "coordinator/cli/render/plan.h"
-#include "coordinator/policy/pending_changes.h"
+#include "coordinator/cli/render/changes/plan.h"
+#include "coordinator/policy/explain/pending_changes.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

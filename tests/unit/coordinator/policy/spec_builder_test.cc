@@ -1,20 +1,20 @@
-#include "coordinator/policy/spec_builder.h"
+#include "coordinator/policy/spec/spec_builder.h"
 
 #include <gmock/gmock.h>
 
-#include "coordinator/model/fleet.h"
-#include "coordinator/model/servers.h"
+#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/nodes/servers.h"
 #include "coordinator/operations/engine.h"
-#include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/gate_network.h"
-#include "coordinator/policy/permit.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/bringup/gate_network.h"
+#include "coordinator/policy/bringup/plan_bootstrap.h"
+#include "coordinator/policy/bringup/plan_disk.h"
+#include "coordinator/policy/explain/why.h"
+#include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/maintenance/server_roles.h"
 #include "coordinator/policy/plan.h"
-#include "coordinator/policy/plan_bootstrap.h"
-#include "coordinator/policy/plan_disk.h"
-#include "coordinator/policy/server_roles.h"
-#include "coordinator/policy/server_settings.h"
+#include "coordinator/policy/spec/server_settings.h"
 #include "coordinator/policy/swarm/swarm.h"
-#include "coordinator/policy/why.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

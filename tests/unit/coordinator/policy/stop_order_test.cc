@@ -1,4 +1,4 @@
-#include "coordinator/policy/stop_order.h"
+#include "coordinator/policy/maintenance/stop_order.h"
 
 #include <gmock/gmock.h>
 

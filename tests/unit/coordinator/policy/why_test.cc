@@ -1,4 +1,4 @@
-#include "coordinator/policy/why.h"
+#include "coordinator/policy/explain/why.h"
 
 #include <gtest/gtest.h>
 

@@ -9,8 +9,8 @@
 
 #include "common/files.h"
 #include "coordinator/runtime/coordinator.h"
-#include "protocol/codec.h"
-#include "protocol/transport.h"
+#include "protocol/encoding/codec.h"
+#include "protocol/transport/transport.h"
 #include "protocol/version.h"
 #include "tests/fakes/coordinator/bring_up.h"
 #include "tests/support/temp_directory.h"

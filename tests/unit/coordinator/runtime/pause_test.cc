@@ -1,13 +1,13 @@
 // Tests `skep pause` and `skep resume` through the core, with fake agents.
 
-#include "coordinator/policy/pause.h"
+#include "coordinator/policy/maintenance/pause.h"
 
 #include <gmock/gmock.h>
 
 #include <algorithm>
 
-#include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/summary.h"
+#include "coordinator/cli/render/changes/summary.h"
+#include "coordinator/cli/render/status/status.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

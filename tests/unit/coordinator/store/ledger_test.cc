@@ -1,4 +1,4 @@
-#include "coordinator/model/ledger.h"
+#include "coordinator/model/ledger/ledger.h"
 
 #include <gmock/gmock.h>
 #include <sqlite3.h>

@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "coordinator/cli/render/changes/guests.h"
+#include "coordinator/cli/render/changes/plan.h"
 #include "coordinator/cli/render/errors.h"
-#include "coordinator/cli/render/guests.h"
-#include "coordinator/cli/render/plan.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/catalog.h"
 #include "coordinator/providers/softlayer/price.h"

@@ -1,0 +1,24 @@
+// Formats the progress and the results of `skep backup create`, `verify` and `prune`. Pure.
+
+#pragma once
+
+#include <string>
+
+#include "common/json.h"
+#include "protocol/backup/job.h"
+
+namespace skep::coordinator {
+
+/// Returns "sw2: downloading [#######-------] 1.0 GiB / 2.0 GiB (12s)", without unknown parts.
+std::string job_progress_text(const NodeId& node, const protocol::BackupJobProgress& progress,
+                              Duration elapsed);
+
+std::string backup_created_text(const NodeId& node, const protocol::BackupJobResult& result);
+std::string backup_verified_text(const NodeId& node, const protocol::BackupJobResult& result);
+std::string prune_text(const protocol::PruneReport& report);
+
+/// These return the members of packaging/schema/backup-create.json and backup-prune.json.
+Json backup_job_json(const NodeId& node, const protocol::BackupJobResult& result);
+Json prune_json(const protocol::PruneReport& report);
+
+}  // namespace skep::coordinator

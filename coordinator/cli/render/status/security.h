@@ -1,0 +1,19 @@
+// The part of `skep status` that shows the cluster's protection and when its certificates expire.
+
+#pragma once
+
+#include <string>
+
+#include "common/json.h"
+#include "coordinator/model/view/security_view.h"
+
+namespace skep::coordinator {
+
+/// Returns a line such as "TLS on, certificates valid for 819 days, CAs for 3649 days", with the
+/// earliest expiry of each. Returns "" until a certificate has been issued.
+std::string security_text(const SecurityView& security, Utc now);
+
+/// Returns the member "security" of packaging/schema/status.json.
+Json security_json(const SecurityView& security);
+
+}  // namespace skep::coordinator

@@ -1,0 +1,34 @@
+#include "coordinator/model/ledger/operation.h"
+
+namespace skep::coordinator {
+namespace {
+
+enum class Reversibility : std::uint8_t { Reversible, Irreversible };
+
+struct StepTraits {
+  std::string_view title;
+  Reversibility reversibility;
+};
+
+constexpr StepTraits kStepTraits[] = {
+#define STEP(kind, function, title, reversibility) {title, Reversibility::reversibility},
+#include "coordinator/model/ledger/steps.def"
+#undef STEP
+};
+
+}  // namespace
+
+std::string_view step_title(StepKind kind) {
+  return kStepTraits[static_cast<std::size_t>(kind)].title;
+}
+
+bool is_committed(const Step& step) {
+  const StepTraits& traits = kStepTraits[static_cast<std::size_t>(step.kind)];
+  return traits.reversibility == Reversibility::Irreversible && step.state != StepState::Pending;
+}
+
+std::string_view operation_kind(const OperationParams& params) {
+  return std::visit([](const auto& typed) { return typed.kName; }, params);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,196 @@
+// The kinds of operation and their parameters.
+//
+// kName identifies the kind in the ledger and in JSON. The fields() tables define how parameters
+// are stored and sent (common/json_codec.h).
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "common/ids.h"
+#include "protocol/backup/target.h"
+#include "protocol/encoding/fields.h"
+
+namespace skep::coordinator {
+
+/// Restarts members one at a time.
+struct RestartParams {
+  static constexpr std::string_view kName = "restart";
+  std::vector<NodeId> nodes{};  // Empty for all nodes.
+  bool reboot = false;
+  bool update_packages = false;
+  bool operator==(const RestartParams&) const = default;
+};
+
+void fields(protocol::Is<RestartParams> auto& m, auto&& f) {
+  f("nodes", m.nodes);
+  f("reboot", m.reboot);
+  f("update_packages", m.update_packages);
+}
+
+/// Moves nodes to new machines, one at a time.
+struct ReplaceParams {
+  static constexpr std::string_view kName = "replace";
+  std::vector<NodeId> nodes{};  // The machines that the operator agreed to destroy.
+  /// For existing hosts: the new host of each node, as ADDRESS or SSH_ADDRESS=PRIVATE_ADDRESS.
+  std::vector<std::string> addresses{};
+  std::optional<std::int64_t> lose_after{};
+  bool operator==(const ReplaceParams&) const = default;
+};
+
+void fields(protocol::Is<ReplaceParams> auto& m, auto&& f) {
+  f("nodes", m.nodes);
+  f("addresses", m.addresses);
+  f("lose_after", m.lose_after);
+}
+
+/// Takes machines out of the cluster and destroys them.
+struct RemoveParams {
+  static constexpr std::string_view kName = "remove";
+  std::vector<NodeId> nodes{};
+  std::optional<std::int64_t> lose_after{};
+  bool whole_cluster = false;  // `nodes` are all the machines, and the data is given up.
+  bool operator==(const RemoveParams&) const = default;
+};
+
+void fields(protocol::Is<RemoveParams> auto& m, auto&& f) {
+  f("nodes", m.nodes);
+  f("whole_cluster", m.whole_cluster);
+  f("lose_after", m.lose_after);
+}
+
+/// Rolls out new MariaDB settings, or a new image of the same release series.
+struct ReconfigureParams {
+  static constexpr std::string_view kName = "reconfigure";
+  protocol::ServerSettings from{};
+  protocol::ServerSettings to{};
+  bool operator==(const ReconfigureParams&) const = default;
+};
+
+void fields(protocol::Is<ReconfigureParams> auto& m, auto&& f) {
+  f("from", m.from);
+  f("to", m.to);
+}
+
+/// Moves all members to a later release series of MariaDB.
+struct UpgradeParams {
+  static constexpr std::string_view kName = "upgrade";
+  protocol::ServerSettings from{};
+  protocol::ServerSettings to{};
+  bool operator==(const UpgradeParams&) const = default;
+};
+
+void fields(protocol::Is<UpgradeParams> auto& m, auto&& f) {
+  f("from", m.from);
+  f("to", m.to);
+}
+
+/// Replaces a member's data with a copy from `donor`, and sets the old data aside.
+struct ResyncParams {
+  static constexpr std::string_view kName = "resync";
+  NodeId node{};
+  NodeId donor{};
+  bool operator==(const ResyncParams&) const = default;
+};
+
+void fields(protocol::Is<ResyncParams> auto& m, auto&& f) {
+  f("node", m.node);
+  f("donor", m.donor);
+}
+
+/// Allows a node to erase and use a disk.
+struct GiveDiskParams {
+  static constexpr std::string_view kName = "give_disk";
+  NodeId node{};
+  std::string disk{};  // Its serial number, or its bus path if it has none.
+  bool operator==(const GiveDiskParams&) const = default;
+};
+
+void fields(protocol::Is<GiveDiskParams> auto& m, auto&& f) {
+  f("node", m.node);
+  f("disk", m.disk);
+}
+
+/// Gives a declared user a new generated password.
+struct RotatePasswordParams {
+  static constexpr std::string_view kName = "rotate_password";
+  std::string user{};
+  std::uint64_t version = 0;  // The new value of fact::kPasswordVersion.
+  bool operator==(const RotatePasswordParams&) const = default;
+};
+
+void fields(protocol::Is<RotatePasswordParams> auto& m, auto&& f) {
+  f("user", m.user);
+  f("version", m.version);
+}
+
+/// The argument of `skep rotate`. All includes every other scope except ClientCa.
+enum class RotationScope : std::uint8_t {
+  Certificates,
+  Ca,
+  Gossip,
+  Swarm,
+  AgentKeys,
+  Passwords,
+  All,
+  ClientCa,
+};
+
+constexpr protocol::EnumNames<8> enum_names(RotationScope) {
+  return {"certificates", "ca", "gossip", "swarm", "agent-keys", "passwords", "all", "client-ca"};
+}
+
+/// Replaces credentials that the cluster itself uses.
+struct RotateParams {
+  static constexpr std::string_view kName = "rotate";
+  RotationScope scope = RotationScope::All;
+  bool finish = false;  // ClientCa: the applications trust the new CA, so the members may use it.
+  bool operator==(const RotateParams&) const = default;
+};
+
+void fields(protocol::Is<RotateParams> auto& m, auto&& f) {
+  f("scope", m.scope);
+  f("finish", m.finish);
+}
+
+/// Makes another member the writer.
+struct SwitchoverParams {
+  static constexpr std::string_view kName = "switchover";
+  NodeId node{};  // Empty for any usable member other than the current writer.
+  bool operator==(const SwitchoverParams&) const = default;
+};
+
+void fields(protocol::Is<SwitchoverParams> auto& m, auto&& f) {
+  f("node", m.node);
+}
+
+/// Replaces the data of all members with a backup, and sets the old data aside.
+struct RestoreParams {
+  static constexpr std::string_view kName = "restore";
+  protocol::RestoreTarget target{};  // It always names the backup.
+  std::string from_cluster{};        // The repository's owner, if that has another name.
+  /// What the members run with afterwards. It must have the backup's release series.
+  protocol::ServerSettings server{};
+  /// The owner of the repository. If that is another cluster, restored users keep their passwords.
+  ClusterId origin{};
+  bool operator==(const RestoreParams&) const = default;
+};
+
+void fields(protocol::Is<RestoreParams> auto& m, auto&& f) {
+  f("target", m.target);
+  f("from_cluster", m.from_cluster);
+  f("server", m.server);
+  f("origin", m.origin);
+}
+
+using OperationParams =
+    std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams, UpgradeParams,
+                 GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams, RotateParams,
+                 RestoreParams>;
+
+}  // namespace skep::coordinator

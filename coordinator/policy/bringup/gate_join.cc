@@ -1,0 +1,214 @@
+#include "coordinator/policy/bringup/gate_join.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/machine_name.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/bringup/plan_bootstrap.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/stop_order.h"
+#include "coordinator/policy/recovery/gate_recovery.h"
+#include "coordinator/policy/recovery/restore.h"
+#include "coordinator/policy/recovery/resync.h"
+#include "protocol/reconciler_names.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// Returns the Synced member with the least data, or null if none has reported a size.
+const NodeState* smallest_donor(const PolicyInput& input) {
+  const NodeState* smallest = nullptr;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (!is_synced(node, input.state.get(fact::kStateUuid)) || data_size(node).count == 0) continue;
+    if (smallest == nullptr || data_size(node) < data_size(*smallest)) smallest = &node;
+  }
+  return smallest;
+}
+
+/// Refuses if an SST would not fit on the node's volume.
+Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
+  const NodeState* donor = node.health && !node.arbitrator ? smallest_donor(input) : nullptr;
+  if (donor == nullptr || !node.health->volumes.contains("mysql")) return Gate::pass();
+  const auto [size, used] = node.health->volumes.at("mysql");
+  const Bytes data = data_size(*donor);
+  // An SST frees the space of the old data, but a new machine has none, and a restore keeps it.
+  const bool frees_nothing =
+      input.state.has(fact::kNeverJoined.of(node.name)) || predates_restore(input.state, node.name);
+  const Bytes taken = frees_nothing ? used : Bytes{};
+  if (size.count == 0 || data.count + taken.count <= size.count) return Gate::pass();
+  const Bytes usable{size.count - std::min(size, taken).count};
+  const NodeConfig* machine = find_in_roster(input.config.nodes, node.name);
+  const bool replacing = machine != nullptr && machine->listing == Listing::Replacement;
+  return Gate::refuse(
+      Reason::DiskTooSmall,
+      fmt::format("the disk is too small: {} has {} of data, but the mysql volume holds only {}. "
+                  "Enlarge it (see `disks` in `man skep.yaml`), or {}move to a larger disk with "
+                  "`skep replace {}`",
+                  donor->name.value, format_bytes(data), format_bytes(usable),
+                  replacing ? "abort and then " : "", configured_name(node.name).value));
+}
+
+/// Returns whether the node had its turn, but lacks the space to set its inconsistent data aside.
+/// It stays stopped until the operator acts, so the other joiners go first.
+bool is_held_for_space(const PolicyInput& input, const NodeState& node) {
+  const ReconcilerStatus* galera = node.reconciler(protocol::reconciler::kGalera);
+  return galera != nullptr && galera->report.reason == Reason::NoSpaceToSetAside &&
+         node.phase == Phase::Online && node.health && !node.health->galera.container_running &&
+         (is_member(input.state, node.name) || is_join_allowed(input.state, node.name));
+}
+
+bool has_data_from_before_restore(const ClusterState& state, const NodeState& node) {
+  return predates_restore(state, node.name) &&
+         (!node.health || node.health->galera.container_running ||
+          node.position_findings().epoch < state.get(fact::kRestoreEpoch));
+}
+
+bool may_join(const PolicyInput& input, const NodeState& node) {
+  if (has_data_from_before_restore(input.state, node)) return false;
+  if (is_retiring(input.state, node.name) && is_detached(input.state, node.name)) return false;
+  return !is_member(input.state, node.name) && !is_paused(input.state, node.name) &&
+         node.phase == Phase::Online && verified_stage(node, true) >= protocol::Stage::Networked &&
+         !stuck_error(node, input.now.tick) && gate_excluded(input, node).open &&
+         gate_disk_space(input, node).open && !is_held_for_space(input, node);
+}
+
+/// True even while MariaDB is not running, because the agent keeps restarting it.
+bool is_joining(const PolicyInput& input, const NodeState& node) {
+  return !is_member(input.state, node.name) && is_join_allowed(input.state, node.name);
+}
+
+/// A restarted member may turn out to need an SST, so it counts as a joiner until it has caught up.
+bool is_catching_up(const PolicyInput& input, const NodeState& node) {
+  const bool running =
+      node.phase == Phase::Online && node.health && node.health->galera.container_running;
+  return is_member(input.state, node.name) && running && !node.arbitrator &&
+         !holds_data(node, input.state.get(fact::kStateUuid));
+}
+
+std::vector<NodeId> joiners(const PolicyInput& input) {
+  std::vector<NodeId> all;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_held_for_space(input, node) || is_seen_by_resync_donor(input, node)) continue;
+    if (is_joining(input, node) || is_catching_up(input, node)) all.push_back(node.name);
+  }
+  return all;
+}
+
+/// Returns whether the member is stopped, and lost its state in an SST or a schema change.
+bool has_lost_state(const PolicyInput& input, const NodeState& node) {
+  const bool stopped =
+      node.phase == Phase::Online && node.health && !node.health->galera.container_running;
+  return is_member(input.state, node.name) && !is_paused(input.state, node.name) && stopped &&
+         node.galera_findings().stateless;
+}
+
+/// Members that lost their state take their SSTs one at a time, in node order.
+bool is_queued_for_sst(const PolicyInput& input, const NodeState& node) {
+  for (const NodeState& other : input.fleet.nodes) {
+    if (&other == &node) return false;
+    const bool eligible = !stuck_error(other, input.now.tick) && gate_disk_space(input, other).open;
+    if (has_lost_state(input, other) && eligible && !is_held_for_space(input, other)) return true;
+  }
+  return false;
+}
+
+Gate gate_before_bootstrap(const PolicyInput& input, const NodeState& node) {
+  const Epoch epoch = input.state.get(fact::kEpoch);
+  const Intent* bootstrap = bootstrap_intent(input.state, epoch);
+  if (bootstrap != nullptr && bootstrap->state == IntentState::Open) {
+    auto unknown = check_unknown_data(bootstrap_history(input.state), recovered_positions(input));
+    if (unknown) return *unknown;
+    if (bootstrap->node == node.name) return Gate::pass();
+    const NodeState* bootstrap_node = input.fleet.find(bootstrap->node);
+    std::string message = fmt::format("waiting for {} to bootstrap the cluster (epoch {})",
+                                      bootstrap->node.value, epoch);
+    const bool online = bootstrap_node != nullptr && bootstrap_node->phase == Phase::Online;
+    return online ? Gate::wait(Reason::BootstrapInProgress, std::move(message))
+                  : wait_for_node(input, Reason::BootstrapInProgress, message, bootstrap->node);
+  }
+  const BootstrapDecision choice = decide_bootstrap(input);
+  return choice.gate.open
+             ? Gate::wait(Reason::AwaitingBootstrap, "waiting for the bootstrap to start")
+             : choice.gate;
+}
+
+}  // namespace
+
+Bytes data_size(const NodeState& node) {
+  const auto volume = node.health->volumes.find("mysql");
+  const Bytes bytes = node.health->galera.transfer.bytes;
+  return volume == node.health->volumes.end() ? bytes : std::min(bytes, volume->second.used);
+}
+
+bool is_member(const ClusterState& state, const NodeId& node) {
+  return state.get(fact::kMember.of(node)) == current_incarnation(state);
+}
+
+bool is_join_allowed(const ClusterState& state, const NodeId& node) {
+  return state.get(fact::kJoinAllowed.of(node)) == current_incarnation(state);
+}
+
+const NodeState* next_joiner(const PolicyInput& input) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_join_allowed(input.state, node.name) && may_join(input, node)) return &node;
+  }
+  if (would_joiners_outvote(input)) return nullptr;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (may_join(input, node)) return &node;
+  }
+  return nullptr;
+}
+
+bool would_joiners_outvote(const PolicyInput& input) {
+  const std::string& uuid = input.state.get(fact::kStateUuid);
+  const auto with_data = std::ranges::count_if(
+      input.fleet.nodes, [&](const NodeState& node) { return is_synced(node, uuid); });
+  return std::ssize(joiners(input)) + 1 > with_data;
+}
+
+Gate gate_join(const PolicyInput& input, const NodeState& node) {
+  if (!is_gate_open(input.state, fact::kBootstrapGate)) return gate_before_bootstrap(input, node);
+  const ClusterState& state = input.state;
+  const std::string& uuid = input.state.get(fact::kStateUuid);
+  if (is_member(state, node.name) || is_join_allowed(state, node.name)) {
+    // The data may have grown since the join was allowed. Do not retry an SST that cannot fit.
+    if (is_joining(input, node) && node.health && !node.health->galera.container_running) {
+      if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
+    }
+    // Without a Primary, Galera needs every member of the last view in order to restore it.
+    const bool primary = membership(input.fleet, uuid).highest_seqno >= 0;
+    const bool needs_turn = has_lost_state(input, node) || is_held_for_space(input, node);
+    if (!primary || !needs_turn) return Gate::pass();
+    if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
+    if (!would_joiners_outvote(input) && !is_queued_for_sst(input, node)) return Gate::pass();
+    return Gate::wait(Reason::AwaitingJoinTurn,
+                      "waiting for another state transfer to finish; this member needs an SST");
+  }
+  if (has_data_from_before_restore(state, node))
+    return Gate::wait(Reason::AwaitingRestoredData, "setting aside the data from before a restore");
+  if (Gate gate = gate_excluded(input, node); !gate.open) return gate;
+  if (membership(input.fleet, uuid).highest_seqno < 0) {
+    return Gate::wait(Reason::AwaitingDonor, "waiting for a Synced member to act as donor");
+  }
+  if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
+  const NodeState* joiner = next_joiner(input);
+  if (joiner == nullptr && would_joiners_outvote(input)) {
+    return Gate::wait(
+        Reason::TooManyJoiners,
+        "waiting for " + join_names(joiners(input)) +
+            " to finish joining; more joiners would outvote the members that have the data");
+  }
+  // The gate opens once the join is in the ledger, which requires the node to be networked.
+  if (joiner == nullptr || joiner->name == node.name) {
+    return Gate::wait(Reason::AwaitingJoinTurn, "waiting for the overlay network before joining");
+  }
+  return Gate::wait(Reason::AwaitingJoinTurn, "waiting for " + joiner->name.value +
+                                                  " to join first (one state transfer at a time)");
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,104 @@
+#include "coordinator/policy/maintenance/drain.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "coordinator/model/nodes/report.h"
+#include "coordinator/model/nodes/routing.h"
+#include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/recovery/restore.h"
+
+namespace skep::coordinator {
+namespace {
+
+bool holds_drained_permit(const ClusterState& state, const NodeId& node) {
+  const std::uint64_t permit = state.get(fact::kLastPermit);
+  return state.get(fact::kDrainedPermit) == permit && state.get(fact::kRevokedPermit) != permit &&
+         state.open(IntentKind::Permit, node) != nullptr;
+}
+
+/// A member that has started with a new release series gets no clients before mariadb-upgrade.
+bool awaits_table_upgrade(const ClusterState& state, const NodeId& node) {
+  const Operation* operation = current_operation(state);
+  if (operation == nullptr || operation->current == 0) return false;
+  const Step& step = operation->steps[operation->current];
+  const Step& previous = operation->steps[operation->current - 1];
+  return step.kind == StepKind::UpgradeTables && step.node == node &&
+         previous.kind == StepKind::Start && previous.node == node;
+}
+
+std::optional<Decision> continue_permit_drain(const PolicyInput& input, const NodeState& node) {
+  const ClusterState& state = input.state;
+  const auto decide = [&](FactUpdates facts, const char* message) {
+    return Decision{.entries = {Put{std::move(facts)}},
+                    .node = node.name,
+                    .event = EventKind::PermitDraining,
+                    .message = message};
+  };
+  // The absolute value keeps the drain limited if the clock is set back.
+  const Duration elapsed =
+      std::chrono::abs(input.now.utc - state.open(IntentKind::Permit, node.name)->at);
+  const std::uint64_t task = state.get(fact::kPermitDrainTask);
+  const bool succeeded = node.health && node.health->task && node.health->task->id == task &&
+                         node.health->task->state == protocol::TaskState::Succeeded;
+  if (succeeded || elapsed > kRerouteTimeout + input.config.client.drain_timeout) {
+    // Another node may have failed since the permit was granted. It is then requested again.
+    if (!describe_disruption_obstacle(input, node).empty() ||
+        is_held_by_precondition(input, node)) {
+      return decide({{fact::kRevokedPermit, state.get(fact::kLastPermit)}},
+                    "the cluster can no longer spare the node");
+    }
+    return decide({{fact::kPermitDrainTask, kUnset}}, "the node is drained");
+  }
+  const bool rerouting = gets_new_clients(input.fleet, node) && elapsed <= kRerouteTimeout;
+  if (task != 0 || rerouting || state.has(fact::kTask.of(node.name))) return std::nullopt;
+  const std::uint64_t id = next_task_id(state);
+  return decide({{fact::kLastTask, id}, {fact::kPermitDrainTask, id}},
+                "waiting for clients to disconnect");
+}
+
+}  // namespace
+
+bool is_drained(const ClusterState& state, const NodeId& node) {
+  return state.get(fact::kMaintenance.of(node)) >= Maintenance::Drained ||
+         awaits_table_upgrade(state, node) || holds_drained_permit(state, node) ||
+         is_draining_for_restore(state);
+}
+
+bool gets_new_clients(const Fleet& fleet, const NodeState& node) {
+  return std::ranges::any_of(fleet.nodes, [&](const NodeState& other) {
+    if (other.phase != Phase::Online || !other.health) return false;
+    const protocol::RoutingStatus& routing = other.health->routing;
+    if (routing.dns_writer == node.name) return true;
+    if (&other == &node) return routing.proxy_listening || routing.in_dns;
+    return routing.proxy_listening && (routing.proxy_writer == node.name ||
+                                       std::ranges::count(routing.proxy_readers, node.name) > 0);
+  });
+}
+
+bool needs_drain_for_permit(const PolicyInput& input, const NodeState& node) {
+  // The clients of the only node have nowhere else to go, and Consul is not in their path.
+  if (input.fleet.nodes.size() == 1 || !current_writer(input.fleet, input.now.tick)) return false;
+  return std::ranges::any_of(node.reconcilers, [](const auto& entry) {
+    return entry.first != protocol::reconciler::kConsul && waits_for_permit(entry.second.report);
+  });
+}
+
+bool is_draining_for_permit(const ClusterState& state, const NodeId& node) {
+  return state.has(fact::kPermitDrainTask) && holds_drained_permit(state, node);
+}
+
+std::optional<protocol::TaskSpec> permit_drain_task(const ClusterState& state, const NodeId& node) {
+  const std::uint64_t id = state.get(fact::kPermitDrainTask);
+  if (id == 0 || !holds_drained_permit(state, node)) return std::nullopt;
+  return protocol::TaskSpec{.id = id, .kind = protocol::TaskKind::Drain};
+}
+
+std::optional<Decision> plan_permit_drain(const PolicyInput& input) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_draining_for_permit(input.state, node.name)) return continue_permit_drain(input, node);
+  }
+  return std::nullopt;
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,34 @@
+#include "coordinator/policy/maintenance/planned_maintenance.h"
+
+#include <fmt/format.h>
+
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/recovery/restore.h"
+#include "protocol/reconciler_names.h"
+
+namespace skep::coordinator {
+
+std::optional<std::string> planned_maintenance(const ClusterState& state, const NodeState& node) {
+  const Operation* operation = current_operation(state);
+  if (operation == nullptr || operation->state != OperationState::Running) return std::nullopt;
+  // A member that keeps failing to start is not part of any plan.
+  constexpr std::uint32_t kRepeatedFailures = 3;
+  const ReconcilerStatus* member = node.reconciler(protocol::reconciler::kGalera);
+  if (member != nullptr &&
+      (member->failures >= kRepeatedFailures || member->report.reason == Reason::MemberCrashLoop))
+    return std::nullopt;
+  const Step& step = operation->steps[operation->current];
+  const bool taken_out = state.get(fact::kMaintenance.of(node.name)) >= Maintenance::Drained;
+  const std::string& uuid = state.get(fact::kStateUuid);
+  const bool being_set_up = step.node == node.name && step.kind != StepKind::Reserve &&
+                            !describe_not_serving(node, Membership{}, uuid).empty();
+  const bool getting_keys = step.kind == StepKind::ReplaceAgentKeys &&
+                            step.state == StepState::Running && node.phase != Phase::Absent;
+  const bool restoring = operation == unfinished_restore(state) && node.phase == Phase::Online &&
+                         (is_draining_for_restore(state) || !is_staging_restore(state));
+  if (!taken_out && !being_set_up && !getting_keys && !restoring) return std::nullopt;
+  return fmt::format("operation {} ({}): {}", operation->id, operation->title,
+                     step_title(step.kind));
+}
+
+}  // namespace skep::coordinator

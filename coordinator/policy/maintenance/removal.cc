@@ -1,0 +1,294 @@
+#include "coordinator/policy/maintenance/removal.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/machine_name.h"
+#include "common/reason.h"
+#include "coordinator/model/nodes/servers.h"
+#include "coordinator/policy/swarm/swarm.h"
+#include "protocol/reconciler_names.h"
+
+namespace skep::coordinator {
+namespace {
+
+bool has_current_health(const NodeView& node) {
+  return node.health && node.condition != NodeCondition::Lost &&
+         node.condition != NodeCondition::Stopped;
+}
+
+bool is_serving(const NodeView& node) {
+  return has_current_health(node) && node.condition != NodeCondition::Refused &&
+         node.stage == protocol::Stage::Serving;
+}
+
+/// Returns the others' highest seqno, if they are all online and stopped and `node` is offline.
+std::optional<std::int64_t> highest_stopped_seqno(const View& view, const NodeId& node) {
+  std::int64_t best = -1;
+  for (const NodeView& other : view.nodes) {
+    const bool silent = !other.health || other.condition == NodeCondition::Lost;
+    if (silent != (other.name == node)) return std::nullopt;
+    if (silent) continue;
+    const bool known =
+        !other.health->galera.container_running && other.position.source != PositionSource::Unknown;
+    if (!known || other.condition == NodeCondition::Refused) return std::nullopt;
+    if (other.position.uuid == view.state_uuid) best = std::max(best, other.position.seqno);
+  }
+  return best < 0 ? std::nullopt : std::optional(best);
+}
+
+/// Does not suggest `skep down`, because Consul would still need the removed node's vote.
+std::vector<std::string> quorum_fix(std::uint32_t size, const View& view, const NodeId& node) {
+  std::vector<std::string> fix{"Add another node to skep.yaml and run `skep up`."};
+  if (size != 2) return fix;
+  const std::string& name = node.value;
+  // Disable the agent, so that the member does not start if the host is reused.
+  const bool hosts = !view.capabilities.manages_machines;
+  fix.emplace_back("Or, to continue with a single node, run these commands and retry:");
+  fix.push_back("skep ssh " + name + " -- " +
+                (hosts ? "sh -c 'systemctl disable skep-agent; poweroff -f'" : "poweroff -f"));
+  fix.push_back("skep recover --missing " + name + (hosts ? " --assume-off " + name : ""));
+  return fix;
+}
+
+/// A node that was ahead keeps its unique rows even after the others have passed its seqno. `best`
+/// is the highest seqno of the other members.
+std::optional<RemovalRefusal> check_ahead_of_cluster(const NodeView& node, std::int64_t best,
+                                                     std::optional<std::int64_t> lose_after) {
+  const std::string& name = node.name.value;
+  const bool lost = node.condition == NodeCondition::Lost;
+  const bool named = lost && lose_after && *lose_after <= best;
+  if (node.position.source == PositionSource::AheadOfCluster && lost && !named) {
+    return RemovalRefusal{
+        Reason::RemovalLosesData,
+        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Bring it "
+                    "back, or accept the loss with --lose-after {}",
+                    name, node.position.seqno, best),
+        {fmt::format("skep replace {} --lose-after {}", name, best)},
+        best};
+  }
+  if (node.position.source == PositionSource::AheadOfCluster && !named) {
+    return RemovalRefusal{
+        Reason::DataAheadOfCluster,
+        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Save the rows "
+                    "you need, then move its data directory away",
+                    name, node.position.seqno),
+        {"skep why " + name}};
+  }
+  return std::nullopt;
+}
+
+RemovalRefusal one_at_a_time(const NodeView& node, const NodeView& idle) {
+  return {Reason::OneRemovalAtATime,
+          node.name.value + " is an active member, and " + idle.name.value +
+              " is not serving. Only one node may be out of service at a time",
+          {"skep why " + idle.name.value}};
+}
+
+std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeView& node,
+                                                   std::optional<std::int64_t> lose_after) {
+  const std::string& name = node.name.value;
+  std::uint32_t available = 0;
+  std::uint32_t size = 0;  // The Galera view, which may include members with offline agents.
+  std::int64_t best = -1;
+  bool has_copy = false;
+  const NodeView* idle = nullptr;
+  for (const NodeView& other : view.nodes) {
+    if (other.name == node.name) continue;
+    // Aborting a replacement must not have to wait for the end of its state transfer.
+    const bool is_donor = node.listing == Listing::Replacement && !is_in_primary(node) &&
+                          is_in_primary(other) &&
+                          other.health->galera.phase == protocol::GaleraPhase::Donating;
+    if (!is_serving(other) && !is_donor) {
+      idle = &other;
+      continue;
+    }
+    ++available;
+    if (other.arbitrator) continue;
+    has_copy = true;
+    size = std::max(size, other.health->galera.size);
+    best = std::max(best, other.health->galera.last_committed);
+  }
+  if (const auto at = highest_stopped_seqno(view, node.name); at && *at < view.highest_seqno) {
+    return RemovalRefusal{
+        Reason::RemovalLosesData,
+        fmt::format("the other members are at seqno {}, but {} was committed, so only {} "
+                    "has the rest. Bring it back, or accept the loss with --lose-after {}",
+                    *at, view.highest_seqno, name, *at),
+        {"skep up", fmt::format("skep replace {} --lose-after {}", name, *at)},
+        *at};
+  }
+  if (!has_copy && node.arbitrator) {
+    return RemovalRefusal{Reason::RemovalBreaksQuorum,
+                          "no data member is serving. Recover the cluster first",
+                          {"skep status", "skep recover --dry-run"}};
+  }
+  if (!has_copy) {
+    return RemovalRefusal{
+        Reason::RemovalMayLoseData,
+        "no other member is serving, so " + name + " may have the only copy of the newest data",
+        {"skep status", "skep recover --dry-run"}};
+  }
+  if (is_in_primary(node) && idle != nullptr) return one_at_a_time(node, *idle);
+  if (2 * available <= size) {
+    return RemovalRefusal{
+        Reason::RemovalBreaksQuorum,
+        fmt::format(
+            "Galera would lose its quorum and stop: without {}, only {} of {} members remain", name,
+            available, size),
+        quorum_fix(size, view, node.name)};
+  }
+  if (auto refused = check_ahead_of_cluster(node, best, lose_after)) return refused;
+  if (!node.arbitrator && !is_in_primary(node) && best < view.highest_seqno) {
+    return RemovalRefusal{
+        Reason::RemovalMayLoseData,
+        fmt::format("the other members are at seqno {}, but {} was committed, so {} may "
+                    "have the only copy of the rest",
+                    best, view.highest_seqno, name),
+        {"skep status"}};
+  }
+  return std::nullopt;
+}
+
+bool votes_in_group(const NodeView& node, protocol::RaftGroup group) {
+  return has_current_health(node) && is_voter(*node.health, group);
+}
+
+bool leads_group(const NodeView& node, protocol::RaftGroup group) {
+  return has_current_health(node) && is_leader(*node.health, group);
+}
+
+std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId& node,
+                                                 bool isolated, protocol::RaftGroup group) {
+  std::size_t all = 0;
+  std::size_t available = 0;
+  bool has_leader = false;
+  bool votes = false;
+  for (const NodeView& other : view.nodes) {
+    // A node that is being demoted still counts until it has given up its vote.
+    if (!other.server && !votes_in_group(other, group)) continue;
+    ++all;
+    if (other.name == node) {
+      votes = true;
+    } else if (votes_in_group(other, group)) {
+      ++available;
+      has_leader = has_leader || leads_group(other, group);
+    }
+  }
+  // If the others have a leader without this node, they do not need its vote. A recovery may have
+  // left the group with fewer voters than skep.yaml implies.
+  if (!votes || 2 * available > all || (isolated && has_leader)) return std::nullopt;
+  return RemovalRefusal{
+      Reason::RemovalBreaksQuorum,
+      fmt::format("{} would lose its quorum: without {}, only {} of {} voters remain",
+                  describe_group(group), node.value, available, all),
+      {"skep status", "skep up"}};
+}
+
+/// Returns whether another node was the last to shut down cleanly, and so has every row. Its agent
+/// must be online and agree with the ledger, which could be an old copy.
+bool has_other_last_member(const View& view, const NodeId& node) {
+  return std::ranges::any_of(view.nodes, [&](const NodeView& other) {
+    return other.name != node && other.position.source == PositionSource::StoppedLast &&
+           other.health && other.condition != NodeCondition::Lost &&
+           other.condition != NodeCondition::Refused && other.position.uuid == view.state_uuid &&
+           other.position.seqno >= view.highest_seqno;
+  });
+}
+
+/// Refuses while a reachable node has data that is set aside, or inconsistent and still in place.
+std::optional<RemovalRefusal> check_inconsistent_data(const NodeView& node) {
+  if (!node.health || node.condition == NodeCondition::Lost) return std::nullopt;
+  const std::string& name = node.name.value;
+  const std::string message = name + " has inconsistent data with rows that the cluster may lack";
+  if (!node.health->set_aside.empty()) {
+    RemovalRefusal refused{Reason::InconsistentDataSetAside,
+                           name +
+                               " has data set aside, with rows that the cluster may lack. "
+                               "Export what you need, then delete it",
+                           {}};
+    for (const protocol::SetAsideData& data : node.health->set_aside) {
+      refused.fix.push_back("skep set-aside export " + name + " " + data.name() + " > FILE");
+      refused.fix.push_back("skep set-aside delete " + name + " " + data.name());
+    }
+    return refused;
+  }
+  for (const ReconcilerView& reconciler : node.reconcilers) {
+    const bool held = reconciler.reason == Reason::NoSpaceToSetAside ||
+                      reconciler.reason == Reason::InconsistentDataHeld;
+    if (reconciler.name != protocol::reconciler::kGalera || !held) continue;
+    return RemovalRefusal{reconciler.reason,
+                          message + ". Move its data directory to another machine first",
+                          {"skep why " + name, "skep ssh " + name}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool is_in_primary(const NodeView& node) {
+  if (node.arbitrator)
+    return has_current_health(node) && node.stage >= protocol::Stage::Bootstrapped;
+  return has_current_health(node) && node.health->galera.answered &&
+         node.health->galera.cluster_status == "Primary";
+}
+
+std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node, bool isolated,
+                                            std::optional<std::int64_t> lose_after) {
+  const auto found = std::ranges::find(view.nodes, node, &NodeView::name);
+  if (found == view.nodes.end()) {
+    return RemovalRefusal{
+        Reason::UnknownNode, node.value + " is not known to the running coordinator", {"skep up"}};
+  }
+  const bool loss_accepted = lose_after && highest_stopped_seqno(view, node) == lose_after;
+  const bool safely_stopped = loss_accepted || has_other_last_member(view, node);
+  if (view.down && !safely_stopped) {
+    return RemovalRefusal{Reason::RemovalMayLoseData,
+                          "the cluster is stopped, and the newest data may be on " + node.value,
+                          {"skep up"}};
+  }
+  if (view.state_uuid.empty()) {
+    return RemovalRefusal{
+        Reason::ClusterNotCreated,
+        "the cluster was never bootstrapped, so a new machine has no data to copy",
+        view.capabilities.on_this_computer
+            ? std::vector<std::string>{"skep local destroy", "skep up"}
+            : std::vector<std::string>{"skep cancel " + node.value, "skep up"}};
+  }
+  if (!safely_stopped) {
+    if (auto refused = check_galera_removal(view, *found, lose_after)) return refused;
+  }
+  for (const protocol::RaftGroup group : swarm_policy(view.swarm_kind).raft_groups()) {
+    // A stopped group has no quorum to lose.
+    const auto has_leader = [&](const NodeView& other) { return leads_group(other, group); };
+    if (safely_stopped && std::ranges::none_of(view.nodes, has_leader)) continue;
+    if (auto refused = check_raft_removal(view, node, isolated, group)) return refused;
+  }
+  return check_inconsistent_data(*found);
+}
+
+std::optional<RemovalRefusal> check_vote_removal(const View& view, const NodeView& node) {
+  // In an outage, it is enough that the other servers will form a majority when they are back.
+  if (!view.serving && count_servers(view.nodes) > 2) return std::nullopt;
+  for (const protocol::RaftGroup group : swarm_policy(view.swarm_kind).raft_groups()) {
+    if (auto refused = check_raft_removal(view, node.name, node.isolated, group)) return refused;
+  }
+  return std::nullopt;
+}
+
+std::optional<RemovalRefusal> check_retirement(const View& view, const NodeView& node,
+                                               std::optional<std::int64_t> lose_after) {
+  if (!is_in_primary(node) || view.state_uuid.empty())
+    return check_removal(view, node.name, node.isolated, lose_after);
+  for (const NodeView& other : view.nodes) {
+    if (other.name != node.name && !is_serving(other)) return one_at_a_time(node, other);
+  }
+  return check_inconsistent_data(node);
+}
+
+NodeId replacement_name(const NodeView& node) {
+  return is_in_primary(node) ? successor_name(node.name) : node.name;
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,100 @@
+#include "coordinator/policy/spec/server_settings.h"
+
+#include <algorithm>
+
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+
+namespace skep::coordinator {
+namespace {
+
+bool is_rollout(const Operation& operation) {
+  return std::holds_alternative<ReconfigureParams>(operation.params) ||
+         std::holds_alternative<UpgradeParams>(operation.params);
+}
+
+/// The node of an open bootstrap may have started its member without having reported that yet.
+bool may_be_bootstrapping(const PolicyInput& input) {
+  const Intent* bootstrap = bootstrap_intent(input.state, input.state.get(fact::kEpoch));
+  if (bootstrap == nullptr || bootstrap->state != IntentState::Open) return false;
+  const NodeState* node = input.fleet.find(bootstrap->node);
+  return node == nullptr || node->phase != Phase::Online || !stuck_error(*node, input.now.tick);
+}
+
+bool may_skip_rollout(const PolicyInput& input) {
+  const ClusterState& state = input.state;
+  if (!input.request.brings_up() || is_gate_open(state, fact::kBootstrapGate)) return false;
+  if (std::ranges::any_of(state.get(fact::kOperations), is_rollout)) return false;
+  if (may_be_bootstrapping(input)) return false;
+  const bool has_data = state.has(fact::kStateUuid);
+  const std::string& series = state.get(fact::kServerSettings).series;
+  return std::ranges::none_of(input.fleet.nodes, [&](const NodeState& node) {
+    const bool running =
+        node.phase == Phase::Online && node.health && node.health->galera.container_running;
+    return running || (has_data && node_settings(state, node.name).series != series);
+  });
+}
+
+}  // namespace
+
+protocol::ServerSettings configured_settings(const Config& config,
+                                             const std::string& current_series) {
+  protocol::ServerSettings server = protocol::server_settings(config.galera);
+  if (server.series.empty()) server.series = protocol::series_of_image(server.image);
+  if (server.series.empty()) server.series = current_series;
+  if (server.series.empty()) server.series = kDefaultSeries;
+  if (server.image.empty()) server.image = std::string(kDefaultServerImage) + ":" + server.series;
+  return server;
+}
+
+protocol::ServerSettings desired_settings(const PolicyInput& input) {
+  return configured_settings(input.config, data_series(input));
+}
+
+protocol::ServerSettings before_upgrade(const protocol::ServerSettings& current,
+                                        protocol::ServerSettings desired) {
+  if (desired.series != current.series) desired.image = current.image;
+  desired.series = current.series;
+  return desired;
+}
+
+std::string data_series(const PolicyInput& input) {
+  if (!input.state.has(fact::kStateUuid)) return "";
+  std::string newest = input.state.get(fact::kServerSettings).series;
+  for (const NodeState& node : input.fleet.nodes)
+    newest =
+        std::max(newest, node_settings(input.state, node.name).series, protocol::is_older_series);
+  return newest;
+}
+
+const protocol::ServerSettings& node_settings(const ClusterState& state, const NodeId& node) {
+  const auto own = fact::kNodeSettings.of(node);
+  return state.get(state.has(own) ? own : fact::kServerSettings);
+}
+
+bool is_rolled_out(const PolicyInput& input, const protocol::ServerSettings& settings) {
+  return input.state.get(fact::kServerSettings) == settings &&
+         std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
+           return node_settings(input.state, node.name) == settings;
+         });
+}
+
+Entry set_cluster_settings(const ClusterState& state, const protocol::ServerSettings& settings) {
+  Put put{{{fact::kServerSettings, settings}}};
+  for (const NodeId& node : state.facts.nodes_with(fact::kNodeSettings))
+    put.facts.unset(fact::kNodeSettings.of(node));
+  return put;
+}
+
+std::optional<Decision> apply_settings_while_stopped(const PolicyInput& input) {
+  if (input.state.has(fact::kServerSettings) && !may_skip_rollout(input)) return std::nullopt;
+  protocol::ServerSettings desired = desired_settings(input);
+  if (!data_series(input).empty())
+    desired = before_upgrade(input.state.get(fact::kServerSettings), desired);
+  if (is_rolled_out(input, desired)) return std::nullopt;
+  return Decision{
+      .entries = {set_cluster_settings(input.state, desired)},
+      .event = EventKind::SettingsChanged,
+      .message = "starting MariaDB " + desired.series + " with the settings of skep.yaml"};
+}
+
+}  // namespace skep::coordinator

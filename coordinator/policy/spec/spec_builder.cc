@@ -1,0 +1,374 @@
+#include "coordinator/policy/spec/spec_builder.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "coordinator/model/nodes/enrollment.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/routing.h"
+#include "coordinator/model/nodes/servers.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/bringup/gate_join.h"
+#include "coordinator/policy/bringup/gate_network.h"
+#include "coordinator/policy/bringup/gate_quorate.h"
+#include "coordinator/policy/bringup/node_number.h"
+#include "coordinator/policy/bringup/plan_disk.h"
+#include "coordinator/policy/maintenance/drain.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/server_roles.h"
+#include "coordinator/policy/maintenance/stop_order.h"
+#include "coordinator/policy/recovery/data_differences.h"
+#include "coordinator/policy/recovery/plan_quorum_recovery.h"
+#include "coordinator/policy/recovery/recovery_state.h"
+#include "coordinator/policy/recovery/restore.h"
+#include "coordinator/policy/recovery/resync.h"
+#include "coordinator/policy/security/certificates.h"
+#include "coordinator/policy/security/client_tls.h"
+#include "coordinator/policy/security/consul_credentials.h"
+#include "coordinator/policy/security/firewall.h"
+#include "coordinator/policy/spec/backup_spec.h"
+#include "coordinator/policy/spec/mixed_series.h"
+#include "coordinator/policy/spec/server_settings.h"
+#include "coordinator/policy/swarm/swarm.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// Galera's limit for wsrep_cluster_name, in bytes.
+constexpr std::size_t kMaxGaleraClusterName = 32;
+
+using protocol::BootstrapMode;
+using protocol::NodeSpec;
+using protocol::Stage;
+
+std::string private_address(const PolicyInput& input, std::size_t index) {
+  const NodeConfig& node = input.config.nodes[index];
+  if (!node.private_address.empty()) return node.private_address;
+  return input.state.get(fact::kPrivateAddress.of(node.name));
+}
+
+std::vector<protocol::Peer> peers(const PolicyInput& input) {
+  std::vector<protocol::Peer> all;
+  const protocol::ServerSettings configured = protocol::server_settings(input.config.galera);
+  const auto& nodes = input.config.nodes;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const std::string address = private_address(input, i);
+    // Skip machines that do not exist yet, so that they do not delay the others.
+    if (address.empty() || host_owner(input.state, nodes[i]) != nodes[i].name) continue;
+    const bool server = input.fleet.nodes[i].server;
+    const protocol::ServerSettings& member = input.state.has(fact::kServerSettings)
+                                                 ? node_settings(input.state, nodes[i].name)
+                                                 : configured;
+    all.push_back({.node = nodes[i].name,
+                   .private_address = address,
+                   .overlay_address = overlay_address(input.config.overlay_subnet,
+                                                      node_number(input.state, nodes[i].name, i)),
+                   .consul_server = server,
+                   .swarm_manager = server,
+                   .excluded = is_excluded(input.state, nodes[i].name),
+                   .arbitrator = nodes[i].role == NodeRole::Arbitrator,
+                   .client_port = member.client_port,
+                   .drained = is_drained(input.state, nodes[i].name),
+                   .published = member.publish});
+  }
+  return all;
+}
+
+/// Returns the configured name, plus ".EPOCH" after a restore or a recovery that excluded a node.
+std::string galera_cluster_name(const PolicyInput& input) {
+  const std::string& own = input.config.galera.cluster_name;
+  const std::string& name = own.empty() ? input.config.cluster : own;
+  const auto epoch = input.state.find(fact::kGroupEpoch);
+  if (!epoch) return name;
+  const std::string end = "." + std::to_string(*epoch);
+  return name.substr(0, kMaxGaleraClusterName - end.size()) + end;
+}
+
+/// An SST blocks its donor's commits for a moment, so a new node avoids the writer.
+std::vector<NodeId> donors_of_new_node(const PolicyInput& input, const NodeState& node) {
+  const ClusterState& state = input.state;
+  if (is_member(state, node.name) || state.get(fact::kFormedEpoch) != state.get(fact::kEpoch))
+    return {};
+  const auto writer = current_writer(input.fleet, input.now.tick);
+  std::vector<NodeId> donors;
+  for (const NodeState& other : input.fleet.nodes) {
+    if (writer && other.name != writer && !other.arbitrator && is_member(state, other.name))
+      donors.push_back(other.name);
+  }
+  return donors;
+}
+
+protocol::EndpointSpec build_endpoint_spec(const PolicyInput& input,
+                                           const SpecEnvironment& environment) {
+  protocol::EndpointSpec endpoint = input.config.client;
+  endpoint.monitor = monitor_login(input, environment.keyring);
+  endpoint.differing = odd_members(recorded_data_groups(input.state));
+  if (const Operation* operation = current_operation(input.state)) {
+    const Step& step = operation->steps[operation->current];
+    if (step.kind == StepKind::MoveWriter && step.state == StepState::Running)
+      endpoint.switchover = {input.state.get(fact::kLastSwitchover), step.node};
+  }
+  return endpoint;
+}
+
+/// Includes both images of a rollout, so that all nodes receive the new archive at the same time
+/// and keep the old one for a rollback.
+protocol::ImageSources image_sources(const PolicyInput& input, std::vector<std::string> images) {
+  for (const Operation& operation : input.state.get(fact::kOperations)) {
+    if (const auto* upgrade = std::get_if<UpgradeParams>(&operation.params))
+      images.insert(images.end(), {upgrade->from.image, upgrade->to.image});
+    if (const auto* change = std::get_if<ReconfigureParams>(&operation.params))
+      images.insert(images.end(), {change->from.image, change->to.image});
+    if (const auto* restore = std::get_if<RestoreParams>(&operation.params))
+      images.push_back(restore->server.image);
+  }
+  protocol::ImageSources sources = input.config.image_sources;
+  std::erase_if(sources.archives, [&](const protocol::ImageArchive& archive) {
+    return std::ranges::count(images, archive.image) == 0;
+  });
+  std::erase_if(sources.logins, [&](const protocol::RegistryLogin& login) {
+    return std::ranges::none_of(images, [&](const std::string& image) {
+      return !protocol::is_bundled_image(image) && protocol::registry_of(image) == login.registry;
+    });
+  });
+  return sources;
+}
+
+void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec& spec) {
+  const auto& nodes = input.config.nodes;
+  const auto own = std::find_if(nodes.begin(), nodes.end(),
+                                [&](const NodeConfig& entry) { return entry.name == node.name; });
+  if (own != nodes.end() && !own->disk.empty()) spec.disk.device = own->disk;
+  spec.disk.approved_disk = granted_disk(input.state, node.name);
+  spec.node = node.name;
+  if (node.arbitrator) spec.backup = {};
+  spec.restore = restore_spec(input.state, node.name);
+  restrict_consul_tokens(node.name, node.server, spec.consul.acl);
+  add_certificates(input, node, spec.tls);
+  add_supplied_certificate(input.config, node, spec.tls);
+  spec.galera.donors = preferred_donors(input, node.name);
+  spec.galera.required_donor = required_donor(input.state, node.name);
+  if (spec.galera.donors.empty()) spec.galera.donors = donors_of_new_node(input, node);
+  if (auto server = input.state.find(fact::kNodeSettings.of(node.name))) {
+    std::ranges::replace(spec.engine.images, spec.galera.image, server->image);
+    protocol::set_server_settings(spec.galera, *server);
+  }
+  spec.image_sources = image_sources(input, spec.engine.images);
+  swarm_policy(input).add_node_spec(input, node, spec);
+}
+
+/// Jumbo frames must be configured: an interface does not show whether the switches carry them.
+std::uint32_t mtu_between_hosts(const PolicyInput& input) {
+  if (input.config.mtu != 0) return input.config.mtu;
+  std::uint32_t mtu = protocol::kEthernetMtu;
+  for (const NodeState& node : input.fleet.nodes) {
+    const ReconcilerStatus* engine = node.reconciler(protocol::reconciler::kEngine);
+    if (engine != nullptr && engine->report.findings.engine.mtu != 0)
+      mtu = std::min(mtu, engine->report.findings.engine.mtu);
+  }
+  return mtu;
+}
+
+void add_galera_spec(const PolicyInput& input, const NodeState& node, Stage until, NodeSpec& spec) {
+  const ClusterState& state = input.state;
+  protocol::GaleraSpec& galera = spec.galera;
+  galera.epoch = state.get(fact::kEpoch);
+  galera.state_uuid = state.get(fact::kStateUuid);
+  galera.highest_seqno = state.get(fact::kHighestSeqno);
+  galera.seqno_reset_epoch = state.get(fact::kSeqnoLoweredEpoch);
+  galera.recovery_generation = galera.epoch;
+  galera.run = until == Stage::Serving;
+  galera.force_sst = needs_forced_sst(state, node.name);
+  galera.has_unique_rows = has_unique_rows(state, node.name);
+  const Intent* intent = bootstrap_intent(state, galera.epoch);
+  if (intent == nullptr) return;
+  const auto& from = intent->as<BootstrapIntent>().from;
+  if (intent->state == IntentState::Open && intent->node == node.name) {
+    galera.bootstrap_node = node.name;
+    galera.bootstrap_mode = from ? BootstrapMode::FromPosition : BootstrapMode::Empty;
+    galera.bootstrap_position = from;
+    galera.fresh = !from;
+  } else if (intent->state == IntentState::Done && !from) {
+    // Only during the first bring-up: rsync blocks the donor's writes for the whole copy.
+    galera.fresh = state.get(fact::kFormedEpoch) != galera.epoch && !is_member(state, node.name) &&
+                   node.position_findings().data == DataState::Empty;
+  }
+}
+
+void add_account_task(const Config& config, const NodeState& node, NodeSpec& spec) {
+  if (!spec.task) spec.task = node.account_task;
+  if (spec.task && (spec.task->kind == protocol::TaskKind::ApplyAccounts ||
+                    spec.task->kind == protocol::TaskKind::RunInitScripts))
+    spec.accounts = config.accounts.spec;
+  for (protocol::UserSpec& user : spec.accounts.users)
+    user.require_tls = user.require_tls && config.security.tls;
+}
+
+/// Keeps a member stopped until its first turn to join after a restore. That ends an old garbd, and
+/// makes the member's reconciler withdraw what it has reported about the old data.
+void hold_until_restored_join(const ClusterState& state, const NodeState& node, NodeSpec& spec) {
+  if (!predates_restore(state, node.name) || spec.target_stage != Stage::Networked) return;
+  // An old copy of the ledger may not know that the node has joined.
+  if (!node.health || holds_data(node, state.get(fact::kStateUuid))) return;
+  spec.target_stage = Stage::Serving;
+  spec.galera.stopped = true;
+}
+
+/// Adds what an operation currently asks of the node.
+void add_maintenance(const ClusterState& state, NodeSpec& spec) {
+  spec.task = state.find(fact::kTask.of(spec.node));
+  if (!spec.task) spec.task = permit_drain_task(state, spec.node);
+  const Maintenance maintenance = state.get(fact::kMaintenance.of(spec.node));
+  const bool leaving = maintenance == Maintenance::Leaving;
+  // A new bootstrap may need this member.
+  if (!leaving && !is_gate_open(state, fact::kBootstrapGate)) return;
+  if (maintenance != Maintenance::Stopped && !leaving) return;
+  spec.target_stage = Stage::Serving;
+  spec.galera.run = false;
+  spec.galera.stopped = true;
+  spec.wait_message = "an operation has stopped the member";
+  spec.wait_reason = Reason::NodeInMaintenance;
+  spec.down = leaving;
+  spec.leave = leaving;
+}
+
+}  // namespace
+
+NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& environment) {
+  const Config& config = input.config;
+  NodeSpec spec{.cluster = input.state.get(fact::kClusterId),
+                .cluster_name = config.cluster,
+                .peers = peers(input),
+                .removed_peers = input.state.get(fact::kRemovedPeers),
+                .private_subnet = environment.provider.private_subnet.empty()
+                                      ? config.private_subnet
+                                      : environment.provider.private_subnet,
+                .packages = config.packages,
+                .http_proxy = config.http_proxy,
+                .disk = config.disk,
+                .resolv = config.resolv,
+                .engine = config.engine,
+                .consul = config.consul,
+                .galera = config.galera,
+                .report_drift = config.report_drift};
+  spec.motd = config.motd;
+  spec.backup = build_backup_spec(input, environment.provider);
+  spec.packages.default_el_repository = environment.provider.el_repository;
+  for (const auto& [system, version] : input.state.facts.all(fact::kEngineVersion))
+    spec.packages.pinned_versions.push_back({system, version});
+  spec.consul.bootstrap_expect = static_cast<std::uint32_t>(count_servers(input.fleet.nodes));
+  add_consul_credentials(input.state.facts, environment.keyring, config.security.consul_acls,
+                         spec.consul);
+  protocol::set_server_settings(
+      spec.galera, input.state.find(fact::kServerSettings).value_or(desired_settings(input)));
+  spec.galera.cluster_name = galera_cluster_name(input);
+  spec.endpoint = build_endpoint_spec(input, environment);
+  spec.firewall = build_firewall_spec(config, spec.private_subnet);
+  spec.credential_revision = credential_revision(input.state.facts);
+  spec.network.subnet = config.overlay_subnet;
+  spec.network.probe_image = config.probe_image;
+
+  spec.engine.images = {spec.consul.image, spec.galera.image, spec.network.probe_image,
+                        spec.endpoint.image};
+  spec.tls = build_common_tls_spec(input, environment.keyring);
+  swarm_policy(input).add_common_spec(input, environment.keyring, spec);
+  return spec;
+}
+
+namespace {
+
+StageLimit limit_by_gates(const PolicyInput& input, const NodeState& node) {
+  if (Gate gate = gate_quorate(input); !gate.open) return {Stage::Prepared, std::move(gate)};
+  if (Gate gate = gate_promotion(input, node); !gate.open)
+    return {Stage::Prepared, std::move(gate)};
+  if (Gate gate = swarm_policy(input).gate(input, node); !gate.open)
+    return {Stage::Quorate, std::move(gate)};
+  if (Gate gate = gate_network(input, node); !gate.open) return {Stage::Swarmed, std::move(gate)};
+  if (Gate gate = gate_join(input, node); !gate.open) return {Stage::Networked, std::move(gate)};
+  return {Stage::Serving, Gate::pass()};
+}
+
+}  // namespace
+
+StageLimit stage_limit(const PolicyInput& input, const NodeState& node) {
+  StageLimit limit = limit_by_gates(input, node);
+  const Stage maximum = target_stage(input);
+  if (limit.until <= maximum) return limit;
+  return {maximum,
+          Gate::wait(Reason::TargetStageReached, "stopping at the requested stage, " +
+                                                     std::string(protocol::to_string(maximum)))};
+}
+
+Stage target_stage(const PolicyInput& input) {
+  return is_gate_open(input.state, fact::kBootstrapGate) ? Stage::Serving : input.request.until;
+}
+
+NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const NodeState& node) {
+  NodeSpec spec = common;
+  add_node_settings(input, node, spec);
+  const StageLimit limit = stage_limit(input, node);
+  spec.target_stage = limit.until;
+  spec.wait_message = limit.gate.message;
+  spec.wait_reason = limit.gate.reason;
+  for (const protocol::RaftGroup group : swarm_policy(input).raft_groups()) {
+    auto& recovery = group == protocol::RaftGroup::Consul ? spec.consul.quorum_recovery
+                                                          : spec.swarm.quorum_recovery;
+    recovery = quorum_recovery_spec(input.state, node.name, group);
+  }
+  const Intent* network = input.state.intent(NetworkCreateIntent{current_incarnation(input.state)});
+  spec.network.create =
+      network != nullptr && network->state == IntentState::Open && network->node == node.name;
+  if (spec.network.create) spec.network.mtu = mtu_between_hosts(input);
+  add_galera_spec(input, node, limit.until, spec);
+  spec.paused = is_paused(input.state, node.name);
+  hold_until_restored_join(input.state, node, spec);
+  add_maintenance(input.state, spec);
+  add_account_task(input.config, node, spec);
+  if (is_fenced(input, node)) {
+    spec.target_stage = Stage::Serving;
+    spec.galera.run = false;
+    spec.galera.stopped = true;
+    spec.wait_message = "waiting for all members to stop for position recovery";
+    spec.wait_reason = Reason::StoppingForRecovery;
+  }
+  return spec;
+}
+
+NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common,
+                             const NodeState& node, Tick started) {
+  NodeSpec spec = common;
+  add_node_settings(input, node, spec);
+  const StopOrder order = stop_order(input, started);
+  add_galera_spec(input, node, Stage::Serving, spec);
+  spec.galera.bootstrap_mode = BootstrapMode::None;
+  spec.galera.bootstrap_node = {};
+  spec.galera.fresh = false;
+  const bool running = node.health && node.health->galera.container_running;
+  const bool its_turn = order.stopping != nullptr && order.stopping->name == node.name;
+  const bool stop_sent = node.sent && node.sent->galera.stopped;
+  spec.galera.stopped = order.step == StopStep::Teardown || its_turn || stop_sent || !running;
+  spec.galera.run = !spec.galera.stopped;
+  spec.down = order.step == StopStep::Teardown || (node.sent && node.sent->down);
+  // A node without a running member idles, rather than repair what is about to be torn down.
+  spec.target_stage = spec.down || running || stop_sent ? Stage::Serving : Stage::Enrolled;
+  spec.purge = input.state.get(fact::kDownPurges);
+  spec.wipe_data = input.state.get(fact::kDownWipesData);
+  if (spec.down) spec.rebuild = input.state.get(fact::kErasure);
+  spec.wait_message = order.message;
+  spec.wait_reason = order.reason;
+  return spec;
+}
+
+bool is_equivalent_spec(const NodeSpec& sent, NodeSpec desired) {
+  desired.wait_message = sent.wait_message;
+  desired.wait_reason = sent.wait_reason;
+  // This rises with every write, so it is only sent along with other changes.
+  desired.galera.highest_seqno = sent.galera.highest_seqno;
+  // The managers' addresses matter only together with a new token.
+  desired.swarm.managers = sent.swarm.managers;
+  return sent == desired;
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,124 @@
+// What `skep-backup list` prints, and what a prune job reports.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/ids.h"
+#include "common/time.h"
+#include "common/units.h"
+#include "protocol/encoding/is.h"
+
+namespace skep::protocol {
+
+struct ListedVerification {
+  Utc time{};
+  bool passed = false;
+  std::string message;
+  bool operator==(const ListedVerification&) const = default;
+};
+
+struct ListedBackup {
+  std::string id;  // Eight hex digits.
+  Utc time{};      // The moment at which the data is consistent.
+  NodeId node;
+  std::string timeline;  // The state UUID.
+  std::string gtid;      // Empty without binlogs.
+  std::string series;
+  Bytes size;    // Of the stream.
+  Bytes stored;  // What it added to the repository, compressed and deduplicated.
+  std::optional<ListedVerification> verification;  // The last one.
+  bool operator==(const ListedBackup&) const = default;
+};
+
+/// Every point of a range can be restored. Between two ranges of a timeline there is a gap.
+struct ListedRange {
+  std::string timeline;
+  Utc from{};
+  Utc to{};
+  std::string from_gtid;
+  std::string to_gtid;
+  bool operator==(const ListedRange&) const = default;
+};
+
+struct BackupList {
+  std::string owner_name;  // The cluster that may write. Empty if there is none yet.
+  ClusterId owner;
+  std::vector<ListedBackup> backups;  // Oldest first.
+  std::vector<ListedRange> ranges;    // Oldest first.
+  Bytes binlog_size;                  // Of all archived binlogs, uncompressed.
+  std::optional<Utc> state_time;      // When the coordinator's state was last saved.
+  bool operator==(const BackupList&) const = default;
+};
+
+struct PrunedBackup {
+  std::string id;
+  Utc time{};
+  std::vector<std::string> kept_as;  // Such as "daily" or "last verified". Empty if it is removed.
+  bool operator==(const PrunedBackup&) const = default;
+};
+
+struct PruneReport {
+  bool dry_run = false;
+  std::vector<PrunedBackup> backups;  // All of them, oldest first.
+  std::uint64_t segments = 0;         // The number of binlog segments removed.
+  bool operator==(const PruneReport&) const = default;
+};
+
+template <Is<ListedVerification> M, typename F>
+void fields(M& m, F&& f) {
+  f("time", m.time);
+  f("passed", m.passed);
+  f("message", m.message);
+}
+
+template <Is<ListedBackup> M, typename F>
+void fields(M& m, F&& f) {
+  f("id", m.id);
+  f("time", m.time);
+  f("node", m.node);
+  f("timeline", m.timeline);
+  f("gtid", m.gtid);
+  f("series", m.series);
+  f("size", m.size);
+  f("stored", m.stored);
+  f("verification", m.verification);
+}
+
+template <Is<ListedRange> M, typename F>
+void fields(M& m, F&& f) {
+  f("timeline", m.timeline);
+  f("from", m.from);
+  f("to", m.to);
+  f("from_gtid", m.from_gtid);
+  f("to_gtid", m.to_gtid);
+}
+
+template <Is<BackupList> M, typename F>
+void fields(M& m, F&& f) {
+  f("owner_name", m.owner_name);
+  f("owner", m.owner);
+  f("backups", m.backups);
+  f("ranges", m.ranges);
+  f("binlog_size", m.binlog_size);
+  f("state_time", m.state_time);
+}
+
+template <Is<PrunedBackup> M, typename F>
+void fields(M& m, F&& f) {
+  f("id", m.id);
+  f("time", m.time);
+  f("kept_as", m.kept_as);
+}
+
+template <Is<PruneReport> M, typename F>
+void fields(M& m, F&& f) {
+  f("dry_run", m.dry_run);
+  f("backups", m.backups);
+  f("segments", m.segments);
+}
+
+}  // namespace skep::protocol

@@ -1,0 +1,39 @@
+// The ZeroMQ authentication (ZAP, RFC 27) handler. It accepts only the public keys of known nodes.
+
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "protocol/transport/socket.h"
+
+namespace skep::protocol {
+
+class Authenticator {
+ public:
+  /// Installs the handler in the context. Call this before binding any socket that it must protect.
+  static Result<std::unique_ptr<Authenticator>> open(const ZmqContext& zmq);
+
+  /// Accepts `public_key` (Z85) for `node`, in place of any previous key.
+  void admit(const NodeId& node, std::string_view public_key);
+  void revoke(const NodeId& node);
+
+  /// Returns the node for a message's User-Id and key. Returns nullopt if the key has been revoked
+  /// or replaced since the handshake.
+  std::optional<NodeId> identify(const std::string& user, const std::string& key) const;
+
+  /// Answers all pending authentication requests without blocking. The event loop must call this
+  /// when socket() is readable.
+  void handle_requests();
+  const Socket& socket() const { return socket_; }
+
+ private:
+  explicit Authenticator(const ZmqContext& zmq);
+
+  Socket socket_;
+  std::unordered_map<std::string, NodeId> by_key_;  // Z85
+};
+
+}  // namespace skep::protocol

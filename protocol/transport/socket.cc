@@ -1,0 +1,211 @@
+#include "protocol/transport/socket.h"
+
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+#include <zmq.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+
+#include "common/check.h"
+#include "protocol/limits.h"
+
+namespace skep::protocol {
+namespace {
+
+Error zmq_error(const std::string& what) {
+  return {Code::Unavailable, what + ": " + zmq_strerror(zmq_errno())};
+}
+
+/// Returns a property of the connection that `message` arrived on, or "".
+std::string property(zmq_msg_t* message, const char* name) {
+  const char* value = zmq_msg_gets(message, name);
+  return value == nullptr ? "" : value;
+}
+
+class ZmqMessage {
+ public:
+  ZmqMessage() { zmq_msg_init(&message_); }
+  ZmqMessage(const ZmqMessage&) = delete;
+  ZmqMessage& operator=(const ZmqMessage&) = delete;
+  ~ZmqMessage() { zmq_msg_close(&message_); }
+  zmq_msg_t* get() { return &message_; }
+
+ private:
+  zmq_msg_t message_{};
+};
+
+}  // namespace
+
+ZmqContext::ZmqContext() : context_(zmq_ctx_new()) {
+  CHECK(context_ != nullptr, "cannot create a ZeroMQ context");
+}
+ZmqContext::~ZmqContext() {
+  zmq_ctx_term(context_);
+}
+
+Socket::Socket(const ZmqContext& zmq, int type) : socket_(zmq_socket(zmq.get(), type)) {
+  CHECK(socket_ != nullptr, "cannot create a ZeroMQ socket");
+}
+Socket::~Socket() {
+  // Stop the monitor before closing its reader. Otherwise libzmq blocks on an undeliverable event
+  // until the context terminates, and then leaks it.
+  if (events_) zmq_socket_monitor(socket_, nullptr, 0);
+  zmq_close(socket_);
+}
+
+Result<void> Socket::set(int option, int value) {
+  if (zmq_setsockopt(socket_, option, &value, sizeof value) == 0) return {};
+  return zmq_error("socket option " + std::to_string(option));
+}
+
+Result<void> Socket::set(int option, std::string_view value) {
+  if (zmq_setsockopt(socket_, option, value.data(), value.size()) == 0) return {};
+  return zmq_error("socket option " + std::to_string(option));
+}
+
+Result<int> Socket::get_int(int option) const {
+  int value = 0;
+  std::size_t size = sizeof value;
+  if (zmq_getsockopt(socket_, option, &value, &size) == 0) return value;
+  return zmq_error("socket option " + std::to_string(option));
+}
+
+Result<std::string> Socket::get_string(int option) const {
+  std::array<char, 256> value{};
+  std::size_t size = value.size();
+  if (zmq_getsockopt(socket_, option, value.data(), &size) == 0) return std::string(value.data());
+  return zmq_error("socket option " + std::to_string(option));
+}
+
+Result<void> Socket::bind(const std::string& endpoint) {
+  if (zmq_bind(socket_, endpoint.c_str()) == 0) return {};
+  return zmq_error("listen on " + endpoint);
+}
+
+Result<void> Socket::connect(const std::string& endpoint) {
+  if (zmq_connect(socket_, endpoint.c_str()) == 0) return {};
+  return zmq_error("connect to " + endpoint);
+}
+
+Result<void> Socket::monitor(const ZmqContext& zmq, int mask) {
+  constexpr const char* kAddress = "inproc://events";
+  if (zmq_socket_monitor(socket_, kAddress, mask) != 0) return zmq_error("monitor");
+  events_ = std::make_unique<Socket>(zmq, ZMQ_PAIR);
+  // Unlimited, because a full event queue would block ZeroMQ's I/O thread.
+  if (auto set = events_->set(ZMQ_RCVHWM, 0); !set) return set;
+  if (auto set = events_->set(ZMQ_LINGER, 0); !set) return set;
+  return events_->connect(kAddress);
+}
+
+std::optional<std::vector<Frame>> Socket::receive() {
+  std::vector<Frame> frames;
+  while (true) {
+    ZmqMessage message;
+    if (zmq_msg_recv(message.get(), socket_, ZMQ_DONTWAIT) < 0) return std::nullopt;
+    Frame& frame = frames.emplace_back();
+    frame.bytes.assign(static_cast<const char*>(zmq_msg_data(message.get())),
+                       zmq_msg_size(message.get()));
+    if (zmq_msg_more(message.get()) != 0) continue;
+    frame.user = property(message.get(), "User-Id");
+    frame.key = property(message.get(), "X-Key");
+    frame.descriptor = zmq_msg_get(message.get(), ZMQ_SRCFD);
+    return frames;
+  }
+}
+
+SendStatus Socket::send(const std::vector<std::string_view>& frames) {
+  for (std::size_t i = 0; i < frames.size(); ++i) {
+    const int more = i + 1 < frames.size() ? ZMQ_SNDMORE : 0;
+    if (zmq_send(socket_, frames[i].data(), frames[i].size(), ZMQ_DONTWAIT | more) >= 0) continue;
+    if (zmq_errno() == EHOSTUNREACH) return SendStatus::NoPeer;
+    return zmq_errno() == EAGAIN ? SendStatus::QueueFull : SendStatus::Failed;
+  }
+  return SendStatus::Sent;
+}
+
+bool Socket::readable() const {
+  const auto events = get_int(ZMQ_EVENTS);
+  return events && (*events & ZMQ_POLLIN) != 0;
+}
+
+int Socket::descriptor() const {
+  const auto found = get_int(ZMQ_FD);
+  CHECK(found.has_value(), "cannot read ZMQ_FD");
+  return *found;
+}
+
+std::optional<MonitorEvent> next_event(Socket& monitor) {
+  const auto frames = monitor.receive();
+  if (!frames) return std::nullopt;
+  // zmq_socket_monitor(3): a frame of event (16 bits) and value (32 bits), then the address.
+  std::uint16_t event = 0;
+  std::int32_t value = 0;
+  const std::string& head = frames->front().bytes;
+  CHECK(head.size() >= sizeof event + sizeof value, "truncated monitor event");
+  std::memcpy(&event, head.data(), sizeof event);
+  std::memcpy(&value, head.data() + sizeof event, sizeof value);
+  return MonitorEvent{.event = event, .descriptor = value};
+}
+
+Result<void> set_common_options(Socket& socket) {
+  struct Setting {
+    int option;
+    std::int64_t value;
+  };
+  const std::array settings{
+      Setting{ZMQ_HANDSHAKE_IVL, kServerHandshakeTimeout.count()},
+      Setting{ZMQ_SNDHWM, kMaxQueuedMessages},
+      Setting{ZMQ_RCVHWM, kMaxQueuedMessages},
+      Setting{ZMQ_LINGER, kLingerTimeout.count()},
+      Setting{ZMQ_RECONNECT_IVL, kInitialReconnectDelay.count()},
+      Setting{ZMQ_RECONNECT_IVL_MAX, kMaxReconnectDelay.count()},
+      Setting{ZMQ_IMMEDIATE, 1},
+  };
+  for (const Setting& setting : settings) {
+    if (auto set = socket.set(setting.option, static_cast<int>(setting.value)); !set) return set;
+  }
+  // This option takes a 64-bit value.
+  const auto max_size = static_cast<std::int64_t>(kMaxMessageSize.count + kCurveOverhead.count);
+  return socket.set(ZMQ_MAXMSGSIZE,
+                    std::string_view(reinterpret_cast<const char*>(&max_size), sizeof max_size));
+}
+
+Result<SocketPoller> SocketPoller::create(const std::vector<const Socket*>& sockets) {
+  SocketPoller poller;
+  poller.epoll_ = Descriptor(::epoll_create1(EPOLL_CLOEXEC));
+  poller.pending_ = Descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  std::vector<int> all{poller.pending_.get()};
+  for (const Socket* socket : sockets) all.push_back(socket->descriptor());
+  for (const int descriptor : all) {
+    epoll_event event{.events = EPOLLIN, .data = {.fd = descriptor}};
+    if (::epoll_ctl(poller.epoll_.get(), EPOLL_CTL_ADD, descriptor, &event) != 0) {
+      return Error{Code::Unavailable, std::string("epoll: ") + std::strerror(errno)};
+    }
+  }
+  // Messages that arrived before now will not trigger another edge.
+  poller.mark_pending();
+  return poller;
+}
+
+bool SocketPoller::has_events_other_than(const Socket& socket) const {
+  std::array<epoll_event, 2> events{};
+  const int count = ::epoll_wait(epoll_.get(), events.data(), events.size(), 0);
+  return count == 1 ? events[0].data.fd != socket.descriptor() : count != 0;
+}
+
+void SocketPoller::mark_pending() {
+  if (std::exchange(signalled_, true)) return;
+  constexpr std::uint64_t kOne = 1;
+  [[maybe_unused]] const ssize_t written = ::write(pending_.get(), &kOne, sizeof kOne);
+}
+
+void SocketPoller::clear_pending() {
+  if (!std::exchange(signalled_, false)) return;
+  std::uint64_t count = 0;
+  [[maybe_unused]] const ssize_t bytes_read = ::read(pending_.get(), &count, sizeof count);
+}
+
+}  // namespace skep::protocol
