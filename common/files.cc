@@ -91,10 +91,9 @@ Result<std::optional<std::string>> read_file(const std::string& path, Bytes max)
 }
 
 Result<std::string> read_required_file(const std::string& path) {
-  auto text = read_file(path);
-  if (!text) return std::move(text).error();
-  if (!*text) return Error{Code::NotFound, path + ": no such file"};
-  return std::move(**text);
+  ASSIGN_OR_RETURN(auto text, read_file(path));
+  if (!text) return Error{Code::NotFound, path + ": no such file"};
+  return std::move(*text);
 }
 
 Result<void> write_all(int descriptor, std::string_view text) {
@@ -109,8 +108,7 @@ Result<void> write_all(int descriptor, std::string_view text) {
 
 Result<void> replace_file(const std::string& path, std::string_view text, std::uint32_t mode,
                           std::optional<std::uint32_t> group) {
-  auto directory = make_directory(parent_directory(path));
-  if (!directory) return std::move(directory).error();
+  RETURN_IF_ERROR(make_directory(parent_directory(path)));
   std::string temporary = path + ".XXXXXX";
   const Descriptor file(::mkostemp(temporary.data(), O_CLOEXEC));
   if (!file.is_open()) return errno_error(temporary);
@@ -141,8 +139,7 @@ Result<void> make_directory(const std::string& path, std::uint32_t mode) {
   }
   const std::string parent = parent_directory(path);
   if (parent != path) {
-    auto created = make_directory(parent);
-    if (!created) return std::move(created).error();
+    RETURN_IF_ERROR(make_directory(parent));
   }
   // Pass the final mode here too. After a crash before chmod(), nothing would correct it.
   if (::mkdir(path.c_str(), static_cast<mode_t>(mode)) != 0) {
@@ -173,8 +170,7 @@ Result<std::optional<std::vector<std::string>>> list_directory(const std::string
 }
 
 Result<FileLock> FileLock::try_acquire(const std::string& path) {
-  auto directory = make_directory(parent_directory(path));
-  if (!directory) return std::move(directory).error();
+  RETURN_IF_ERROR(make_directory(parent_directory(path)));
   Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!file.is_open()) return errno_error(path);
   if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {

@@ -120,26 +120,19 @@ class ChildProcess {
 
 Result<void> ChildProcess::start() {
   CHECK(!command_.argv.empty(), "argv is empty");
-  auto program = find_program(command_.argv[0], search_path(command_));
-  if (!program) return std::move(program).error();
-  auto out = make_pipe();
-  if (!out) return std::move(out).error();
-  auto err = make_pipe();
-  if (!err) return std::move(err).error();
+  ASSIGN_OR_RETURN(auto program, find_program(command_.argv[0], search_path(command_)));
+  ASSIGN_OR_RETURN(auto out, make_pipe());
+  ASSIGN_OR_RETURN(auto err, make_pipe());
   Pipe in;
   if (!command_.input.empty()) {
-    auto created = make_pipe();
-    if (!created) return std::move(created).error();
-    in = std::move(*created);
+    ASSIGN_OR_RETURN(in, make_pipe());
   }
   const int input = in.read.is_open() ? in.read.get() : command_.input_descriptor;
-  auto child = spawn({*program, command_.argv, child_environment(command_), input, out->write.get(),
-                      err->write.get(), command_.new_session});
-  if (!child) return std::move(child).error();
-  child_ = *child;
+  ASSIGN_OR_RETURN(child_, spawn({program, command_.argv, child_environment(command_), input,
+                                  out.write.get(), err.write.get(), command_.new_session}));
   in_ = std::move(in.write);
-  out_.pipe = std::move(out->read);
-  err_.pipe = std::move(err->read);
+  out_.pipe = std::move(out.read);
+  err_.pipe = std::move(err.read);
   for (const Descriptor* pipe : {&in_, &out_.pipe, &err_.pipe}) {
     if (pipe->is_open()) ::fcntl(pipe->get(), F_SETFL, O_NONBLOCK);
   }
@@ -260,8 +253,7 @@ Result<ProcessResult> ChildProcess::finish() {
 Result<ProcessResult> run(const Command& command) {
   const SigpipeBlocker sigpipe_blocker;
   ChildProcess child(command);
-  auto started = child.start();
-  if (!started) return std::move(started).error();
+  RETURN_IF_ERROR(child.start());
   while (child.step()) {
   }
   return child.finish();
@@ -288,15 +280,13 @@ Result<int> start_detached(const std::vector<std::string>& argv, const std::stri
   CHECK(!argv.empty(), "argv is empty");
   Command command{argv};
   command.inherit_environment = true;
-  auto program = find_program(argv[0], search_path(command));
-  if (!program) return std::move(program).error();
+  ASSIGN_OR_RETURN(auto program, find_program(argv[0], search_path(command)));
   Descriptor log(::open(log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   if (!log.is_open()) return Error{Code::Unavailable, describe_errno(log_path.c_str())};
-  SpawnOptions options{*program, argv, child_environment(command), -1, log.get(), log.get()};
+  SpawnOptions options{program, argv, child_environment(command), -1, log.get(), log.get()};
   options.new_session = true;
-  auto child = spawn(options);
-  if (!child) return std::move(child).error();
-  return static_cast<int>(*child);
+  ASSIGN_OR_RETURN(auto child, spawn(options));
+  return static_cast<int>(child);
 }
 
 }  // namespace skep

@@ -63,8 +63,7 @@ Result<Pipe> make_pipe() {
 }
 
 Result<pid_t> spawn(const SpawnOptions& options) {
-  auto error_pipe = make_pipe();
-  if (!error_pipe) return std::move(error_pipe).error();
+  ASSIGN_OR_RETURN(auto error_pipe, make_pipe());
   auto argv = c_strings(options.argv);
   auto environment = c_strings(options.environment);
 
@@ -72,15 +71,15 @@ Result<pid_t> spawn(const SpawnOptions& options) {
   if (child < 0) {
     return Error{Code::Unavailable, std::string("fork: ") + std::strerror(errno)};
   }
-  if (child == 0) exec_child(options, argv.data(), environment.data(), error_pipe->write.get());
+  if (child == 0) exec_child(options, argv.data(), environment.data(), error_pipe.write.get());
   // The parent also sets the group, so that it exists before any signal is sent to it.
   if (!options.new_session) ::setpgid(child, child);
-  error_pipe->write.close();
+  error_pipe.write.close();
 
   int exec_errno = 0;
   ssize_t bytes_read = 0;
   do {
-    bytes_read = ::read(error_pipe->read.get(), &exec_errno, sizeof exec_errno);
+    bytes_read = ::read(error_pipe.read.get(), &exec_errno, sizeof exec_errno);
   } while (bytes_read < 0 && errno == EINTR);
   if (bytes_read != sizeof exec_errno) return child;
   while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {

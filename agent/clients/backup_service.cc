@@ -44,11 +44,10 @@ RunTool submit_job(const protocol::BackupJobRequest& request) {
 }
 
 Result<protocol::BackupJobStatus> read_job_status(const EffectResult& result) {
-  const auto tool = as<ToolResult>(result);
-  if (!tool) return tool.error();
-  const auto json = parse_json(tool->out);
+  ASSIGN_OR_RETURN(const auto tool, as<ToolResult>(result));
+  const auto json = parse_json(tool.out);
   if (json) return decode_json<protocol::BackupJobStatus>(*json);
-  return tool->status == 0 ? json.error() : tool_output(result).error();
+  return tool.status == 0 ? json.error() : tool_output(result).error();
 }
 
 RunTool cancel_job(const std::string& id) {

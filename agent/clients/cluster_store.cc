@@ -53,9 +53,8 @@ CallConsul get_records(const Secret& token, Consistency consistency) {
 }
 
 Result<Snapshot> read_snapshot(const EffectResult& result, const protocol::NetworkSpec& network) {
-  const auto body = http_body(result);
-  if (!body) return body.error();
-  const JsonDocument document(body->value_or("[]"));
+  ASSIGN_OR_RETURN(const auto body, http_body(result));
+  const JsonDocument document(body.value_or("[]"));
   if (!document.root().is_array()) return Error{Code::Corrupt, "the response is not a JSON array"};
   const std::vector<Json> entries = document.root().elements();
 

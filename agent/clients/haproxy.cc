@@ -91,12 +91,11 @@ CallProxy show_state() {
 }
 
 Result<State> read_state(const EffectResult& result) {
-  const auto response = as<ProxyResponse>(result);
-  if (!response) return response.error();
+  ASSIGN_OR_RETURN(const auto response, as<ProxyResponse>(result));
   State state;
   std::optional<Columns> columns;
   int frontends = 0;
-  for (const std::string& line : split_lines(response->text)) {
+  for (const std::string& line : split_lines(response.text)) {
     const std::vector<std::string> row = split(line, ',');
     if (line.starts_with("# pxname,svname,")) columns = find_columns(row);
     if (!columns ||

@@ -28,16 +28,15 @@ RunTool probe_status(Duration timeout) {
 /// Source: the kernel's Documentation/admin-guide/device-mapper/thin-provisioning.rst.
 Result<Status> read_status(const EffectResult& result) {
   enum Column : std::uint8_t { Target = 2, Transaction, Metadata, Data };
-  const auto line = tool_output(result);
-  if (!line) return line.error();
-  const auto cells = split_fields(*line);
+  ASSIGN_OR_RETURN(const auto line, tool_output(result));
+  const auto cells = split_fields(line);
   Status status;
   if (cells.size() > Data && cells[Target] == "thin-pool" &&
       parse_integer_into(cells[Transaction], status.transaction) &&
       parse_usage(cells[Metadata], kMetadataBlockSize, status.metadata) &&
       parse_usage(cells[Data], kChunkSize, status.data))
     return status;
-  return Error{Code::Corrupt, "not a working thin pool: " + first_line(*line)};
+  return Error{Code::Corrupt, "not a working thin pool: " + first_line(line)};
 }
 
 std::uint32_t used_percent(const protocol::Volume& space) {

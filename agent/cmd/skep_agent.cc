@@ -82,14 +82,11 @@ Result<std::string> read_trimmed_file(const std::string& path) {
 }
 
 Result<Started> load_startup_event(const Paths& paths) {
-  auto state = read_state_file(paths);
-  if (!state) return std::move(state).error();
-  auto spec = read_file(paths.spec());
-  if (!spec) return std::move(spec).error();
-  auto applied_spec = read_file(paths.applied_spec());
-  if (!applied_spec) return std::move(applied_spec).error();
-  return Started{boot_id(), collect_host_facts(), std::move(*state), std::move(*spec),
-                 std::move(*applied_spec)};
+  ASSIGN_OR_RETURN(auto state, read_state_file(paths));
+  ASSIGN_OR_RETURN(auto spec, read_file(paths.spec()));
+  ASSIGN_OR_RETURN(auto applied_spec, read_file(paths.applied_spec()));
+  return Started{boot_id(), collect_host_facts(), std::move(state), std::move(spec),
+                 std::move(applied_spec)};
 }
 
 struct Enrollment {
@@ -98,15 +95,11 @@ struct Enrollment {
 };
 
 Result<Enrollment> load_enrollment(const Paths& paths) {
-  auto text = read_trimmed_file(paths.config());
-  if (!text) return std::move(text).error();
-  auto config = parse_config(*text);
-  if (!config) return std::move(config).error();
-  auto public_key = read_trimmed_file(paths.public_key());
-  if (!public_key) return std::move(public_key).error();
-  auto secret_key = read_trimmed_file(paths.secret_key());
-  if (!secret_key) return std::move(secret_key).error();
-  return Enrollment{std::move(*config), {std::move(*public_key), Secret(std::move(*secret_key))}};
+  ASSIGN_OR_RETURN(auto text, read_trimmed_file(paths.config()));
+  ASSIGN_OR_RETURN(auto config, parse_config(text));
+  ASSIGN_OR_RETURN(auto public_key, read_trimmed_file(paths.public_key()));
+  ASSIGN_OR_RETURN(auto secret_key, read_trimmed_file(paths.secret_key()));
+  return Enrollment{std::move(config), {std::move(public_key), Secret(std::move(secret_key))}};
 }
 
 /// Blocks SIGTERM and SIGINT, and returns a descriptor that becomes readable when one arrives.

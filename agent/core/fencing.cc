@@ -70,11 +70,9 @@ Result<void> check_addressee(const NodeId& self, const NodeSpec& spec) {
 
 Result<PersistentState> accept_assign(const PersistentState& state, const NodeId& self,
                                       const Assign& assign) {
-  if (auto addressed = check_addressee(self, assign.spec); !addressed)
-    return std::move(addressed).error();
-  if (auto authorized = check_authority(state, assign); !authorized)
-    return std::move(authorized).error();
-  if (auto valid = validate_spec(assign.spec); !valid) return std::move(valid).error();
+  RETURN_IF_ERROR(check_addressee(self, assign.spec));
+  RETURN_IF_ERROR(check_authority(state, assign));
+  RETURN_IF_ERROR(validate_spec(assign.spec));
   PersistentState next = state;
   next.cluster = assign.spec.cluster;
   next.term = assign.term;

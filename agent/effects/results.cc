@@ -33,12 +33,11 @@ Reason sql_error_reason(unsigned number) {
 }  // namespace
 
 Result<std::string> tool_output(const EffectResult& result) {
-  auto tool = as<ToolResult>(result);
-  if (!tool) return std::move(tool).error();
-  if (tool->status == 0) return std::move(tool->out);
+  ASSIGN_OR_RETURN(auto tool, as<ToolResult>(result));
+  if (tool.status == 0) return std::move(tool.out);
   const std::string output =
-      last_bytes(trim_right(tool->err.empty() ? tool->out : tool->err), kMaxErrorTextBytes);
-  return Error{Code::Unavailable, "exit status " + std::to_string(tool->status) + ": " + output};
+      last_bytes(trim_right(tool.err.empty() ? tool.out : tool.err), kMaxErrorTextBytes);
+  return Error{Code::Unavailable, "exit status " + std::to_string(tool.status) + ": " + output};
 }
 
 Result<std::optional<std::string>> file_text(const EffectResult& result) {

@@ -33,11 +33,10 @@ struct DataDisk {
 Result<DataDisk> find_data_disk(const Host& host) {
   const partition::PartitionReconciler reconciler(host.context);
   const std::vector<EffectResult> results = host.observe(reconciler);
-  const auto decision = reconciler.decide(results);
-  if (!decision) return decision.error();
+  ASSIGN_OR_RETURN(const auto decision, reconciler.decide(results));
   const auto facts = partition::read(results);
   std::optional<Claim> claim = facts->claim;
-  const auto* change = std::get_if<Change>(&*decision);
+  const auto* change = std::get_if<Change>(&decision);
   if (const auto* file = change == nullptr ? nullptr : std::get_if<ReplaceFile>(&change->effect)) {
     if (auto written = decode_claim(file->text)) claim = std::move(*written);
   }
@@ -48,13 +47,12 @@ Result<DataDisk> find_data_disk(const Host& host) {
 
 Result<void> check_mount_points(const Host& host, const DataDisk& data) {
   const mount::Paths paths{host.context.spec.disk.docker_path, host.context.spec.disk.mysql_path};
-  auto facts = mount::read(host.execute_all(mount::probes(paths)));
-  if (!facts) return facts.error();
-  facts->claim = data.claim;
-  facts->device = data.disk.device;
-  if (const auto decision = mount::decide(*facts, paths); !decision) return decision.error();
-  for (const mount::MountPoint& point : mount::mount_points(*facts, paths)) {
-    if (auto available = mount::check_not_in_use(*facts, point); !available) return available;
+  ASSIGN_OR_RETURN(auto facts, mount::read(host.execute_all(mount::probes(paths))));
+  facts.claim = data.claim;
+  facts.device = data.disk.device;
+  RETURN_IF_ERROR(mount::decide(facts, paths));
+  for (const mount::MountPoint& point : mount::mount_points(facts, paths)) {
+    RETURN_IF_ERROR(mount::check_not_in_use(facts, point));
   }
   return {};
 }

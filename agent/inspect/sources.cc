@@ -41,9 +41,8 @@ class PackageSandbox {
 
   /// Returns what packages::accept_preview() makes of the simulated `transaction`.
   Result<Decision> preview(const packages::Transaction& transaction, bool add_repository) {
-    const auto prepared = desired_.backend == Backend::Apt ? prepare_apt(add_repository)
-                                                           : prepare_rpm(add_repository);
-    if (!prepared) return prepared.error();
+    RETURN_IF_ERROR(desired_.backend == Backend::Apt ? prepare_apt(add_repository)
+                                                     : prepare_rpm(add_repository));
     std::vector<EffectResult> results;
     for (Effect& probe : packages::preview_probes(facts_, desired_, transaction))
       results.push_back(execute(std::move(probe)));
@@ -59,9 +58,8 @@ class PackageSandbox {
   }
 
   Result<void> prepare_apt(bool add_repository) const {
-    const auto own = file_text(host_.execute(ReadFile{"/etc/apt/sources.list"}));
-    if (!own) return own.error();
-    std::string sources = own->value_or("") + "\n";
+    ASSIGN_OR_RETURN(const auto own, file_text(host_.execute(ReadFile{"/etc/apt/sources.list"})));
+    std::string sources = own.value_or("") + "\n";
     // apt downloads as the user _apt.
     std::vector<Effect> steps{
         MakeDirectory{.path = host_.scratch}, MakeDirectory{.path = host_.scratch + "/lists"},

@@ -101,9 +101,8 @@ Probes probe_sst_account(const Node& /*node*/) {
 
 /// Scripts that harden a server often drop this account, because it looks unused.
 Finding check_sst_account(const Node& node, Results results) {
-  const auto account = as<Rows>(results[0]);
-  if (!account) return account.error();
-  const std::string defect = account->rows.empty() ? "does not exist" : account->rows[0][0];
+  ASSIGN_OR_RETURN(const auto account, as<Rows>(results[0]));
+  const std::string defect = account.rows.empty() ? "does not exist" : account.rows[0][0];
   if (defect.empty()) return std::nullopt;
   // These succeed on every member, even if their accounts differ. The privileges are those of a new
   // installation, with which the account can restore root.

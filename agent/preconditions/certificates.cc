@@ -35,9 +35,8 @@ Finding check_certificates(const Node& node, Results results) {
   std::optional<Problem> problem;
   for (std::size_t i = 0; i < results.size(); ++i) {
     const protocol::IdentitySpec& identity = node.spec.tls.identities[i];
-    const auto found = as<InstalledIdentity>(results[i]);
-    if (!found) return found.error();
-    const auto file = tls::find_bad_file(identity.domain, *found);
+    ASSIGN_OR_RETURN(const auto found, as<InstalledIdentity>(results[i]));
+    const auto file = tls::find_bad_file(identity.domain, found);
     if (!file) continue;
     // Docker starts with an expired certificate, and needs a restart to load a new one. A
     // certificate that no longer suits the node's role is about to be replaced.

@@ -23,9 +23,8 @@ Probes probe_binary_log(const Node& node) {
 
 /// A starting server reads the last binary log, to see whether it has to recover from a crash.
 Finding check_binary_log(const Node& node, Results results) {
-  const auto listing = tool_output(results[0]);
-  if (!listing) return listing.error();
-  const std::vector<std::string> lines = split_lines(*listing);
+  ASSIGN_OR_RETURN(const auto listing, tool_output(results[0]));
+  const std::vector<std::string> lines = split_lines(listing);
   if (contains(lines, database::kSstMarkerName)) return std::nullopt;
   for (const std::string& line : lines) {
     const std::string name = line.substr(line.rfind('/') + 1);
@@ -63,11 +62,10 @@ Probes probe_open_files(const Node& node) {
 
 Finding check_open_files(const Node& node, Results results) {
   // The exit status also reports processes that ended during the search.
-  const auto found = as<ToolResult>(results[0]);
-  if (!found) return found.error();
-  if (found->out.empty()) return std::nullopt;
+  ASSIGN_OR_RETURN(const auto found, as<ToolResult>(results[0]));
+  if (found.out.empty()) return std::nullopt;
   return Problem{
-      .message = "the InnoDB file " + text_between(found->out, "/var/lib/mysql/", " (deleted)") +
+      .message = "the InnoDB file " + text_between(found.out, "/var/lib/mysql/", " (deleted)") +
                  " was deleted",
       .explanation = {.cause = "MariaDB still has it open, and loses its contents when it stops.",
                       .fix = {"If no other member has the file, dump the data now.",

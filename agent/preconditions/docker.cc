@@ -28,9 +28,8 @@ Probes probe_images(const Node& node) {
 /// `docker rmi --force` removes the name of an image even while a container uses it.
 Finding check_images(const Node& node, Results results) {
   for (std::size_t i = 0; i < results.size(); ++i) {
-    const auto body = http_body(results[i]);
-    if (!body) return body.error();
-    if (body->has_value()) continue;
+    ASSIGN_OR_RETURN(const auto body, http_body(results[i]));
+    if (body.has_value()) continue;
     const std::string& image = node.spec.engine.images[i];
     return Problem{.message = "the image " + image + " is missing",
                    .explanation = {.cause = "It was removed or untagged, so its container cannot "
@@ -49,16 +48,14 @@ Probes probe_bridge(const Node& /*node*/) {
 /// The published port of a container on an overlay network passes through this bridge.
 Finding check_bridge(const Node& node, Results results) {
   constexpr unsigned kInterfaceUp = 0x1;
-  const auto network = http_body(results[0]);
-  if (!network) return network.error();
-  if (!network->has_value()) return std::nullopt;  // Docker creates it on demand.
-  const auto text = file_text(results[1]);
-  if (!text) return text.error();
+  ASSIGN_OR_RETURN(const auto network, http_body(results[0]));
+  if (!network.has_value()) return std::nullopt;  // Docker creates it on demand.
+  ASSIGN_OR_RETURN(const auto text, file_text(results[1]));
   const Explanation explanation{
       .cause = "The host's network was reconfigured. Clients reach MariaDB through this bridge."};
-  if (!*text)
+  if (!text)
     return fixed_by_docker_restart(node, "the interface docker_gwbridge is gone", explanation);
-  const auto flags = parse_integer<unsigned>(text_between(**text, "0x", "\n"), 16);
+  const auto flags = parse_integer<unsigned>(text_between(*text, "0x", "\n"), 16);
   if (!flags || (*flags & kInterfaceUp) != 0) return std::nullopt;
   return fixed_by_command(node, "the interface docker_gwbridge is down", explanation,
                           {"ip", "link", "set", "docker_gwbridge", "up"});

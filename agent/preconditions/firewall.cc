@@ -62,22 +62,19 @@ Probes probe_chains(const Node& node) {
 /// Only a restart of Docker restores all rules, and that needs a permit while the member serves.
 /// The rules for its clients are therefore added at once.
 Finding check_chains(const Node& node, Results results) {
-  const auto nat = tool_output(results[0]);
-  if (!nat) return nat.error();
-  const auto filter = tool_output(results[1]);
-  if (!filter) return filter.error();
-  if (nat->size() + filter->size() > kMaxRuleListing.count)
+  ASSIGN_OR_RETURN(const auto nat, tool_output(results[0]));
+  ASSIGN_OR_RETURN(const auto filter, tool_output(results[1]));
+  if (nat.size() + filter.size() > kMaxRuleListing.count)
     return Error{Code::Invalid, "too many iptables rules"};
   const bool forwarded = node.member.answered && node.spec.galera.publish;
   const std::string address = forwarded ? bridge_address(results[2], results[3]) : "";
 
-  const bool nat_flushed =
-      !contains(*nat, "-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER") ||
-      !contains(*nat, "! -o docker0 -j MASQUERADE");
-  const bool filter_flushed = !contains(*filter, "-A FORWARD -o docker0 -j DOCKER\n") &&
-                              !contains(*filter, "-A FORWARD -j DOCKER-FORWARD");  // Docker 28
-  const bool no_dnat = !address.empty() && !contains(*nat, " " + address + ":3306\n");
-  const bool no_accept = !address.empty() && !contains(*filter, "-A DOCKER -d " + address + "/32");
+  const bool nat_flushed = !contains(nat, "-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER") ||
+                           !contains(nat, "! -o docker0 -j MASQUERADE");
+  const bool filter_flushed = !contains(filter, "-A FORWARD -o docker0 -j DOCKER\n") &&
+                              !contains(filter, "-A FORWARD -j DOCKER-FORWARD");  // Docker 28
+  const bool no_dnat = !address.empty() && !contains(nat, " " + address + ":3306\n");
+  const bool no_accept = !address.empty() && !contains(filter, "-A DOCKER -d " + address + "/32");
   std::vector<std::string> evidence;
   if (nat_flushed) evidence.emplace_back("iptables -t nat -S: Docker's rules are missing");
   if (filter_flushed) evidence.emplace_back("iptables -S: Docker's FORWARD rules are missing");
@@ -93,9 +90,9 @@ Finding check_chains(const Node& node, Results results) {
   if (address.empty()) return problem;
   std::string rules;
   if (nat_flushed || no_dnat)
-    rules = add_missing_rules("nat", *nat, client_nat_rules(node, address));
+    rules = add_missing_rules("nat", nat, client_nat_rules(node, address));
   if (filter_flushed || no_accept)
-    rules += add_missing_rules("filter", *filter, client_filter_rules(address));
+    rules += add_missing_rules("filter", filter, client_filter_rules(address));
   if (!rules.empty())
     problem.repairs = {{RunTool{.argv = {"iptables-restore", "--noflush"}, .input = rules}}};
   return problem;

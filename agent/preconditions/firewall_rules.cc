@@ -10,11 +10,9 @@ Probes probe_firewall(const Node& node) {
 }
 
 Finding check_firewall(const Node& node, Results results) {
-  const auto facts = firewall::read(results);
-  if (!facts) return facts.error();
-  const auto decision = firewall::decide(*facts, node.spec);
-  if (!decision) return decision.error();
-  const auto* change = std::get_if<Change>(&*decision);
+  ASSIGN_OR_RETURN(const auto facts, firewall::read(results));
+  ASSIGN_OR_RETURN(const auto decision, firewall::decide(facts, node.spec));
+  const auto* change = std::get_if<Change>(&decision);
   if (change == nullptr) return std::nullopt;
   return Problem{
       .message = "Skep's firewall rules are missing or out of date",

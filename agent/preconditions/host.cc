@@ -27,13 +27,12 @@ Probes probe_units(const Node& /*node*/) {
 Finding check_units(const Node& node, Results results) {
   const Explanation explanation{.cause = "Without this unit, MariaDB stays down after a reboot."};
   for (std::size_t i = 0; i < results.size(); ++i) {
-    const auto status = as<UnitStatus>(results[i]);
-    if (!status) return status.error();
+    ASSIGN_OR_RETURN(const auto status, as<UnitStatus>(results[i]));
     const std::string unit = kRequiredUnits[i];
-    if (status->load == "masked")
+    if (status.load == "masked")
       return fixed_by_command(node, unit + " is masked", explanation,
                               {"systemctl", "unmask", unit});
-    if (unit == kAgentUnit && status->load == "loaded" && !status->enabled) {
+    if (unit == kAgentUnit && status.load == "loaded" && !status.enabled) {
       return fixed_by_command(node, unit + " is disabled", explanation,
                               {"systemctl", "enable", unit});
     }
@@ -50,11 +49,10 @@ Probes probe_programs(const Node& node) {
 
 /// A running container keeps a mounted file even after it has been deleted on the host.
 Finding check_programs(const Node& node, Results results) {
-  const auto listing = as<ToolResult>(results[0]);
-  if (!listing) return listing.error();
+  ASSIGN_OR_RETURN(const auto listing, as<ToolResult>(results[0]));
   for (const std::string_view program : kMountedPrograms) {
     const std::string path(program);
-    const std::string mode = text_between(listing->out, path + " ", "\n");  // "-rwxr-xr-x"
+    const std::string mode = text_between(listing.out, path + " ", "\n");  // "-rwxr-xr-x"
     if (mode.starts_with('-') && mode.ends_with('x')) continue;
     Explanation explanation{.cause = "MariaDB's container needs this program to start."};
     if (mode.starts_with('-'))

@@ -51,9 +51,8 @@ Probes probe_forwarding(const Node& /*node*/) {
 
 /// Docker enables forwarding only when it starts (moby issue 47966).
 Finding check_forwarding(const Node& node, Results results) {
-  const auto value = file_text(results[0]);
-  if (!value) return value.error();
-  if (*value != "0\n") return std::nullopt;
+  ASSIGN_OR_RETURN(const auto value, file_text(results[0]));
+  if (value != "0\n") return std::nullopt;
   return Problem{
       .message = "IP forwarding is off (net.ipv4.ip_forward = 0)",
       .explanation = {.cause = "It was turned off, usually by reloading hardened sysctl settings. "
@@ -77,10 +76,9 @@ Finding check_peer_ports(const Node& node, Results results) {
   const Probes probes = probe_peer_ports(node);
   std::vector<std::string> silent;
   for (std::size_t i = 0; i < results.size(); ++i) {
-    const auto result = as<DialResult>(results[i]);
-    if (!result) return result.error();
+    ASSIGN_OR_RETURN(const auto result, as<DialResult>(results[i]));
     const auto& dial = std::get<Dial>(probes[i]);
-    if (result->outcome == DialOutcome::NoResponse)
+    if (result.outcome == DialOutcome::NoResponse)
       silent.push_back(dial.address + ":" + std::to_string(dial.port));
   }
   if (silent.empty()) return std::nullopt;
@@ -143,9 +141,8 @@ Probes probe_galera_ports(const Node& node) {
 Finding check_galera_ports(const Node& /*node*/, Results results) {
   std::string silent;
   for (const EffectResult& result : results) {
-    const auto output = tool_output(result);
-    if (!output) return output.error();
-    silent += *output;
+    ASSIGN_OR_RETURN(const auto output, tool_output(result));
+    silent += output;
   }
   if (silent.empty()) return std::nullopt;
   return Problem{

@@ -71,13 +71,12 @@ Probes probe_variables(const Node& node) {
 }
 
 Finding check_variables(const Node& node, Results results) {
-  const auto variables = as<Rows>(results[0]);
-  if (!variables) return variables.error();
+  ASSIGN_OR_RETURN(const auto variables, as<Rows>(results[0]));
   Problem problem{.explanation = {.cause = "The value endangers replication or durability. Make "
                                            "lasting changes in galera.settings in skep.yaml."}};
   std::vector<std::string> names;
   std::vector<std::string> resets;
-  for (const auto& row : variables->rows) {
+  for (const auto& row : variables.rows) {
     const auto* watched = std::ranges::find(kWatchedVariables, row[0], &WatchedVariable::name);
     if (watched == std::end(kWatchedVariables) || row.size() != 3) continue;
     const std::string expected =
@@ -105,10 +104,9 @@ Probes probe_sst_auth(const Node& /*node*/) {
 
 /// MariaDB shows this variable as "********", so all that is known is that somebody assigned it.
 Finding check_sst_auth(const Node& node, Results results) {
-  const auto variables = as<Rows>(results[0]);
-  if (!variables) return variables.error();
+  ASSIGN_OR_RETURN(const auto variables, as<Rows>(results[0]));
   const auto is_auth = [](const auto& row) { return row[0] == "wsrep_sst_auth"; };
-  if (std::ranges::none_of(variables->rows, is_auth)) return std::nullopt;
+  if (std::ranges::none_of(variables.rows, is_auth)) return std::nullopt;
   return Problem{
       .message = "SET GLOBAL changed wsrep_sst_auth",
       .explanation = {.cause = "With wrong credentials, this member cannot send its data to "

@@ -33,9 +33,8 @@ Probes probe_availability(const Node& node) {
 
 /// Sources: moby issues 33303 and 35889.
 Finding check_availability(const Node& node, Results results) {
-  const auto body = http_body(results[0]);
-  if (!body) return body.error();
-  const JsonDocument document(body->value_or(""));
+  ASSIGN_OR_RETURN(const auto body, http_body(results[0]));
+  const JsonDocument document(body.value_or(""));
   for (const Json& entry : document.root().elements()) {
     const std::string availability = entry["Spec"]["Availability"].text();
     if (availability != "drain" && availability != "pause") continue;
@@ -58,9 +57,8 @@ Probes probe_managers(const Node& node) {
 
 /// A demoted node cannot promote itself.
 Finding check_managers(const Node& node, Results results) {
-  const auto body = http_body(results[0]);
-  if (!body) return body.error();
-  const JsonDocument document(body->value_or(""));
+  ASSIGN_OR_RETURN(const auto body, http_body(results[0]));
+  const JsonDocument document(body.value_or(""));
   for (const Json& entry : document.root().elements()) {
     if (entry["Spec"]["Role"].text() != "worker" || entry["Status"]["State"].text() != "ready")
       continue;
@@ -82,9 +80,8 @@ Probes probe_autolock(const Node& node) {
 
 /// This is not repaired, because Skep does not turn off a security feature.
 Finding check_autolock(const Node& node, Results results) {
-  const auto body = http_body(results[0]);
-  if (!body) return body.error();
-  const JsonDocument document(body->value_or(""));
+  ASSIGN_OR_RETURN(const auto body, http_body(results[0]));
+  const JsonDocument document(body.value_or(""));
   if (document.root()["Spec"]["EncryptionConfig"]["AutoLockManagers"].flag() != true)
     return std::nullopt;
   return Problem{.message = "the swarm has autolock enabled",
@@ -100,11 +97,9 @@ Probes probe_attachment(const Node& node) {
 
 /// `docker network disconnect` changes the container for good, so a restart does not undo it.
 Finding check_attachment(const Node& node, Results results) {
-  const auto member = docker::read_container(results[0]);
-  if (!member) return member.error();
+  ASSIGN_OR_RETURN(const auto member, docker::read_container(results[0]));
   const std::string& network = node.spec.network.name;
-  if (!*member || !(*member)->running() || (*member)->addresses.contains(network))
-    return std::nullopt;
+  if (!member || !member->running() || member->addresses.contains(network)) return std::nullopt;
   const std::string name = database::container_name(node.spec);
   return fixed_by_command(
       node, name + " is not attached to the overlay network " + network,

@@ -45,10 +45,9 @@ Probes probe_writability(const Node& node) {
 
 /// This is not repaired: the kernel makes a file system read-only when it finds damage.
 Finding check_writability(const Node& node, Results results) {
-  const auto paths = tool_output(results[0]);
-  if (!paths) return paths.error();
-  if (paths->empty()) return std::nullopt;
-  const std::string path = first_line(*paths);
+  ASSIGN_OR_RETURN(const auto paths, tool_output(results[0]));
+  if (paths.empty()) return std::nullopt;
+  const std::string path = first_line(paths);
   return Problem{
       .message = path + " is read-only",
       .explanation = {.cause = "Its file system was remounted, by hand or after an I/O error.",
@@ -64,9 +63,8 @@ Probes probe_free_space(const Node& node) {
 
 Finding check_free_space(const Node& node, Results results) {
   enum Column : std::uint8_t { FreeBlocks, BlockSize, FreeInodes, Inodes, Path };
-  const auto listing = tool_output(results[0]);
-  if (!listing) return listing.error();
-  for (const std::string& line : split_lines(*listing)) {
+  ASSIGN_OR_RETURN(const auto listing, tool_output(results[0]));
+  for (const std::string& line : split_lines(listing)) {
     const auto cells = split_fields(line);
     if (cells.size() != Path + 1) continue;
     const auto number = [&](Column at) {
@@ -95,9 +93,8 @@ Probes probe_thin_pool(const Node& node) {
 }
 
 Finding check_thin_pool(const Node& node, Results results) {
-  const auto pool = thin_pool::read_status(results[0]);
-  if (!pool) return pool.error();
-  for (const auto& [name, space] : {std::pair{"data", pool->data}, {"metadata", pool->metadata}}) {
+  ASSIGN_OR_RETURN(const auto pool, thin_pool::read_status(results[0]));
+  for (const auto& [name, space] : {std::pair{"data", pool.data}, {"metadata", pool.metadata}}) {
     if (thin_pool::used_percent(space) < 100 - thin_pool::kMinFreePercent) continue;
     return Problem{
         .message = std::string("the thin pool has run out of space for ") + name,
@@ -121,15 +118,14 @@ Probes probe_permissions(const Node& node) {
 
 /// The server keeps using the files that it has open, but an SST opens all of them again.
 Finding check_permissions(const Node& node, Results results) {
-  const auto found = tool_output(results[0]);
-  if (!found) return found.error();
-  if (found->empty()) return std::nullopt;
+  ASSIGN_OR_RETURN(const auto found, tool_output(results[0]));
+  if (found.empty()) return std::nullopt;
   const std::string mysql = std::to_string(kDatabaseUser);
   const std::string data = database::data_directory(node.spec);
-  const std::string path = found->substr(found->find(' ') + 1);
+  const std::string path = found.substr(found.find(' ') + 1);
   const Explanation explanation{.cause =
                                     "MariaDB and SST need access to all files in " + data + "."};
-  if (found->starts_with(mysql + " ")) {
+  if (found.starts_with(mysql + " ")) {
     return fixed_by_command(node, path + " has the wrong permissions", explanation,
                             as_database_user({"chmod", "-R", "u+rwX", data}));
   }
@@ -144,11 +140,10 @@ Probes probe_stray_files(const Node& node) {
 }
 
 Finding check_stray_files(const Node& node, Results results) {
-  const auto path = tool_output(results[0]);
-  if (!path) return path.error();
-  if (path->empty()) return std::nullopt;
+  ASSIGN_OR_RETURN(const auto path, tool_output(results[0]));
+  if (path.empty()) return std::nullopt;
   return Problem{
-      .message = *path + " is a copy of an InnoDB file",
+      .message = path + " is a copy of an InnoDB file",
       .explanation = {.cause = "An SST from this member can fail on files that MariaDB has not "
                                "created itself.",
                       .fix = {"Move such copies out of " + database::data_directory(node.spec) +

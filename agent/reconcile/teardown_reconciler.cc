@@ -34,18 +34,14 @@ bool skep_installed_docker(const std::string& packages) {
 
 Result<TeardownFacts> read_teardown_facts(std::span<const EffectResult> results,
                                           const TeardownMarker& marker) {
-  auto text = file_text(results[0]);
-  if (!text) return std::move(text).error();
-  auto unit = as<UnitStatus>(results[1]);
-  if (!unit) return std::move(unit).error();
-  auto claimed = file_text(results[3]);
-  if (!claimed) return std::move(claimed).error();
-  auto packages = file_text(results[4]);
-  if (!packages) return std::move(packages).error();
-  TeardownFacts facts{.marker_set = *text && marker.is_set(**text),
-                      .docker_running = unit->active == "active"};
-  facts.docker_stopped = unit->active == "inactive" || unit->active == "failed";
-  facts.managed = facts.marker_set || skep_installed_docker(packages->value_or(""));
+  ASSIGN_OR_RETURN(auto text, file_text(results[0]));
+  ASSIGN_OR_RETURN(auto unit, as<UnitStatus>(results[1]));
+  RETURN_IF_ERROR(file_text(results[3]));
+  ASSIGN_OR_RETURN(auto packages, file_text(results[4]));
+  TeardownFacts facts{.marker_set = text && marker.is_set(*text),
+                      .docker_running = unit.active == "active"};
+  facts.docker_stopped = unit.active == "inactive" || unit.active == "failed";
+  facts.managed = facts.marker_set || skep_installed_docker(packages.value_or(""));
   if (facts.managed) return facts;
   auto claim = claim_from_result(results[3]);
   // With an unreadable claim, it is unknown who owns the running Docker.
@@ -107,9 +103,9 @@ Result<Decision> TeardownReconciler::decide(std::span<const EffectResult> result
   if (!facts) return std::move(facts).error();
   if (is_torn_down(*facts, needs_)) return Satisfied{};
   if (needs_docker_start(facts, needs_)) {
-    auto suspect = docker::find_suspect_layers(results.last(docker::kSuspectLayerProbeCount));
-    if (!suspect) return std::move(suspect).error();
-    if (!suspect->empty()) return docker::discard_layer(suspect->front());
+    ASSIGN_OR_RETURN(auto suspect,
+                     docker::find_suspect_layers(results.last(docker::kSuspectLayerProbeCount)));
+    if (!suspect.empty()) return docker::discard_layer(suspect.front());
   }
   if (needs_ == Needs::Docker && !facts->docker_running) {
     return Change{.description = "start Docker to remove its containers",
@@ -128,9 +124,8 @@ std::vector<Effect> TeardownReconciler::verification_probes() const {
 }
 
 Result<void> TeardownReconciler::verify(std::span<const EffectResult> results) const {
-  auto facts = read_teardown_facts(results, marker_);
-  if (!facts) return std::move(facts).error();
-  if (is_torn_down(*facts, needs_)) return {};
+  ASSIGN_OR_RETURN(auto facts, read_teardown_facts(results, marker_));
+  if (is_torn_down(facts, needs_)) return {};
   return inner_->verify(results.subspan(kOwnProbeCount));
 }
 

@@ -12,12 +12,10 @@ namespace skep::agent {
 namespace {
 
 Result<std::string> ensure_curve_keys(const Paths& paths, bool replace) {
-  auto existing = read_file(paths.public_key());
-  if (!existing) return std::move(existing).error();
-  auto secret = read_file(paths.secret_key());
-  if (!secret) return std::move(secret).error();
+  ASSIGN_OR_RETURN(auto existing, read_file(paths.public_key()));
+  ASSIGN_OR_RETURN(auto secret, read_file(paths.secret_key()));
   // The public key is written last, so the pair is complete if that file exists.
-  if (*existing && *secret && !replace) return trim_right(**existing);
+  if (existing && secret && !replace) return trim_right(*existing);
   const protocol::CurveKeys created = protocol::generate_curve_keys();
   auto stored = replace_file(paths.secret_key(), created.secret_key.reveal() + "\n", 0600);
   if (!stored) return std::move(stored).error();
@@ -30,18 +28,16 @@ Result<std::string> ensure_curve_keys(const Paths& paths, bool replace) {
 /// coordinator identifies nodes by key. The key is also replaced together with the coordinator's.
 /// agent.conf is written after the key, so an interrupted replacement is repeated.
 Result<bool> needs_new_key(const Config& config, const Paths& paths) {
-  auto text = read_file(paths.config());
-  if (!text) return std::move(text).error();
-  const auto previous = parse_config(text->value_or(""));
+  ASSIGN_OR_RETURN(auto text, read_file(paths.config()));
+  const auto previous = parse_config(text.value_or(""));
   return previous.has_value() &&
          (previous->node != config.node || previous->coordinator_key != config.coordinator_key);
 }
 
 Result<protocol::PersistentState> load_state(const Paths& paths) {
-  auto text = read_state_file(paths);
-  if (!text) return std::move(text).error();
-  if (!*text) return protocol::PersistentState{};
-  auto state = protocol::decode_state(**text);
+  ASSIGN_OR_RETURN(auto text, read_state_file(paths));
+  if (!text) return protocol::PersistentState{};
+  auto state = protocol::decode_state(*text);
   if (!state) return std::move(state).error().within(paths.state());
   return state;
 }
@@ -93,25 +89,22 @@ Result<Config> parse_enroll_flags(std::span<const std::string_view> arguments) {
 }
 
 Result<std::string> enroll(const Config& config, const Paths& paths, std::string_view unit) {
-  auto state = load_state(paths);
-  if (!state) return std::move(state).error();
-  if (!state->cluster.empty() && state->cluster != config.cluster) {
-    const std::string message = "this host belongs to cluster " + state->cluster.value;
-    return to_json_line({{"refused", message}, {"state", state_to_json(*state)}});
+  ASSIGN_OR_RETURN(auto state, load_state(paths));
+  if (!state.cluster.empty() && state.cluster != config.cluster) {
+    const std::string message = "this host belongs to cluster " + state.cluster.value;
+    return to_json_line({{"refused", message}, {"state", state_to_json(state)}});
   }
   auto directory = make_directory(paths.root + "/etc/skep/keys", 0700);
   // MariaDB's options may contain passwords. Its container mounts the files, not the directory.
   if (directory) directory = make_directory(paths.root + "/etc/skep/galera", 0700);
   if (!directory) return std::move(directory).error();
-  const auto replace = needs_new_key(config, paths);
-  if (!replace) return replace.error();
-  auto key = ensure_curve_keys(paths, *replace);
-  if (!key) return std::move(key).error();
+  ASSIGN_OR_RETURN(const auto replace, needs_new_key(config, paths));
+  ASSIGN_OR_RETURN(auto key, ensure_curve_keys(paths, replace));
   auto written = write_if_changed(paths.config(), format_config(config), 0644);
   if (!written) return std::move(written).error();
   written = write_if_changed(paths.unit(), unit, 0644);
   if (!written) return std::move(written).error();
-  return to_json_line({{"agent_key", *key}, {"state", state_to_json(*state)}});
+  return to_json_line({{"agent_key", key}, {"state", state_to_json(state)}});
 }
 
 }  // namespace skep::agent

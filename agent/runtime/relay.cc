@@ -82,21 +82,19 @@ void forward_until_closed(int agent, int in, int out) {
 }  // namespace
 
 Result<void> relay(const std::string& path, int in, int out, Duration timeout) {
-  auto directory = make_directory(path.substr(0, path.rfind('/')));
-  if (!directory) return directory;
-  auto listening = listen_on(path);
-  if (!listening) return std::move(listening).error();
+  RETURN_IF_ERROR(make_directory(path.substr(0, path.rfind('/'))));
+  ASSIGN_OR_RETURN(auto listening, listen_on(path));
   const SocketFileGuard guard(path);
   // Also watch `in`, which hangs up when the SSH session closes.
-  std::array<pollfd, 2> fds{pollfd{listening->get(), POLLIN, 0}, pollfd{in, 0, 0}};
+  std::array<pollfd, 2> fds{pollfd{listening.get(), POLLIN, 0}, pollfd{in, 0, 0}};
   const int ready = ::poll(fds.data(), fds.size(), static_cast<int>(timeout.count()));
   if (ready == 0) return Error{Code::TimedOut, "the agent did not connect to " + path};
   if (ready < 0) return errno_error(path);
   if (fds[0].revents == 0)
     return Error{Code::Unavailable, "stdin was closed before the agent connected"};
-  const Descriptor agent(::accept4(listening->get(), nullptr, nullptr, SOCK_CLOEXEC));
+  const Descriptor agent(::accept4(listening.get(), nullptr, nullptr, SOCK_CLOEXEC));
   if (!agent.is_open()) return errno_error(path);
-  listening->close();
+  listening.close();
   forward_until_closed(agent.get(), in, out);
   return {};
 }

@@ -28,12 +28,11 @@ Step run_preflight_query(const char* statement) {
 
 /// Checks the result of kPreflightQuery, and returns the total size of all write sets in bytes.
 Result<std::uint64_t> read_preflight(const EffectResult& result) {
-  const auto table = as<Rows>(result);
-  if (!table) return table.error();
-  const bool complete = table->rows.size() == 1 && table->rows[0].size() == 2;
-  const auto bytes = parse_integer<std::uint64_t>(complete ? table->rows[0][1] : "");
+  ASSIGN_OR_RETURN(const auto table, as<Rows>(result));
+  const bool complete = table.rows.size() == 1 && table.rows[0].size() == 2;
+  const auto bytes = parse_integer<std::uint64_t>(complete ? table.rows[0][1] : "");
   if (!bytes) return Error{Code::Corrupt, "MariaDB does not report its replication traffic"};
-  if (table->rows[0][0] == "0") return *bytes;
+  if (table.rows[0][0] == "0") return *bytes;
   return refusal(Reason::UpgradeUnsafe, "InnoDB is configured not to shut down cleanly",
                  {.fix = {"Set innodb_fast_shutdown to 0 or 1, and innodb_force_recovery to 0."}});
 }
@@ -58,9 +57,8 @@ Result<Step> CheckUpgradeTask::next(const TaskInput& input) {
     return run_preflight_query("XA RECOVER");
   }
   if (phase_ == Phase::ListPrepared) {
-    const auto prepared = as<Rows>(input.result);
-    if (!prepared) return prepared.error();
-    if (!prepared->rows.empty()) {
+    ASSIGN_OR_RETURN(const auto prepared, as<Rows>(input.result));
+    if (!prepared.rows.empty()) {
       return refusal(Reason::UpgradeUnsafe, "the member has prepared XA transactions",
                      {.fix = {"List them with XA RECOVER, and commit them or roll them back."}});
     }
@@ -71,14 +69,13 @@ Result<Step> CheckUpgradeTask::next(const TaskInput& input) {
     phase_ = Phase::SecondSample;
     return run_preflight_query(kPreflightQuery);
   }
-  const auto bytes = read_preflight(input.result);
-  if (!bytes) return bytes.error();
+  ASSIGN_OR_RETURN(const auto bytes, read_preflight(input.result));
   if (phase_ == Phase::SecondSample) {
     return check_gcache(protocol::gcache_size(input.context.spec),
-                        *bytes - std::min(*bytes, first_bytes_), input.elapsed - first_at_);
+                        bytes - std::min(bytes, first_bytes_), input.elapsed - first_at_);
   }
   phase_ = Phase::Pause;
-  first_bytes_ = *bytes;
+  first_bytes_ = bytes;
   first_at_ = input.elapsed;
   return Step{Sleep{"measuring the write rate", kWriteRateWindow}};
 }

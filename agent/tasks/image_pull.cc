@@ -47,13 +47,11 @@ Result<Step> ImagePull::next(const TaskInput& input, const std::string& image) {
   probing_ = observed_.size() < probes.size();
   if (probing_) return Step{Execute{activity, probes[observed_.size()]}};
 
-  const auto facts = images::read(std::exchange(observed_, {}), desired_);
-  if (!facts) return facts.error();
-  const auto decision = images::decide(*facts, desired_);
-  if (!decision) return decision.error();
-  if (const auto* wait = std::get_if<Wait>(&*decision))
+  ASSIGN_OR_RETURN(const auto facts, images::read(std::exchange(observed_, {}), desired_));
+  ASSIGN_OR_RETURN(const auto decision, images::decide(facts, desired_));
+  if (const auto* wait = std::get_if<Wait>(&decision))
     return Step{Sleep{activity, wait->recheck_after}};
-  const auto* change = std::get_if<Change>(&*decision);
+  const auto* change = std::get_if<Change>(&decision);
   if (change == nullptr) return Step{Succeeded{}};
   if (++changes_ > kMaxPullChanges)
     return Error{Code::Unavailable, image + " is still missing", Reason::ImagePullFailed};

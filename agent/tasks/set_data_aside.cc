@@ -39,7 +39,7 @@ Result<Step> SetDataAsideTask::next(const TaskInput& input) {
       return execute(Phase::Renamed,
                      RunTool{.argv = {"mv", "--no-target-directory", data, target_}});
     case Phase::Renamed:
-      if (auto renamed = tool_output(input.result); !renamed) return std::move(renamed).error();
+      RETURN_IF_ERROR(tool_output(input.result));
       return execute(Phase::Recreated, recreate);
     case Phase::Recreated:
       break;

@@ -90,8 +90,7 @@ Result<Step> ValidateSettingsTask::next(const TaskInput& input) {
       if (!input.result) return input.result.error();
       return enter(Phase::RunServer, parse_candidate_config(server.image));
     case Phase::RunServer:
-      if (auto checked = check_server_output(input.result, server); !checked)
-        return std::move(checked).error();
+      RETURN_IF_ERROR(check_server_output(input.result, server));
       if (auto query = try_time_zone(server)) return enter(Phase::SetTimeZone, *std::move(query));
       break;
     case Phase::SetTimeZone:

@@ -79,8 +79,7 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_applied_context(
 
 Result<void> save_applied_config(const ClusterContext& context) {
   if (!is_applied(context)) {
-    auto saved = replace_file(applied_config_path(context), context.text, kAppliedConfigMode);
-    if (!saved) return saved;
+    RETURN_IF_ERROR(replace_file(applied_config_path(context), context.text, kAppliedConfigMode));
   }
   return remove_file(machine_settings_path(context));
 }
@@ -118,10 +117,10 @@ Config operating_config(const ClusterContext& context) {
 Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger,
                                  bool rebuilds) {
   // open_ledger() checks this too, but the service opened its ledger before the file was edited.
-  if (auto same = check_cluster_name(ledger, context.config.cluster); !same) return same;
-  if (auto kept = check_fixed_options(context, ledger); !kept) return kept;
+  RETURN_IF_ERROR(check_cluster_name(ledger, context.config.cluster));
+  RETURN_IF_ERROR(check_fixed_options(context, ledger));
   if (!rebuilds && !ledger.has(fact::kErasure)) {
-    if (auto same = check_swarm_kind_unchanged(context.config, ledger.facts()); !same) return same;
+    RETURN_IF_ERROR(check_swarm_kind_unchanged(context.config, ledger.facts()));
   }
   const Config before = applied_config(context);
   const Config& after = context.config;

@@ -64,7 +64,7 @@ Result<void> cancel_guests(BillingAccount& account, const std::vector<BilledGues
   for (const BilledGuest& target : targets) {
     print_stderr("Cancelling guest " + std::to_string(target.id) + " (" +
                  target.machine.node.value + ")\n");
-    if (auto result = account.cancel(target); !result) return result;
+    RETURN_IF_ERROR(account.cancel(target));
   }
   return {};
 }

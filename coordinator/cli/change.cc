@@ -83,9 +83,7 @@ Result<View> execute_request(const ClusterContext& context, CoordinatorLock& loc
   if (!prepared) return std::move(prepared).error();
   ClusterContext effective = context;
   if (request.maintains() || request.data_report) effective.config = operating_config(context);
-  auto sources = load_image_sources(effective);
-  if (!sources) return std::move(sources).error();
-  effective.config.image_sources = std::move(*sources);
+  ASSIGN_OR_RETURN(effective.config.image_sources, load_image_sources(effective));
 
   std::optional<Result<void>> saved;
   const auto on_view = [&](const View& view) {
@@ -159,10 +157,9 @@ namespace {
 Result<ChangeResult> run_change_in_process(const Invocation& invocation,
                                            const ClusterContext& context, CoordinatorLock& lock,
                                            const Request& request) {
-  auto ledger = open_ledger(context);
-  if (!ledger) return std::move(ledger).error();
-  if (auto clear = check_no_suspended_restore(**ledger, request); !clear) return clear.error();
-  lock.publish(**ledger);
+  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
+  RETURN_IF_ERROR(check_no_suspended_restore(*ledger, request));
+  lock.publish(*ledger);
   catch_interrupts();
   ProgressDisplay progress(invocation, request.kind);
   ParentMonitor parent;
@@ -173,11 +170,11 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
     if (parent.has_exited(now)) exit_without_parent(resume_command(invocation, request));
     return interrupted();
   };
-  auto view = execute_request(context, lock, **ledger, request, {on_view, should_stop});
+  auto view = execute_request(context, lock, *ledger, request, {on_view, should_stop});
   progress.clear();
   if (!view) return std::move(view).error();
   return ChangeResult{.view = sanitize_view(std::move(*view)),
-                      .last_stopped = sanitize(describe_last_stopped(**ledger))};
+                      .last_stopped = sanitize(describe_last_stopped(*ledger))};
 }
 
 }  // namespace

@@ -94,9 +94,8 @@ Result<NodeConfig> ClusterContext::node(const std::string& name) const {
 Result<std::vector<NodeId>> ClusterContext::machines(const std::vector<std::string>& names) const {
   std::vector<NodeId> found;
   for (const std::string& name : names) {
-    const auto entry = node(name);
-    if (!entry) return entry.error();
-    if (std::ranges::count(found, entry->name) == 0) found.push_back(entry->name);
+    ASSIGN_OR_RETURN(const auto entry, node(name));
+    if (std::ranges::count(found, entry.name) == 0) found.push_back(entry.name);
   }
   return found;
 }

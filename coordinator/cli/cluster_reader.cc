@@ -46,9 +46,9 @@ bool is_incomplete(const View& view) {
 
 Result<std::vector<LedgerEvent>> request_events(const ClusterContext& context, const NodeId& node,
                                                 std::size_t limit) {
-  auto response = call_coordinator(context.state_dir, EventsRequest{node, limit}, kControlTimeout);
-  if (!response) return std::move(response).error();
-  return decode_events(json_at(*response, "events"));
+  ASSIGN_OR_RETURN(auto response, call_coordinator(context.state_dir, EventsRequest{node, limit},
+                                                   kControlTimeout));
+  return decode_events(json_at(response, "events"));
 }
 
 /// Returns nullopt if another command asked for the lock.
@@ -56,9 +56,8 @@ Result<std::optional<View>> read_view_in_process(const ClusterContext& context,
                                                  CoordinatorLock& lock, const Request& request,
                                                  const ViewCallback& on_view,
                                                  const Follower& follower = {}) {
-  auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return std::move(ledger).error();
-  lock.publish(**ledger);
+  ASSIGN_OR_RETURN(auto ledger, open_ledger_or_empty(context));
+  lock.publish(*ledger);
   bool done = false;
   Tick last_update{};
   const RunHooks hooks{
@@ -66,7 +65,7 @@ Result<std::optional<View>> read_view_in_process(const ClusterContext& context,
           [&](const View& view) {
             lock.publish(view);
             if (follower && is_view_settled(view))
-              follower(view, [&](std::size_t last) { return (*ledger)->events({}, last); });
+              follower(view, [&](std::size_t last) { return ledger->events({}, last); });
             if (!on_view || !is_view_settled(view) || current_tick() - last_update < kWatchInterval)
               return;
             last_update = current_tick();
@@ -78,10 +77,9 @@ Result<std::optional<View>> read_view_in_process(const ClusterContext& context,
             return done || interrupted() || lock.yield_requested();
           },
       .wake_fd = lock.descriptor()};
-  auto view = run_coordinator(context, **ledger, request, hooks);
-  if (!view) return std::move(view).error();
+  ASSIGN_OR_RETURN(auto view, run_coordinator(context, *ledger, request, hooks));
   if (lock.yield_requested()) return std::optional<View>{};
-  return std::optional(std::move(*view));
+  return std::optional(std::move(view));
 }
 
 /// Returns nullopt if the lock is passing to another process. The caller should retry.
@@ -99,26 +97,25 @@ Result<std::optional<View>> try_read_view(const ClusterContext& context, const R
 /// If this process runs the coordinator, `on_view` also receives the intermediate views.
 Result<View> read_view_with_retries(const ClusterContext& context, const Request& request,
                                     const ViewCallback& on_view = {}) {
-  if (auto created = create_state_directory(context); !created) return std::move(created).error();
+  RETURN_IF_ERROR(create_state_directory(context));
   for (int tries = 0; tries < kMaxLockAttempts && !interrupted(); ++tries) {
-    auto view = try_read_view(context, request, on_view);
-    if (!view) return std::move(view).error();
-    if (*view) return std::move(**view);
+    ASSIGN_OR_RETURN(auto view, try_read_view(context, request, on_view));
+    if (view) return std::move(*view);
     std::this_thread::sleep_for(kLockRetryInterval);
   }
   // Prefer the more useful error: the service may be stopped, and this user cannot take its lock.
-  if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
+  RETURN_IF_ERROR(check_state_access(context));
   return coordinator_timeout_error();
 }
 
 }  // namespace
 
 Result<View> request_view(const ClusterContext& context) {
-  auto response = call_coordinator(context.state_dir, ViewRequest{}, kControlTimeout);
-  if (!response) return std::move(response).error();
-  if (json_at(*response, "view").is_null())
-    return Error{Code::Invalid, json_string(*response, "error")};
-  return decode_view(json_at(*response, "view"));
+  ASSIGN_OR_RETURN(auto response,
+                   call_coordinator(context.state_dir, ViewRequest{}, kControlTimeout));
+  if (json_at(response, "view").is_null())
+    return Error{Code::Invalid, json_string(response, "error")};
+  return decode_view(json_at(response, "view"));
 }
 
 Result<View> read_view(const ClusterContext& context) {
@@ -131,9 +128,8 @@ Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_vi
   const Request request{.kind = RunKind::Observe, .timeout = kObserveTimeout, .watch = true};
   while (!interrupted()) {
     // Returns after one view if another process runs the coordinator, else when watching ends.
-    auto view = read_view_with_retries(context, request, on_view);
-    if (!view) return std::move(view).error();
-    if (interrupted() || !on_view(*view)) return {};
+    ASSIGN_OR_RETURN(auto view, read_view_with_retries(context, request, on_view));
+    if (interrupted() || !on_view(view)) return {};
     for (Duration waited{0}; waited < kWatchInterval && !interrupted(); waited += kLoopInterval) {
       std::this_thread::sleep_for(kLoopInterval);
     }
@@ -147,9 +143,8 @@ Result<void> follow_coordinator(const ClusterContext& context, const Follower& f
   };
   if (auto lock = CoordinatorLock::acquire_for_reading(context.state_dir)) {
     const Request request{.kind = RunKind::Observe, .watch = true};
-    const auto last = read_view_in_process(context, *lock, request, {}, forward);
-    if (!last) return last.error();
-    if (*last && (*last)->error && !interrupted()) return *(*last)->error;
+    ASSIGN_OR_RETURN(const auto last, read_view_in_process(context, *lock, request, {}, forward));
+    if (last && last->error && !interrupted()) return *last->error;
   } else {
     if (lock.error().code != Code::Unavailable) return std::move(lock).error();
     for (; !interrupted(); std::this_thread::sleep_for(kFollowInterval)) {
@@ -181,9 +176,8 @@ Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, cons
   for (;;) {
     auto lock = CoordinatorLock::acquire_for_reading(context.state_dir);
     if (lock) {
-      auto ledger = open_ledger_or_empty(context);
-      if (!ledger) return std::move(ledger).error();
-      return (*ledger)->events(node, limit);
+      ASSIGN_OR_RETURN(auto ledger, open_ledger_or_empty(context));
+      return ledger->events(node, limit);
     }
     auto response = request_events(context, node, limit);
     if (response || response.error().code != Code::Unavailable) return response;

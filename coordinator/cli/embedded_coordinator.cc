@@ -19,10 +19,9 @@ namespace {
 
 Result<void> put_state(const ClusterContext& context, Provider& provider, const NodeConfig& node,
                        const protocol::SealedState& state, const std::atomic<bool>& cancel) {
-  const auto machines = provider.describe(std::span(&node, 1));
-  if (!machines) return machines.error();
-  const auto machine = std::ranges::find(*machines, node.name, &Machine::node);
-  if (machine == machines->end()) return Error{Code::NotFound, node.name.value + " has no machine"};
+  ASSIGN_OR_RETURN(const auto machines, provider.describe(std::span(&node, 1)));
+  const auto machine = std::ranges::find(machines, node.name, &Machine::node);
+  if (machine == machines.end()) return Error{Code::NotFound, node.name.value + " has no machine"};
   const auto spooled = run_backup_on_node(context, *machine,
                                           {.arguments = {"put-state"},
                                            .input = dump_json(encode_json(state)),
@@ -42,19 +41,18 @@ std::string agent_version() {
 
 Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, const Request& request,
                              const RunHooks& hooks) {
-  const auto provider = make_provider(context, ledger.get(fact::kClusterId));
-  if (!provider) return provider.error();
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context, ledger.get(fact::kClusterId)));
   SshInstaller installer(context.state_dir, installed::agent_bundle());
   // A read-only run installs nothing, so it accepts agents of any version.
   const bool read_only = request.kind == RunKind::Observe;
-  const Dependencies dependencies{.provider = **provider,
+  const Dependencies dependencies{.provider = *provider,
                                   .installer = installer,
                                   .ledger = ledger,
                                   .directory = context.state_dir,
                                   .agent_version = read_only ? "" : agent_version()};
   if (read_only) return run(context.config, request, dependencies, hooks);
   StateSaver saver(context.config, context.state_dir, ledger,
-                   std::bind_front(put_state, std::cref(context), std::ref(**provider)));
+                   std::bind_front(put_state, std::cref(context), std::ref(*provider)));
   RunHooks saving = hooks;
   saving.on_view = [&](const View& view) {
     if (hooks.on_view) hooks.on_view(view);

@@ -42,9 +42,8 @@ std::variant<PriceQuote, int> fetch_quote(const Invocation& invocation,
 
 Result<std::vector<NodeConfig>> machines_to_buy(const ClusterContext& context) {
   if (!context.config.capabilities.billed) return std::vector<NodeConfig>{};
-  const auto provider = make_provider(context);
-  if (!provider) return provider.error();
-  const std::vector<NodeId> purchased = (*provider)->billing_account()->purchased_nodes();
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  const std::vector<NodeId> purchased = provider->billing_account()->purchased_nodes();
   std::vector<NodeConfig> machines = context.roster;
   std::erase_if(machines, [&](const NodeConfig& machine) {
     return machine.listing == Listing::Deleted || std::ranges::count(purchased, machine.name) > 0;

@@ -25,10 +25,10 @@ Tick tick() {
 
 Result<RequestProgress> request_progress(const ClusterContext& context,
                                          std::uint64_t request_number) {
-  auto response =
-      call_coordinator(context.state_dir, ProgressRequest{request_number}, kControlTimeout);
-  if (!response) return std::move(response).error();
-  return decode_progress(*response);
+  ASSIGN_OR_RETURN(
+      auto response,
+      call_coordinator(context.state_dir, ProgressRequest{request_number}, kControlTimeout));
+  return decode_progress(response);
 }
 
 /// The service is between two runs, or is being restarted.

@@ -30,7 +30,7 @@ bool has_lost_ledger(const ClusterContext& context) {
 }
 
 Result<void> claim_for_cluster(Ledger& ledger, const std::string& name) {
-  if (auto same = check_cluster_name(ledger, name); !same) return same;
+  RETURN_IF_ERROR(check_cluster_name(ledger, name));
   return ledger.has(fact::kClusterName) ? Result<void>{} : ledger.put({{fact::kClusterName, name}});
 }
 
@@ -86,8 +86,8 @@ Result<void> check_cluster_name(const Ledger& ledger, const std::string& name) {
 }
 
 Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
-  if (auto created = create_state_directory(context); !created) return std::move(created).error();
-  if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
+  RETURN_IF_ERROR(create_state_directory(context));
+  RETURN_IF_ERROR(check_state_access(context));
   if (has_lost_ledger(context)) {
     return Error{
         Code::Refused,
@@ -99,9 +99,7 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
   }
   auto ledger = open_sqlite_ledger(ledger_path(context));
   if (!ledger) return std::move(ledger).error().within(ledger_path(context));
-  if (auto same = claim_for_cluster(**ledger, context.config.cluster); !same) {
-    return std::move(same).error();
-  }
+  RETURN_IF_ERROR(claim_for_cluster(**ledger, context.config.cluster));
   return ledger;
 }
 

@@ -86,9 +86,8 @@ Result<protocol::GrantSpec> parse_grant(std::string_view text) {
                       : is_plain_name(grant.database, "_$-") && is_plain_name(grant.table, "_$-");
   if (!valid) return malformed;
   for (const std::string& name : split(upper.substr(0, on), ',')) {
-    auto privilege = parse_privilege(trim(name), grant);
-    if (!privilege) return std::move(privilege).error();
-    grant.privileges.push_back(std::move(*privilege));
+    ASSIGN_OR_RETURN(auto privilege, parse_privilege(trim(name), grant));
+    grant.privileges.push_back(std::move(privilege));
   }
   if (with_option) grant.privileges.emplace_back(protocol::kGrantOption);
   return grant;
@@ -96,10 +95,9 @@ Result<protocol::GrantSpec> parse_grant(std::string_view text) {
 
 Result<std::string> parse_client_host(const std::string& text) {
   if (parse_cidr(text)) {
-    const auto subnet = parse_subnet(text);
-    if (!subnet) return subnet.error();
-    if (subnet->prefix == 0) return std::string("%");
-    return format_ipv4(subnet->first()) + "/" + format_ipv4(subnet->mask());
+    ASSIGN_OR_RETURN(const auto subnet, parse_subnet(text));
+    if (subnet.prefix == 0) return std::string("%");
+    return format_ipv4(subnet.first()) + "/" + format_ipv4(subnet.mask());
   }
   const std::vector<std::string> parts = split(text, '/');
   const bool masked = parts.size() == 2 && parse_ipv4(parts[0]) && parse_ipv4(parts[1]);

@@ -108,8 +108,7 @@ std::optional<Error> check_agent_state(const ClusterState& state,
                        "), so the node was not changed. Run skep in that cluster's directory");
   }
   const Term term = state.get(fact::kTerm);
-  const auto current = check_ledger_is_current(agent, term, credential_revision(state.facts));
-  if (!current) return current.error();
+  RETURN_IF_ERROR(check_ledger_is_current(agent, term, credential_revision(state.facts)));
   if (agent.term == term && !agent.instance.empty() &&
       agent.instance != state.get(fact::kInstanceId)) {
     return refusal(Reason::TermConflict,

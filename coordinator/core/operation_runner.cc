@@ -70,9 +70,8 @@ Result<void> OperationRunner::check_request() const {
   if (is_rebuild_pending(run_.policy_input())) {
     if (auto conflict = find_rebuild_conflict(run_.policy_input())) return *std::move(conflict);
   }
-  if (auto roles = check_roles_unchanged(run_.config()); !roles) return roles;
-  auto implied = implied_operation(run_.policy_input());
-  if (!implied) return std::move(implied).error();
+  RETURN_IF_ERROR(check_roles_unchanged(run_.config()));
+  RETURN_IF_ERROR(implied_operation(run_.policy_input()));
   return {};
 }
 
@@ -84,10 +83,10 @@ Result<void> OperationRunner::evaluate() {
     observed_ = is_fleet_observed(run_.policy_input()) ||
                 run_.now().tick - run_.started_at().tick >= kAgentConnectWindow;
     if (!observed_) return {};
-    if (auto accepted = accept_request(); !accepted) return accepted;
+    RETURN_IF_ERROR(accept_request());
   }
   if (run_.request().kind == RunKind::Up) {
-    if (auto continued = continue_up(); !continued) return continued;
+    RETURN_IF_ERROR(continue_up());
   }
   advance();
   return check_followed();
@@ -125,10 +124,9 @@ Result<void> OperationRunner::accept_abort() {
                    {.fix = {"skep operation list"}});
   }
   if (current->failure) return submit(current->params);
-  auto decision = operations::abort_current(run_.policy_input());
-  if (!decision) return std::move(decision).error();
+  ASSIGN_OR_RETURN(auto decision, operations::abort_current(run_.policy_input()));
   followed_ = id;
-  record(std::move(*decision));
+  record(std::move(decision));
   return {};
 }
 
@@ -145,18 +143,16 @@ Result<void> OperationRunner::continue_up() {
     return submit(current->params);
   }
   // A lost machine that was deleted from skep.yaml would keep the cluster from starting.
-  auto implied = operations::require_running_cluster(run_.policy_input())
-                     ? implied_operation(run_.policy_input())
-                     : operations::implied_removal(run_.policy_input());
-  if (!implied) return std::move(implied).error();
-  return *implied ? submit(**implied) : Result<void>{};
+  ASSIGN_OR_RETURN(auto implied, operations::require_running_cluster(run_.policy_input())
+                                     ? implied_operation(run_.policy_input())
+                                     : operations::implied_removal(run_.policy_input()));
+  return implied ? submit(*implied) : Result<void>{};
 }
 
 Result<void> OperationRunner::submit(const OperationParams& params) {
-  auto decision = operations::submit(run_.policy_input(), params);
-  if (!decision) return std::move(decision).error();
-  const bool resumed = decision->event == EventKind::OperationResumed;
-  record(std::move(*decision));
+  ASSIGN_OR_RETURN(auto decision, operations::submit(run_.policy_input(), params));
+  const bool resumed = decision.event == EventKind::OperationResumed;
+  record(std::move(decision));
   followed_ =
       resumed ? current_operation(run_.state())->id : run_.state().get(fact::kLastOperation);
   return {};

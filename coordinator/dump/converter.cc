@@ -123,7 +123,7 @@ Result<Converter::Action> Converter::decide(Tokens& tokens, const Classified& ob
     case Kind::Use:
       database_ = object.database;
       if (is_system_schema(database_)) return Action::Skip;
-      if (auto usable = note_database(database_); !usable) return usable.error();
+      RETURN_IF_ERROR(note_database(database_));
       selected_.insert(database_);
       return Action::Run;
     case Kind::Other:
@@ -164,7 +164,7 @@ Result<Converter::Action> Converter::on_system_object(const Tokens& tokens,
     system_rows_.on_create(table, tokens, object.body);
   if (object.kind == Kind::Insert) {
     if (is_single_database_) note_accounts();
-    if (auto read = system_rows_.on_insert(table, tokens, object.body); !read) return read.error();
+    RETURN_IF_ERROR(system_rows_.on_insert(table, tokens, object.body));
   }
   return Action::Skip;
 }
@@ -174,11 +174,11 @@ Result<Converter::Action> Converter::on_user_object(Tokens& tokens, const Classi
     database_ = "(none)";  // Report this only once.
     return Error{Code::Invalid, "the dump selects no database; name one with --database"};
   }
-  if (auto usable = note_database(object.database); !usable) return usable.error();
+  RETURN_IF_ERROR(note_database(object.database));
   note_change(object);
   if (object.kind == Kind::Program) return on_program(tokens, object);
   if (tokens.is(0, {"RENAME", "ALTER"})) {
-    if (auto renamed = on_rename(tokens, object); !renamed) return renamed;
+    RETURN_IF_ERROR(on_rename(tokens, object));
   }
   const bool drops = tokens.is(0, {"DROP"});
   if (object.kind == Kind::Table)
@@ -207,9 +207,9 @@ Result<Converter::Action> Converter::on_program(Tokens& tokens, const Classified
   }
   if (program.type == "VIEW" && uses_system_schema(tokens))
     return Error{Code::Invalid, "Galera does not replicate views of system tables"};
-  if (auto known = check_collations(tokens); !known) return known;
+  RETURN_IF_ERROR(check_collations(tokens));
   read_program_text(tokens, program);
-  if (auto fits = retain(program.text.size()); !fits) return fits.error();
+  RETURN_IF_ERROR(retain(program.text.size()));
 
   if (program.verb == "DROP") {
     programs_.drop(program);
@@ -239,7 +239,7 @@ Result<Converter::Action> Converter::on_rename(const Tokens& tokens, const Class
     const bool names_table =
         tokens.is(i, {"RENAME", "TO", "AS"}) || (table.kind == Kind::Modify && tokens.is(i, {","}));
     if (!names_table || !tokens.is(i + 2, {"."})) continue;
-    if (auto usable = note_database(tokens[i + 1].value); !usable) return usable.error();
+    RETURN_IF_ERROR(note_database(tokens[i + 1].value));
   }
   return Action::Run;
 }
@@ -249,9 +249,8 @@ Result<Converter::Action> Converter::on_table_definition(Tokens& tokens, const C
   if (tokens.is(table.body, {"LIKE"}) &&
       is_system_schema(read_name(Kind::Table, tokens, table.body + 1).database))
     return Error{Code::Invalid, "a copy of a system table would not be InnoDB"};
-  const auto previous_engine = convert_to_innodb(tokens, table.body);
-  if (!previous_engine) return previous_engine.error();
-  if (!previous_engine->empty()) findings_.converted.insert(name);
+  ASSIGN_OR_RETURN(const auto previous_engine, convert_to_innodb(tokens, table.body));
+  if (!previous_engine.empty()) findings_.converted.insert(name);
   if (tokens.is(0, {"CREATE"})) {
     findings_.tables.insert(name);
     if (tokens.is(tokens.find(0, {"TABLE", "SEQUENCE"}), {"SEQUENCE"})) {
@@ -271,7 +270,7 @@ Result<Converter::Action> Converter::on_drop_tables(const Tokens& tokens, Classi
     if (table.database.empty()) table.database = database_;
     if (is_system_schema(table.database))
       return Error{Code::Invalid, "the statement also drops " + full_name(table)};
-    if (auto usable = note_database(table.database); !usable) return usable.error();
+    RETURN_IF_ERROR(note_database(table.database));
     note_change(table);
     programs_.drop_table(table.database, table.name);
     // Older dumps create a table as a placeholder for each view.
@@ -283,15 +282,14 @@ Result<Converter::Action> Converter::on_drop_tables(const Tokens& tokens, Classi
 
 Result<Converter::Action> Converter::on_account(Tokens& tokens, Kind kind) {
   note_accounts();
-  auto sql = kind == Kind::Account
-                 ? convert_account_statement(tokens, database_, target_, findings_)
-                 : rebuild(tokens);
-  if (!sql) return sql.error();
-  if (sql->empty()) return Action::Skip;
-  if (auto fits = retain(sql->size()); !fits) return fits.error();
+  ASSIGN_OR_RETURN(auto sql, kind == Kind::Account
+                                 ? convert_account_statement(tokens, database_, target_, findings_)
+                                 : rebuild(tokens));
+  if (sql.empty()) return Action::Skip;
+  RETURN_IF_ERROR(retain(sql.size()));
   if (leading_keywords(tokens) == "INSTALL PLUGIN" && !tokens.is(2, {"IF"}))
-    sql->replace(0, std::string_view("INSTALL PLUGIN").size(), "INSTALL PLUGIN IF NOT EXISTS");
-  account_statements_.push_back(std::move(*sql));
+    sql.replace(0, std::string_view("INSTALL PLUGIN").size(), "INSTALL PLUGIN IF NOT EXISTS");
+  account_statements_.push_back(std::move(sql));
   return Action::Run;
 }
 

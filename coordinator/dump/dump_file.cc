@@ -52,7 +52,7 @@ struct DumpReader {
     // A decompressor shares the file offset with this process.
     const Bytes done{static_cast<std::uint64_t>(::lseek(file.get(), 0, SEEK_CUR))};
     for (Statement& statement : *statements) {
-      if (auto handled = handle(std::move(statement), {done, size}); !handled) return handled;
+      RETURN_IF_ERROR(handle(std::move(statement), {done, size}));
     }
     return {};
   }
@@ -62,8 +62,7 @@ struct DumpReader {
     while (const ssize_t count = ::read(source.get(), buffer.data(), buffer.size())) {
       if (count < 0 && errno == EINTR) continue;
       if (count < 0) return Error{Code::Invalid, std::strerror(errno)};
-      auto delivered = deliver(splitter.feed({buffer.data(), static_cast<std::size_t>(count)}));
-      if (!delivered) return delivered;
+      RETURN_IF_ERROR(deliver(splitter.feed({buffer.data(), static_cast<std::size_t>(count)})));
     }
     return {};
   }
@@ -71,18 +70,16 @@ struct DumpReader {
   Result<void> read_compressed(const std::string& decompressor) {
     const auto program = find_program(decompressor);
     if (!program) return Error{Code::NotFound, "install " + decompressor + " to read this file"};
-    auto pipe = make_pipe();
-    if (!pipe) return std::move(pipe).error();
-    const auto child = spawn({.program = *program,
-                              .argv = {decompressor, "-dc"},
-                              .in = file.get(),
-                              .out = pipe->write.get()});
-    if (!child) return child.error();
-    pipe->write.close();
-    auto result = read_plain(pipe->read);
-    pipe->read.close();  // Makes the child exit if it has more to write.
+    ASSIGN_OR_RETURN(auto pipe, make_pipe());
+    ASSIGN_OR_RETURN(const auto child, spawn({.program = *program,
+                                              .argv = {decompressor, "-dc"},
+                                              .in = file.get(),
+                                              .out = pipe.write.get()}));
+    pipe.write.close();
+    auto result = read_plain(pipe.read);
+    pipe.read.close();  // Makes the child exit if it has more to write.
     int status = 0;
-    while (::waitpid(*child, &status, 0) < 0 && errno == EINTR) {
+    while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
     }
     if (!result || status == 0) return result;
     return Error{Code::Invalid, "the file is damaged or truncated: " + decompressor + " failed"};

@@ -83,15 +83,16 @@ class Transition {
   }
 
   Result<Decision> start_unwinding(Error cause) {
-    auto steps = std::visit([&](const auto& params) { return unwind(input_, operation_, params); },
-                            operation_.params);
-    if (!steps) return std::move(steps).error();
+    ASSIGN_OR_RETURN(
+        auto steps,
+        std::visit([&](const auto& params) { return unwind(input_, operation_, params); },
+                   operation_.params));
     const bool aborted = cause.reason == Reason::OperationAborted;
     // An abort does not interrupt a step that the unwinding has to finish anyway.
-    if (!aborted || steps->empty() || steps->front() != step())
+    if (!aborted || steps.empty() || steps.front() != step())
       end_step(aborted ? StepState::Canceled : StepState::Failed);
     operation_.steps.resize(operation_.current);
-    operation_.steps.insert(operation_.steps.end(), steps->begin(), steps->end());
+    operation_.steps.insert(operation_.steps.end(), steps.begin(), steps.end());
     operation_.failure = std::move(cause);
     return commit(EventKind::OperationUnwinding, {}, operation_.failure->message);
   }
@@ -236,23 +237,23 @@ Result<Decision> submit(const PolicyInput& input, const OperationParams& params)
     return decision;
   }
 
-  auto planned = std::visit([&](const auto& typed) { return plan(input, typed); }, params);
-  if (!planned) return std::move(planned).error();
+  ASSIGN_OR_RETURN(auto planned,
+                   std::visit([&](const auto& typed) { return plan(input, typed); }, params));
   const bool may_nest =
-      planned->is_repair && input.state.get(fact::kOperations).size() < kMaxUnfinishedOperations;
-  if (current != nullptr && !may_nest && !planned->supersedes_all)
+      planned.is_repair && input.state.get(fact::kOperations).size() < kMaxUnfinishedOperations;
+  if (current != nullptr && !may_nest && !planned.supersedes_all)
     return in_progress_error(*current);
 
   const OperationId id = input.state.get(fact::kLastOperation) + 1;
   Decision decision = Transition(input, {.id = id,
                                          .params = params,
-                                         .title = std::move(planned->title),
+                                         .title = std::move(planned.title),
                                          .request_token = request.token,
                                          .approved_orders = request.approved_orders,
-                                         .steps = std::move(planned->steps),
+                                         .steps = std::move(planned.steps),
                                          .started_at = input.now.utc,
                                          .step_started_at = input.now.utc})
-                          .start(planned->supersedes_all);
+                          .start(planned.supersedes_all);
   decision.entries.emplace_back(Put{{{fact::kLastOperation, id}}});
   return decision;
 }

@@ -40,16 +40,15 @@ void append_rollback(Steps& steps, const PolicyInput& input, const NodeState& no
 
 Result<Plan> plan(const PolicyInput& input, const ReconfigureParams& params) {
   using enum StepKind;
-  const auto nodes = rollout_order(input);
-  if (!nodes) return nodes.error();
+  ASSIGN_OR_RETURN(const auto nodes, rollout_order(input));
 
   Plan result{.title = "Change MariaDB's settings", .steps = {{AwaitNodes}}};
-  for (const NodeId& name : *nodes) {
+  for (const NodeId& name : nodes) {
     // Validation also pulls the image, which every node must have before any member stops.
-    if (name == nodes->front() || node_settings(input.state, name).image != params.to.image)
+    if (name == nodes.front() || node_settings(input.state, name).image != params.to.image)
       append_steps(result.steps, name, {ValidateSettings});
   }
-  for (const NodeId& name : *nodes) {
+  for (const NodeId& name : nodes) {
     const protocol::ServerSettings& current = node_settings(input.state, name);
     if (current == params.to) continue;
     if (must_restart(*input.fleet.find(name), current, params)) {

@@ -60,7 +60,7 @@ Result<void> check_removable_now(const PolicyInput& input, const RemoveParams& p
                                  const std::vector<const NodeState*>& nodes) {
   const NodeState* in_use = nullptr;
   for (const NodeState* node : nodes) {
-    if (auto ok = require_retirable(input, *node, params.lose_after); !ok) return ok;
+    RETURN_IF_ERROR(require_retirable(input, *node, params.lose_after));
     if (is_unused_machine(input.state, node->name) || !input.state.has(fact::kStateUuid)) continue;
     if (is_active_member(input, *node) && !is_served_by_others(input, node->name)) {
       return refusal(Reason::RemovalLosesData,
@@ -103,9 +103,9 @@ Result<Plan> plan(const PolicyInput& input, const RemoveParams& params) {
   // The engine refuses this plan, and its message is more useful than any below.
   if (current_operation(input.state) != nullptr && !result.is_repair) return result;
   if (input.request.kind != RunKind::Up) {
-    if (auto ok = check_removable_now(input, params, nodes); !ok) return std::move(ok).error();
+    RETURN_IF_ERROR(check_removable_now(input, params, nodes));
   }
-  if (auto ok = check_consul_can_restart(input, params); !ok) return std::move(ok).error();
+  RETURN_IF_ERROR(check_consul_can_restart(input, params));
   for (const NodeState* node : nodes) append_retirement(input, result.steps, node->name);
   return result;
 }
@@ -126,7 +126,7 @@ Result<std::optional<OperationParams>> implied_removal(const PolicyInput& input)
   RemoveParams params{.lose_after = input.request.lose_after};
   for (const NodeConfig& machine : input.config.nodes) {
     if (machine.listing != Listing::Deleted) continue;
-    if (auto ok = check_not_renamed(input, machine); !ok) return std::move(ok).error();
+    RETURN_IF_ERROR(check_not_renamed(input, machine));
     if (!is_removal_confirmed(input, machine.name)) {
       return refusal(Reason::RemovalNotConfirmed,
                      configured_name(machine.name).value + " is no longer in " + input.config.path +

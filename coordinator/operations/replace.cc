@@ -81,9 +81,9 @@ void append_arrival(Steps& steps, const NodeId& machine) {
 
 Result<Plan> plan(const PolicyInput& input, const ReplaceParams& params) {
   for (const NodeId& name : params.nodes) {
-    if (auto ok = check_replaceable(input, params, name); !ok) return std::move(ok).error();
+    RETURN_IF_ERROR(check_replaceable(input, params, name));
   }
-  if (auto ok = check_new_hosts(input.config, params); !ok) return std::move(ok).error();
+  RETURN_IF_ERROR(check_new_hosts(input.config, params));
 
   const std::vector<const NodeState*> nodes = retirement_order(input, params.nodes);
   Plan result{.title = "Replace " + join_names(params.nodes), .is_repair = is_repair(input, nodes)};
@@ -95,11 +95,10 @@ Result<Plan> plan(const PolicyInput& input, const ReplaceParams& params) {
     const bool active = is_active_member(input, *node);
     // An active member can be spared only after the dead nodes before it have been replaced.
     if (!active || is_active_member(input, *nodes.front())) {
-      if (auto ok = require_retirable(input, *node, params.lose_after); !ok)
-        return std::move(ok).error();
+      RETURN_IF_ERROR(require_retirable(input, *node, params.lose_after));
     }
     if (active) {
-      if (auto ok = require_running_cluster(input); !ok) return std::move(ok).error();
+      RETURN_IF_ERROR(require_running_cluster(input));
       append_arrival(result.steps, successor_name(node->name));
       append_retirement(input, result.steps, node->name);
       continue;

@@ -6,12 +6,11 @@
 namespace skep::coordinator::operations {
 
 Result<Plan> plan(const PolicyInput& input, const RestartParams& params) {
-  if (auto running = require_running_cluster(input); !running) return std::move(running).error();
-  const auto nodes = rolling_order(input, params.nodes);
-  if (!nodes) return nodes.error();
+  RETURN_IF_ERROR(require_running_cluster(input));
+  ASSIGN_OR_RETURN(const auto nodes, rolling_order(input, params.nodes));
 
-  Plan result{.title = (params.reboot ? "Reboot " : "Restart ") + join_names(*nodes)};
-  for (const NodeId& node : *nodes) {
+  Plan result{.title = (params.reboot ? "Reboot " : "Restart ") + join_names(nodes)};
+  for (const NodeId& node : nodes) {
     append_steps(result.steps, node, {StepKind::Reserve, StepKind::Drain, StepKind::Stop});
     if (params.update_packages) append_steps(result.steps, node, {StepKind::UpdatePackages});
     if (params.reboot) append_steps(result.steps, node, {StepKind::Reboot});

@@ -9,14 +9,14 @@
 namespace skep::coordinator::operations {
 
 Result<Plan> plan(const PolicyInput& input, const ResyncParams& params) {
-  if (auto running = require_running_cluster(input); !running) return std::move(running).error();
-  if (auto known = rolling_order(input, {params.node}); !known) return std::move(known).error();
+  RETURN_IF_ERROR(require_running_cluster(input));
+  RETURN_IF_ERROR(rolling_order(input, {params.node}));
   const NodeState& node = *input.fleet.find(params.node);
   const NodeState* donor = input.fleet.find(params.donor);
   if (donor == nullptr) return unknown_node_error(params.donor);
   if (node.arbitrator || donor->arbitrator || donor == &node)
     return refusal(Reason::NoResyncDonor, "a resync needs two different nodes that hold data");
-  if (auto fits = check_resync_space(node, *donor); !fits) return std::move(fits).error();
+  RETURN_IF_ERROR(check_resync_space(node, *donor));
 
   Plan result{.title = "Resync " + params.node.value + " from " + params.donor.value};
   append_steps(result.steps, params.node,

@@ -59,11 +59,9 @@ Result<Plan> plan_client_ca(const PolicyInput& input, bool finish) {
 
 Result<Plan> plan(const PolicyInput& input, const RotateParams& params) {
   using enum StepKind;
-  if (auto running = require_running_cluster(input); !running) return std::move(running).error();
-  if (auto online = require_all_nodes_online(input, params.scope); !online)
-    return std::move(online).error();
-  const auto nodes = rolling_order(input, {});
-  if (!nodes) return nodes.error();
+  RETURN_IF_ERROR(require_running_cluster(input));
+  RETURN_IF_ERROR(require_all_nodes_online(input, params.scope));
+  ASSIGN_OR_RETURN(const auto nodes, rolling_order(input, {}));
   const RotationScope scope = params.scope;
   if (scope == RotationScope::ClientCa) return plan_client_ca(input, params.finish);
   const Result<void> swarm_credentials = swarm_policy(input).require_own_credentials();
@@ -83,7 +81,7 @@ Result<Plan> plan(const PolicyInput& input, const RotateParams& params) {
   if (swarm_credentials && (all || scope == RotationScope::Swarm))
     append_steps(steps, {}, {RotateSwarm});
   if (needs_rolling_restart(scope)) {
-    for (const NodeId& node : *nodes)
+    for (const NodeId& node : nodes)
       append_steps(steps, node, {Reserve, Drain, Stop, RestartDocker, Start});
   }
   if (has_phases) append_steps(steps, {}, {Settle});

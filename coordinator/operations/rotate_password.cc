@@ -8,7 +8,7 @@
 namespace skep::coordinator::operations {
 
 Result<Plan> plan(const PolicyInput& input, const RotatePasswordParams& params) {
-  if (auto running = require_running_cluster(input); !running) return std::move(running).error();
+  RETURN_IF_ERROR(require_running_cluster(input));
   const NodeState* member = choose_account_member(input);
   if (member == nullptr) {
     return refusal(Reason::ClusterNotServing,

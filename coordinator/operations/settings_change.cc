@@ -43,8 +43,7 @@ Result<std::optional<OperationParams>> implied_settings_change(const PolicyInput
   const std::string series = data_series(input);
   const protocol::ServerSettings desired = desired_settings(input);
   if (series.empty() || is_rolled_out(input, desired)) return Implied{};
-  if (auto allowed = check_series_change(input, desired.series); !allowed)
-    return std::move(allowed).error();
+  RETURN_IF_ERROR(check_series_change(input, desired.series));
   if (!require_running_cluster(input)) return Implied{};
 
   const protocol::ServerSettings& current = input.state.get(fact::kServerSettings);

@@ -38,11 +38,10 @@ Result<NodeId> choose_new_writer(const PolicyInput& input, const NodeId& request
 }  // namespace
 
 Result<Plan> plan(const PolicyInput& input, const SwitchoverParams& params) {
-  if (auto running = require_running_cluster(input); !running) return std::move(running).error();
-  const auto node = choose_new_writer(input, params.node);
-  if (!node) return node.error();
-  return Plan{.title = "Switch the writer to " + node->value,
-              .steps = {{StepKind::MoveWriter, *node}}};
+  RETURN_IF_ERROR(require_running_cluster(input));
+  ASSIGN_OR_RETURN(const auto node, choose_new_writer(input, params.node));
+  return Plan{.title = "Switch the writer to " + node.value,
+              .steps = {{StepKind::MoveWriter, node}}};
 }
 
 }  // namespace skep::coordinator::operations

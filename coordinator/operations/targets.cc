@@ -50,12 +50,11 @@ Result<std::vector<NodeId>> rolling_order(const PolicyInput& input,
 }
 
 Result<std::vector<NodeId>> rollout_order(const PolicyInput& input) {
-  if (auto running = require_running_cluster(input); !running) return std::move(running).error();
-  auto order = rolling_order(input, {});
-  if (!order) return order;
+  RETURN_IF_ERROR(require_running_cluster(input));
+  ASSIGN_OR_RETURN(auto order, rolling_order(input, {}));
   std::ranges::stable_partition(
-      *order, [&](const NodeId& name) { return !input.fleet.find(name)->arbitrator; });
-  if (!order->empty()) put_writer_last(input, std::span(*order).subspan(1));
+      order, [&](const NodeId& name) { return !input.fleet.find(name)->arbitrator; });
+  if (!order.empty()) put_writer_last(input, std::span(order).subspan(1));
   return order;
 }
 

@@ -11,20 +11,19 @@ namespace skep::coordinator::operations {
 
 Result<Plan> plan(const PolicyInput& input, const UpgradeParams& params) {
   using enum StepKind;
-  const auto nodes = rollout_order(input);
-  if (!nodes) return nodes.error();
+  ASSIGN_OR_RETURN(const auto nodes, rollout_order(input));
   const auto has_data = [&](const NodeId& name) { return !input.fleet.find(name)->arbitrator; };
 
   Plan result{.title = "Upgrade MariaDB from " + params.from.series + " to " + params.to.series,
               .steps = {{AwaitNodes}}};
-  for (const NodeId& name : *nodes) {
+  for (const NodeId& name : nodes) {
     append_steps(result.steps, name, {ValidateSettings});
     if (has_data(name)) append_steps(result.steps, name, {CheckUpgrade});
   }
   const bool started = data_series(input) == params.to.series;
   if (input.config.backup.enabled && !input.request.backup_confirmed && !started)
-    append_steps(result.steps, nodes->front(), {BackUp});
-  for (const NodeId& name : *nodes) {
+    append_steps(result.steps, nodes.front(), {BackUp});
+  for (const NodeId& name : nodes) {
     if (node_settings(input.state, name) != params.to)
       append_steps(result.steps, name, {Reserve, AwaitSynced, Drain, Stop, SwitchSeries, Start});
     if (has_data(name)) append_steps(result.steps, name, {UpgradeTables});

@@ -53,11 +53,10 @@ class FileParser {
       : series_(std::move(series)), files_(files) {}
 
   Result<void> read(const std::string& path) {
-    const auto text = files_.read(path);
-    if (!text) return text.error();
+    ASSIGN_OR_RETURN(const auto text, files_.read(path));
     std::optional<bool> for_server;  // Unset before the first section.
     Origin origin{.file = path, .line = 0};
-    for (const std::string& raw : split_lines(*text)) {
+    for (const std::string& raw : split_lines(text)) {
       ++origin.line;
       const std::string line = trim(strip_comment(raw));
       if (line.empty() || line.starts_with(';')) continue;
@@ -111,12 +110,11 @@ class FileParser {
       return {};
     }
     if (directive == "!include") return read_included(path);
-    const auto names = files_.list(path);
-    if (!names) return names.error();
+    ASSIGN_OR_RETURN(const auto names, files_.list(path));
     if (!path.ends_with('/')) path += '/';
-    for (const std::string& name : *names) {
+    for (const std::string& name : names) {
       if (!name.ends_with(".cnf")) continue;
-      if (auto done = read_included(path + name); !done) return done;
+      RETURN_IF_ERROR(read_included(path + name));
     }
     return {};
   }
@@ -137,7 +135,7 @@ class FileParser {
 Result<OptionFile> read_option_file(const std::string& path, const std::string& series,
                                     const FileSource& files) {
   FileParser parser(series, files);
-  if (auto done = parser.read(path); !done) return std::move(done).error();
+  RETURN_IF_ERROR(parser.read(path));
   return parser.take_result();
 }
 

@@ -43,25 +43,22 @@ std::optional<std::uint64_t> password_version(const Facts& facts, const Accounts
 
 /// The digest includes a secret, so that the ledger is of no use for guessing a weak password.
 Result<std::string> password_id(const std::string& directory, const std::string& password) {
-  const auto salt = read_file(directory + kPasswordSalt);
-  if (!salt) return salt.error();
-  return sha256(salt->value_or("") + password);
+  ASSIGN_OR_RETURN(const auto salt, read_file(directory + kPasswordSalt));
+  return sha256(salt.value_or("") + password);
 }
 
 Result<std::string> read_copy(const std::string& path, const std::string& what) {
-  auto text = read_file(path);
-  if (!text) return std::move(text).error();
-  if (*text) return std::move(**text);
+  ASSIGN_OR_RETURN(auto text, read_file(path));
+  if (text) return std::move(*text);
   return refusal(Reason::AccountInputUnavailable, "Skep has no copy of " + what + " yet",
                  {.fix = {"sudo skep up"}});
 }
 
 Result<std::string> read_or_generate_password(const std::string& path, Random& random) {
-  auto text = read_file(path);
-  if (!text) return std::move(text).error();
-  if (*text) return std::move(**text);
+  ASSIGN_OR_RETURN(auto text, read_file(path));
+  if (text) return std::move(*text);
   std::string password = random_password(random);
-  if (auto stored = replace_file(path, password, 0600); !stored) return std::move(stored).error();
+  RETURN_IF_ERROR(replace_file(path, password, 0600));
   return password;
 }
 
@@ -77,11 +74,11 @@ const Params* find_pending(const Facts& facts, const Request& request) {
 
 Result<void> load_init_scripts(const std::string& directory, AccountsConfig& accounts) {
   for (protocol::InitScript& script : accounts.spec.init_scripts) {
-    const auto text = read_copy(directory + kScriptCopies + script.name, script.name);
-    if (!text) return text.error();
-    script.checksum = sha256(*text);
-    for (std::size_t at = 0; at < text->size(); at += protocol::kMaxStringSize.count)
-      script.parts.emplace_back(text->substr(at, protocol::kMaxStringSize.count));
+    ASSIGN_OR_RETURN(const auto text,
+                     read_copy(directory + kScriptCopies + script.name, script.name));
+    script.checksum = sha256(text);
+    for (std::size_t at = 0; at < text.size(); at += protocol::kMaxStringSize.count)
+      script.parts.emplace_back(text.substr(at, protocol::kMaxStringSize.count));
   }
   return {};
 }
@@ -91,8 +88,8 @@ Result<void> load_init_scripts(const std::string& directory, AccountsConfig& acc
 Result<void> store_copy(const std::string& directory, const std::string& path,
                         const std::string& text) {
   const std::string parent = path.substr(0, path.rfind('/'));
-  if (auto created = make_directory(parent, 0700); !created) return created;
-  if (auto written = replace_file(path, text, 0600); !written) return written;
+  RETURN_IF_ERROR(make_directory(parent, 0700));
+  RETURN_IF_ERROR(replace_file(path, text, 0600));
   if (::geteuid() != 0) return {};
   struct stat owner {};
   if (::stat(directory.c_str(), &owner) == 0 &&
@@ -109,11 +106,11 @@ std::string generated_password_file(const Facts& facts, const std::string& user)
 Result<void> store_account_inputs(const std::string& directory, const AccountInputs& inputs) {
   for (const auto& [user, password] : inputs.passwords) {
     const std::string path = password_path(directory, user, std::nullopt);
-    if (auto stored = store_copy(directory, path, password.reveal()); !stored) return stored;
+    RETURN_IF_ERROR(store_copy(directory, path, password.reveal()));
   }
   const std::string scripts = directory + kScriptCopies;
   for (const auto& [name, text] : inputs.scripts) {
-    if (auto stored = store_copy(directory, scripts + name, text); !stored) return stored;
+    RETURN_IF_ERROR(store_copy(directory, scripts + name, text));
   }
   return {};
 }
@@ -124,9 +121,8 @@ Result<void> store_registry_password(const std::string& directory, const std::st
 }
 
 Result<Secret> read_registry_password(const std::string& directory, const std::string& host) {
-  const auto text = read_file(registry_password_path(directory, host));
-  if (!text) return text.error();
-  return Secret(text->value_or(""));
+  ASSIGN_OR_RETURN(const auto text, read_file(registry_password_path(directory, host)));
+  return Secret(text.value_or(""));
 }
 
 Result<void> load_accounts(const std::string& directory, const Facts& facts, const Request& request,
@@ -135,19 +131,17 @@ Result<void> load_accounts(const std::string& directory, const Facts& facts, con
   const auto* restore = find_pending<RestoreParams>(facts, request);
   if (request.kind != RunKind::Up && rotation == nullptr && restore == nullptr) return {};
   const bool inherits_users = restore != nullptr && restore->origin != facts.get(fact::kClusterId);
-  if (auto salt = read_or_generate_password(directory + kPasswordSalt, random); !salt)
-    return std::move(salt).error();
+  RETURN_IF_ERROR(read_or_generate_password(directory + kPasswordSalt, random));
   for (protocol::UserSpec& user : accounts.spec.users) {
     auto version = password_version(facts, accounts, user.name);
     if (version && rotation != nullptr && rotation->user == user.name) version = rotation->version;
     const std::string path = password_path(directory, user.name, version);
-    const auto password = version ? read_or_generate_password(path, random)
-                                  : read_copy(path, "the password of " + user.name);
-    if (!password) return password.error();
-    const auto id = password_id(directory, *password);
-    if (!id) return id.error();
-    accounts.password_ids[user.name] = *id;
-    user.password_hash = native_password_hash(Secret(*password));
+    ASSIGN_OR_RETURN(const auto password, version
+                                              ? read_or_generate_password(path, random)
+                                              : read_copy(path, "the password of " + user.name));
+    ASSIGN_OR_RETURN(const auto id, password_id(directory, password));
+    accounts.password_ids[user.name] = id;
+    user.password_hash = native_password_hash(Secret(password));
     // Nobody has asked for this password, and no application can know it yet.
     user.keep_existing_password =
         version == 0U && (inherits_users || !facts.has(fact::kAppliedPassword.of(user.name)));
@@ -159,13 +153,12 @@ Result<std::optional<Secret>> read_applied_password(const std::string& directory
                                                     const Facts& facts,
                                                     const AccountsConfig& accounts,
                                                     const std::string& user) {
-  auto text = read_file(password_path(directory, user, password_version(facts, accounts, user)));
-  if (!text) return std::move(text).error();
-  if (!*text || !facts.has(fact::kStateUuid)) return std::optional<Secret>{};
-  const auto id = password_id(directory, **text);
-  if (!id) return id.error();
-  if (*id != facts.get(fact::kAppliedPassword.of(user))) return std::optional<Secret>{};
-  return std::optional(Secret(std::move(**text)));
+  ASSIGN_OR_RETURN(auto text, read_file(password_path(directory, user,
+                                                      password_version(facts, accounts, user))));
+  if (!text || !facts.has(fact::kStateUuid)) return std::optional<Secret>{};
+  ASSIGN_OR_RETURN(const auto id, password_id(directory, *text));
+  if (id != facts.get(fact::kAppliedPassword.of(user))) return std::optional<Secret>{};
+  return std::optional(Secret(std::move(*text)));
 }
 
 Secret native_password_hash(const Secret& password) {

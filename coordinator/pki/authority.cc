@@ -151,9 +151,8 @@ Result<std::string> Authority::sign(std::string_view request, const CertificateP
 Result<x509::Identity> Authority::issue_identity(const CertificateProfile& profile, Utc now) const {
   const openssl::Key key(EVP_EC_gen("P-256"));
   if (!key) return openssl::last_error("cannot generate a key");
-  auto issued = certify(key.get(), profile, now);
-  if (!issued) return std::move(issued).error();
-  return x509::Identity{certificate(), std::move(*issued), Secret(private_key_pem(key.get()))};
+  ASSIGN_OR_RETURN(auto issued, certify(key.get(), profile, now));
+  return x509::Identity{certificate(), std::move(issued), Secret(private_key_pem(key.get()))};
 }
 
 Result<std::string> Authority::certify(EVP_PKEY* key, const CertificateProfile& profile,

@@ -25,9 +25,8 @@ Result<void> store_supplied_certificate(const std::string& directory,
 
 Result<void> load_supplied_certificate(const std::string& directory, ClientTlsConfig& tls) {
   if (tls.certificate_file.empty()) return {};
-  const auto text = read_file(directory + kSuppliedCertificateCopy);
-  if (!text) return text.error();
-  const Json copy = parse_json(text->value_or("")).value_or(Json());
+  ASSIGN_OR_RETURN(const auto text, read_file(directory + kSuppliedCertificateCopy));
+  const Json copy = parse_json(text.value_or("")).value_or(Json());
   tls.supplied = {.authorities = json_string(copy, "ca"),
                   .certificate = json_string(copy, "certificate"),
                   .key = Secret(json_string(copy, "key"))};

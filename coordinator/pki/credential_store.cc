@@ -35,10 +35,9 @@ Error unusable_credential(const std::string& directory, CredentialVersion id,
 /// Returns what `parse` makes of the file's text. Its errors must complete "FILE ...".
 template <typename T, typename Parse>
 Result<T> parse_credential_file(const std::string& directory, CredentialVersion id, Parse parse) {
-  auto text = read_file(credential_path(directory, id), kMaxCredentialSize);
-  if (!text) return std::move(text).error();
-  if (!*text || is_blank(**text)) return unusable_credential(directory, id, "is missing or empty");
-  Result<T> parsed = parse(**text);
+  ASSIGN_OR_RETURN(auto text, read_file(credential_path(directory, id), kMaxCredentialSize));
+  if (!text || is_blank(*text)) return unusable_credential(directory, id, "is missing or empty");
+  Result<T> parsed = parse(*text);
   if (!parsed) return unusable_credential(directory, id, parsed.error().message);
   return parsed;
 }
@@ -46,9 +45,8 @@ Result<T> parse_credential_file(const std::string& directory, CredentialVersion 
 Result<Material> parse_authority_material(const std::string& text) {
   Material material{.public_part = text, .can_sign = contains(text, "PRIVATE KEY")};
   if (material.can_sign) {
-    const auto authority = Authority::parse(text);
-    if (!authority) return authority.error();
-    material.public_part = authority->certificate();
+    ASSIGN_OR_RETURN(const auto authority, Authority::parse(text));
+    material.public_part = authority.certificate();
   }
   const auto certificates = x509::describe(material.public_part);
   if (!certificates) return Error{Code::Corrupt, "has no readable certificate"};
@@ -70,11 +68,12 @@ Result<Secret> generate_material(CredentialVersion id, Utc now) {
   SystemRandom random;
   if (is_authority(id.kind)) {
     // TLS libraries look up an issuer by name, and an application may trust several clusters.
-    const auto authority = Authority::create(
-        fmt::format("Skep {} {} {:016x}", protocol::to_string(id.kind), id.version, random.next()),
-        now);
-    if (!authority) return authority.error();
-    return authority->to_pem();
+    ASSIGN_OR_RETURN(
+        const auto authority,
+        Authority::create(fmt::format("Skep {} {} {:016x}", protocol::to_string(id.kind),
+                                      id.version, random.next()),
+                          now));
+    return authority.to_pem();
   }
   if (id.kind == Credential::CoordinatorKey) {
     const protocol::CurveKeys keys = protocol::generate_curve_keys();
@@ -127,12 +126,11 @@ Keyring read_keyring(const std::string& directory) {
 }
 
 Result<Material> create_credential(const std::string& directory, CredentialVersion id, Utc now) {
-  const auto existing = read_file(credential_path(directory, id), kMaxCredentialSize);
-  if (!existing) return existing.error();
-  if (*existing) return read_credential(directory, id);
-  const auto text = generate_material(id, now);
-  if (!text) return text.error();
-  return write_credential(directory, id, *text);
+  ASSIGN_OR_RETURN(const auto existing,
+                   read_file(credential_path(directory, id), kMaxCredentialSize));
+  if (existing) return read_credential(directory, id);
+  ASSIGN_OR_RETURN(const auto text, generate_material(id, now));
+  return write_credential(directory, id, text);
 }
 
 Result<void> delete_credential(const std::string& directory, CredentialVersion id) {
@@ -145,14 +143,14 @@ Result<Keyring> open_keyring(const std::string& directory, const Facts& facts, U
   Keyring keyring;
   for (const CredentialVersion id : required_material(facts)) {
     const bool in_use = enrolled && (id.kind != Credential::NodeKeys || has_store_tokens);
-    auto material = in_use ? read_credential(directory, id) : create_credential(directory, id, now);
-    if (!material) return std::move(material).error();
-    keyring.entries[id] = std::move(*material);
+    ASSIGN_OR_RETURN(auto material, in_use ? read_credential(directory, id)
+                                           : create_credential(directory, id, now));
+    keyring.entries[id] = std::move(material);
   }
   // Newer versions stay: this ledger may be an old copy.
   for (const CredentialVersion id : stored_versions(directory)) {
     if (id.version >= credential_state(facts, id.kind).oldest()) continue;
-    if (auto deleted = delete_credential(directory, id); !deleted) return deleted.error();
+    RETURN_IF_ERROR(delete_credential(directory, id));
   }
   return keyring;
 }
@@ -162,21 +160,18 @@ Result<Authority> read_authority(const std::string& directory, CredentialVersion
 }
 
 Result<Material> renew_authority(const std::string& directory, CredentialVersion id, Utc now) {
-  auto authority = read_authority(directory, id);
-  if (!authority) return std::move(authority).error();
-  if (auto renewed = authority->renew(now); !renewed) return std::move(renewed).error();
-  return write_credential(directory, id, authority->to_pem());
+  ASSIGN_OR_RETURN(auto authority, read_authority(directory, id));
+  RETURN_IF_ERROR(authority.renew(now));
+  return write_credential(directory, id, authority.to_pem());
 }
 
 Result<std::vector<IssuedCertificate>> sign_drafts(const std::string& directory,
                                                    std::vector<IssuedCertificate> drafts) {
   for (IssuedCertificate& draft : drafts) {
-    const auto authority =
-        read_authority(directory, {authority_of(draft.domain), draft.authority_version});
-    if (!authority) return authority.error();
-    auto certificate = authority->sign(draft.request, draft.profile, draft.issued_at);
-    if (!certificate) return std::move(certificate).error();
-    draft.certificate = std::move(*certificate);
+    ASSIGN_OR_RETURN(const auto authority, read_authority(directory, {authority_of(draft.domain),
+                                                                      draft.authority_version}));
+    ASSIGN_OR_RETURN(draft.certificate,
+                     authority.sign(draft.request, draft.profile, draft.issued_at));
   }
   return drafts;
 }

@@ -30,22 +30,20 @@ Result<void> ensure_operator_certificate(const std::string& directory, const Fac
   const std::string folder = directory + "/operator";
   const CredentialVersion id{Credential::EngineCa,
                              credential_state(facts, Credential::EngineCa).active()};
-  const auto material = read_credential(directory, id);
-  if (!material) return material.error();
-  if (!material->can_sign || is_current_operator_identity(folder, material->public_part, now))
+  ASSIGN_OR_RETURN(const auto material, read_credential(directory, id));
+  if (!material.can_sign || is_current_operator_identity(folder, material.public_part, now))
     return {};
-  const auto authority = read_authority(directory, id);
-  if (!authority) return authority.error();
-  const auto identity = authority->issue_identity({.common_name = "operator",
-                                                   .server = false,
-                                                   .client = true,
-                                                   .lifetime = kDefaultCertificateLifetime},
-                                                  now);
-  if (!identity) return identity.error();
+  ASSIGN_OR_RETURN(const auto authority, read_authority(directory, id));
+  ASSIGN_OR_RETURN(const auto identity,
+                   authority.issue_identity({.common_name = "operator",
+                                             .server = false,
+                                             .client = true,
+                                             .lifetime = kDefaultCertificateLifetime},
+                                            now));
   auto written = make_directory(folder, 0700);
-  if (written) written = replace_file(folder + "/ca.pem", identity->authorities);
-  if (written) written = replace_file(folder + "/key.pem", identity->key.reveal(), 0600);
-  if (written) written = replace_file(folder + "/cert.pem", identity->certificate);
+  if (written) written = replace_file(folder + "/ca.pem", identity.authorities);
+  if (written) written = replace_file(folder + "/key.pem", identity.key.reveal(), 0600);
+  if (written) written = replace_file(folder + "/cert.pem", identity.certificate);
   return written;
 }
 

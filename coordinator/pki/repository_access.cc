@@ -19,7 +19,7 @@ Result<void> store_repository_access(const std::string& directory,
   if (!old.password.empty() && old.password != access.password) {
     const std::string& text = old.password.reveal();
     const std::string path = directory + "/secrets/backup_password." + sha256(text).substr(0, 8);
-    if (auto kept = store_copy(directory, path, text); !kept) return kept;
+    RETURN_IF_ERROR(store_copy(directory, path, text));
   }
   const Secret copy = protocol::encode_backup_settings({.backup = {.repository = access}});
   return store_copy(directory, directory + kRepositoryAccessCopy, copy.reveal());
@@ -27,9 +27,8 @@ Result<void> store_repository_access(const std::string& directory,
 
 Result<protocol::RepositoryAccess> read_repository_access(const std::string& directory) {
   const std::string path = directory + kRepositoryAccessCopy;
-  const auto text = read_file(path);
-  if (!text) return text.error();
-  auto copy = protocol::decode_backup_settings(text->value_or("{}"));
+  ASSIGN_OR_RETURN(const auto text, read_file(path));
+  auto copy = protocol::decode_backup_settings(text.value_or("{}"));
   if (!copy) return std::move(copy).error().within(path);
   return copy->backup.repository;
 }

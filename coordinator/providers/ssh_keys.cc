@@ -12,10 +12,9 @@ namespace skep::coordinator {
 Result<std::string> run_ssh_keygen(std::vector<std::string> arguments) {
   constexpr Duration kTimeout{10'000};  // It takes tens of milliseconds.
   arguments.insert(arguments.begin(), "ssh-keygen");
-  auto result = skep::run({.argv = arguments, .timeout = kTimeout});
-  if (!result) return std::move(result).error();
-  if (result->status == 0) return std::move(result->out);
-  return Error{Code::Unavailable, join(arguments, " ") + ": " + trim(result->err)};
+  ASSIGN_OR_RETURN(auto result, skep::run({.argv = arguments, .timeout = kTimeout}));
+  if (result.status == 0) return std::move(result.out);
+  return Error{Code::Unavailable, join(arguments, " ") + ": " + trim(result.err)};
 }
 
 Result<void> ensure_ssh_key(const std::string& path, const std::string& comment) {
@@ -24,17 +23,15 @@ Result<void> ensure_ssh_key(const std::string& path, const std::string& comment)
   // ssh-keygen does not sync, so its files can be empty after a power cut. Copy them durably.
   const std::string temporary = path + ".new";
   for (const std::string& suffix : {temporary, temporary + ".pub"}) {
-    if (auto cleared = remove_file(suffix); !cleared) return cleared;
+    RETURN_IF_ERROR(remove_file(suffix));
   }
-  auto created = run_ssh_keygen({"-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", temporary});
-  if (!created) return std::move(created).error();
+  RETURN_IF_ERROR(
+      run_ssh_keygen({"-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", temporary}));
   for (const auto& [suffix, mode] : {std::pair{"", 0600U}, std::pair{".pub", 0644U}}) {
-    auto text = read_file(temporary + suffix);
-    if (!text) return std::move(text).error();
-    if (!*text) return Error{Code::NotFound, temporary + suffix + ": no such file"};
-    auto saved = replace_file(path + suffix, **text, mode);
-    if (!saved) return saved;
-    if (auto cleared = remove_file(temporary + suffix); !cleared) return cleared;
+    ASSIGN_OR_RETURN(auto text, read_file(temporary + suffix));
+    if (!text) return Error{Code::NotFound, temporary + suffix + ": no such file"};
+    RETURN_IF_ERROR(replace_file(path + suffix, *text, mode));
+    RETURN_IF_ERROR(remove_file(temporary + suffix));
   }
   return {};
 }

@@ -71,19 +71,17 @@ EventLoop::EventLoop(Core& core, Dependencies dependencies, const RunHooks& hook
       read_only_(read_only) {}
 
 Result<View> EventLoop::run() {
-  if (auto result = dispatch(Started{}); !result) return std::move(result).error();
+  RETURN_IF_ERROR(dispatch(Started{}));
   while (!core_.finished()) {
     publish_view(false);
     const bool woken = wait();
     if (pending_listen_) listen();
-    if (auto result = receive_messages(); !result) return std::move(result).error();
-    if (auto result = collect_results(); !result) return std::move(result).error();
+    RETURN_IF_ERROR(receive_messages());
+    RETURN_IF_ERROR(collect_results());
     // A waiting client should get a current view.
     if (woken) publish_view(true);
     const bool stopped = hooks_.should_stop && hooks_.should_stop();
-    if (auto result = dispatch(stopped ? Event{Interrupted{}} : Event{TimerTick{}}); !result) {
-      return std::move(result).error();
-    }
+    RETURN_IF_ERROR(dispatch(stopped ? Event{Interrupted{}} : Event{TimerTick{}}));
   }
   publish_view(true);
   return core_.view(clock_.now());
@@ -97,7 +95,7 @@ Result<void> EventLoop::dispatch(std::span<const Event> events) {
   while (true) {
     for (const Action& action : actions) {
       // If a ledger write fails, the effects that depend on it must not run.
-      if (auto result = execute(action); !result) return result;
+      RETURN_IF_ERROR(execute(action));
     }
     if (local_events_.empty()) return {};
     const Event next = std::move(local_events_.front());
@@ -254,7 +252,7 @@ Result<void> EventLoop::collect_results() {
     return dispatch(ended);
   }
   while (auto event = workers_.results().try_take()) {
-    if (auto result = dispatch(*event); !result) return result;
+    RETURN_IF_ERROR(dispatch(*event));
     if (core_.finished()) return {};
   }
   return {};
@@ -290,14 +288,12 @@ namespace {
 Result<Keyring> load_keyring(const Dependencies& dependencies, bool read_only) {
   if (read_only) return read_keyring(dependencies.directory);
   SystemRandom random;
-  if (auto identified = load_or_create_identity(dependencies.ledger, random); !identified)
-    return std::move(identified).error();
+  RETURN_IF_ERROR(load_or_create_identity(dependencies.ledger, random));
   const Facts& facts = dependencies.ledger.facts();
   const Utc now = SystemClock().now().utc;
   auto keyring = open_keyring(dependencies.directory, facts, now);
   if (!keyring) return keyring;
-  if (auto issued = ensure_operator_certificate(dependencies.directory, facts, now); !issued)
-    return std::move(issued).error();
+  RETURN_IF_ERROR(ensure_operator_certificate(dependencies.directory, facts, now));
   return keyring;
 }
 
@@ -317,8 +313,7 @@ Result<View> run(const Config& config, const Request& request, const Dependencie
                  const RunHooks& hooks) {
   if (dependencies.directory.empty()) return Error{Code::Internal, "no state directory was given"};
   const bool read_only = request.kind == RunKind::Observe;
-  auto keyring = load_keyring(dependencies, read_only);
-  if (!keyring) return std::move(keyring).error();
+  ASSIGN_OR_RETURN(auto keyring, load_keyring(dependencies, read_only));
   Config complete = config;
   SystemRandom random;
   auto loaded = load_accounts(dependencies.directory, dependencies.ledger.facts(), request, random,
@@ -329,10 +324,9 @@ Result<View> run(const Config& config, const Request& request, const Dependencie
   const auto access = read_repository_access(dependencies.directory);
   if (!access && !read_only) return access.error();
   if (access) complete.backup.access = *access;
-  if (auto published = update_client_ca(complete, dependencies, read_only); !published)
-    return std::move(published).error();
+  RETURN_IF_ERROR(update_client_ca(complete, dependencies, read_only));
   SystemClock clock;
-  Core core(complete, request, read_cluster_state(dependencies.ledger), std::move(*keyring),
+  Core core(complete, request, read_cluster_state(dependencies.ledger), std::move(keyring),
             dependencies.agent_version, clock.now());
   EventLoop loop(core, dependencies, hooks, clock, read_only);
   auto view = loop.run();

@@ -81,40 +81,34 @@ Error session_error(const Machine& machine, int status, const std::string& outpu
 }  // namespace
 
 Result<void> AgentSession::connect(const std::string& command) {
-  const auto build = install::read_build_id(options_.bundle);
-  if (!build) return build.error();
-  auto argv = install::pinned_ssh_argv(options_.state_directory, machine_);
-  if (!argv) return argv.error();
-  argv->push_back(install::root_command(
-      machine_, std::string(install::kBundleFunctions) + kSessionScript, {*build, command}));
-  const auto program = find_program("ssh", kSessionPath);
-  if (!program) return program.error();
-  auto errors = make_pipe();
-  if (!errors) return errors.error();
+  ASSIGN_OR_RETURN(const auto build, install::read_build_id(options_.bundle));
+  ASSIGN_OR_RETURN(auto argv, install::pinned_ssh_argv(options_.state_directory, machine_));
+  argv.push_back(install::root_command(
+      machine_, std::string(install::kBundleFunctions) + kSessionScript, {build, command}));
+  ASSIGN_OR_RETURN(const auto program, find_program("ssh", kSessionPath));
+  ASSIGN_OR_RETURN(auto errors, make_pipe());
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return Error{Code::Unavailable, std::string("socketpair: ") + std::strerror(errno)};
   socket_ = Descriptor(ends[0]);
   const Descriptor other(ends[1]);
-  const auto process = spawn({.program = *program,
-                              .argv = std::move(*argv),
-                              .environment = {std::string("PATH=") + kSessionPath, "LC_ALL=C"},
-                              .in = other.get(),
-                              .out = other.get(),
-                              .err = errors->write.get()});
-  if (!process) return process.error();
-  process_ = *process;
-  errors_ = std::move(errors->read);
+  ASSIGN_OR_RETURN(process_,
+                   spawn({.program = program,
+                          .argv = std::move(argv),
+                          .environment = {std::string("PATH=") + kSessionPath, "LC_ALL=C"},
+                          .in = other.get(),
+                          .out = other.get(),
+                          .err = errors.write.get()}));
+  errors_ = std::move(errors.read);
   return {};
 }
 
 Result<void> AgentSession::start(const std::string& command) {
-  if (auto connected = connect(command); !connected) return connected;
+  RETURN_IF_ERROR(connect(command));
   auto line = read_line();
   if (line && *line == "skep-upload") {
-    const auto stream = install::read_upload_stream(options_.bundle);
-    if (!stream) return stream.error();
-    if (auto written = write(*stream); !written) return written;
+    ASSIGN_OR_RETURN(const auto stream, install::read_upload_stream(options_.bundle));
+    RETURN_IF_ERROR(write(stream));
     line = read_line();
   }
   if (!line) return line.error();

@@ -74,9 +74,8 @@ Result<std::string> read_bundle(const std::string& path,
 }  // namespace
 
 Result<std::string> find_build_id(const ReadAt& read) {
-  const auto files = list_bundled_files(read);
-  if (!files) return files.error();
-  for (const BundledFile& file : *files) {
+  ASSIGN_OR_RETURN(const auto files, list_bundled_files(read));
+  for (const BundledFile& file : files) {
     if (file.path == "build-id" && file.size > 0) return first_line(read(file.offset, file.size));
   }
   return bundle_error(Code::Corrupt, "the agent bundle has no build-id");
@@ -87,11 +86,10 @@ Result<std::string> read_build_id(const std::string& path) {
 }
 
 Result<std::string> to_upload_stream(const ReadAt& read) {
-  const auto files = list_bundled_files(read);
-  if (!files) return files.error();
+  ASSIGN_OR_RETURN(const auto files, list_bundled_files(read));
   std::string stream;
-  if (!files->empty()) stream.reserve(files->back().offset + files->back().size);
-  for (const BundledFile& file : *files) {
+  if (!files.empty()) stream.reserve(files.back().offset + files.back().size);
+  for (const BundledFile& file : files) {
     const std::string content = read(file.offset, file.size);
     if (content.size() != file.size) return bundle_error(Code::Corrupt, "cannot read " + file.path);
     stream.append(fmt::format("{:o} {} {}\n", file.mode, file.size, file.path)).append(content);

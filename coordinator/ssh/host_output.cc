@@ -72,10 +72,8 @@ Result<EnrollmentResult> parse_enroll_output(std::string_view text) {
     if (const std::string refused = text_at(output, "refused"); !refused.empty()) {
       return Error{Code::Refused, refused, Reason::EnrollmentRefused};
     }
-    auto state = protocol::decode_state(output.value("state", Json()).dump());
-    if (!state) return std::move(state).error();
-    EnrollmentResult enrolled{.agent_key = text_at(output, "agent_key"),
-                              .state = std::move(*state)};
+    ASSIGN_OR_RETURN(auto state, protocol::decode_state(output.value("state", Json()).dump()));
+    EnrollmentResult enrolled{.agent_key = text_at(output, "agent_key"), .state = std::move(state)};
     if (enrolled.agent_key.size() != kKeySize) break;
     return enrolled;
   }

@@ -81,7 +81,7 @@ Result<void> verify_archives(const std::string& directory, const std::vector<std
       return missing_archive(
           image, directory + " has " + (names.empty() ? "no images" : join(names, ", ")));
     }
-    if (auto path = verified_path(directory, *archive); !path) return std::move(path).error();
+    RETURN_IF_ERROR(verified_path(directory, *archive));
   }
   return {};
 }

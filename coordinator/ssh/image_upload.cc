@@ -53,23 +53,23 @@ Result<std::vector<std::string>> SshInstaller::deliver_images(
                     .cancel = &cancelled_,
                     .input_descriptor = input});
   };
-  const auto listing = run_script(kListArchivesScript, {protocol::kImageArchiveDirectory});
-  if (!listing) return listing.error();
-  std::vector<std::string> others = split_lines(*listing);
+  ASSIGN_OR_RETURN(const auto listing,
+                   run_script(kListArchivesScript, {protocol::kImageArchiveDirectory}));
+  std::vector<std::string> others = split_lines(listing);
   // The user's shell may print a greeting.
   std::erase_if(others, [](const std::string& name) { return !name.ends_with(".tar"); });
 
   std::vector<std::string> copied;
   for (const protocol::ImageArchive& archive : archives) {
     if (std::erase(others, archive.file_name()) > 0) continue;
-    const auto path = protocol::is_bundled_image(archive.image)
-                          ? install::verified_path(installed::images_directory(), archive)
-                          : install::manager_archive_path(state_directory_);
-    if (!path) return path.error();
-    const Descriptor file(::open(path->c_str(), O_RDONLY | O_CLOEXEC));
+    ASSIGN_OR_RETURN(const auto path,
+                     protocol::is_bundled_image(archive.image)
+                         ? install::verified_path(installed::images_directory(), archive)
+                         : install::manager_archive_path(state_directory_));
+    const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     struct stat status {};
     if (!file.is_open() || ::fstat(file.get(), &status) != 0)
-      return Error{Code::Unavailable, *path + ": " + std::strerror(errno)};
+      return Error{Code::Unavailable, path + ": " + std::strerror(errno)};
     auto stored = run_script(kStoreArchiveScript, {archive.path(), std::to_string(status.st_size)},
                              file.get());
     if (!stored) return std::move(stored).error().within(archive.image);
@@ -77,7 +77,7 @@ Result<std::vector<std::string>> SshInstaller::deliver_images(
   }
   if (others.empty()) return copied;
   others.insert(others.begin(), protocol::kImageArchiveDirectory);
-  if (auto removed = run_script(kRemoveArchivesScript, others); !removed) return removed.error();
+  RETURN_IF_ERROR(run_script(kRemoveArchivesScript, others));
   return copied;
 }
 

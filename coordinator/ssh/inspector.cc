@@ -17,22 +17,21 @@ using checks::InspectedHost;
 
 template <typename Reply>
 Result<void> ask_agent(AgentSession& session, const Json& request, Reply& reply) {
-  if (auto sent = session.write(dump_json(request) + "\n"); !sent) return sent;
-  const auto line = session.read_line();
-  if (!line) return line.error();
-  auto decoded = decode_json<Reply>(parse_json(*line).value_or(Json()));
+  RETURN_IF_ERROR(session.write(dump_json(request) + "\n"));
+  ASSIGN_OR_RETURN(const auto line, session.read_line());
+  auto decoded = decode_json<Reply>(parse_json(line).value_or(Json()));
   if (!decoded) return std::move(decoded).error().within("skep-agent inspect");
   reply = std::move(*decoded);
   return {};
 }
 
 Result<void> begin_inspection(AgentSession& session, InspectedHost& host) {
-  if (auto started = session.start("inspect"); !started) return started;
+  RETURN_IF_ERROR(session.start("inspect"));
   const protocol::InspectRequest request{encode_base64(protocol::encode(host.target.spec)),
                                          host.target.network_only};
   const Now sent = SystemClock().now();
   protocol::InspectStarted reply;
-  if (auto answered = ask_agent(session, encode_json(request), reply); !answered) return answered;
+  RETURN_IF_ERROR(ask_agent(session, encode_json(request), reply));
   host.mtu = reply.mtu;
   host.clock_error = (SystemClock().now().tick - sent.tick) / 2;
   host.clock_offset = reply.time - (sent.utc + host.clock_error);
@@ -40,7 +39,7 @@ Result<void> begin_inspection(AgentSession& session, InspectedHost& host) {
 }
 
 Result<void> fetch_report(AgentSession& session, InspectedHost& host) {
-  if (auto answered = ask_agent(session, Json(), host.report); !answered) return answered;
+  RETURN_IF_ERROR(ask_agent(session, Json(), host.report));
   if (!host.report.foreign_state) return {};
   const protocol::NodeSpec& spec = host.target.spec;
   // A cluster gets its ID with the first `skep up`.

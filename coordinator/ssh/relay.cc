@@ -65,20 +65,17 @@ Result<Descriptor> connect_tcp(const std::string& endpoint) {
 
 Result<Relay> Relay::open(const std::string& state, const Machine& machine,
                           const std::string& endpoint) {
-  auto argv = install::pinned_ssh_argv(state, machine);
-  if (!argv) return std::move(argv).error();
-  argv->push_back(install::root_command(machine, "exec /opt/skep/bin/skep-agent relay", {}));
-  auto program = find_program("ssh", kPath);
-  if (!program) return std::move(program).error();
+  ASSIGN_OR_RETURN(auto argv, install::pinned_ssh_argv(state, machine));
+  argv.push_back(install::root_command(machine, "exec /opt/skep/bin/skep-agent relay", {}));
+  ASSIGN_OR_RETURN(auto program, find_program("ssh", kPath));
   auto router = endpoint.starts_with("ipc://") ? connect_unix(endpoint) : connect_tcp(endpoint);
   if (!router) return std::move(router).error();
-  auto process = spawn({.program = *program,
-                        .argv = std::move(*argv),
-                        .environment = {std::string("PATH=") + kPath, "LC_ALL=C"},
-                        .in = router->get(),
-                        .out = router->get()});
-  if (!process) return std::move(process).error();
-  return Relay(*process);
+  ASSIGN_OR_RETURN(auto process, spawn({.program = program,
+                                        .argv = std::move(argv),
+                                        .environment = {std::string("PATH=") + kPath, "LC_ALL=C"},
+                                        .in = router->get(),
+                                        .out = router->get()}));
+  return Relay(process);
 }
 
 bool Relay::is_running() {

@@ -82,15 +82,13 @@ std::string known_hosts_path(const std::string& state, const NodeId& node) {
 
 Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, const Machine& machine) {
   const std::string path = known_hosts_path(state, machine.node);
-  auto known = read_file(path);
-  if (!known) return std::move(known).error();
-  bool pinned = *known && !(*known)->empty();
+  ASSIGN_OR_RETURN(auto known, read_file(path));
+  bool pinned = known && !known->empty();
   if (!machine.host_key.empty()) {
     const std::string line = known_hosts_line(machine.node, machine.host_key);
     pinned = true;
-    if (!*known || **known != line) {
-      auto written = replace_file(path, line);
-      if (!written) return std::move(written).error();
+    if (!known || *known != line) {
+      RETURN_IF_ERROR(replace_file(path, line));
     }
   }
   return ssh_argv(machine, path, pinned);
@@ -106,36 +104,31 @@ Result<std::string> SshInstaller::run_as_root(const Machine& machine, const std:
 
 Result<std::string> SshInstaller::run_ssh(const Machine& machine, const std::string& line,
                                           Command command) const {
-  auto argv = install::pinned_ssh_argv(state_directory_, machine);
-  if (!argv) return std::move(argv).error();
-  command.argv = std::move(*argv);
+  ASSIGN_OR_RETURN(command.argv, install::pinned_ssh_argv(state_directory_, machine));
   command.argv.push_back(line);
-  auto result = run(command);
-  if (!result) return std::move(result).error();
-  if (result->status != 0) return install::ssh_error(machine, result->status, result->err);
-  return std::move(result->out);
+  ASSIGN_OR_RETURN(auto result, run(command));
+  if (result.status != 0) return install::ssh_error(machine, result.status, result.err);
+  return std::move(result.out);
 }
 
 Result<void> SshInstaller::check_reachable(const Machine& machine) {
   // Wait for a machine that may be booting, to notice its sshd immediately. For an existing host,
   // report any problem without delay.
   const bool may_be_booting = machine.kind != kHostKind;
-  auto banner = install::wait_for_banner(
+  RETURN_IF_ERROR(install::wait_for_banner(
       machine.ssh_address, machine.ssh_port, may_be_booting ? install::kBannerTimeout : Duration{0},
-      may_be_booting ? install::kBannerAttemptTimeout : install::kSshConnectTimeout);
-  if (!banner) return banner;
-  auto output = run_as_root(machine, "exit 0", {});
-  if (!output) return std::move(output).error();
+      may_be_booting ? install::kBannerAttemptTimeout : install::kSshConnectTimeout));
+  RETURN_IF_ERROR(run_as_root(machine, "exit 0", {}));
   return {};
 }
 
 Result<void> SshInstaller::upload(const Machine& machine, bool from_package) const {
-  auto stream = from_package ? Result<std::string>{} : install::read_upload_stream(bundle_);
-  if (!stream) return std::move(stream).error();
+  ASSIGN_OR_RETURN(auto stream,
+                   from_package ? Result<std::string>{} : install::read_upload_stream(bundle_));
   const std::string script = std::string(install::kBundleFunctions) + kUploadScript;
   auto output = run_ssh(
       machine, install::root_command(machine, script, {from_package ? "package" : "stdin"}),
-      Command{.input = std::move(*stream), .timeout = kUploadTimeout, .cancel = &cancelled_});
+      Command{.input = std::move(stream), .timeout = kUploadTimeout, .cancel = &cancelled_});
   if (!output) return std::move(output).error().within("cannot upload the agent");
   return {};
 }
@@ -146,23 +139,19 @@ protocol::CheckResults SshInstaller::inspect(const std::vector<CheckTarget>& tar
 
 Result<EnrollmentResult> SshInstaller::install(const Machine& machine,
                                                const AgentEnrollment& enrollment) {
-  auto build = install::read_build_id(bundle_);
-  if (!build) return std::move(build).error();
-  auto inspection = run_as_root(machine, inspect_script(), {*build});
-  if (!inspection) return std::move(inspection).error();
-  auto installed = install::parse_install_state(*inspection);
+  ASSIGN_OR_RETURN(auto build, install::read_build_id(bundle_));
+  ASSIGN_OR_RETURN(auto inspection, run_as_root(machine, inspect_script(), {build}));
+  auto installed = install::parse_install_state(inspection);
   if (!installed) return std::move(installed).error().within(machine.node.value);
   if (!installed->agent_state.cluster.empty() &&
       installed->agent_state.cluster != enrollment.cluster) {
     return install::wrong_cluster_error(machine.node, installed->agent_state, enrollment.cluster);
   }
-  const auto current = check_ledger_is_current(installed->agent_state, enrollment.term,
-                                               enrollment.credential_revision);
-  if (!current) return current.error();
-  const bool same_build = installed->build == *build;
+  RETURN_IF_ERROR(check_ledger_is_current(installed->agent_state, enrollment.term,
+                                          enrollment.credential_revision));
+  const bool same_build = installed->build == build;
   if (!same_build) {
-    auto uploaded = upload(machine, installed->packaged);
-    if (!uploaded) return std::move(uploaded).error();
+    RETURN_IF_ERROR(upload(machine, installed->packaged));
   }
   const bool up_to_date = same_build && installed->enabled && !installed->needs_restart &&
                           install::config_matches(installed->config, machine.node, enrollment);

@@ -79,12 +79,10 @@ class Statement {
   Result<std::vector<T>> rows(Result<T> (*decode)(const Statement&)) {
     std::vector<T> all;
     for (;;) {
-      auto more = step();
-      if (!more) return std::move(more).error();
-      if (!*more) return all;
-      auto row = decode(*this);
-      if (!row) return std::move(row).error();
-      all.push_back(std::move(*row));
+      ASSIGN_OR_RETURN(auto more, step());
+      if (!more) return all;
+      ASSIGN_OR_RETURN(auto row, decode(*this));
+      all.push_back(std::move(row));
     }
   }
 

@@ -83,13 +83,12 @@ Result<std::vector<Intent>> read_intents(sqlite3* database, std::optional<Intent
 }
 
 Result<LedgerEvent> event_from(const Statement& row) {
-  auto kind = decode_event_kind(row.text(4));
-  if (!kind) return std::move(kind).error();
+  ASSIGN_OR_RETURN(auto kind, decode_event_kind(row.text(4)));
   return LedgerEvent{.number = row.number(0),
                      .at = Utc(Duration(row.number(1))),
                      .node = NodeId(row.text(2)),
                      .reconciler = row.text(3),
-                     .kind = *kind,
+                     .kind = kind,
                      .message = row.text(5),
                      .duration = Duration(row.number(6))};
 }
@@ -116,7 +115,7 @@ class SqliteLedger : public Ledger {
   Result<void> put(const FactUpdates& updates) override {
     return write_synced([&]() -> Result<void> {
       for (const FactUpdate& update : updates) {
-        if (auto done = put_one(update); !done) return done;
+        RETURN_IF_ERROR(put_one(update));
       }
       return {};
     });
@@ -126,14 +125,13 @@ class SqliteLedger : public Ledger {
     const IntentRow open =
         encode_intent({.node = intent.node, .params = intent.params, .at = intent.at});
     if (!decode_intent(open)) return malformed_write(open.kind, open.params);
-    auto done = write_synced([&] {
+    RETURN_IF_ERROR(write_synced([&] {
       Statement row(database_.get(), "INSERT INTO intents VALUES (NULL, ?, ?, ?, ?, ?, ?)");
       row.bind(open.kind).bind(open.node).bind(open.params).bind(open.state);
       return row.bind(open.opened_at_ms).bind(open.outcome).run();
-    });
-    if (!done) return std::move(done).error();
+    }));
     Statement row(database_.get(), "SELECT MAX(id) FROM intents");
-    if (auto found = row.step(); !found) return std::move(found).error();
+    RETURN_IF_ERROR(row.step());
     return row.number(0);
   }
 
@@ -161,7 +159,7 @@ class SqliteLedger : public Ledger {
   }
 
   Result<void> record(const LedgerEvent& event) override {
-    if (auto done = set_sync_mode("NORMAL"); !done) return done;
+    RETURN_IF_ERROR(set_sync_mode("NORMAL"));
     auto done = record_.bind(event.at.time_since_epoch().count())
                     .bind(event.node.value)
                     .bind(event.reconciler)
@@ -202,11 +200,11 @@ class SqliteLedger : public Ledger {
   template <typename Work>
   Result<void> write_synced(const Work& work) {
     if (in_transaction_) return run_counting_changes(work);
-    if (auto done = set_sync_mode("FULL"); !done) return done;
+    RETURN_IF_ERROR(set_sync_mode("FULL"));
     Transaction transaction(database_.get());
-    if (auto done = transaction.begin(); !done) return done;
-    if (auto done = run_counting_changes(work); !done) return done;
-    if (auto done = execute(database_.get(), kCountWrite); !done) return done;
+    RETURN_IF_ERROR(transaction.begin());
+    RETURN_IF_ERROR(run_counting_changes(work));
+    RETURN_IF_ERROR(execute(database_.get(), kCountWrite));
     return transaction.commit();
   }
 
@@ -237,7 +235,7 @@ class SqliteLedger : public Ledger {
 
 Result<int> read_format_version(sqlite3* database) {
   Statement row(database, "PRAGMA user_version");
-  if (auto found = row.step(); !found) return std::move(found).error();
+  RETURN_IF_ERROR(row.step());
   return static_cast<int>(row.number(0));
 }
 
@@ -249,18 +247,18 @@ Result<void> create_identity(sqlite3* database, Random& random) {
   for (const FactUpdate& update : updates) {
     const FactRow row = encode_fact(update);
     Statement insert(database, "INSERT OR IGNORE INTO facts VALUES (?, '', ?)");
-    if (auto done = insert.bind(row.name).bind(row.value).run(); !done) return done;
+    RETURN_IF_ERROR(insert.bind(row.name).bind(row.value).run());
   }
   return {};
 }
 
 Result<void> create_tables(sqlite3* database, Random& random) {
   Transaction transaction(database);
-  if (auto done = transaction.begin(); !done) return done;
-  if (auto done = execute(database, kTables); !done) return done;
-  if (auto done = create_identity(database, random); !done) return done;
+  RETURN_IF_ERROR(transaction.begin());
+  RETURN_IF_ERROR(execute(database, kTables));
+  RETURN_IF_ERROR(create_identity(database, random));
   const std::string version = "PRAGMA user_version = " + std::to_string(kLedgerFormat);
-  if (auto done = execute(database, version.c_str()); !done) return done;
+  RETURN_IF_ERROR(execute(database, version.c_str()));
   return transaction.commit();
 }
 
@@ -269,26 +267,25 @@ Result<void> create_tables(sqlite3* database, Random& random) {
 /// cut could bring back an older WAL, with transactions that had failed.
 Result<void> sync_recovered_state(sqlite3* database) {
   Transaction transaction(database);
-  if (auto done = transaction.begin(); !done) return done;
-  if (auto done = execute(database, kCountWrite); !done) return done;
+  RETURN_IF_ERROR(transaction.begin());
+  RETURN_IF_ERROR(execute(database, kCountWrite));
   return transaction.commit();
 }
 
 Result<void> check_integrity(sqlite3* database) {
   Statement check(database, "PRAGMA quick_check(1)");
-  if (auto row = check.step(); !row) return std::move(row).error();
+  RETURN_IF_ERROR(check.step());
   if (check.text(0) == "ok") return {};
   return ledger_corruption(check.text(0));
 }
 
 /// Decodes every stored value, so that a malformed one is reported before any decision is made.
 Result<void> check_values(sqlite3* database) {
-  if (auto facts = read_facts(database); !facts) return std::move(facts).error();
-  if (auto all = read_intents(database, std::nullopt); !all) return std::move(all).error();
+  RETURN_IF_ERROR(read_facts(database));
+  RETURN_IF_ERROR(read_intents(database, std::nullopt));
   Statement query(database, "SELECT DISTINCT kind FROM events");
-  auto kinds =
-      query.rows<EventKind>([](const Statement& row) { return decode_event_kind(row.text(0)); });
-  if (!kinds) return std::move(kinds).error();
+  RETURN_IF_ERROR(
+      query.rows<EventKind>([](const Statement& row) { return decode_event_kind(row.text(0)); }));
   return {};
 }
 

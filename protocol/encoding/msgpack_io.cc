@@ -133,7 +133,7 @@ Result<msgpack::object_handle> unpack(std::string_view bytes) {
   // The library enforces every limit except the total number of values. Each value takes at least
   // one byte, so only a long input needs the extra pass.
   if (bytes.size() > kMaxValues) {
-    if (auto checked = check_limits(bytes); !checked) return std::move(checked).error();
+    RETURN_IF_ERROR(check_limits(bytes));
   }
   const msgpack::unpack_limit limit(kMaxElements, kMaxElements, kMaxStringSize.count,
                                     kMaxStringSize.count, 0, kMaxNestingDepth);

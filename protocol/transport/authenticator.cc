@@ -34,7 +34,7 @@ Authenticator::Authenticator(const ZmqContext& zmq) : socket_(zmq, ZMQ_REP) {}
 
 Result<std::unique_ptr<Authenticator>> Authenticator::open(const ZmqContext& zmq) {
   std::unique_ptr<Authenticator> authenticator(new Authenticator(zmq));
-  if (auto set = authenticator->socket_.set(ZMQ_LINGER, 0); !set) return std::move(set).error();
+  RETURN_IF_ERROR(authenticator->socket_.set(ZMQ_LINGER, 0));
   if (auto bound = authenticator->socket_.bind("inproc://zeromq.zap.01"); !bound) {
     return std::move(bound).error();
   }

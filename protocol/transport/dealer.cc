@@ -36,13 +36,13 @@ class ZmqDealer : public Dealer {
 Result<std::unique_ptr<Dealer>> ZmqDealer::dial(const std::string& endpoint, const CurveKeys& keys,
                                                 const std::string& coordinator_key) {
   std::unique_ptr<ZmqDealer> dealer(new ZmqDealer);
-  if (auto set = dealer->set_up(keys, coordinator_key); !set) return std::move(set).error();
-  if (auto result = dealer->socket_.connect(endpoint); !result) return std::move(result).error();
+  RETURN_IF_ERROR(dealer->set_up(keys, coordinator_key));
+  RETURN_IF_ERROR(dealer->socket_.connect(endpoint));
   return std::unique_ptr<Dealer>(std::move(dealer));
 }
 
 Result<void> ZmqDealer::set_up(const CurveKeys& keys, const std::string& coordinator_key) {
-  if (auto set = set_common_options(socket_); !set) return set;
+  RETURN_IF_ERROR(set_common_options(socket_));
   // ZMQ_HEARTBEAT_TTL would make the router keep a timer for each peer (see transport_router.cc).
   const std::array<std::pair<int, Duration>, 4> timeouts{{
       {ZMQ_HEARTBEAT_IVL, kPeerHeartbeatInterval},
@@ -51,16 +51,14 @@ Result<void> ZmqDealer::set_up(const CurveKeys& keys, const std::string& coordin
       {ZMQ_CONNECT_TIMEOUT, kConnectTimeout},
   }};
   for (const auto& [option, timeout] : timeouts) {
-    if (auto set = socket_.set(option, static_cast<int>(timeout.count())); !set) return set;
+    RETURN_IF_ERROR(socket_.set(option, static_cast<int>(timeout.count())));
   }
-  if (auto set = socket_.set(ZMQ_CURVE_SERVERKEY, coordinator_key); !set) return set;
-  if (auto set = socket_.set(ZMQ_CURVE_PUBLICKEY, keys.public_key); !set) return set;
-  if (auto set = socket_.set(ZMQ_CURVE_SECRETKEY, keys.secret_key.reveal()); !set) return set;
+  RETURN_IF_ERROR(socket_.set(ZMQ_CURVE_SERVERKEY, coordinator_key));
+  RETURN_IF_ERROR(socket_.set(ZMQ_CURVE_PUBLICKEY, keys.public_key));
+  RETURN_IF_ERROR(socket_.set(ZMQ_CURVE_SECRETKEY, keys.secret_key.reveal()));
   constexpr int kEvents = ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED;
-  if (auto result = socket_.monitor(*zmq_, kEvents); !result) return result;
-  auto poller = SocketPoller::create({&socket_, &socket_.events()});
-  if (!poller) return std::move(poller).error();
-  poller_ = *std::move(poller);
+  RETURN_IF_ERROR(socket_.monitor(*zmq_, kEvents));
+  ASSIGN_OR_RETURN(poller_, SocketPoller::create({&socket_, &socket_.events()}));
   return {};
 }
 

@@ -58,19 +58,16 @@ class ZmqRouter : public Router {
 Result<std::unique_ptr<Router>> ZmqRouter::bind(const std::string& endpoint,
                                                 const CurveKeys& keys) {
   auto zmq = std::make_unique<ZmqContext>();
-  auto authenticator = Authenticator::open(*zmq);
-  if (!authenticator) return std::move(authenticator).error();
-  std::unique_ptr<ZmqRouter> router(new ZmqRouter(*std::move(authenticator), std::move(zmq)));
-  if (auto set = router->set_up(keys); !set) return std::move(set).error();
-  if (auto bound = router->socket_.bind(endpoint); !bound) return std::move(bound).error();
-  auto found = router->socket_.get_string(ZMQ_LAST_ENDPOINT);
-  if (!found) return std::move(found).error();
-  router->endpoint_ = *std::move(found);
+  ASSIGN_OR_RETURN(auto authenticator, Authenticator::open(*zmq));
+  std::unique_ptr<ZmqRouter> router(new ZmqRouter(std::move(authenticator), std::move(zmq)));
+  RETURN_IF_ERROR(router->set_up(keys));
+  RETURN_IF_ERROR(router->socket_.bind(endpoint));
+  ASSIGN_OR_RETURN(router->endpoint_, router->socket_.get_string(ZMQ_LAST_ENDPOINT));
   return std::unique_ptr<Router>(std::move(router));
 }
 
 Result<void> ZmqRouter::set_up(const CurveKeys& keys) {
-  if (auto set = set_common_options(socket_); !set) return set;
+  RETURN_IF_ERROR(set_common_options(socket_));
   // Use TCP keepalive to detect dead peers. ZeroMQ's heartbeats keep a timer for each peer and scan
   // all of them for every message, which dominated the CPU time with 3,000 agents.
   constexpr auto kIntervalSeconds = static_cast<int>(kPeerHeartbeatInterval.count() / 1'000);
@@ -86,19 +83,18 @@ Result<void> ZmqRouter::set_up(const CurveKeys& keys) {
       {ZMQ_BACKLOG, kListenBacklog},
   }};
   for (const auto& [option, value] : options) {
-    if (auto set = socket_.set(option, value); !set) return set;
+    RETURN_IF_ERROR(socket_.set(option, value));
   }
-  if (auto set = socket_.set(ZMQ_CURVE_SECRETKEY, keys.secret_key.reveal()); !set) return set;
-  if (auto set = socket_.set(ZMQ_ZAP_DOMAIN, std::string_view("skep")); !set) return set;
-  if (auto set = socket_.set(kZapEnforceDomain, 1); !set) return set;
+  RETURN_IF_ERROR(socket_.set(ZMQ_CURVE_SECRETKEY, keys.secret_key.reveal()));
+  RETURN_IF_ERROR(socket_.set(ZMQ_ZAP_DOMAIN, std::string_view("skep")));
+  RETURN_IF_ERROR(socket_.set(kZapEnforceDomain, 1));
   const auto enforced = socket_.get_int(kZapEnforceDomain);
   if (!enforced || *enforced != 1) {
     return Error{Code::Refused, "libzmq does not enforce the ZAP domain and could accept any key"};
   }
-  if (auto result = socket_.monitor(*zmq_, ZMQ_EVENT_DISCONNECTED); !result) return result;
-  auto poller = SocketPoller::create({&authenticator_->socket(), &socket_, &socket_.events()});
-  if (!poller) return std::move(poller).error();
-  poller_ = *std::move(poller);
+  RETURN_IF_ERROR(socket_.monitor(*zmq_, ZMQ_EVENT_DISCONNECTED));
+  ASSIGN_OR_RETURN(poller_,
+                   SocketPoller::create({&authenticator_->socket(), &socket_, &socket_.events()}));
   return {};
 }
 

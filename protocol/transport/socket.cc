@@ -95,8 +95,8 @@ Result<void> Socket::monitor(const ZmqContext& zmq, int mask) {
   if (zmq_socket_monitor(socket_, kAddress, mask) != 0) return zmq_error("monitor");
   events_ = std::make_unique<Socket>(zmq, ZMQ_PAIR);
   // Unlimited, because a full event queue would block ZeroMQ's I/O thread.
-  if (auto set = events_->set(ZMQ_RCVHWM, 0); !set) return set;
-  if (auto set = events_->set(ZMQ_LINGER, 0); !set) return set;
+  RETURN_IF_ERROR(events_->set(ZMQ_RCVHWM, 0));
+  RETURN_IF_ERROR(events_->set(ZMQ_LINGER, 0));
   return events_->connect(kAddress);
 }
 
@@ -165,7 +165,7 @@ Result<void> set_common_options(Socket& socket) {
       Setting{ZMQ_IMMEDIATE, 1},
   };
   for (const Setting& setting : settings) {
-    if (auto set = socket.set(setting.option, static_cast<int>(setting.value)); !set) return set;
+    RETURN_IF_ERROR(socket.set(setting.option, static_cast<int>(setting.value)));
   }
   // This option takes a 64-bit value.
   const auto max_size = static_cast<std::int64_t>(kMaxMessageSize.count + kCurveOverhead.count);

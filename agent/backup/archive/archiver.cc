@@ -46,7 +46,7 @@ Archiver::Archiver(Repository& repository, std::string data_directory, std::stri
       timeline_(std::move(timeline)) {}
 
 Result<void> Archiver::step(Catalog& catalog, Now now) {
-  if (auto advanced = advance(catalog, now, false); !advanced) return advanced;
+  RETURN_IF_ERROR(advance(catalog, now, false));
   return check_end_is_reachable(catalog, {timeline_, chain_});
 }
 
@@ -114,15 +114,14 @@ Result<void> Archiver::connect(const Catalog& catalog, Now now) {
 
 Result<void> Archiver::start_after(const std::string& gtid, const std::string& fingerprint,
                                    Utc time, Now now) {
-  const auto point = find_in_history(directory_, gtid, fingerprint);
-  if (!point) return point.error();
-  if (!*point) {
+  ASSIGN_OR_RETURN(const auto point, find_in_history(directory_, gtid, fingerprint));
+  if (!point) {
     if (!behind_since_) behind_since_ = now.tick;
     if (now.tick - *behind_since_ < kMaxTimeBehindArchive) return {};
     return binlog_gap("this member's binlogs end before GTID " + gtid);
   }
   behind_since_.reset();
-  Batch batch = Batch::after(**point, time);
+  Batch batch = Batch::after(*point, time);
   // The transactions before a gap are still worth archiving.
   if (auto read = batch.extend(directory_, now.utc); !read && batch.empty()) return read;
   pending_ = std::move(batch);
@@ -141,10 +140,9 @@ Result<void> Archiver::upload(Catalog& catalog, const Batch& batch) {
                         .last_time = batch.last_time,
                         .previous_fingerprint = batch.from.fingerprint,
                         .last_fingerprint = batch.to.fingerprint};
-  const auto snapshot = repository_.upload(
-      segment, [&](int pipe) { return copy_history(directory_, batch.from, batch.to, pipe); });
-  if (!snapshot) return snapshot.error();
-  segment.snapshot = *snapshot;
+  ASSIGN_OR_RETURN(segment.snapshot, repository_.upload(segment, [&](int pipe) {
+    return copy_history(directory_, batch.from, batch.to, pipe);
+  }));
   const auto order = [](const SegmentRecord& s) { return std::tie(s.timeline, s.first, s.last); };
   catalog.segments.insert(std::ranges::upper_bound(catalog.segments, order(segment), {}, order),
                           segment);

@@ -44,10 +44,9 @@ std::optional<std::uint32_t> binlog_number(std::string_view name) {
 }
 
 Result<std::vector<std::uint32_t>> list_binlogs(const std::string& directory) {
-  const auto names = list_directory(directory);
-  if (!names) return names.error();
+  ASSIGN_OR_RETURN(const auto names, list_directory(directory));
   std::vector<std::uint32_t> files;
-  for (const std::string& name : names->value_or(std::vector<std::string>{})) {
+  for (const std::string& name : names.value_or(std::vector<std::string>{})) {
     if (const auto number = binlog_number(name)) files.push_back(*number);
   }
   std::ranges::sort(files, std::greater{});
@@ -68,8 +67,7 @@ Result<binlog::Ending> read_binlog(const std::string& directory, BinlogPosition&
     if (count < 0) return errno_error(path);
     return static_cast<std::size_t>(count);
   });
-  const auto started = events.read_format();
-  if (!started) return started.error();
+  ASSIGN_OR_RETURN(const auto started, events.read_format());
   const std::string identity = std::to_string(status.st_ino) + events.format();
   if (position.offset > 0) {
     if (identity != position.identity || std::cmp_less(status.st_size, position.offset)) {
@@ -77,7 +75,7 @@ Result<binlog::Ending> read_binlog(const std::string& directory, BinlogPosition&
     }
     events.seek(position.offset);
   }
-  if (!*started) return binlog::Ending::Input;
+  if (!started) return binlog::Ending::Input;
   position.identity = identity;
 
   binlog::Visitor advancing = visitor;

@@ -44,7 +44,7 @@ Result<std::deque<EventMatch>> search_segment(Repository& repository, const Segm
     if (transaction.is_of_cluster()) previous = transaction.gtid.sequence;
     return binlog::Next::Continue;
   };
-  if (auto read = read_segment(repository, segment, visitor); !read) return read.error();
+  RETURN_IF_ERROR(read_segment(repository, segment, visitor));
   return matches;
 }
 
@@ -78,9 +78,9 @@ Result<protocol::ArchivedEvents> find_events(Repository& repository, const Catal
     // Where two segments overlap, the earlier one reports the matches.
     const bool continues = !segments.empty() && chain_of(*segments.back()) == chain_of(segment);
     const std::uint64_t after = continues ? segments.back()->last : 0;
-    auto matches = search_segment(repository, segment, after, query, limit - found.events.size());
-    if (!matches) return matches.error();
-    for (auto match = matches->rbegin(); match != matches->rend(); ++match) {
+    ASSIGN_OR_RETURN(auto matches, search_segment(repository, segment, after, query,
+                                                  limit - found.events.size()));
+    for (auto match = matches.rbegin(); match != matches.rend(); ++match) {
       match->event.before = target_at(catalog, segment, match->previous);
       found.events.push_back(std::move(match->event));
     }

@@ -45,7 +45,7 @@ Result<std::vector<BinlogPosition>> find_file_ends(const std::string& directory,
     ends.back() = end;
     return point.gtid.sequence < to.gtid.sequence ? binlog::Next::Continue : binlog::Next::Stop;
   };
-  if (auto read = follow_history(directory, point, visit); !read) return read.error();
+  RETURN_IF_ERROR(follow_history(directory, point, visit));
   if (point.position != to.position) return binlog_gap("the binlogs have changed");
   return ends;
 }
@@ -64,14 +64,13 @@ Error binlog_gap(std::string evidence) {
 Result<std::optional<HistoryPoint>> find_in_history(const std::string& directory,
                                                     const std::string& gtid,
                                                     const std::string& fingerprint) {
-  const auto files = list_binlogs(directory);
-  if (!files) return files.error();
+  ASSIGN_OR_RETURN(const auto files, list_binlogs(directory));
   // GTIDs can wrap around and repeat, so only Galera's seqno says where to stop looking.
   const std::uint64_t wanted = sequence_of(gtid);
   const std::uint64_t wanted_seqno = binlog::seqno_of(fingerprint);
   bool has_earlier = false;
   bool has_reached = false;
-  for (const std::uint32_t file : *files) {
+  for (const std::uint32_t file : files) {
     std::optional<HistoryPoint> found;
     bool starts_earlier = false;
     const auto visit = [&](const binlog::Transaction& transaction) {
@@ -102,8 +101,7 @@ Result<std::optional<HistoryPoint>> find_in_history(const std::string& directory
 Result<void> follow_history(const std::string& directory, HistoryPoint& point,
                             const HistoryVisitor& visitor) {
   // Listing comes first: a file that has a successor by now will not grow while it is read.
-  const auto files = list_binlogs(directory);
-  if (!files) return files.error();
+  ASSIGN_OR_RETURN(const auto files, list_binlogs(directory));
   BinlogPosition position = point.position;
   bool restarted = false;
   bool incident = false;
@@ -113,9 +111,7 @@ Result<void> follow_history(const std::string& directory, HistoryPoint& point,
     if (incident) return binlog_gap("MariaDB logged an incident after " + to_string(point.gtid));
     if (transaction.is_local()) return binlog::Next::Continue;
     if (!transaction.is_of_cluster()) return visitor(transaction, position);
-    if (auto follows = check_follows(point.gtid, transaction, restarted); !follows) {
-      return follows.error();
-    }
+    RETURN_IF_ERROR(check_follows(point.gtid, transaction, restarted));
     restarted = false;
     point = {transaction.gtid, transaction.fingerprint, position};
     return visitor(transaction, position);
@@ -123,7 +119,7 @@ Result<void> follow_history(const std::string& directory, HistoryPoint& point,
   while (true) {
     checking.previous_fingerprint = point.fingerprint;
     const auto ending = read_binlog(directory, position, checking);
-    const bool is_newest = files->empty() || position.file >= files->front();
+    const bool is_newest = files.empty() || position.file >= files.front();
     // A power cut can leave garbage at the end of a file.
     if (!ending && (is_newest || ending.error().code != Code::Corrupt)) {
       return gap_if_unreadable(ending.error(), position.file);
@@ -137,15 +133,14 @@ Result<void> follow_history(const std::string& directory, HistoryPoint& point,
 
 Result<void> copy_history(const std::string& directory, const HistoryPoint& from,
                           const HistoryPoint& to, int descriptor) {
-  const auto ends = find_file_ends(directory, from, to);
-  if (!ends) return ends.error();
+  ASSIGN_OR_RETURN(const auto ends, find_file_ends(directory, from, to));
   binlog::Writer writer([&](std::string_view bytes) { return write_fully(descriptor, bytes); });
   binlog::Visitor visitor;
   visitor.on_format = [&](const std::string& format) { writer.set_format(format); };
   visitor.on_bytes = [&](const binlog::Transaction& transaction, std::string_view bytes) {
     return transaction.is_local() ? Result<void>{} : writer.write(bytes);
   };
-  for (const BinlogPosition& end : *ends) {
+  for (const BinlogPosition& end : ends) {
     BinlogPosition at = end.file == from.position.file ? from.position : BinlogPosition{end.file};
     visitor.on_transaction = [&](const binlog::Transaction&) {
       return at.offset < end.offset ? binlog::Next::Continue : binlog::Next::Stop;

@@ -19,7 +19,7 @@ Result<void> forget_merged_segments(Repository& repository, const Catalog& catal
     merged.erase(segment->snapshot.id);
   }
   if (merged.empty()) return {};
-  if (auto removed = repository.forget({merged.begin(), merged.end()}); !removed) return removed;
+  RETURN_IF_ERROR(repository.forget({merged.begin(), merged.end()}));
   return repository.compact_index();
 }
 

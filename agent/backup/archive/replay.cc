@@ -35,14 +35,14 @@ class ReplayStream {
 
   Result<std::uint64_t> finish() {
     if (splice_.sequence() != last_) return archive_mismatch("the target's GTID is missing");
-    if (auto flushed = writer_.flush(); !flushed) return flushed.error();
+    RETURN_IF_ERROR(writer_.flush());
     return transactions_;
   }
 
  private:
   Result<void> copy(const SegmentRecord& segment) {
     received_ = false;
-    if (auto entered = splice_.enter(segment); !entered) return entered;
+    RETURN_IF_ERROR(splice_.enter(segment));
     binlog::Visitor visitor;
     visitor.on_format = [this](const std::string& format) {
       received_ = true;
@@ -53,7 +53,7 @@ class ReplayStream {
     };
     visitor.on_transaction = [this](const binlog::Transaction& done) -> Result<binlog::Next> {
       if (splice_.next_is_new()) ++transactions_;
-      if (auto passed = splice_.pass(done); !passed) return passed.error();
+      RETURN_IF_ERROR(splice_.pass(done));
       return splice_.sequence() < last_ ? binlog::Next::Continue : binlog::Next::Stop;
     };
     return read_segment(repository_, segment, visitor);
@@ -76,7 +76,7 @@ Result<std::uint64_t> write_replay(Repository& repository, const RestorePlan& pl
   for (const SegmentRecord& segment : plan.segments) total.count += segment.snapshot.size.count;
   ReplayStream stream(repository, plan, descriptor);
   for (const SegmentRecord& segment : plan.segments) {
-    if (auto appended = stream.append(segment); !appended) return appended.error();
+    RETURN_IF_ERROR(stream.append(segment));
     done.count += segment.snapshot.size.count;
     if (progress) progress(done, total);
   }

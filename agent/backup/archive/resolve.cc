@@ -22,7 +22,7 @@ Result<void> confirm_connection(Repository& repository, const BackupRecord& back
   Splice splice(backup);
   if (auto entered = splice.enter(first); !entered || splice.next_is_new()) return entered;
   const auto visit = [&](const binlog::Transaction& transaction) -> Result<binlog::Next> {
-    if (auto passed = splice.pass(transaction); !passed) return passed.error();
+    RETURN_IF_ERROR(splice.pass(transaction));
     return splice.next_is_new() ? binlog::Next::Stop : binlog::Next::Continue;
   };
   return read_segment(repository, first, {visit});
@@ -59,13 +59,11 @@ Result<RestorePlan> plan_from(Repository& repository, const Catalog& catalog,
   }
   const auto path = segments_after(catalog, backup);
   if (path.empty()) return plan;
-  if (auto found = confirm_connection(repository, backup, *path.front()); !found) {
-    return found.error();
-  }
+  RETURN_IF_ERROR(confirm_connection(repository, backup, *path.front()));
   for (const SegmentRecord* segment : path) {
     if (sequence_of(plan.gtid) == limit.last) break;
     if (segment->last > limit.last || segment->last_time >= limit.time) {
-      if (auto read = extend_partly(repository, *segment, limit, plan); !read) return read.error();
+      RETURN_IF_ERROR(extend_partly(repository, *segment, limit, plan));
       break;
     }
     plan.segments.push_back(*segment);
@@ -79,10 +77,9 @@ Result<RestorePlan> plan_from(Repository& repository, const Catalog& catalog,
 
 Result<RestorePlan> resolve_target(Repository& repository, const Catalog& catalog,
                                    const protocol::RestoreTarget& target) {
-  const auto backups = choose_backups(catalog, target);
-  if (!backups) return backups.error();
+  ASSIGN_OR_RETURN(const auto backups, choose_backups(catalog, target));
   Result<RestorePlan> plan = RestorePlan{};
-  for (const BackupRecord* backup : *backups) {
+  for (const BackupRecord* backup : backups) {
     plan = plan_from(repository, catalog, *backup, target);
     if (plan || plan.error().reason != Reason::BinlogArchiveMismatch) break;
   }

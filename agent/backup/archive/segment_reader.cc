@@ -16,9 +16,8 @@ Result<void> parse_segment(int pipe, const SegmentRecord& segment, const binlog:
     if (count < 0) return errno_error("cannot read a segment");
     return static_cast<std::size_t>(count);
   });
-  const auto started = events.read_format();
-  if (!started) return started.error();
-  if (!*started) return events.malformed("unexpected end");
+  ASSIGN_OR_RETURN(const auto started, events.read_format());
+  if (!started) return events.malformed("unexpected end");
 
   std::uint64_t sequence = segment.first - 1;
   binlog::Visitor checking = visitor;
@@ -33,9 +32,8 @@ Result<void> parse_segment(int pipe, const SegmentRecord& segment, const binlog:
     if (next && sequence == segment.last) return binlog::Next::Stop;
     return next;
   };
-  const auto ending = binlog::read_transactions(events, checking);
-  if (!ending) return ending.error();
-  if (*ending != binlog::Ending::Stopped) return events.malformed("unexpected end");
+  ASSIGN_OR_RETURN(const auto ending, binlog::read_transactions(events, checking));
+  if (ending != binlog::Ending::Stopped) return events.malformed("unexpected end");
   return {};
 }
 

@@ -60,11 +60,11 @@ Result<bool> EventReader::consume(const Event& event, const Sink& sink) {
     const std::string_view piece = take(left);
     left -= piece.size();
     crc = crc32(piece, crc);
-    if (auto passed = sink(piece); !passed) return passed.error();
+    RETURN_IF_ERROR(sink(piece));
   }
   if (auto filled = fill(kChecksumSize); !filled || !*filled) return filled;
   if (integer_at<std::uint32_t>(available(), 0) != crc) return malformed("wrong checksum");
-  if (auto passed = sink(take(kChecksumSize)); !passed) return passed.error();
+  RETURN_IF_ERROR(sink(take(kChecksumSize)));
   return true;
 }
 
@@ -83,10 +83,10 @@ Result<bool> EventReader::fill(std::size_t count) {
   end_ -= begin_;
   begin_ = 0;
   while (end_ < count) {
-    const auto received = source_(offset_ + end_, std::span(buffer_).subspan(end_));
-    if (!received) return received.error();
-    if (*received == 0) return false;
-    end_ += *received;
+    ASSIGN_OR_RETURN(const auto received,
+                     source_(offset_ + end_, std::span(buffer_).subspan(end_)));
+    if (received == 0) return false;
+    end_ += received;
   }
   return true;
 }

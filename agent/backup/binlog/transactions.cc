@@ -70,10 +70,9 @@ Result<Ending> read_transactions(EventReader& events, const Visitor& visitor) {
     return open && visitor.on_bytes ? visitor.on_bytes(open->so_far(), bytes) : Result<void>{};
   };
   while (true) {
-    const auto peeked = events.peek();
-    if (!peeked) return peeked.error();
-    if (!*peeked) return Ending::Input;
-    const Event& event = **peeked;
+    ASSIGN_OR_RETURN(const auto peeked, events.peek());
+    if (!peeked) return Ending::Input;
+    const Event& event = *peeked;
     if (open && (event.type == EventType::Gtid || event.type == EventType::Rotate)) {
       return events.malformed("unfinished transaction");
     }
@@ -81,18 +80,16 @@ Result<Ending> read_transactions(EventReader& events, const Visitor& visitor) {
     if (open && visitor.on_event) visitor.on_event(event);
     const bool is_last = open && open->add(event);
 
-    const auto complete = events.consume(event, sink);
-    if (!complete) return complete.error();
-    if (!*complete) return Ending::Input;
+    ASSIGN_OR_RETURN(const auto complete, events.consume(event, sink));
+    if (!complete) return Ending::Input;
     if (event.type == EventType::Rotate) return Ending::Rotated;
     if (event.type == EventType::Incident && visitor.on_incident) visitor.on_incident();
     if (!is_last) continue;
 
     const Transaction& finished = open->finish(events.offset(), previous);
     if (finished.is_of_cluster()) previous = finished.fingerprint;
-    const auto next = visitor.on_transaction(finished);
-    if (!next) return next.error();
-    if (*next == Next::Stop) return Ending::Stopped;
+    ASSIGN_OR_RETURN(const auto next, visitor.on_transaction(finished));
+    if (next == Next::Stop) return Ending::Stopped;
     open.reset();
   }
 }

@@ -56,14 +56,13 @@ int print_usage() {
 Result<void> run_subcommand(const Subcommand& command, Invocation invocation) {
   const bool piped = invocation.settings_path == "-";
   if (piped || command.reads_input) {
-    if (auto read = collect_into(invocation.input, kMaxCommandInput)(STDIN_FILENO); !read)
-      return read;
+    RETURN_IF_ERROR(collect_into(invocation.input, kMaxCommandInput)(STDIN_FILENO));
   }
-  auto settings = piped ? protocol::decode_backup_settings(first_line(invocation.input))
-                        : load_settings(invocation.settings_path);
-  if (!settings) return settings.error();
+  ASSIGN_OR_RETURN(auto settings,
+                   piped ? protocol::decode_backup_settings(first_line(invocation.input))
+                         : load_settings(invocation.settings_path));
   if (piped) invocation.input.erase(0, invocation.input.find('\n'));
-  invocation.settings = std::move(*settings);
+  invocation.settings = std::move(settings);
   return command.run(invocation);
 }
 

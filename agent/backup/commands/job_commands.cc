@@ -67,29 +67,26 @@ class ProgressPrinter {
 }  // namespace
 
 Result<void> submit_command(const Invocation& invocation) {
-  const auto request = decode_json_text<BackupJobRequest>(invocation.input);
-  if (!request) return request.error();
-  if (auto alive = await_service(invocation.settings); !alive) return alive;
+  ASSIGN_OR_RETURN(const auto request, decode_json_text<BackupJobRequest>(invocation.input));
+  RETURN_IF_ERROR(await_service(invocation.settings));
   const JobSpool spool(invocation.settings.paths);
-  if (auto queued = spool.submit(*request); !queued) return queued;
-  const auto status = spool.status(request->id);
-  if (!status) return status.error();
-  return status->error ? *status->error : print_json(encode_json(*status));
+  RETURN_IF_ERROR(spool.submit(request));
+  ASSIGN_OR_RETURN(const auto status, spool.status(request.id));
+  return status.error ? *status.error : print_json(encode_json(status));
 }
 
 Result<void> follow_command(const Invocation& invocation) {
   const JobSpool spool(invocation.settings.paths);
   BackupJobStatus printed;
   for (Tick repeat_at{};; std::this_thread::sleep_for(kFollowInterval)) {
-    const auto status = spool.status(invocation.argument);
-    if (!status) return status.error();
-    if (status->error) return *status->error;
+    ASSIGN_OR_RETURN(const auto status, spool.status(invocation.argument));
+    if (status.error) return *status.error;
     const Tick now = SystemClock().now().tick;
-    if (*status == printed && now < repeat_at) continue;
-    printed = *status;
+    if (status == printed && now < repeat_at) continue;
+    printed = status;
     repeat_at = now + kFollowRepeatInterval;
     if (auto sent = print_json(encode_json(printed)); !sent || printed.finished()) return sent;
-    if (auto alive = await_service(invocation.settings); !alive) return alive;
+    RETURN_IF_ERROR(await_service(invocation.settings));
   }
 }
 
@@ -99,18 +96,16 @@ Result<void> cancel_command(const Invocation& invocation) {
 }
 
 Result<void> run_job_command(const Invocation& invocation) {
-  const auto request = decode_json_text<BackupJobRequest>(invocation.input);
-  if (!request) return request.error();
-  const auto repository = open_repository(invocation.settings);
-  if (!repository) return repository.error();
+  ASSIGN_OR_RETURN(const auto request, decode_json_text<BackupJobRequest>(invocation.input));
+  ASSIGN_OR_RETURN(const auto repository, open_repository(invocation.settings));
   ProgressPrinter progress;
-  auto result = run_job({.settings = invocation.settings,
-                         .request = *request,
-                         .repository = **repository,
-                         .progress = std::bind_front(&ProgressPrinter::report, &progress)});
-  if (!result) return result.error();
-  result->phases = progress.phases();
-  return print_json(encode_json(BackupJobStatus{.result = *result}));
+  ASSIGN_OR_RETURN(auto result,
+                   run_job({.settings = invocation.settings,
+                            .request = request,
+                            .repository = *repository,
+                            .progress = std::bind_front(&ProgressPrinter::report, &progress)}));
+  result.phases = progress.phases();
+  return print_json(encode_json(BackupJobStatus{.result = result}));
 }
 
 }  // namespace skep::backup

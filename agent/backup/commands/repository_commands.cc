@@ -11,10 +11,9 @@ namespace {
 
 Result<void> with_catalog(const Invocation& invocation,
                           const std::function<Result<void>(Repository&, const Catalog&)>& use) {
-  const auto repository = open_repository(invocation.settings);
-  if (!repository) return repository.error();
-  const auto catalog = (*repository)->catalog();
-  return catalog ? use(**repository, *catalog) : catalog.error();
+  ASSIGN_OR_RETURN(const auto repository, open_repository(invocation.settings));
+  const auto catalog = repository->catalog();
+  return catalog ? use(*repository, *catalog) : catalog.error();
 }
 
 }  // namespace
@@ -26,34 +25,30 @@ Result<void> list_command(const Invocation& invocation) {
 }
 
 Result<void> resolve_command(const Invocation& invocation) {
-  const auto target = decode_json_text<protocol::RestoreTarget>(invocation.input);
-  if (!target) return target.error();
+  ASSIGN_OR_RETURN(const auto target, decode_json_text<protocol::RestoreTarget>(invocation.input));
   return with_catalog(invocation, [&](Repository& repository, const Catalog& catalog) {
-    const auto plan = resolve_target(repository, catalog, *target);
+    const auto plan = resolve_target(repository, catalog, target);
     return plan ? print_json(encode_json(describe_plan(catalog, *plan))) : plan.error();
   });
 }
 
 Result<void> events_command(const Invocation& invocation) {
-  const auto query = decode_json_text<protocol::EventQuery>(invocation.input);
-  if (!query) return query.error();
+  ASSIGN_OR_RETURN(const auto query, decode_json_text<protocol::EventQuery>(invocation.input));
   return with_catalog(invocation, [&](Repository& repository, const Catalog& catalog) {
-    const auto events = find_events(repository, catalog, *query);
+    const auto events = find_events(repository, catalog, query);
     return events ? print_json(encode_json(*events)) : events.error();
   });
 }
 
 Result<void> put_state_command(const Invocation& invocation) {
-  const auto state = decode_json_text<protocol::SealedState>(invocation.input);
-  if (!state) return state.error();
-  const auto spooled = spool_state(invocation.settings.paths.spool, *state);
+  ASSIGN_OR_RETURN(const auto state, decode_json_text<protocol::SealedState>(invocation.input));
+  const auto spooled = spool_state(invocation.settings.paths.spool, state);
   return spooled ? print_json(Json::object()) : spooled;
 }
 
 Result<void> get_state_command(const Invocation& invocation) {
-  const auto repository = open_repository(invocation.settings);
-  if (!repository) return repository.error();
-  const auto state = fetch_state(**repository, invocation.argument);
+  ASSIGN_OR_RETURN(const auto repository, open_repository(invocation.settings));
+  const auto state = fetch_state(*repository, invocation.argument);
   return state ? print_json(encode_json(*state)) : state.error();
 }
 

@@ -79,13 +79,12 @@ struct BackupRun {
   }
 
   Result<void> produce(Container& container, int pipe) {
-    const auto tool = container.launch(backup_command());
-    if (!tool) return tool.error();
-    const auto forwarded = forward_mbstream((*tool)->output(), pipe, kUploadStallTimeout,
+    ASSIGN_OR_RETURN(const auto tool, container.launch(backup_command()));
+    const auto forwarded = forward_mbstream(tool->output(), pipe, kUploadStallTimeout,
                                             [this](const auto& so_far) { return observe(so_far); });
     const bool cut_off = !forwarded && forwarded.error().code == Code::Corrupt;
-    if (forwarded || (cut_off && (*tool)->exits_within(kBackupExitDelay))) {
-      if (auto ended = (*tool)->wait(); !ended) return explain_backup_failure(ended.error());
+    if (forwarded || (cut_off && tool->exits_within(kBackupExitDelay))) {
+      if (auto ended = tool->wait(); !ended) return explain_backup_failure(ended.error());
     }
     if (!forwarded) return forwarded.error();
     stream = *forwarded;
@@ -117,29 +116,27 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   const protocol::BackupSettings& settings = job.settings;
   const std::string data = settings.paths.volume + "/data";
   job.progress("connecting", {}, {});
-  if (auto synced = check_member_synced(settings); !synced) return synced.error();
-  const auto catalog = await_repository(job);
-  if (!catalog) return catalog.error();
+  RETURN_IF_ERROR(check_member_synced(settings));
+  ASSIGN_OR_RETURN(const auto catalog, await_repository(job));
   // The backup is valid without this. Other members may then be unable to continue its archive.
-  if (const auto aligned = align_gtids(settings, *catalog); !aligned)
+  if (const auto aligned = align_gtids(settings, catalog); !aligned)
     log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
   // mariadb-backup keeps the redo log that is written meanwhile in a temporary file.
-  const auto scratch = ScratchDirectory::create(settings.paths.volume, Bytes{});
-  if (!scratch) return scratch.error();
-  const auto container =
-      Container::start(**scratch, {.name = "skep-backup",
-                                   .image = settings.server.image,
-                                   .options = settings.server.settings,
-                                   .member_data = data,
-                                   .member_socket = member_socket_directory(settings)});
-  if (!container) return container.error();
-  BackupRun copy{job, catalog->backups.empty() ? Bytes{} : catalog->backups.back().stream.size};
+  ASSIGN_OR_RETURN(const auto scratch, ScratchDirectory::create(settings.paths.volume, Bytes{}));
+  ASSIGN_OR_RETURN(
+      const auto container,
+      Container::start(*scratch, {.name = "skep-backup",
+                                  .image = settings.server.image,
+                                  .options = settings.server.settings,
+                                  .member_data = data,
+                                  .member_socket = member_socket_directory(settings)}));
+  BackupRun copy{job, catalog.backups.empty() ? Bytes{} : catalog.backups.back().stream.size};
   const auto uploaded = job.repository.upload(StreamRecord{}, [&](int pipe) {
-    auto produced = copy.produce(**container, pipe);
-    (*container)->kill();  // After a failure, this releases the member at once.
+    auto produced = copy.produce(*container, pipe);
+    container->kill();  // After a failure, this releases the member at once.
     return produced;
   });
-  if (!uploaded) return (*scratch)->explain(uploaded.error());
+  if (!uploaded) return scratch->explain(uploaded.error());
 
   job.progress("recording", {}, {});
   BackupRecord backup{.stream = *uploaded,
@@ -151,7 +148,7 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   const auto& binlog = copy.stream.binlog;
   const auto anchored =
       binlog ? anchor_backup(data, binlog->file, binlog->offset, backup) : Result<void>{};
-  if (auto added = job.repository.add(backup); !added) return added.error();
+  RETURN_IF_ERROR(job.repository.add(backup));
   auto result = describe_backup(backup);
   if (!anchored) {
     result.notes.push_back("Binlogs cannot be replayed on this backup: " +

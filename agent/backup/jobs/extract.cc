@@ -37,14 +37,15 @@ Result<std::vector<SqlRow>> run_on_member(const JobContext& job, const std::stri
 
 Result<void> check_name_unused(const JobContext& job) {
   const std::string& name = job.request.as_name;
-  const auto rows = run_on_member(
-      job, "SELECT schema_comment FROM information_schema.schemata WHERE schema_name = " +
-               quote_string(name));
-  if (!rows) return rows.error();
-  if (rows->empty()) return {};
+  ASSIGN_OR_RETURN(
+      const auto rows,
+      run_on_member(job,
+                    "SELECT schema_comment FROM information_schema.schemata WHERE schema_name = " +
+                        quote_string(name)));
+  if (rows.empty()) return {};
   Explanation explanation{.cause = "A restore never writes into an existing database.",
                           .fix = {"Choose another name with --as."}};
-  if (rows->front() == SqlRow{kIncompleteComment}) {
+  if (rows.front() == SqlRow{kIncompleteComment}) {
     explanation.cause = "It is incomplete: an earlier restore into it has not finished.";
     explanation.fix.push_back("Or remove it in `skep sql`: DROP DATABASE " +
                               quote_identifier(name));
@@ -53,21 +54,20 @@ Result<void> check_name_unused(const JobContext& job) {
 }
 
 Result<Extraction> isolate_database(RestoredCopy& copy, const std::string& database) {
-  if (auto started = copy.start_server(); !started) return started.error();
+  RETURN_IF_ERROR(copy.start_server());
   ScratchServer& server = copy.server.value();
-  const auto views = server.query(view_query(database));
-  if (!views) return views.error();
-  auto objects = server.query(drop_views(database, *views) + extraction_queries(database));
-  if (!objects) return objects.error();
-  objects->insert(objects->end(), views->begin(), views->end());
-  Extraction extraction = plan_extraction(database, *objects);
+  ASSIGN_OR_RETURN(const auto views, server.query(view_query(database)));
+  ASSIGN_OR_RETURN(auto objects,
+                   server.query(drop_views(database, views) + extraction_queries(database)));
+  objects.insert(objects.end(), views.begin(), views.end());
+  Extraction extraction = plan_extraction(database, objects);
   if (extraction.collation.empty()) {
     return refusal(Reason::DatabaseNotInBackup,
                    "there was no database " + database + " at " + format_rfc3339(copy.result.time),
                    {.fix = {"Check the name. If it was dropped, find the point before that with",
                             "`skep backup events --match 'DROP DATABASE'`."}});
   }
-  if (auto changed = server.query(extraction.statements); !changed) return changed.error();
+  RETURN_IF_ERROR(server.query(extraction.statements));
   return extraction;
 }
 
@@ -96,45 +96,42 @@ Result<void> load_dump(const JobContext& job, RestoredCopy& copy, Container& cli
   load_command.push_back("--database=" + job.request.as_name);
   const JobCommand restricted =
       with_job_account(load_command, {grant_on_database(kLoadPrivileges, job.request.as_name)});
-  const auto load = client.launch(restricted.argv);
-  if (!load) return load.error();
-  (void)write_fully((*load)->input(), restricted.input);  // If it has exited, wait() says why.
-  const auto dump = copy.container->launch(dump_command(job.request.database, part));
-  if (!dump) return dump.error();
-  auto moved = move_stream((*dump)->output(), (*load)->input(),
+  ASSIGN_OR_RETURN(const auto load, client.launch(restricted.argv));
+  (void)write_fully(load->input(), restricted.input);  // If it has exited, wait() says why.
+  ASSIGN_OR_RETURN(const auto dump,
+                   copy.container->launch(dump_command(job.request.database, part)));
+  auto moved = move_stream(dump->output(), load->input(),
                            [&](Bytes done) { job.progress("loading", done, {}); });
-  if (auto dumped = moved ? (*dump)->wait() : Result<void>{}; !dumped) return dumped;
-  if (auto loaded = (*load)->wait(); !loaded) return loaded;
+  RETURN_IF_ERROR(moved ? dump->wait() : Result<void>{});
+  RETURN_IF_ERROR(load->wait());
   return moved;
 }
 
 /// The client has its own container, so that the scratch server cannot reach the member.
 Result<void> load_tables(const JobContext& job, RestoredCopy& copy, const Extraction& extraction) {
-  const auto container = Container::start(
-      *copy.scratch,
-      {.name = "skep-load",
-       .image = job.settings.server.image,
-       .member_socket = std::filesystem::path(job.settings.paths.socket).parent_path()});
-  if (!container) return container.error();
-  if (auto created = load_dump(job, copy, **container, "--no-data"); !created) return created;
-  const auto widened = copy.server.value().query(extraction.widen_floats);
-  if (!widened) return widened.error();
-  return load_dump(job, copy, **container, "--no-create-info");
+  ASSIGN_OR_RETURN(
+      const auto container,
+      Container::start(
+          *copy.scratch,
+          {.name = "skep-load",
+           .image = job.settings.server.image,
+           .member_socket = std::filesystem::path(job.settings.paths.socket).parent_path()}));
+  RETURN_IF_ERROR(load_dump(job, copy, *container, "--no-data"));
+  RETURN_IF_ERROR(copy.server.value().query(extraction.widen_floats));
+  return load_dump(job, copy, *container, "--no-create-info");
 }
 
 Result<void> copy_database(const JobContext& job, RestoredCopy& copy) {
-  const auto extraction = isolate_database(copy, job.request.database);
-  if (!extraction) return extraction.error();
-  if (auto fits = copy.scratch->check_fits(extraction->size); !fits) return fits;
-  copy.result.tables = extraction->tables;
-  copy.result.notes = extraction->notes;
+  ASSIGN_OR_RETURN(const auto extraction, isolate_database(copy, job.request.database));
+  RETURN_IF_ERROR(copy.scratch->check_fits(extraction.size));
+  copy.result.tables = extraction.tables;
+  copy.result.notes = extraction.notes;
 
   const std::string database = "DATABASE " + quote_identifier(job.request.as_name);
-  const auto created =
-      run_on_member(job, "CREATE " + database + " COLLATE " + quote_string(extraction->collation) +
-                             " COMMENT " + quote_string(kIncompleteComment));
-  if (!created) return created.error();
-  if (auto loaded = load_tables(job, copy, *extraction); !loaded) {
+  RETURN_IF_ERROR(run_on_member(job, "CREATE " + database + " COLLATE " +
+                                         quote_string(extraction.collation) + " COMMENT " +
+                                         quote_string(kIncompleteComment)));
+  if (auto loaded = load_tables(job, copy, extraction); !loaded) {
     (void)run_on_member(job, "DROP " + database);  // Otherwise the comment marks it.
     return loaded;
   }
@@ -146,17 +143,14 @@ Result<void> copy_database(const JobContext& job, RestoredCopy& copy) {
 
 Result<protocol::BackupJobResult> extract_database(const JobContext& job) {
   job.progress("connecting", {}, {});
-  if (auto unused = check_name_unused(job); !unused) return unused.error();
-  const auto catalog = job.repository.catalog();
-  if (!catalog) return catalog.error();
-  const auto plan = plan_restore(job, *catalog);
-  if (!plan) return plan.error();
-  auto copy = restore_copy(job, plan->backup);
-  if (!copy) return copy.error();
-  if (auto replayed = roll_forward(job, *plan, *copy); !replayed) return replayed.error();
+  RETURN_IF_ERROR(check_name_unused(job));
+  ASSIGN_OR_RETURN(const auto catalog, job.repository.catalog());
+  ASSIGN_OR_RETURN(const auto plan, plan_restore(job, catalog));
+  ASSIGN_OR_RETURN(auto copy, restore_copy(job, plan.backup));
+  RETURN_IF_ERROR(roll_forward(job, plan, copy));
   job.progress("loading", {}, {});
-  if (auto done = copy_database(job, *copy); !done) return copy->scratch->explain(done.error());
-  return copy->result;
+  if (auto done = copy_database(job, copy); !done) return copy.scratch->explain(done.error());
+  return copy.result;
 }
 
 }  // namespace skep::backup

@@ -7,15 +7,14 @@ namespace skep::backup {
 Result<protocol::PruneReport> prune(Repository& repository,
                                     const protocol::BackupSettings& settings, Utc now,
                                     bool dry_run) {
-  const auto catalog = repository.catalog();
-  if (!catalog) return catalog.error();
-  if (auto owned = decide_claim(*catalog, claimant_of(settings)); !owned) return owned.error();
-  RetentionPlan plan = plan_retention(*catalog, settings, now);
+  ASSIGN_OR_RETURN(const auto catalog, repository.catalog());
+  RETURN_IF_ERROR(decide_claim(catalog, claimant_of(settings)));
+  RetentionPlan plan = plan_retention(catalog, settings, now);
   plan.report.dry_run = dry_run;
   if (dry_run) return plan.report;
-  if (auto forgotten = repository.forget(plan.snapshots); !forgotten) return forgotten.error();
+  RETURN_IF_ERROR(repository.forget(plan.snapshots));
   // Even if the plan is empty: failed uploads and merged segments leave unused data behind.
-  if (auto freed = repository.free_space(); !freed) return freed.error();
+  RETURN_IF_ERROR(repository.free_space());
   return plan.report;
 }
 

@@ -47,9 +47,8 @@ Error replay_failed(ScratchServer& server, const std::string& cause) {
   // The rest of the message quotes the statement, which can contain a password.
   std::string& line = error.explanation.evidence.front();
   line.resize(std::min(line.size(), line.find(" Query: ")));
-  const auto applied = server.query("SELECT @@gtid_slave_pos");
-  if (!applied) return applied.error();
-  for (const SqlRow& row : *applied) {
+  ASSIGN_OR_RETURN(const auto applied, server.query("SELECT @@gtid_slave_pos"));
+  for (const SqlRow& row : applied) {
     error.explanation.evidence.push_back("last GTID applied: " + join(row, ""));
   }
   return error;
@@ -60,9 +59,8 @@ Result<void> apply_relay_log(ScratchServer& server, std::uint64_t size) {
   std::string start = "CHANGE MASTER TO RELAY_LOG_FILE='" + std::string(kRelayLogName) +
                       "', RELAY_LOG_POS=4; START SLAVE SQL_THREAD;";
   while (true) {
-    const auto rows = server.query(std::exchange(start, "") + kAwaitReplay);
-    if (!rows) return rows.error();
-    const SqlRow status = rows->empty() ? SqlRow{} : rows->front();
+    ASSIGN_OR_RETURN(const auto rows, server.query(std::exchange(start, "") + kAwaitReplay));
+    const SqlRow status = rows.empty() ? SqlRow{} : rows.front();
     if (status.size() <= kLastError) return replay_failed(server, "no replication status");
     if (status[kSlaveSqlRunning] != "Yes") return replay_failed(server, status[kLastError]);
     if (status[kRelayLogFile] != kRelayLogName || status[kRelayLogPos] == std::to_string(size)) {
@@ -81,29 +79,27 @@ struct RelayLog {
 /// event that is in force.
 Result<RelayLog> write_relay_log(binlog::EventReader& reader, std::string& format,
                                  const std::string& path) {
-  const auto file = create_database_file(path, "");
-  if (!file) return file.error();
+  ASSIGN_OR_RETURN(const auto file, create_database_file(path, ""));
   std::string buffer = std::string(binlog::kMagic) + format;
   RelayLog relay{.size = buffer.size()};
   while (!relay.is_last) {
-    const auto next = reader.peek();
-    if (!next) return next.error();
-    const std::optional<binlog::Event>& event = *next;
+    ASSIGN_OR_RETURN(const auto next, reader.peek());
+    const std::optional<binlog::Event>& event = next;
     relay.is_last = !event;
     if (!event) break;
     if (event->type == binlog::EventType::Gtid && relay.size >= kRelayLogSize.count) break;
     const bool is_format = event->type == binlog::EventType::FormatDescription;
     if (is_format) format.clear();
     relay.size += event->size;
-    const auto whole = reader.consume(*event, [&](std::string_view bytes) -> Result<void> {
-      if (is_format) format += bytes;
-      if (buffer.append(bytes).size() < kRelayBufferSize.count) return {};
-      return write_fully(file->get(), std::exchange(buffer, ""));
-    });
-    if (!whole) return whole.error();
-    relay.is_last = !*whole;
+    ASSIGN_OR_RETURN(const auto whole,
+                     reader.consume(*event, [&](std::string_view bytes) -> Result<void> {
+                       if (is_format) format += bytes;
+                       if (buffer.append(bytes).size() < kRelayBufferSize.count) return {};
+                       return write_fully(file.get(), std::exchange(buffer, ""));
+                     }));
+    relay.is_last = !whole;
   }
-  if (auto written = write_fully(file->get(), buffer); !written) return written.error();
+  RETURN_IF_ERROR(write_fully(file.get(), buffer));
   return relay;
 }
 
@@ -115,15 +111,13 @@ Result<void> apply_binlog(int pipe, const std::function<bool()>& is_complete,
     if (size < 0) return errno_error("read the binlog");
     return static_cast<std::size_t>(size);
   });
-  const auto started = reader.read_format();
-  if (!started) return started.error();
+  ASSIGN_OR_RETURN(const auto started, reader.read_format());
   std::string format = reader.format();
-  for (bool more = *started; more;) {
-    const auto relay = write_relay_log(reader, format, path);
-    if (!relay) return relay.error();
-    more = !relay->is_last;
+  for (bool more = started; more;) {
+    ASSIGN_OR_RETURN(const auto relay, write_relay_log(reader, format, path));
+    more = !relay.is_last;
     if (!more && !is_complete()) break;
-    if (auto applied = apply_relay_log(server, relay->size); !applied) return applied;
+    RETURN_IF_ERROR(apply_relay_log(server, relay.size));
   }
   return {};
 }
@@ -143,23 +137,21 @@ std::vector<std::string> replay_server_options() {
 Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan,
                                   const ScratchDirectory& scratch, ScratchServer& server) {
   // This leaves the first relay log listed but closed, so that it can be replaced.
-  const auto configured = server.query(
+  RETURN_IF_ERROR(server.query(
       "SET GLOBAL gtid_slave_pos=''; CHANGE MASTER TO MASTER_HOST='none', MASTER_USE_GTID=no;"
-      "FLUSH RELAY LOGS");
-  if (!configured) return configured.error();
-  auto pipe = make_pipe();
-  if (!pipe) return pipe.error();
+      "FLUSH RELAY LOGS"));
+  ASSIGN_OR_RETURN(auto pipe, make_pipe());
   const std::shared_future written =
       std::async(std::launch::async, [&] {
-        const Descriptor output = std::move(pipe->write);
+        const Descriptor output = std::move(pipe.write);
         return write_replay(job.repository, plan, output.get(), [&](Bytes done, Bytes total) {
           job.progress("replaying", done, total);
         });
       }).share();
   const auto applied = apply_binlog(
-      pipe->read.get(), [&] { return written.get().value_or(0) > 0; },
+      pipe.read.get(), [&] { return written.get().value_or(0) > 0; },
       scratch.temporary() + "/" + kRelayLogName, server);
-  pipe->read.close();
+  pipe.read.close();
   written.wait();
   return applied ? written.get() : applied.error();
 }

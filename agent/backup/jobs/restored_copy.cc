@@ -30,16 +30,16 @@ Result<std::string> choose_image(const protocol::ServerSettings& server,
 
 Result<void> download_backup(const JobContext& job, const BackupRecord& backup,
                              Container& container) {
-  const auto tool = container.launch({"mbstream", "--extract", "--directory=/var/lib/mysql"});
-  if (!tool) return tool.error();
+  ASSIGN_OR_RETURN(const auto tool,
+                   container.launch({"mbstream", "--extract", "--directory=/var/lib/mysql"}));
   auto downloaded = job.repository.download(StreamRecord{backup.stream}, [&](int pipe) {
-    auto moved = move_stream(pipe, (*tool)->input(), [&](Bytes done) {
+    auto moved = move_stream(pipe, tool->input(), [&](Bytes done) {
       job.progress("downloading", done, backup.stream.size);
     });
-    return moved || (*tool)->wait() ? moved : (*tool)->wait();
+    return moved || tool->wait() ? moved : tool->wait();
   });
   // An interrupted download also makes mbstream fail, which says nothing about the backup.
-  if (downloaded) downloaded = (*tool)->wait();
+  if (downloaded) downloaded = tool->wait();
   return downloaded ? downloaded : blame_backup(downloaded.error());
 }
 
@@ -62,31 +62,27 @@ Result<void> prepare_backup(RestoredCopy& copy) {
 
 Result<void> RestoredCopy::start_server() {
   if (server) return {};
-  auto started = ScratchServer::start(*container, *scratch, replay_server_options());
-  if (!started) return started.error();
-  server = std::move(*started);
+  ASSIGN_OR_RETURN(server, ScratchServer::start(*container, *scratch, replay_server_options()));
   return {};
 }
 
 Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog) {
   const std::string& from = job.request.from_cluster;
-  const auto allowed = check_may_restore(catalog, from.empty() ? job.settings.cluster_name : from);
-  if (!allowed) return allowed.error();
+  RETURN_IF_ERROR(check_may_restore(catalog, from.empty() ? job.settings.cluster_name : from));
   return resolve_target(job.repository, catalog, job.request.target);
 }
 
 Result<RestoredCopy> restore_copy(const JobContext& job, const BackupRecord& backup) {
   const auto server = job.request.server.value_or(job.settings.server);
-  const auto image = choose_image(server, backup);
-  if (!image) return image.error();
-  auto scratch = ScratchDirectory::create(job.settings.paths.volume,
-                                          {backup.data_size.count + kServerFilesSize.count});
-  if (!scratch) return scratch.error();
-  auto container = Container::start(
-      **scratch, {.name = "skep-scratch", .image = *image, .options = server.settings});
-  if (!container) return container.error();
-  RestoredCopy copy{.scratch = std::move(*scratch),
-                    .container = std::move(*container),
+  ASSIGN_OR_RETURN(const auto image, choose_image(server, backup));
+  ASSIGN_OR_RETURN(auto scratch,
+                   ScratchDirectory::create(job.settings.paths.volume,
+                                            {backup.data_size.count + kServerFilesSize.count}));
+  ASSIGN_OR_RETURN(auto container, Container::start(*scratch, {.name = "skep-scratch",
+                                                               .image = image,
+                                                               .options = server.settings}));
+  RestoredCopy copy{.scratch = std::move(scratch),
+                    .container = std::move(container),
                     .result = describe_backup(backup)};
   job.progress("downloading", {}, backup.stream.size);
   const auto downloaded = download_backup(job, backup, *copy.container);
@@ -100,7 +96,7 @@ Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, Restor
   if (plan.segments.empty()) return {};
   job.progress("replaying", {}, {});
   // From any other position, the replay would skip or repeat transactions.
-  if (auto checked = check_position(copy, plan.backup); !checked) return checked;
+  RETURN_IF_ERROR(check_position(copy, plan.backup));
   if (auto started = copy.start_server(); !started) return copy.scratch->explain(started.error());
   const auto replayed = replay_plan(job, plan, *copy.scratch, copy.server.value());
   if (!replayed) return copy.scratch->explain(replayed.error());

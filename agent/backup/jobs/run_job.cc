@@ -12,25 +12,22 @@ namespace {
 using protocol::BackupJobResult;
 
 Result<Catalog> own_catalog(Repository& repository, const protocol::BackupSettings& settings) {
-  auto catalog = repository.catalog();
-  if (!catalog) return catalog;
-  if (auto claim = decide_claim(*catalog, claimant_of(settings)); !claim) return claim.error();
+  ASSIGN_OR_RETURN(auto catalog, repository.catalog());
+  RETURN_IF_ERROR(decide_claim(catalog, claimant_of(settings)));
   return catalog;
 }
 
 Result<BackupJobResult> run_prune(const JobContext& job) {
   job.progress("pruning", {}, {});
-  auto report = prune(job.repository, job.settings, SystemClock().now().utc, job.request.dry_run);
-  if (!report) return report.error();
-  return BackupJobResult{.pruned = std::move(*report)};
+  ASSIGN_OR_RETURN(auto report, prune(job.repository, job.settings, SystemClock().now().utc,
+                                      job.request.dry_run));
+  return BackupJobResult{.pruned = std::move(report)};
 }
 
 Result<BackupJobResult> run_merge(const JobContext& job) {
   job.progress("merging binlog segments", {}, {});
-  const auto catalog = own_catalog(job.repository, job.settings);
-  if (!catalog) return catalog.error();
-  const auto merged = forget_merged_segments(job.repository, *catalog, SystemClock().now().utc);
-  if (!merged) return merged.error();
+  ASSIGN_OR_RETURN(const auto catalog, own_catalog(job.repository, job.settings));
+  RETURN_IF_ERROR(forget_merged_segments(job.repository, catalog, SystemClock().now().utc));
   return BackupJobResult{};
 }
 
@@ -38,7 +35,7 @@ Result<BackupJobResult> run_flush(const JobContext& job) {
   job.progress("archiving binlogs", {}, {});
   // A running member first applies what the others have committed.
   (void)run_sql(job.settings.paths.socket, {"SET SESSION wsrep_sync_wait = 1", "SELECT 1"});
-  if (auto flushed = flush_archive(job.repository, job.settings); !flushed) return flushed.error();
+  RETURN_IF_ERROR(flush_archive(job.repository, job.settings));
   return BackupJobResult{};
 }
 
@@ -67,10 +64,9 @@ Result<BackupJobResult> run_job(const JobContext& job) {
 
 Result<void> flush_archive(Repository& repository, const protocol::BackupSettings& settings) {
   if (!settings.backup.archive_binlogs || settings.state_uuid.empty()) return {};
-  auto catalog = own_catalog(repository, settings);
-  if (!catalog) return catalog.error();
+  ASSIGN_OR_RETURN(auto catalog, own_catalog(repository, settings));
   return Archiver(repository, settings.paths.volume + "/data", settings.state_uuid)
-      .flush(*catalog, SystemClock().now());
+      .flush(catalog, SystemClock().now());
 }
 
 }  // namespace skep::backup

@@ -41,12 +41,11 @@ std::vector<std::string> new_cluster_options() {
 }
 
 Result<void> found_new_cluster(RestoredCopy& copy) {
-  auto server = ScratchServer::start(*copy.container, *copy.scratch, new_cluster_options());
-  if (!server) return server.error();
+  ASSIGN_OR_RETURN(auto server,
+                   ScratchServer::start(*copy.container, *copy.scratch, new_cluster_options()));
   for (int check = 0; check < kMaxReadyChecks; ++check) {
-    const auto rows = server->query(kResetMemberState);
-    if (!rows) return rows.error();
-    if (!rows->empty() && contains(rows->front(), "ON")) return server->stop();
+    ASSIGN_OR_RETURN(const auto rows, server.query(kResetMemberState));
+    if (!rows.empty() && contains(rows.front(), "ON")) return server.stop();
     std::this_thread::sleep_for(kReadyCheckInterval);
   }
   return tool_error("mariadbd", std::nullopt, "Galera did not become ready");
@@ -56,10 +55,9 @@ Result<void> found_new_cluster(RestoredCopy& copy) {
 Result<protocol::Position> recover_new_position(RestoredCopy& copy, const BackupRecord& backup) {
   auto argv = new_cluster_options();
   argv.insert(argv.begin(), {"mariadbd", "--wsrep-recover", "--log-error=/tmp/recover.log"});
-  if (auto ran = copy.container->run(argv); !ran) return ran.error();
-  const auto log = read_file(copy.scratch->temporary() + "/recover.log");
-  if (!log) return log.error();
-  const auto position = parse_galera_info(protocol::recovered_position_text(log->value_or("")));
+  RETURN_IF_ERROR(copy.container->run(argv));
+  ASSIGN_OR_RETURN(const auto log, read_file(copy.scratch->temporary() + "/recover.log"));
+  const auto position = parse_galera_info(protocol::recovered_position_text(log.value_or("")));
   if (position && position->uuid != backup.position.uuid) return *position;
   return damaged_backup("the restored copy did not get a new state UUID");
 }
@@ -85,22 +83,20 @@ Result<Bytes> remove_leftovers(const std::string& directory) {
 }
 
 Result<void> publish_copy(RestoredCopy& copy, const BackupRecord& backup, const std::string& to) {
-  if (auto stopped = copy.server ? copy.server->stop() : Result<void>{}; !stopped) return stopped;
-  if (auto founded = found_new_cluster(copy); !founded) return founded;
-  const auto position = recover_new_position(copy, backup);
-  if (!position) return position.error();
+  RETURN_IF_ERROR(copy.server ? copy.server->stop() : Result<void>{});
+  RETURN_IF_ERROR(found_new_cluster(copy));
+  ASSIGN_OR_RETURN(const auto position, recover_new_position(copy, backup));
   copy.server.reset();
   copy.container.reset();
 
   const std::string data = copy.scratch->data();
-  const auto size = remove_leftovers(data);
-  if (!size) return size.error();
-  copy.result.position = *position;
-  copy.result.data_size = *size;
-  const auto series = create_database_file(data + "/" + std::string(agent::database::kSeriesName),
-                                           backup.series + "\n");
-  if (!series) return series.error();
-  if (auto synced = sync_file_system(data); !synced) return synced;
+  ASSIGN_OR_RETURN(const auto size, remove_leftovers(data));
+  copy.result.position = position;
+  copy.result.data_size = size;
+  ASSIGN_OR_RETURN(const auto series,
+                   create_database_file(data + "/" + std::string(agent::database::kSeriesName),
+                                        backup.series + "\n"));
+  RETURN_IF_ERROR(sync_file_system(data));
   if (::rename(data.c_str(), to.c_str()) != 0) return errno_error(to);
   return sync_file_system(to);
 }
@@ -109,11 +105,9 @@ Result<void> publish_copy(RestoredCopy& copy, const BackupRecord& backup, const 
 
 Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
   job.progress("connecting", {}, {});
-  const auto catalog = job.repository.catalog();
-  if (!catalog) return catalog.error();
-  const auto plan = plan_restore(job, *catalog);
-  if (!plan) return plan.error();
-  const BackupRecord& backup = plan->backup;
+  ASSIGN_OR_RETURN(const auto catalog, job.repository.catalog());
+  ASSIGN_OR_RETURN(const auto plan, plan_restore(job, catalog));
+  const BackupRecord& backup = plan.backup;
   if (backup.series != job.request.server.value_or(job.settings.server).series) {
     return refusal(Reason::WrongImageSeries,
                    "backup " + backup.id() + " needs MariaDB " + backup.series,
@@ -123,14 +117,13 @@ Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
   const auto staged = job.settings.paths.volume + "/" + std::string(agent::database::kStagedName);
   std::error_code ignored;  // The rename fails if anything is left.
   std::filesystem::remove_all(staged, ignored);
-  auto copy = restore_copy(job, plan->backup);
-  if (!copy) return copy.error();
-  if (auto replayed = roll_forward(job, *plan, *copy); !replayed) return replayed.error();
+  ASSIGN_OR_RETURN(auto copy, restore_copy(job, plan.backup));
+  RETURN_IF_ERROR(roll_forward(job, plan, copy));
   job.progress("finishing", {}, {});
-  const auto published = publish_copy(*copy, backup, staged);
-  if (!published) return copy->scratch->explain(published.error());
-  if (const OwnerRecord* owner = catalog->owner()) copy->result.owner = owner->cluster;
-  return copy->result;
+  const auto published = publish_copy(copy, backup, staged);
+  if (!published) return copy.scratch->explain(published.error());
+  if (const OwnerRecord* owner = catalog.owner()) copy.result.owner = owner->cluster;
+  return copy.result;
 }
 
 }  // namespace skep::backup

@@ -12,25 +12,25 @@ namespace {
 
 /// Returns the number of tables.
 Result<std::uint64_t> check_tables(RestoredCopy& copy) {
-  if (auto started = copy.start_server(); !started) return started.error();
+  RETURN_IF_ERROR(copy.start_server());
   ScratchServer& server = copy.server.value();
   const auto tables = server.query(kListTablesToCheck);
   if (!tables) return blame_backup(tables.error());
   const auto report = server.query(check_statements(*tables));
   if (!report) return blame_backup(report.error());
-  if (auto checked = judge_check_report(*report); !checked) return checked.error();
+  RETURN_IF_ERROR(judge_check_report(*report));
   return tables->size();
 }
 
 Result<protocol::BackupJobResult> check_copy(const JobContext& job, const Catalog& catalog,
                                              const BackupRecord& backup, RestoredCopy copy) {
-  if (auto checked = check_position(copy, backup); !checked) return checked.error();
+  RETURN_IF_ERROR(check_position(copy, backup));
   RestorePlan plan{.backup = backup, .segments = sample_segments(catalog, backup)};
   if (!plan.segments.empty()) {
     const SegmentRecord& end = plan.segments.back();
     plan.gtid = to_string(protocol::Gtid{end.domain, end.server_id, end.last});
   }
-  if (auto replayed = roll_forward(job, plan, copy); !replayed) return replayed.error();
+  RETURN_IF_ERROR(roll_forward(job, plan, copy));
   job.progress("checking", {}, {});
   const auto tables = check_tables(copy);
   if (!tables) return copy.scratch->explain(tables.error());
@@ -44,22 +44,20 @@ Result<protocol::BackupJobResult> check_copy(const JobContext& job, const Catalo
 
 Result<protocol::BackupJobResult> verify_backup(const JobContext& job) {
   job.progress("connecting", {}, {});
-  const auto catalog = job.repository.catalog();
-  if (!catalog) return catalog.error();
-  const auto backup = choose_backup_to_verify(*catalog, job.request.target.backup);
-  if (!backup) return backup.error();
-  if (auto own = check_may_restore(*catalog, job.settings.cluster_name); !own) return own.error();
+  ASSIGN_OR_RETURN(const auto catalog, job.repository.catalog());
+  ASSIGN_OR_RETURN(const auto backup, choose_backup_to_verify(catalog, job.request.target.backup));
+  RETURN_IF_ERROR(check_may_restore(catalog, job.settings.cluster_name));
 
-  auto copy = restore_copy(job, *backup);
+  auto copy = restore_copy(job, backup);
   const bool downloaded = copy.has_value();
-  auto result = copy ? check_copy(job, *catalog, *backup, std::move(*copy)) : copy.error();
+  auto result = copy ? check_copy(job, catalog, backup, std::move(*copy)) : copy.error();
   if (!result && !counts_against_backup(result.error(), downloaded)) return result;
   // A new cluster can try the backups of its predecessor, but must not write to its repository.
-  const OwnerRecord* owner = catalog->owner();
+  const OwnerRecord* owner = catalog.owner();
   if (owner == nullptr || owner->cluster != job.settings.cluster) return result;
   job.progress("recording", {}, {});
   const auto recorded = job.repository.add(VerificationRecord{
-      .backup = backup->id(),
+      .backup = backup.id(),
       .passed = result.has_value(),
       .message = result ? plural(result->tables, "table") + " checked, " +
                               plural(result->transactions, "transaction") + " replayed"

@@ -12,10 +12,10 @@ namespace skep::backup {
 
 Result<void> cap_local_binlogs(const protocol::BackupSettings& settings) {
   if (!settings.backup.archive_binlogs) return {};
-  const auto logs = run_sql(settings.paths.socket, {kLocalSession, "SHOW BINARY LOGS"});
-  if (!logs) return logs.error();
+  ASSIGN_OR_RETURN(const auto logs,
+                   run_sql(settings.paths.socket, {kLocalSession, "SHOW BINARY LOGS"}));
   std::vector<Bytes> sizes;
-  for (const SqlRow& log : *logs) {
+  for (const SqlRow& log : logs) {
     const auto size = log.size() < 2 ? std::nullopt : parse_integer<std::uint64_t>(log[1]);
     if (!size) return Error{Code::Corrupt, "SHOW BINARY LOGS returned no file size"};
     sizes.push_back({*size});
@@ -24,10 +24,8 @@ Result<void> cap_local_binlogs(const protocol::BackupSettings& settings) {
   const Bytes available{std::filesystem::space(settings.paths.volume, ignored).available};
   const std::size_t count = binlogs_to_purge(sizes, settings.backup.max_local_binlogs, available);
   if (count == 0) return {};
-  const auto purged =
-      run_sql(settings.paths.socket,
-              {kLocalSession, "PURGE BINARY LOGS TO " + quote_string((*logs)[count][0])});
-  if (!purged) return purged.error();
+  RETURN_IF_ERROR(run_sql(settings.paths.socket,
+                          {kLocalSession, "PURGE BINARY LOGS TO " + quote_string(logs[count][0])}));
   return {};
 }
 

@@ -55,17 +55,18 @@ Result<std::vector<SqlRow>> wrap_around(const std::string& socket) {
 
 Result<void> align_gtids(const protocol::BackupSettings& settings, const Catalog& catalog) {
   const std::string& socket = settings.paths.socket;
-  if (auto intact = ensure_own_table(socket, kAlignmentTable); !intact) return intact;
-  const auto rows = run_sql(
-      socket, {agent::kOwnTableSession,
+  RETURN_IF_ERROR(ensure_own_table(socket, kAlignmentTable));
+  ASSIGN_OR_RETURN(
+      const auto rows,
+      run_sql(socket,
+              {agent::kOwnTableSession,
                "SELECT @@gtid_binlog_pos, WSREP_LAST_SEEN_GTID(), (SELECT MAX(seq_no) FROM " +
                    agent::base_table(kAlignmentTable.name) +
                    "), VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
-                   " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED'"});
-  if (!rows) return rows.error();
-  if (rows->size() != 1 || rows->front().size() != 4)
+                   " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED'"}));
+  if (rows.size() != 1 || rows.front().size() != 4)
     return Error{Code::Unavailable, "MariaDB reports no Galera position"};
-  const SqlRow& row = rows->front();
+  const SqlRow& row = rows.front();
   const std::uint64_t own = std::max(cluster_sequence_in(row[0]), cluster_sequence_in(row[1]));
   std::vector<std::uint64_t> known = sequences_in(catalog);
   known.insert(known.end(), {own, parse_integer<std::uint64_t>(row[2]).value_or(0)});
@@ -73,7 +74,7 @@ Result<void> align_gtids(const protocol::BackupSettings& settings, const Catalog
       aligned_sequence(std::move(known), parse_integer<std::uint64_t>(row[3]).value_or(0));
 
   if (own >= next) {
-    if (const auto wrapped = wrap_around(socket); !wrapped) return wrapped.error();
+    RETURN_IF_ERROR(wrap_around(socket));
   }
   const auto jumped = jump_to(socket, next);
   return jumped ? Result<void>{} : jumped.error();

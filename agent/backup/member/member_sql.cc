@@ -8,9 +8,8 @@ namespace skep::backup {
 
 Result<std::vector<SqlRow>> run_sql(const std::string& socket, std::vector<std::string> statements,
                                     Duration timeout) {
-  auto rows = agent::executor::Sql().run({socket, std::move(statements), timeout});
-  if (!rows) return rows.error();
-  return std::move(rows->rows);
+  ASSIGN_OR_RETURN(auto rows, agent::executor::Sql().run({socket, std::move(statements), timeout}));
+  return std::move(rows.rows);
 }
 
 Result<void> ensure_own_table(const std::string& socket, const agent::OwnTable& table) {

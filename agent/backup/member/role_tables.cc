@@ -108,13 +108,12 @@ Result<std::optional<MemberView>> SqlRoleTables::read() {
   if (status["wsrep_ready"] != "ON" || status["wsrep_cluster_status"] != "Primary" ||
       status["wsrep_cluster_state_uuid"] != state_uuid_ || !index || *index >= addresses.size())
     return std::optional<MemberView>{};
-  const auto log_bin = query("SELECT @@log_bin");
-  if (!log_bin) return log_bin.error();
+  ASSIGN_OR_RETURN(const auto log_bin, query("SELECT @@log_bin"));
 
   MemberView view{.writer = read_writer(),
                   .address = addresses[*index],
                   .synced = status["wsrep_local_state_comment"] == "Synced",
-                  .has_binlog = *log_bin == std::vector<SqlRow>{{"1"}}};
+                  .has_binlog = log_bin == std::vector<SqlRow>{{"1"}}};
   view.is_first = std::ranges::all_of(std::span(addresses).first(*index), &std::string::empty);
   if (const auto rows = read_roles(view.synced)) {
     add_roles(*rows, addresses, node_, view);
@@ -129,7 +128,7 @@ Result<std::vector<SqlRow>> SqlRoleTables::read_roles(bool synced) {
   if (synced && reads_until_check_-- == 0) {
     reads_until_check_ = kReadsPerCheck;
     for (const agent::OwnTable& table : {kHolderTable, kCandidateTable}) {
-      if (auto intact = ensure_own_table(socket_, table); !intact) return intact.error();
+      RETURN_IF_ERROR(ensure_own_table(socket_, table));
     }
   }
   return query(fmt::format(kSelectRoles, agent::base_table(kHolderTable.name),

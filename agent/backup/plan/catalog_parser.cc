@@ -72,7 +72,7 @@ Result<void> CatalogParser::add(std::string_view bytes) {
       depth_ += c == '{' ? 1 : -1;
     }
     if (depth_ > 0 && object_.size() < kMaxSnapshotJsonSize.count) continue;
-    if (auto added = add_snapshot(std::exchange(object_, {})); !added) return added;
+    RETURN_IF_ERROR(add_snapshot(std::exchange(object_, {})));
   }
   return {};
 }

@@ -25,9 +25,7 @@ Claimant claimant_of(const protocol::BackupSettings& settings) {
 }
 
 Result<std::optional<OwnerRecord>> decide_claim(const Catalog& catalog, const Claimant& claimant) {
-  if (auto same = check_may_restore(catalog, claimant.cluster_name); !same) {
-    return std::move(same).error();
-  }
+  RETURN_IF_ERROR(check_may_restore(catalog, claimant.cluster_name));
   const OwnerRecord* owner = catalog.owner();
   const bool newly_restored =
       catalog.find_backup(claimant.restored_backup) != nullptr &&

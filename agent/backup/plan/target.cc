@@ -118,7 +118,7 @@ void keep_latest(std::vector<TargetCandidate>& candidates) {
 
 Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
                                                         const protocol::RestoreTarget& target) {
-  if (auto valid = check_target_form(target); !valid) return valid.error();
+  RETURN_IF_ERROR(check_target_form(target));
   std::vector<TargetCandidate> candidates;
   for (const BackupRecord& backup : catalog.backups) {
     if (target.backup.empty() ? !catalog.failed_verification(backup)
@@ -139,7 +139,7 @@ Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
     keep_latest(candidates);
   }
   if (!target.to_gtid.empty()) {
-    if (auto unique = check_one_history(candidates, target.to_gtid); !unique) return unique.error();
+    RETURN_IF_ERROR(check_one_history(candidates, target.to_gtid));
   }
   std::vector<const BackupRecord*> backups;
   for (const TargetCandidate& candidate : candidates) {

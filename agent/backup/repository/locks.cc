@@ -49,7 +49,7 @@ bool is_abandoned_lock(const ResticSetup& setup, const std::string& id) {
 /// `unlock` removes the locks of this node's dead processes. Those of a dead node can only be
 /// removed all at once.
 Result<void> remove_stale_locks(const ResticSetup& setup) {
-  if (auto unlocked = run_restic(setup, {"unlock"}); !unlocked) return unlocked.error();
+  RETURN_IF_ERROR(run_restic(setup, {"unlock"}));
   const auto list = [&] {
     auto ids = split_lines(run_restic(setup, {"list", "locks", "--no-lock"}).value_or(""));
     std::ranges::sort(ids);
@@ -72,15 +72,14 @@ Result<void> with_repository_lock(const ResticSetup& setup, LockMode mode,
                                   const std::function<Result<void>()>& command) {
   const Tick deadline = SystemClock().now().tick + kRepositoryLockTimeout;
   for (bool first = true;; first = false) {
-    auto turn = lock_this_node(setup, mode, deadline);
-    if (!turn) return turn.error();
+    ASSIGN_OR_RETURN(auto turn, lock_this_node(setup, mode, deadline));
     auto result = with_lock_marker(setup, command);
     if (first && is_lock_conflict(result)) {
       result = remove_stale_locks(setup);
       if (result) result = with_lock_marker(setup, command);
     }
     if (!is_lock_conflict(result) || SystemClock().now().tick >= deadline) return result;
-    turn->close();
+    turn.close();
     std::this_thread::sleep_for(kRepositoryLockRetryInterval);
   }
 }

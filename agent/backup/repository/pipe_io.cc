@@ -28,7 +28,7 @@ Result<void> read_chunks(int descriptor,
     if (count == 0) return {};
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) return errno_error("cannot read");
-    if (auto used = sink({buffer.data(), static_cast<std::size_t>(count)}); !used) return used;
+    RETURN_IF_ERROR(sink({buffer.data(), static_cast<std::size_t>(count)}));
   }
 }
 

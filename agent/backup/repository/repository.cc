@@ -13,26 +13,24 @@ Result<Snapshot> Repository::add(const Record& record, std::string_view content)
 
 Result<std::string> Repository::read(const Record& record, Bytes max) {
   std::string content;
-  auto result = download(record, collect_into(content, max));
-  if (!result) return std::move(result).error();
+  RETURN_IF_ERROR(download(record, collect_into(content, max)));
   return content;
 }
 
 Result<Catalog> Repository::claim(const Claimant& claimant) {
   auto current = catalog();
   if (!current && current.error().reason == Reason::RepositoryNotFound) {
-    if (auto created = initialize(); !created) return std::move(created).error();
+    RETURN_IF_ERROR(initialize());
     current = catalog();
   }
   if (!current) return current;
-  const auto owner = decide_claim(*current, claimant);
-  if (!owner) return owner.error();
-  if (!*owner) return current;
-  if (auto added = add(**owner); !added) return std::move(added).error();
+  ASSIGN_OR_RETURN(const auto owner, decide_claim(*current, claimant));
+  if (!owner) return current;
+  RETURN_IF_ERROR(add(*owner));
   // Another cluster may have made its claim at the same time.
   current = catalog();
   if (!current) return current;
-  if (auto won = decide_claim(*current, claimant); !won) return std::move(won).error();
+  RETURN_IF_ERROR(decide_claim(*current, claimant));
   return current;
 }
 

@@ -45,30 +45,28 @@ bool has_reader(int pipe) {
 Result<std::string> run_restic(const ResticSetup& setup,
                                const std::vector<std::string>& arguments) {
   std::string output;
-  auto result = read_from_restic(setup, arguments, collect_into(output, kMaxResticOutput));
-  if (!result) return std::move(result).error();
+  RETURN_IF_ERROR(read_from_restic(setup, arguments, collect_into(output, kMaxResticOutput)));
   return output;
 }
 
 Result<void> read_from_restic(const ResticSetup& setup, const std::vector<std::string>& arguments,
                               const Consumer& consume) {
-  auto pipe = make_bulk_pipe();
-  if (!pipe) return std::move(pipe).error();
-  const auto restic = ResticProcess::start(setup, arguments, {.output = pipe->write.get()});
-  if (!restic) return restic.error();
-  pipe->write.close();
-  const int output = pipe->read.get();
+  ASSIGN_OR_RETURN(auto pipe, make_bulk_pipe());
+  ASSIGN_OR_RETURN(const auto restic,
+                   ResticProcess::start(setup, arguments, {.output = pipe.write.get()}));
+  pipe.write.close();
+  const int output = pipe.read.get();
   if (!has_more_data(output)) {
-    const auto ended = (*restic)->wait();
+    const auto ended = restic->wait();
     return ended ? consume(output) : ended;
   }
   const auto consumed = consume(output);
   if (!has_more_data(output)) {
-    const auto ended = (*restic)->wait();
+    const auto ended = restic->wait();
     return ended ? consumed : ended;
   }
   // restic cannot remove its lock while it is blocked in a write.
-  (*restic)->interrupt();
+  restic->interrupt();
   const auto drained = read_chunks(output, [](std::string_view) { return Result<void>{}; });
   return consumed ? drained : consumed;
 }
@@ -84,9 +82,10 @@ Result<std::string> write_to_restic(const ResticSetup& setup, std::vector<std::s
   Descriptor commit_peer(ends[1]);
   arguments.insert(arguments.end(),
                    {"--stdin-from-command", "--", "/bin/sh", "-c", kCopyAndConfirm});
-  const auto restic = ResticProcess::start(
-      setup, arguments, {output->write.get(), content->read.get(), commit_peer.get()});
-  if (!restic) return restic.error();
+  ASSIGN_OR_RETURN(
+      const auto restic,
+      ResticProcess::start(setup, arguments,
+                           {output->write.get(), content->read.get(), commit_peer.get()}));
   output->write.close();
   content->read.close();
   commit_peer.close();
@@ -99,9 +98,8 @@ Result<std::string> write_to_restic(const ResticSetup& setup, std::vector<std::s
   content->write.close();
   commit.close();
   std::string summary;
-  const auto collected = collect_into(summary, kMaxResticOutput)(output->read.get());
-  if (!collected) return collected.error();
-  if (auto ended = (*restic)->wait(); !ended) return std::move(ended).error();
+  RETURN_IF_ERROR(collect_into(summary, kMaxResticOutput)(output->read.get()));
+  RETURN_IF_ERROR(restic->wait());
   return summary;
 }
 

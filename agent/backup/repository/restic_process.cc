@@ -34,7 +34,7 @@ Result<Descriptor> make_memory_file(const Secret& content, std::optional<std::ui
       (user && ::fchown(file.get(), *user, *user) != 0)) {
     return errno_error("cannot create a file in memory");
   }
-  if (auto written = write_fully(file.get(), content.reveal()); !written) return written.error();
+  RETURN_IF_ERROR(write_fully(file.get(), content.reveal()));
   return file;
 }
 
@@ -86,18 +86,16 @@ int reap_restic(pid_t pid) {
 
 Result<std::unique_ptr<ResticProcess>> ResticProcess::start(
     const ResticSetup& setup, const std::vector<std::string>& arguments, ResticStreams streams) {
-  auto errors = make_pipe();
-  if (!errors) return std::move(errors).error();
+  ASSIGN_OR_RETURN(auto errors, make_pipe());
   // restic holds both ends of its standard error. If this process is killed, SIGPIPE would
   // otherwise end restic before it has removed its lock.
   std::vector<int> descriptors{
-      -1, streams.output, errors->write.get(), streams.content, streams.commit, errors->read.get()};
+      -1, streams.output, errors.write.get(), streams.content, streams.commit, errors.read.get()};
   CHECK(descriptors.size() == ResticSetup::kFirstFile, "the files have other numbers");
   std::vector<Descriptor> files;
   for (const Secret& content : setup.files) {
-    auto file = make_memory_file(content, setup.user);
-    if (!file) return std::move(file).error();
-    descriptors.push_back(files.emplace_back(std::move(*file)).get());
+    ASSIGN_OR_RETURN(auto file, make_memory_file(content, setup.user));
+    descriptors.push_back(files.emplace_back(std::move(file)).get());
   }
   std::vector<std::string> command = setup.argv;
   command.insert(command.end(), arguments.begin(), arguments.end());
@@ -110,7 +108,7 @@ Result<std::unique_ptr<ResticProcess>> ResticProcess::start(
   if (child < 0) return errno_error("cannot start restic");
   if (child > 0) {
     Descriptor content(streams.content < 0 ? -1 : ::fcntl(streams.content, F_DUPFD_CLOEXEC, 0));
-    return std::make_unique<ResticProcess>(child, std::move(errors->read), std::move(content));
+    return std::make_unique<ResticProcess>(child, std::move(errors.read), std::move(content));
   }
   if (prepare_restic_child(descriptors, setup.user, parent)) {
     ::execve(argv[0], argv.data(), environment.data());

@@ -32,7 +32,7 @@ bool may_be_concurrent_removal(const Error& error) {
 }
 
 Result<void> make_directory_for(const std::string& path, std::optional<std::uint32_t> user) {
-  if (auto created = make_directory(path, 0700); !created) return created;
+  RETURN_IF_ERROR(make_directory(path, 0700));
   if (user && ::lchown(path.c_str(), *user, *user) != 0) return errno_error(path);
   return {};
 }
@@ -46,7 +46,7 @@ class ResticRepository : public Repository {
         node_(settings.node) {}
 
   Result<Catalog> catalog() override {
-    if (auto mounted = check_mounted(); !mounted) return mounted.error();
+    RETURN_IF_ERROR(check_mounted());
     for (int attempt = 1;; ++attempt) {
       CatalogParser parser;
       const auto listed = read_from_restic(setup_, {"snapshots", "--no-lock"}, [&](int pipe) {
@@ -60,7 +60,7 @@ class ResticRepository : public Repository {
   }
 
   Result<void> initialize() override {
-    if (auto mounted = check_mounted(); !mounted) return mounted;
+    RETURN_IF_ERROR(check_mounted());
     if (is_path_on_node()) {
       const auto entries = list_directory(location_);
       // A share may deny this to root and still let restic write.
@@ -78,18 +78,17 @@ class ResticRepository : public Repository {
     const auto tags = encode_tags(stamped);
     if (!decode_tags(tags)) return Error{Code::Internal, "invalid record: " + join(tags, " ")};
     Json summary;
-    const auto uploaded = with_repository_lock(setup_, LockMode::Shared, [&]() -> Result<void> {
+    RETURN_IF_ERROR(with_repository_lock(setup_, LockMode::Shared, [&]() -> Result<void> {
       // --force skips the search for a parent, which reads every snapshot.
-      const auto output =
+      ASSIGN_OR_RETURN(
+          const auto output,
           write_to_restic(setup_,
                           {"backup", "--force", "--no-scan", "--host=" + node_.value,
                            "--tag=" + join(tags, ","), "--stdin-filename=" + content_name(record)},
-                          produce);
-      if (!output) return output.error();
-      for (const auto& line : split_lines(*output)) summary = parse_json(line).value_or(summary);
+                          produce));
+      for (const auto& line : split_lines(output)) summary = parse_json(line).value_or(summary);
       return {};
-    });
-    if (!uploaded) return uploaded.error();
+    }));
     snapshot.id = SnapshotId(json_string(summary, "snapshot_id"));
     snapshot.size = {static_cast<std::uint64_t>(json_int(summary, "total_bytes_processed"))};
     snapshot.stored = {static_cast<std::uint64_t>(json_int(summary, "data_added_packed"))};
@@ -175,9 +174,7 @@ Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettin
                             "every data node."}});
   }
   if (!settings.paths.cache.empty()) {
-    if (auto made = make_directory_for(settings.paths.cache, settings.user); !made) {
-      return made.error();
-    }
+    RETURN_IF_ERROR(make_directory_for(settings.paths.cache, settings.user));
   }
   return std::unique_ptr<Repository>(std::make_unique<ResticRepository>(settings));
 }

@@ -34,18 +34,15 @@ Result<void> upload_spooled_state(const std::string& directory, Repository& repo
   if (std::rename((directory + kWaitingState).c_str(), path.c_str()) != 0 && errno != ENOENT) {
     return errno_error(path);
   }
-  const auto text = read_file(path, protocol::kMaxSealedStateSize);
-  if (!text) return text.error();
-  if (!*text) return {};
-  const auto state = decode_json<protocol::SealedState>(parse_json(**text).value_or(Json()));
+  ASSIGN_OR_RETURN(const auto text, read_file(path, protocol::kMaxSealedStateSize));
+  if (!text) return {};
+  const auto state = decode_json<protocol::SealedState>(parse_json(*text).value_or(Json()));
   const Claimant claimant = claimant_of(settings);
   if (!state || state->cluster != claimant.cluster) return remove_file(path);
 
-  const auto catalog = repository.catalog();
-  if (!catalog) return catalog.error();
-  const auto claim = decide_claim(*catalog, claimant);
-  if (!claim) return claim.error();
-  if (*claim) return Error{Code::Unavailable, "the backup repository has not been claimed yet"};
+  ASSIGN_OR_RETURN(const auto catalog, repository.catalog());
+  ASSIGN_OR_RETURN(const auto claim, decide_claim(catalog, claimant));
+  if (claim) return Error{Code::Unavailable, "the backup repository has not been claimed yet"};
   const auto added = repository.add(
       StateRecord{.cluster = state->cluster, .key_id = state->key_id, .time = state->time},
       state->box);
@@ -53,16 +50,15 @@ Result<void> upload_spooled_state(const std::string& directory, Repository& repo
 }
 
 Result<protocol::SealedState> fetch_state(Repository& repository, const std::string& key_id) {
-  const auto catalog = repository.catalog();
-  if (!catalog) return catalog.error();
+  ASSIGN_OR_RETURN(const auto catalog, repository.catalog());
   const std::vector<std::string> alternatives{
       "skep adopt  # rebuilds the state from the nodes instead",
       "skep restore  # without --recovery-key, if the nodes are lost too"};
-  if (catalog->states.empty()) {
+  if (catalog.states.empty()) {
     return refusal(Reason::StateNotInRepository, "the backup repository contains no saved state",
                    {.fix = alternatives});
   }
-  const StateRecord& newest = catalog->states.back();
+  const StateRecord& newest = catalog.states.back();
   if (newest.key_id != key_id) {
     return refusal(Reason::RecoveryKeyMismatch, "the saved state needs another recovery key",
                    {.cause = "This key is for another cluster, or has been replaced.",
@@ -70,9 +66,8 @@ Result<protocol::SealedState> fetch_state(Repository& repository, const std::str
                                  " is sealed to key " + newest.key_id + ", not " + key_id},
                     .fix = alternatives});
   }
-  auto box = repository.read(newest, protocol::kMaxSealedStateSize);
-  if (!box) return std::move(box).error();
-  return protocol::SealedState{newest.cluster, newest.key_id, newest.time, std::move(*box)};
+  ASSIGN_OR_RETURN(auto box, repository.read(newest, protocol::kMaxSealedStateSize));
+  return protocol::SealedState{newest.cluster, newest.key_id, newest.time, std::move(box)};
 }
 
 }  // namespace skep::backup

@@ -59,9 +59,9 @@ Result<std::unique_ptr<Container>> Container::start(ScratchDirectory& scratch,
   if (!file) return file.error();
   // Docker may still be removing the container of the previous job.
   const std::string name = fmt::format("{}-{}", setup.name, ::getpid());
-  auto init = Tool::start(docker_run(scratch, setup, name), scratch.control(), {"head", "-c1"});
-  if (!init) return init.error();
-  return std::make_unique<Container>(scratch, name, std::move(*init));
+  ASSIGN_OR_RETURN(
+      auto init, Tool::start(docker_run(scratch, setup, name), scratch.control(), {"head", "-c1"}));
+  return std::make_unique<Container>(scratch, name, std::move(init));
 }
 
 Container::Container(ScratchDirectory& scratch, std::string name, std::unique_ptr<Tool> init)
@@ -90,9 +90,8 @@ Result<std::unique_ptr<Tool>> Container::launch(const std::vector<std::string>& 
 }
 
 Result<std::string> Container::run(const std::vector<std::string>& argv, std::string_view input) {
-  const auto launched = launch(argv);
-  if (!launched) return launched.error();
-  Tool& tool = **launched;
+  ASSIGN_OR_RETURN(const auto launched, launch(argv));
+  Tool& tool = *launched;
   const auto writer = std::async(std::launch::async, [&] {
     (void)write_fully(tool.input(), input);  // A program that stops reading reports why.
     tool.close_input();
@@ -103,16 +102,15 @@ Result<std::string> Container::run(const std::vector<std::string>& argv, std::st
     return read.error();
   }
   writer.wait();
-  if (auto ended = tool.wait(); !ended) return ended.error();
+  RETURN_IF_ERROR(tool.wait());
   return output;
 }
 
 Result<std::vector<SqlRow>> Container::query(std::string_view sql) {
   auto argv = client_command();
   argv.emplace_back("--skip-column-names");
-  const auto output = run(argv, sql);
-  if (!output) return output.error();
-  return parse_batch_output(*output);
+  ASSIGN_OR_RETURN(const auto output, run(argv, sql));
+  return parse_batch_output(output);
 }
 
 std::vector<std::string> client_command() {

@@ -75,19 +75,18 @@ void remove_scratch_and_containers(const std::string& path) {
 
 Result<std::unique_ptr<ScratchDirectory>> ScratchDirectory::create(const std::string& volume,
                                                                    Bytes needed) {
-  auto lock = lock_volume(volume, 0);
-  if (!lock) return lock.error();
+  ASSIGN_OR_RETURN(auto lock, lock_volume(volume, 0));
   remove_scratch_and_containers(volume + kScratchName);
-  auto scratch = std::make_unique<ScratchDirectory>(volume, std::move(*lock));
+  auto scratch = std::make_unique<ScratchDirectory>(volume, std::move(lock));
   if (auto fits = scratch->check_fits(needed); needed.count > 0 && !fits) return fits.error();
   // A volume that is nearly full can still be backed up.
   const Space space = measure_volume(volume);
   scratch->reserve_.count =
       std::min(space.volume.count / 100 * kStopPercent, space.available.count / 2);
-  if (auto made = make_directory(scratch->path_, 0700); !made) return made.error();
-  if (auto made = make_directory(scratch->control()); !made) return made.error();
+  RETURN_IF_ERROR(make_directory(scratch->path_, 0700));
+  RETURN_IF_ERROR(make_directory(scratch->control()));
   for (const std::string& path : {scratch->data(), scratch->temporary()}) {
-    if (auto made = make_directory(path, 0700); !made) return made.error();
+    RETURN_IF_ERROR(make_directory(path, 0700));
     if (::chown(path.c_str(), kDatabaseUser, kDatabaseUser) != 0) return errno_error(path);
   }
   return scratch;
@@ -115,8 +114,7 @@ Result<void> ScratchDirectory::check_reserve() {
 }
 
 Error ScratchDirectory::explain(Error error) {
-  const auto reserve = check_reserve();
-  if (!reserve) return reserve.error();
+  RETURN_IF_ERROR(check_reserve());
   return error;
 }
 
@@ -132,7 +130,7 @@ Result<Descriptor> create_database_file(const std::string& path, std::string_vie
   if (!file.is_open() || ::fchown(file.get(), kDatabaseUser, kDatabaseUser) != 0) {
     return errno_error(path);
   }
-  if (auto written = write_fully(file.get(), text); !written) return written.error();
+  RETURN_IF_ERROR(write_fully(file.get(), text));
   return file;
 }
 

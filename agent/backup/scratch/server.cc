@@ -14,9 +14,8 @@ constexpr Duration kServerExitDelay{3'000};
 Result<ScratchServer> ScratchServer::start(Container& container, const ScratchDirectory& scratch,
                                            std::vector<std::string> options) {
   options.insert(options.begin(), "mariadbd");
-  auto tool = container.launch(options);
-  if (!tool) return tool.error();
-  ScratchServer server(container, std::move(*tool));
+  ASSIGN_OR_RETURN(auto tool, container.launch(options));
+  ScratchServer server(container, std::move(tool));
   // The server writes this file once its socket listens. Clients then wait until it is ready.
   const std::string pid_file = scratch.temporary() + "/mysqld.pid";
   while (::access(pid_file.c_str(), F_OK) != 0) {

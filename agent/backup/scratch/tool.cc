@@ -49,13 +49,11 @@ Result<std::unique_ptr<Tool>> Tool::start(std::vector<std::string> shell,
                                           const std::string& control,
                                           const std::vector<std::string>& argv) {
   auto tool = std::make_unique<Tool>(argv.at(0));
-  const auto input = open_fifo(control + "/input", O_WRONLY, tool->input_);
-  if (!input) return input.error();
-  const auto output = open_fifo(control + "/output", O_RDONLY, tool->output_);
-  if (!output) return output.error();
+  ASSIGN_OR_RETURN(const auto input, open_fifo(control + "/input", O_WRONLY, tool->input_));
+  ASSIGN_OR_RETURN(const auto output, open_fifo(control + "/output", O_RDONLY, tool->output_));
   shell.insert(shell.end(), {"-c", fmt::format(kToolScript, kControlMount), "sh"});
   shell.insert(shell.end(), argv.begin(), argv.end());
-  if (auto launched = tool->launch(shell, control); !launched) return launched.error();
+  RETURN_IF_ERROR(tool->launch(shell, control));
   char line = 0;
   if (!becomes_ready(tool->report_.get(), POLLIN, kToolStartTimeout) ||
       ::read(tool->report_.get(), &line, 1) != 1 || line != '\n') {
@@ -67,15 +65,12 @@ Result<std::unique_ptr<Tool>> Tool::start(std::vector<std::string> shell,
 Result<void> Tool::launch(const std::vector<std::string>& command, const std::string& control) {
   log_ = Descriptor(::open(control.c_str(), O_TMPFILE | O_RDWR | O_APPEND | O_CLOEXEC, 0600));
   if (!log_.is_open()) return errno_error(control);
-  const auto docker = find_program(command.at(0));
-  if (!docker) return docker.error();
-  auto report = make_pipe();
-  if (!report) return report.error();
-  const auto pid =
-      spawn({.program = *docker, .argv = command, .out = report->write.get(), .err = log_.get()});
-  if (!pid) return pid.error();
-  docker_ = *pid;
-  report_ = std::move(report->read);
+  ASSIGN_OR_RETURN(const auto docker, find_program(command.at(0)));
+  ASSIGN_OR_RETURN(auto report, make_pipe());
+  ASSIGN_OR_RETURN(
+      docker_,
+      spawn({.program = docker, .argv = command, .out = report.write.get(), .err = log_.get()}));
+  report_ = std::move(report.read);
   return {};
 }
 

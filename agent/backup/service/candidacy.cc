@@ -76,7 +76,7 @@ Result<bool> Candidacy::update_role(bool busy) {
   const auto change = election_.next(*view_, self(), busy, clock_.now().tick);
   if (!change) return true;
   if (change == RoleChange::Resign) backup_node_->flush();
-  if (auto written = tables_.write(*change, *view_, self()); !written) return written.error();
+  RETURN_IF_ERROR(tables_.write(*change, *view_, self()));
   if (change == RoleChange::Resign) set_role(false);
   return false;
 }

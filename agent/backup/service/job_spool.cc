@@ -62,7 +62,7 @@ Result<void> JobSpool::submit(const BackupJobRequest& request) const {
                  Reason::BackupQueueFull,
                  {.fix = {"Try again once they have finished."}}};
   }
-  if (auto queued = write_json_file(queue_ + request.id, request); !queued) return queued;
+  RETURN_IF_ERROR(write_json_file(queue_ + request.id, request));
   for (const BackupJobRequest& earlier : ahead) {
     if (displaces(request, earlier)) (void)cancel(earlier.id);
   }
@@ -122,7 +122,7 @@ Result<void> JobSpool::finish(const std::string& id, const BackupJobStatus& resu
     const auto ids = ids_by_age(results_);
     for (std::size_t i = 0; i + kMaxJobResults <= ids.size(); ++i)
       (void)remove_file(results_ + ids[i]);
-    if (auto stored = write_json_file(results_ + id, result); !stored) return stored;
+    RETURN_IF_ERROR(write_json_file(results_ + id, result));
   }
   for (const std::string& path :
        {progress_ + id, queue_ + id + ".cancel", queue_ + id + ".started"})

@@ -44,9 +44,8 @@ class WatchedFile {
 }  // namespace
 
 Result<protocol::BackupSettings> load_settings(const std::string& path) {
-  const auto text = read_file(path);
-  if (!text) return text.error();
-  if (*text) return protocol::decode_backup_settings(**text);
+  ASSIGN_OR_RETURN(const auto text, read_file(path));
+  if (text) return protocol::decode_backup_settings(*text);
   return Error{Code::NotFound,
                "backups are not set up on this node",
                Reason::BackupServiceDown,
@@ -54,8 +53,7 @@ Result<protocol::BackupSettings> load_settings(const std::string& path) {
 }
 
 Result<void> serve(const std::string& settings_path, protocol::BackupSettings settings) {
-  const auto lock = FileLock::try_acquire(settings.paths.run + "/service.lock");
-  if (!lock) return lock.error();
+  ASSIGN_OR_RETURN(const auto lock, FileLock::try_acquire(settings.paths.run + "/service.lock"));
   std::signal(SIGTERM, [](int) { stop_requested = true; });
   std::signal(SIGALRM, [](int) { ::_exit(0); });
   log::info("service_started");

@@ -37,14 +37,11 @@ struct Facts {
 };
 
 Result<Facts> read_facts(std::span<const EffectResult> results) {
-  const auto settings = file_text(results[0]);
-  if (!settings) return settings.error();
-  const auto unit_file = file_text(results[1]);
-  if (!unit_file) return unit_file.error();
-  if (results.size() == 2) return Facts{*settings, *unit_file};
-  const auto unit = as<UnitStatus>(results[2]);
-  if (!unit) return unit.error();
-  return Facts{*settings, *unit_file, unit->active};
+  ASSIGN_OR_RETURN(const auto settings, file_text(results[0]));
+  ASSIGN_OR_RETURN(const auto unit_file, file_text(results[1]));
+  if (results.size() == 2) return Facts{settings, unit_file};
+  ASSIGN_OR_RETURN(const auto unit, as<UnitStatus>(results[2]));
+  return Facts{settings, unit_file, unit.active};
 }
 
 Decision decide_installation(const Facts& facts, const protocol::BackupSettings& settings) {
@@ -98,10 +95,9 @@ std::vector<Effect> BackupReconciler::follow_up_probes(
 }
 
 Result<Decision> BackupReconciler::decide(std::span<const EffectResult> results) const {
-  const auto facts = read_facts(results);
-  if (!facts) return facts.error();
-  if (!settings_.backup.enabled()) return decide_removal(*facts);
-  return decide_installation(*facts, settings_);
+  ASSIGN_OR_RETURN(const auto facts, read_facts(results));
+  if (!settings_.backup.enabled()) return decide_removal(facts);
+  return decide_installation(facts, settings_);
 }
 
 }  // namespace skep::agent::backup_service

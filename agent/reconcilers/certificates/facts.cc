@@ -11,13 +11,11 @@ Result<std::vector<Facts>> read_files(const std::vector<Target>& targets,
   std::vector<Facts> all;
   std::size_t next = 0;
   for (const Target& target : targets) {
-    auto key = as<GeneratedKey>(results[next++]);
-    if (!key) return std::move(key).error();
-    if (!target.spec.supplied_key.empty()) *key = {.key = target.spec.supplied_key};
-    auto installed = as<InstalledIdentity>(results[next++]);
-    if (!installed) return std::move(installed).error();
-    all.push_back({target, std::move(*key), installed->revision,
-                   tls::find_bad_file(target.spec.domain, *installed)});
+    ASSIGN_OR_RETURN(auto key, as<GeneratedKey>(results[next++]));
+    if (!target.spec.supplied_key.empty()) key = {.key = target.spec.supplied_key};
+    ASSIGN_OR_RETURN(auto installed, as<InstalledIdentity>(results[next++]));
+    all.push_back({target, std::move(key), installed.revision,
+                   tls::find_bad_file(target.spec.domain, installed)});
   }
   return all;
 }
@@ -60,13 +58,11 @@ std::vector<Effect> follow_up_probes(const std::vector<Target>& targets,
 
 Result<std::vector<Facts>> read(const std::vector<Target>& targets,
                                 std::span<const EffectResult> results) {
-  auto all = read_files(targets, results);
-  if (!all) return all;
+  ASSIGN_OR_RETURN(auto all, read_files(targets, results));
   std::size_t next = results.size() - targets.size();
-  for (Facts& facts : *all) {
-    auto verdict = as<IdentityVerdict>(results[next++]);
-    if (!verdict) return std::move(verdict).error();
-    facts.defect = std::move(verdict->defect);
+  for (Facts& facts : all) {
+    ASSIGN_OR_RETURN(auto verdict, as<IdentityVerdict>(results[next++]));
+    facts.defect = std::move(verdict.defect);
   }
   return all;
 }

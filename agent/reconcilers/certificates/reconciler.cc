@@ -12,9 +12,8 @@ bool CertificatesReconciler::is_tolerable(const Error& /*error*/,
 }
 
 Result<Decision> CertificatesReconciler::decide(std::span<const EffectResult> results) const {
-  const auto all = read(targets_, results);
-  if (!all) return all.error();
-  return certificates::decide(*all, member_);
+  ASSIGN_OR_RETURN(const auto all, read(targets_, results));
+  return certificates::decide(all, member_);
 }
 
 Findings CertificatesReconciler::findings(std::span<const EffectResult> results) const {

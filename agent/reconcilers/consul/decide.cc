@@ -183,7 +183,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
                 .recheck_after = Duration(250)};
   }
   if (auto change = forget_stale_service(facts, desired)) return *std::move(change);
-  if (auto valid = check_management_token(facts, desired); !valid) return std::move(valid).error();
+  RETURN_IF_ERROR(check_management_token(facts, desired));
   if (auto change = forget_removed_node(facts, desired)) return *std::move(change);
   // Once bootstrapped, do not wait for a dead server that the leader has removed from Raft.
   const bool votes = !desired.server || is_voter(facts, desired.address);

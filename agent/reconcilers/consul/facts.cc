@@ -62,9 +62,8 @@ Keyring parse_keyring(const std::string& text) {
 Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
   std::array<std::string, kDataListing> texts;
   for (std::size_t i = 0; i < texts.size(); ++i) {
-    auto text = file_text(results[i]);
-    if (!text) return std::move(text).error();
-    texts.at(i) = std::move(*text).value_or("");
+    ASSIGN_OR_RETURN(auto text, file_text(results[i]));
+    texts.at(i) = std::move(text).value_or("");
   }
   facts.configured_as_server = JsonDocument(texts[kConfigFile]).root()["server"].flag() == true;
   facts.config = std::move(texts[kConfigFile]);
@@ -158,16 +157,13 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results, cons
 
 Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  if (auto files = read_files(results, facts); !files) return std::move(files).error();
-  auto directory = as<DirectoryListing>(results[kDataListing]);
-  if (!directory) return std::move(directory).error();
-  const auto names = directory->names.value_or(std::vector<std::string>{});
+  RETURN_IF_ERROR(read_files(results, facts));
+  ASSIGN_OR_RETURN(auto directory, as<DirectoryListing>(results[kDataListing]));
+  const auto names = directory.names.value_or(std::vector<std::string>{});
   facts.has_id = contains(names, "node-id");
   facts.has_raft_state = contains(names, "raft");
   facts.has_server_metadata = contains(names, kServerMetadataName);
-  auto container = docker::read_container(results[kInspection]);
-  if (!container) return std::move(container).error();
-  facts.container = std::move(*container);
+  ASSIGN_OR_RETURN(facts.container, docker::read_container(results[kInspection]));
   if (auto log = docker::read_log(results[kLog]); log) facts.log = std::move(*log);
   read_local_agent(results, facts);
   if (!facts.leader.empty()) read_cluster(results, facts);

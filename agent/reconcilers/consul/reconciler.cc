@@ -94,15 +94,12 @@ std::vector<Effect> ConsulReconciler::verification_probes() const {
 
 Result<void> ConsulReconciler::verify(std::span<const EffectResult> results) const {
   if (desired_.down) {
-    auto container = docker::read_container(results[0]);
-    if (!container) return std::move(container).error();
-    if (!*container) return {};
+    ASSIGN_OR_RETURN(auto container, docker::read_container(results[0]));
+    if (!container) return {};
     return Error{Code::Unavailable, "the Consul container still exists"};
   }
-  auto addresses = read_catalog(results[0]);
-  if (!addresses) return std::move(addresses).error();
-  if (std::find(addresses->begin(), addresses->end(), desired_.address) != addresses->end())
-    return {};
+  ASSIGN_OR_RETURN(auto addresses, read_catalog(results[0]));
+  if (std::find(addresses.begin(), addresses.end(), desired_.address) != addresses.end()) return {};
   return Error{Code::Unavailable, "Consul's catalog does not list " + desired_.address};
 }
 

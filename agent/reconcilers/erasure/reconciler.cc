@@ -82,23 +82,20 @@ std::vector<Effect> ErasureReconciler::follow_up_probes(
 Result<Decision> ErasureReconciler::next_step(std::span<const EffectResult> results) const {
   auto shutdown = next_shutdown_step(results, results.subspan(kInterfacesAt + 1));
   if (!shutdown || !std::holds_alternative<Satisfied>(*shutdown)) return shutdown;
-  const auto erased = file_text(results[kErasedAt]);
-  if (!erased) return erased.error();
-  if (parse_leading_integer<std::uint64_t>(erased->value_or("")) >= number_) return Satisfied{};
+  ASSIGN_OR_RETURN(const auto erased, file_text(results[kErasedAt]));
+  if (parse_leading_integer<std::uint64_t>(erased.value_or("")) >= number_) return Satisfied{};
 
-  const auto scope = read_scope(results.subspan(kShutdownProbeCount), disk_);
-  if (!scope) return scope.error();
-  if (!scope->mounts.empty()) return unmount(*scope);
-  if (!scope->docker.empty()) return delete_docker_state(*scope);
-  const auto interfaces = as<DirectoryListing>(results[kInterfacesAt]);
-  if (!interfaces) return interfaces.error();
-  for (const std::string& link : interfaces->names.value_or(std::vector<std::string>{})) {
+  ASSIGN_OR_RETURN(const auto scope, read_scope(results.subspan(kShutdownProbeCount), disk_));
+  if (!scope.mounts.empty()) return unmount(scope);
+  if (!scope.docker.empty()) return delete_docker_state(scope);
+  ASSIGN_OR_RETURN(const auto interfaces, as<DirectoryListing>(results[kInterfacesAt]));
+  for (const std::string& link : interfaces.names.value_or(std::vector<std::string>{})) {
     if (is_abandoned_bridge(link))
       return Change{"remove the bridge " + link, RunTool{.argv = {"ip", "link", "delete", link}}};
   }
 
   std::vector<Effect> effects;
-  for (const std::string& path : scope->consul) effects.emplace_back(delete_tree(path));
+  for (const std::string& path : scope.consul) effects.emplace_back(delete_tree(path));
   for (const std::string& path : records_) effects.emplace_back(RemoveFile{path});
   // The deletions must reach both disks before the number does.
   for (const std::string& volume : {disk_.docker_path, std::string("/var/lib/skep")})

@@ -94,32 +94,27 @@ std::vector<Effect> scope_probes(const protocol::DiskSpec& disk) {
 }
 
 Result<Scope> read_scope(std::span<const EffectResult> results, const protocol::DiskSpec& disk) {
-  const auto mountinfo = file_text(results[0]);
-  if (!mountinfo) return mountinfo.error();
-  const Mounts mounts = parse_mountinfo(mountinfo->value_or(""));
+  ASSIGN_OR_RETURN(const auto mountinfo, file_text(results[0]));
+  const Mounts mounts = parse_mountinfo(mountinfo.value_or(""));
   for (const std::string& path : {disk.docker_path, disk.mysql_path}) {
     if (std::ranges::count(mounts, path, &MountEntry::target) == 0)
       return Error{Code::Unavailable, "nothing is mounted at " + path, Reason::VolumeNotMounted};
   }
-  const auto listing = as<DirectoryListing>(results[1]);
-  if (!listing) return listing.error();
-  const auto links = tool_output(results[2]);
-  if (!links) return links.error();
-  const auto copies = tool_output(results[3]);
-  if (!copies) return copies.error();
+  ASSIGN_OR_RETURN(const auto listing, as<DirectoryListing>(results[1]));
+  ASSIGN_OR_RETURN(const auto links, tool_output(results[2]));
+  ASSIGN_OR_RETURN(const auto copies, tool_output(results[3]));
 
-  PathList data = split_lines(*links);
+  PathList data = split_lines(links);
   for (const MountEntry& mount : mounts) {
     if (is_within(mount.target, disk.mysql_path)) data.push_back(mount.target);
   }
-  for (const std::string& file : split_lines(*copies))
+  for (const std::string& file : split_lines(copies))
     data.push_back(file.substr(0, file.rfind('/')));
   const std::string consul(kConsulDataPath);
   Scope scope{.consul = {consul, consul + ".aside"},
               .btrfs = containing_mount(mounts, disk.docker_path)->type == "btrfs"};
-  if (auto separate = check_separate(mounts, data, disk.docker_path, scope.consul); !separate)
-    return separate.error();
-  for (const std::string& name : listing->names.value_or(PathList{})) {
+  RETURN_IF_ERROR(check_separate(mounts, data, disk.docker_path, scope.consul));
+  for (const std::string& name : listing.names.value_or(PathList{})) {
     const std::string entry = disk.docker_path + "/" + name;
     const auto is_inside = [&](const std::string& path) { return encloses(mounts, entry, path); };
     (std::ranges::any_of(data, is_inside) ? scope.kept : scope.docker).push_back(entry);

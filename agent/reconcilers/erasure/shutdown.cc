@@ -57,9 +57,9 @@ Result<std::vector<Task>> read_tasks(const std::vector<std::string>& ids,
     const auto fields = split_fields(line);  // "TASK PID STATUS"
     const auto id = fields.size() == 3 ? std::ranges::find(ids, fields[0]) : ids.end();
     if (id == ids.end()) continue;
-    const auto config = file_text(containers[static_cast<std::size_t>(id - ids.begin())]);
-    if (!config) return config.error();
-    const bool member = contains(config->value_or(""), database::kStartProgram);
+    ASSIGN_OR_RETURN(const auto config,
+                     file_text(containers[static_cast<std::size_t>(id - ids.begin())]));
+    const bool member = contains(config.value_or(""), database::kStartProgram);
     tasks.push_back({*id, member && fields[2] == "RUNNING"});
   }
   return tasks;
@@ -125,13 +125,12 @@ Result<Decision> next_shutdown_step(std::span<const EffectResult> results,
     return Change{.description = "start containerd to stop its containers",
                   .effect = ChangeUnit{.verb = UnitVerb::Start, .unit = kContainerd}};
   }
-  const auto tasks = read_tasks(task_ids(results), containers);
-  if (!tasks) return tasks.error();
+  ASSIGN_OR_RETURN(const auto tasks, read_tasks(task_ids(results), containers));
   // Docker would kill MariaDB after ten seconds.
-  const auto member = std::ranges::find_if(*tasks, &Task::is_running_member);
-  if (member != tasks->end()) return stop_member(member->id, *file_text(results[SignaledAt]));
+  const auto member = std::ranges::find_if(tasks, &Task::is_running_member);
+  if (member != tasks.end()) return stop_member(member->id, *file_text(results[SignaledAt]));
   if (auto change = stop_daemon(results)) return *std::move(change);
-  if (!tasks->empty()) return kill_task(tasks->front().id);
+  if (!tasks.empty()) return kill_task(tasks.front().id);
   return Satisfied{};
 }
 

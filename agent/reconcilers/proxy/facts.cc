@@ -24,11 +24,9 @@ enum ProbeIndex : std::uint8_t {
 };
 
 Result<ServiceFacts> read_service(std::span<const EffectResult> results) {
-  auto container = docker::read_container(results[0]);
-  if (!container) return std::move(container).error();
-  auto config = file_text(results[1]);
-  if (!config) return std::move(config).error();
-  ServiceFacts facts{.container = std::move(*container), .config = std::move(*config)};
+  ASSIGN_OR_RETURN(auto container, docker::read_container(results[0]));
+  ASSIGN_OR_RETURN(auto config, file_text(results[1]));
+  ServiceFacts facts{.container = std::move(container), .config = std::move(config)};
   if (auto log = docker::read_log(results[2])) facts.log = std::move(*log);
   return facts;
 }
@@ -65,21 +63,17 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
 }
 
 Result<Facts> read(std::span<const EffectResult> results) {
-  auto proxy = read_service(results.subspan(kHaproxy));
-  if (!proxy) return std::move(proxy).error();
-  auto keepalived = read_service(results.subspan(kKeepalived));
-  if (!keepalived) return std::move(keepalived).error();
-  const auto marker = file_text(results[kReloadMarker]);
-  if (!marker) return marker.error();
-  Facts facts{.haproxy = std::move(*proxy),
-              .keepalived = std::move(*keepalived),
-              .reload_pending = marker->has_value()};
+  ASSIGN_OR_RETURN(auto proxy, read_service(results.subspan(kHaproxy)));
+  ASSIGN_OR_RETURN(auto keepalived, read_service(results.subspan(kKeepalived)));
+  ASSIGN_OR_RETURN(const auto marker, file_text(results[kReloadMarker]));
+  Facts facts{.haproxy = std::move(proxy),
+              .keepalived = std::move(keepalived),
+              .reload_pending = marker.has_value()};
   if (const auto state = haproxy::read_state(results[kAdmin]); !state)
     facts.admin_error = state.error();
   if (results.size() <= kAddresses) return facts;
-  const auto addresses = tool_output(results[kAddresses]);
-  if (!addresses) return addresses.error();
-  facts.interfaces = parse_interfaces(*addresses);
+  ASSIGN_OR_RETURN(const auto addresses, tool_output(results[kAddresses]));
+  facts.interfaces = parse_interfaces(addresses);
   return facts;
 }
 

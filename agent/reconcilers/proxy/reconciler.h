@@ -23,9 +23,8 @@ class ProxyReconciler : public Reconciler {
     return proxy::follow_up_probes(spec_, results);
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override {
-    const auto facts = read(results);
-    if (!facts) return facts.error();
-    return proxy::decide(*facts, spec_, cores_);
+    ASSIGN_OR_RETURN(const auto facts, read(results));
+    return proxy::decide(facts, spec_, cores_);
   }
 
  private:

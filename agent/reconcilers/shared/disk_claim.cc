@@ -133,12 +133,10 @@ ReadFile probe_claim() {
 }
 
 Result<std::optional<Claim>> claim_from_result(const EffectResult& result) {
-  auto read = file_text(result);
-  if (!read) return std::move(read).error();
-  if (!*read) return std::optional<Claim>{};
-  auto claim = decode_claim(**read);
-  if (!claim) return std::move(claim).error();
-  return std::optional<Claim>(std::move(*claim));
+  ASSIGN_OR_RETURN(auto read, file_text(result));
+  if (!read) return std::optional<Claim>{};
+  ASSIGN_OR_RETURN(auto claim, decode_claim(*read));
+  return std::optional<Claim>(std::move(claim));
 }
 
 Change record_step(const Claim& claim, const std::string& step, Progress progress) {

@@ -19,15 +19,13 @@ std::string to_text(const StartAttempts& attempts) {
 }
 
 Result<StartAttempts> read_attempts(const EffectResult& file, const EffectResult& unit) {
-  auto text = file_text(file);
-  if (!text) return std::move(text).error();
-  auto daemon = as<UnitStatus>(unit);
-  if (!daemon) return std::move(daemon).error();
+  ASSIGN_OR_RETURN(auto text, file_text(file));
+  ASSIGN_OR_RETURN(auto daemon, as<UnitStatus>(unit));
   // A unit that has never run has no invocation.
-  const std::string invocation = daemon->invocation.empty() ? "-" : daemon->invocation;
-  if (!*text) return StartAttempts{.invocation = invocation};
+  const std::string invocation = daemon.invocation.empty() ? "-" : daemon.invocation;
+  if (!text) return StartAttempts{.invocation = invocation};
   StartAttempts stored;
-  std::istringstream in(**text);
+  std::istringstream in(*text);
   const bool parsed{in >> stored.failed >> stored.last_container >> stored.invocation};
   if (!parsed || stored.invocation != invocation) stored = {};
   stored.invocation = invocation;

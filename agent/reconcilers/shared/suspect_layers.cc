@@ -17,16 +17,14 @@ std::vector<Effect> suspect_layer_probes() {
 
 /// A layer whose name contains '-' has already been renamed for removal.
 Result<std::vector<SuspectLayer>> find_suspect_layers(std::span<const EffectResult> results) {
-  auto pulling = file_text(results[0]);
-  if (!pulling) return std::move(pulling).error();
+  ASSIGN_OR_RETURN(auto pulling, file_text(results[0]));
   std::vector<SuspectLayer> suspect;
-  for (std::size_t at = 0; *pulling && at < kImageStores.size(); ++at) {
-    auto layers = as<DirectoryListing>(results[1 + at]);
-    if (!layers) return std::move(layers).error();
-    const std::vector<std::string> names = layers->names.value_or(std::vector<std::string>{});
+  for (std::size_t at = 0; pulling && at < kImageStores.size(); ++at) {
+    ASSIGN_OR_RETURN(auto layers, as<DirectoryListing>(results[1 + at]));
+    const std::vector<std::string> names = layers.names.value_or(std::vector<std::string>{});
     const std::string directory = std::string(kImageStores[at]) + std::string(kLayers);
     for (const std::string& layer : names) {
-      const bool known = (*pulling)->find(layer + "\n") != std::string::npos;
+      const bool known = pulling->find(layer + "\n") != std::string::npos;
       if (known || layer.find('-') != std::string::npos) continue;
       const auto before = std::ranges::count_if(
           names, [&layer](const std::string& entry) { return entry.starts_with(layer + "-"); });

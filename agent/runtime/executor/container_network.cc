@@ -30,12 +30,11 @@ ino_t namespace_inode(const Descriptor& file) {
 EffectResult ContainerNetwork::run(const std::string& container,
                                    const std::function<EffectResult()>& action) {
   if (container.empty()) return action();
-  const auto target = open_namespace(container);
-  if (!target) return target.error();
+  ASSIGN_OR_RETURN(const auto target, open_namespace(container));
   // This is the namespace of the main thread, which never leaves the host's network.
   const Descriptor host = open_namespace_file("/proc/self/ns/net");
   // The first call shows that the thread will be allowed to return.
-  if (::setns(host.get(), CLONE_NEWNET) != 0 || ::setns(target->get(), CLONE_NEWNET) != 0) {
+  if (::setns(host.get(), CLONE_NEWNET) != 0 || ::setns(target.get(), CLONE_NEWNET) != 0) {
     return Error{Code::Unavailable,
                  "cannot enter the network of " + container + ": " + std::strerror(errno)};
   }

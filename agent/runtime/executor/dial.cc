@@ -46,13 +46,12 @@ DialResult connect_result(int error) {
 }  // namespace
 
 Result<DialResult> dial(const Dial& dial) {
-  auto address = parse_address(dial);
-  if (!address) return std::move(address).error();
+  ASSIGN_OR_RETURN(auto address, parse_address(dial));
   const Descriptor socket(
-      ::socket(address->storage.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+      ::socket(address.storage.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (!socket.is_open()) return Error{Code::Unavailable, std::strerror(errno)};
-  const auto* to = reinterpret_cast<const sockaddr*>(&address->storage);
-  if (::connect(socket.get(), to, address->size) == 0) return connect_result(0);
+  const auto* to = reinterpret_cast<const sockaddr*>(&address.storage);
+  if (::connect(socket.get(), to, address.size) == 0) return connect_result(0);
   if (errno != EINPROGRESS) return connect_result(errno);
 
   pollfd fd{socket.get(), POLLOUT, 0};

@@ -30,11 +30,9 @@ struct DeviceUsage {
 };
 
 Result<DeviceUsage> read_device_usage() {
-  auto mounts = read_file("/proc/self/mountinfo");
-  if (!mounts) return std::move(mounts).error();
-  auto swaps = read_file("/proc/swaps");
-  if (!swaps) return std::move(swaps).error();
-  return DeviceUsage{parse_mounted_devices(mounts->value_or("")), parse_swaps(swaps->value_or(""))};
+  ASSIGN_OR_RETURN(auto mounts, read_file("/proc/self/mountinfo"));
+  ASSIGN_OR_RETURN(auto swaps, read_file("/proc/swaps"));
+  return DeviceUsage{parse_mounted_devices(mounts.value_or("")), parse_swaps(swaps.value_or(""))};
 }
 
 bool refers_to_device(const std::vector<std::string>& paths, dev_t number) {
@@ -128,12 +126,10 @@ std::vector<ByteRange> ranges_to_scan(std::uint64_t size) {
 }  // namespace
 
 Result<DiskListing> list_disks() {
-  auto names = list_directory("/dev");
-  if (!names) return std::move(names).error();
-  auto usage = read_device_usage();
-  if (!usage) return std::move(usage).error();
+  ASSIGN_OR_RETURN(auto names, list_directory("/dev"));
+  ASSIGN_OR_RETURN(auto usage, read_device_usage());
   DiskListing result;
-  for (const auto& name : names->value_or(std::vector<std::string>{})) {
+  for (const auto& name : names.value_or(std::vector<std::string>{})) {
     if (is_ignored_device(name)) continue;
     struct stat info {};
     const std::string path = "/dev/" + name;
@@ -141,7 +137,7 @@ Result<DiskListing> list_disks() {
     if (::lstat(path.c_str(), &info) != 0 || !S_ISBLK(info.st_mode)) continue;
     const auto node = find_block_device(path);
     if (!node || !node->is_whole_disk() || device_size(*node).count == 0) continue;
-    result.disks.push_back(inspect_device(*node, *usage));
+    result.disks.push_back(inspect_device(*node, usage));
   }
   return result;
 }
@@ -149,21 +145,19 @@ Result<DiskListing> list_disks() {
 Result<Disk> inspect_disk(const std::string& device) {
   const auto node = find_block_device(device);
   if (!node) return Error{Code::NotFound, device + ": no such disk"};
-  auto usage = read_device_usage();
-  if (!usage) return std::move(usage).error();
-  return inspect_device(*node, *usage);
+  ASSIGN_OR_RETURN(auto usage, read_device_usage());
+  return inspect_device(*node, usage);
 }
 
 Result<DiskProbeResult> probe_disk(const std::string& device) {
-  auto disk = inspect_disk(device);
-  if (!disk) return std::move(disk).error();
+  ASSIGN_OR_RETURN(auto disk, inspect_disk(device));
   const Descriptor opened(::open(device.c_str(), O_RDONLY | O_CLOEXEC));
   if (!opened.is_open()) return Error{Code::Unavailable, device + ": " + std::strerror(errno)};
   // Drop cached pages, so that data written with direct I/O is visible.
   ::posix_fadvise(opened.get(), 0, 0, POSIX_FADV_DONTNEED);
   // Read-ahead would read a third of a small disk: 7 s instead of 0.3 s for 8 GiB.
   ::posix_fadvise(opened.get(), 0, 0, POSIX_FADV_RANDOM);
-  DiskProbeResult probed{std::move(*disk), std::nullopt};
+  DiskProbeResult probed{std::move(disk), std::nullopt};
   std::string buffer(kScanSampleSize.count, '\0');
   for (const ByteRange& range : ranges_to_scan(probed.disk.size.count)) {
     auto found = first_nonzero(opened.get(), range.offset, range.length, buffer);

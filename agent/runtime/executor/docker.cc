@@ -43,11 +43,8 @@ Result<HttpResult> Docker::call(const CallDocker& call) {
 Result<void> Docker::negotiate(Duration timeout) {
   HttpCall ping{"GET", "http://docker/_ping", socket_, ""};
   ping.timeout = timeout;
-  auto response = http_.call(ping);
-  if (!response) return std::move(response).error();
-  auto version = choose_api_version(http_.header("Api-Version"));
-  if (!version) return std::move(version).error();
-  version_ = std::move(*version);
+  RETURN_IF_ERROR(http_.call(ping));
+  ASSIGN_OR_RETURN(version_, choose_api_version(http_.header("Api-Version")));
   return {};
 }
 

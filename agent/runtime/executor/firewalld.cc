@@ -144,9 +144,8 @@ Result<FirewalldStatus> inspect_firewalld(const InspectFirewalld& probe) try {
   }
   FirewalldStatus status;
   for (const std::string& zone : probe.zones) {
-    const auto rules = run_offline_command(zone, {"--list-rich-rules"});
-    if (!rules) return rules.error();
-    for (const std::string& text : *rules) status.permanent.push_back({zone, text});
+    ASSIGN_OR_RETURN(const auto rules, run_offline_command(zone, {"--list-rich-rules"}));
+    for (const std::string& text : rules) status.permanent.push_back({zone, text});
   }
   return status;
 } catch (const sdbus::Error& error) {

@@ -30,9 +30,8 @@ Result<void> generate_key(const GenerateKey& file) {
 }
 
 Result<GeneratedKey> read_key(const ReadKey& file) {
-  auto contents = read_file(file.path);
-  if (!contents) return std::move(contents).error();
-  const std::string text = contents->value_or("");
+  ASSIGN_OR_RETURN(auto contents, read_file(file.path));
+  const std::string text = contents.value_or("");
   if (!text.starts_with(file.label + "\n")) return GeneratedKey{};
   const openssl::Key key = openssl::read_key(text);
   const openssl::Request request(

@@ -23,9 +23,8 @@ class RemoteSession {
       : sql_(sql), socket_(sql.timeout, cancel) {}
 
   Result<RemoteRows> run(FinishedBatches& finished) {
-    const auto challenge = connect();
-    if (!challenge) return challenge.error();
-    if (auto accepted = log_in(*challenge); !accepted) return accepted.error();
+    ASSIGN_OR_RETURN(const auto challenge, connect());
+    RETURN_IF_ERROR(log_in(challenge));
     auto result = run_statements(finished);
     sequence_ = 0;
     (void)send({packets::kQuit});  // The server would otherwise log an aborted connection.
@@ -62,18 +61,15 @@ class RemoteSession {
 
   /// Returns the server's challenge, once the server is verified.
   Result<std::string> connect() {
-    if (auto connected = socket_.connect(sql_.source_address, sql_.address, sql_.port); !connected)
-      return connected.error();
-    const auto packet = receive();
-    if (!packet) return packet.error();
-    const auto greeting = packets::parse_greeting(*packet);
+    RETURN_IF_ERROR(socket_.connect(sql_.source_address, sql_.address, sql_.port));
+    ASSIGN_OR_RETURN(const auto packet, receive());
+    const auto greeting = packets::parse_greeting(packet);
     if (!greeting) return Error{Code::Corrupt, "the server is not MariaDB"};
     if (!uses_tls()) return greeting->challenge;
     if (!greeting->offers_tls)
       return Error{Code::Unavailable, "the server offers no TLS", Reason::CertificateUntrusted};
-    if (auto sent = send(packets::tls_request()); !sent) return sent.error();
-    if (auto started = socket_.start_tls(sql_.authorities, sql_.server_name); !started)
-      return started.error();
+    RETURN_IF_ERROR(send(packets::tls_request()));
+    RETURN_IF_ERROR(socket_.start_tls(sql_.authorities, sql_.server_name));
     return greeting->challenge;
   }
 
@@ -110,7 +106,7 @@ class RemoteSession {
   }
 
   Result<std::string> exchange(const std::string& request) {
-    if (auto sent = send(request); !sent) return sent.error();
+    RETURN_IF_ERROR(send(request));
     return receive();
   }
 
@@ -123,11 +119,10 @@ class RemoteSession {
 
   /// Returns an error packet as an error.
   Result<std::string> receive() {
-    const auto header = socket_.read(kPacketHeaderBytes);
-    if (!header) return header.error();
+    ASSIGN_OR_RETURN(const auto header, socket_.read(kPacketHeaderBytes));
     std::size_t size = 0;
     for (std::size_t i = 0; i < 3; ++i)
-      size |= std::size_t{static_cast<unsigned char>((*header)[i])} << (8 * i);
+      size |= std::size_t{static_cast<unsigned char>(header[i])} << (8 * i);
     ++sequence_;
     received_ += kPacketHeaderBytes + size;
     if (received_ > kMaxRemoteBytes) return Error{Code::Corrupt, "the result is too large"};

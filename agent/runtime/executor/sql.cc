@@ -50,9 +50,8 @@ class Sql::Connection {
 
   /// Errors start with the path of the socket.
   Result<void> open(const RunSql& sql, const char* user = "root", const char* password = nullptr) {
-    const auto socket = PinnedPath::open(sql.socket);
-    if (!socket) return socket.error();
-    auto opened = socket->translate(log_in(socket->get(), sql.timeout, user, password));
+    ASSIGN_OR_RETURN(const auto socket, PinnedPath::open(sql.socket));
+    auto opened = socket.translate(log_in(socket.get(), sql.timeout, user, password));
     if (!opened) return std::move(opened).error().within(sql.socket);
     return {};
   }
@@ -152,9 +151,9 @@ Sql::~Sql() = default;
 
 Result<Rows> Sql::run_as_job(const RunSql& sql) {
   Connection owner;
-  if (auto opened = owner.open(sql); !opened) return std::move(opened).error();
+  RETURN_IF_ERROR(owner.open(sql));
   const std::string comment = batch_comment(sql.statements);
-  if (auto clear = owner.check_none_abandoned(comment, sql.timeout); !clear) return clear.error();
+  RETURN_IF_ERROR(owner.check_none_abandoned(comment, sql.timeout));
   auto login = owner.run(create_job_account_sql(sql.grants));
   if (!login) return std::move(login).error().within("cannot create a job account");
   if (login->rows.size() != 1 || login->rows[0].size() != 2)
@@ -172,7 +171,7 @@ Result<Rows> Sql::run(const RunSql& sql) {
   auto& connection = connections_[sql.socket];
   if (connection == nullptr) {
     auto created = std::make_unique<Connection>();
-    if (auto opened = created->open(sql); !opened) return std::move(opened).error();
+    RETURN_IF_ERROR(created->open(sql));
     if (hangups_ != nullptr) hangups_->watch(created->socket());
     connection = std::move(created);
   }

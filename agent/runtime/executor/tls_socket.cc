@@ -61,7 +61,7 @@ Result<void> TlsSocket::connect(const std::string& source, const std::string& ad
     return {};
   int error = errno;
   if (error == EINPROGRESS) {
-    if (auto ready = wait(POLLOUT); !ready) return ready;
+    RETURN_IF_ERROR(wait(POLLOUT));
     socklen_t size = sizeof error;
     ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
   }
@@ -78,7 +78,7 @@ Result<void> TlsSocket::start_tls(const std::string& authorities, const std::str
   while (true) {
     const int status = SSL_connect(tls_.get());
     if (status == 1) return {};
-    if (auto ready = wait_to_retry(status, POLLIN); !ready) return ready;
+    RETURN_IF_ERROR(wait_to_retry(status, POLLIN));
   }
 }
 

@@ -15,9 +15,8 @@ Result<ToolResult> run_tool(const RunTool& tool, const std::atomic<bool>& cancel
   command.cancel = &cancel;
   command.on_line = progress;
   command.new_session = true;
-  auto result = run(command);
-  if (!result) return std::move(result).error();
-  return ToolResult{result->status, std::move(result->out), std::move(result->err)};
+  ASSIGN_OR_RETURN(auto result, run(command));
+  return ToolResult{result.status, std::move(result.out), std::move(result.err)};
 }
 
 }  // namespace skep::agent::executor

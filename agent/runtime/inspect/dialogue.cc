@@ -37,10 +37,9 @@ void write_reply(const auto& reply) {
 }
 
 Result<protocol::PersistentState> stored_state() {
-  const auto text = read_state_file(Paths{});
-  if (!text) return text.error();
-  if (!*text) return protocol::PersistentState{};
-  return protocol::decode_state(**text);
+  ASSIGN_OR_RETURN(const auto text, read_state_file(Paths{}));
+  if (!text) return protocol::PersistentState{};
+  return protocol::decode_state(*text);
 }
 
 /// Completes the context of `host`, and runs the checks that need no other host.
@@ -76,15 +75,14 @@ std::string managed_firewall(const Host& host) {
 }
 
 Result<void> exchange_probes(const protocol::NodeSpec& spec) {
-  const auto request = read_request<protocol::ProbeRequest>();
-  if (!request) return request.error();
+  ASSIGN_OR_RETURN(const auto request, read_request<protocol::ProbeRequest>());
   std::vector<protocol::Peer> peers = spec.peers;
   std::erase_if(peers, [&](const protocol::Peer& peer) {
-    return peer.node == spec.node || std::ranges::count(request->peers, peer.node) == 0;
+    return peer.node == spec.node || std::ranges::count(request.peers, peer.node) == 0;
   });
   // TCP goes first, so that no datagram is lost while ARP resolves a peer.
   const auto answers = send_tcp_probes(spec, peers);
-  send_udp_probes(spec, peers, request->sizes);
+  send_udp_probes(spec, peers, request.sizes);
   write_reply(answers);
   const auto last = read_request<std::optional<bool>>();
   return last ? Result<void>{} : last.error();
@@ -94,25 +92,24 @@ Result<void> exchange_probes(const protocol::NodeSpec& spec) {
 
 Result<void> answer_requests() {
   ::alarm(kInspectionLifetimeSeconds);
-  const auto request = read_request<protocol::InspectRequest>();
-  if (!request) return request.error();
-  const auto spec = protocol::decode_node_spec(decode_base64(request->spec).value_or(""));
-  if (!spec) return spec.error();
+  ASSIGN_OR_RETURN(const auto request, read_request<protocol::InspectRequest>());
+  ASSIGN_OR_RETURN(const auto spec,
+                   protocol::decode_node_spec(decode_base64(request.spec).value_or("")));
   const char* scratch = std::getenv("TMPDIR");
   if (scratch == nullptr) return Error{Code::Invalid, "TMPDIR is not set"};
 
-  ProbeCapture capture(*spec);
+  ProbeCapture capture(spec);
   const auto capturing = capture.start();
   write_reply(protocol::InspectStarted{SystemClock().now().utc,
-                                       interface_mtu(spec->self().private_address)});
+                                       interface_mtu(spec.self().private_address)});
 
   std::atomic<bool> cancel = false;
   const auto real = make_executor(cancel);
   Host host{
-      {.spec = *spec}, scratch, [&](const Effect& effect) { return real->execute(effect, {}); }};
+      {.spec = spec}, scratch, [&](const Effect& effect) { return real->execute(effect, {}); }};
   auto local =
-      std::async(std::launch::async, inspect_locally, std::ref(host), request->network_only);
-  if (auto exchanged = exchange_probes(*spec); !exchanged) {
+      std::async(std::launch::async, inspect_locally, std::ref(host), request.network_only);
+  if (auto exchanged = exchange_probes(spec); !exchanged) {
     cancel = true;
     return exchanged;
   }

@@ -48,13 +48,12 @@ Step ApplyAccountsTask::read(Awaiting what, RunSql query) {
 }
 
 Result<Step> ApplyAccountsTask::apply(const protocol::AccountsSpec& spec) {
-  auto changes = plan_changes(spec, observed_);
-  if (!changes) return std::move(changes).error();
-  result_ = std::move(changes->result);
-  if (changes->statements.empty())
+  ASSIGN_OR_RETURN(auto changes, plan_changes(spec, observed_));
+  result_ = std::move(changes.result);
+  if (changes.statements.empty())
     return Step{Succeeded{.message = "nothing to change", .accounts = result_}};
   awaiting_ = Awaiting::Statements;
-  return Step{Execute{"changing databases and users", in_session(std::move(changes->statements))}};
+  return Step{Execute{"changing databases and users", in_session(std::move(changes.statements))}};
 }
 
 }  // namespace skep::agent::tasks::accounts

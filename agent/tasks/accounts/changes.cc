@@ -190,8 +190,7 @@ Result<Changes> plan_changes(protocol::AccountsSpec spec, const Observed& observ
   for (const UserSpec& user : spec.users) planner.apply_user(user);
   // Removals come last, so that a client whose host is replaced can connect throughout.
   for (const AccountName& name : removed_accounts(spec, observed)) {
-    if (auto removed = planner.remove_account(name, find_user(spec, name.user)); !removed)
-      return std::move(removed).error();
+    RETURN_IF_ERROR(planner.remove_account(name, find_user(spec, name.user)));
   }
   return std::move(planner.changes);
 }

@@ -109,8 +109,7 @@ Result<Step> RunInitScriptsTask::next(const TaskInput& input) {
                           in_session({"SELECT name, checksum, started_at, finished FROM " +
                                       base_table("init_scripts")})}};
     case Awaiting::Records:
-      if (auto selected = select_scripts(spec, std::get<Rows>(*input.result)); !selected)
-        return std::move(selected).error();
+      RETURN_IF_ERROR(select_scripts(spec, std::get<Rows>(*input.result)));
       break;
     case Awaiting::File:
       awaiting_ = Awaiting::Client;

@@ -17,9 +17,8 @@ constexpr std::size_t kMinTokenLength = 32;
 }  // namespace
 
 Result<Secret> read_console_token(const std::string& directory) {
-  const auto text = read_file(directory + kTokenFile);
-  if (!text) return text.error();
-  Secret token{std::string(first_line(text->value_or("")))};
+  ASSIGN_OR_RETURN(const auto text, read_file(directory + kTokenFile));
+  Secret token{std::string(first_line(text.value_or("")))};
   if (token.reveal().size() >= kMinTokenLength) return token;
   return Error{Code::NotFound, "there is no token in " + directory + kTokenFile};
 }

@@ -63,13 +63,12 @@ Result<ChangeRequest> change_from_json(const Json& document) {
   if (entry == kRunKindNames.end() || !document.contains("until")) {
     return Error{Code::Invalid, "the request must name a known kind and a target stage"};
   }
-  auto request = decode_json<Request>(document);
-  if (!request) return std::move(request).error();
-  request->kind = entry->kind;
+  ASSIGN_OR_RETURN(auto request, decode_json<Request>(document));
+  request.kind = entry->kind;
   std::optional<std::vector<std::string>> server_options;
   if (document.contains("server_options"))
     server_options = split_lines(json_string(document, "server_options"));
-  return ChangeRequest{.request = std::move(*request),
+  return ChangeRequest{.request = std::move(request),
                        .config_sha256 = json_string(document, "config_sha256"),
                        .server_options = std::move(server_options)};
 }
@@ -109,32 +108,29 @@ std::string encode(const ControlRequest& control_request) {
 Result<ControlRequest> decode_control_request(std::string_view line) {
   if (line.size() > kMaxControlRequestSize.count)
     return Error{Code::Invalid, "the request is too long"};
-  auto document = parse_json(line);
-  if (!document) return std::move(document).error();
-  const std::string method = json_string(*document, "method");
+  ASSIGN_OR_RETURN(auto document, parse_json(line));
+  const std::string method = json_string(document, "method");
   if (method == "view") return ViewRequest{};
   if (method == "yield") return YieldRequest{};
   if (method == "console") return ConsoleRequest{};
   if (method == "hand_over") {
-    const std::int64_t id = json_int(*document, "operation");
+    const std::int64_t id = json_int(document, "operation");
     if (id < 1) return Error{Code::Invalid, "the operation ID must be positive"};
     return HandOverRequest{static_cast<OperationId>(id)};
   }
   if (method == "events") {
-    const auto last = std::clamp<std::int64_t>(json_int(*document, "last"), 1,
+    const auto last = std::clamp<std::int64_t>(json_int(document, "last"), 1,
                                                static_cast<std::int64_t>(kMaxEventsPerResponse));
-    return EventsRequest{NodeId(json_string(*document, "node")), static_cast<std::size_t>(last)};
+    return EventsRequest{NodeId(json_string(document, "node")), static_cast<std::size_t>(last)};
   }
   if (method == "change") {
-    auto change = change_from_json(json_at(*document, "request"));
-    if (!change) return std::move(change).error();
-    return std::move(*change);
+    ASSIGN_OR_RETURN(auto change, change_from_json(json_at(document, "request")));
+    return change;
   }
   if (method == "progress" || method == "interrupt") {
-    auto number = parse_request_number(*document);
-    if (!number) return std::move(number).error();
-    if (method == "progress") return ProgressRequest{*number};
-    return InterruptRequest{*number};
+    ASSIGN_OR_RETURN(auto number, parse_request_number(document));
+    if (method == "progress") return ProgressRequest{number};
+    return InterruptRequest{number};
   }
   return Error{Code::NotFound, "unknown method: " + method};
 }
@@ -144,9 +140,8 @@ std::string encode_change_request(const ChangeRequest& change) {
 }
 
 Result<ChangeRequest> decode_change_request(std::string_view text) {
-  auto document = parse_json(text);
-  if (!document) return std::move(document).error();
-  return change_from_json(*document);
+  ASSIGN_OR_RETURN(auto document, parse_json(text));
+  return change_from_json(document);
 }
 
 }  // namespace skep::coordinator

@@ -85,8 +85,7 @@ Result<CoordinatorLock> CoordinatorLock::acquire_for_service(const std::string& 
 Result<CoordinatorLock> CoordinatorLock::acquire(const std::string& directory,
                                                  const LockHolder& holder,
                                                  const SocketAccess& access) {
-  auto change = acquire_change_lock(directory, holder);
-  if (!change) return std::move(change).error();
+  ASSIGN_OR_RETURN(auto change, acquire_change_lock(directory, holder));
   const Tick deadline = SystemClock().now().tick + kYieldTimeout;
   auto hosting = acquire_hosting_lock(directory);
   for (int attempt = 0; !hosting; ++attempt) {
@@ -105,17 +104,14 @@ Result<CoordinatorLock> CoordinatorLock::acquire(const std::string& directory,
     std::this_thread::sleep_for(kLockPollInterval);
     hosting = acquire_hosting_lock(directory);
   }
-  auto server = listen_control(directory, access);
-  if (!server) return std::move(server).error();
-  return CoordinatorLock(std::move(*change), std::move(*hosting), std::move(*server));
+  ASSIGN_OR_RETURN(auto server, listen_control(directory, access));
+  return CoordinatorLock(std::move(change), std::move(*hosting), std::move(server));
 }
 
 Result<CoordinatorLock> CoordinatorLock::acquire_for_reading(const std::string& directory) {
-  auto hosting = acquire_hosting_lock(directory);
-  if (!hosting) return std::move(hosting).error();
-  auto server = listen_control(directory);
-  if (!server) return std::move(server).error();
-  return CoordinatorLock(std::nullopt, std::move(*hosting), std::move(*server));
+  ASSIGN_OR_RETURN(auto hosting, acquire_hosting_lock(directory));
+  ASSIGN_OR_RETURN(auto server, listen_control(directory));
+  return CoordinatorLock(std::nullopt, std::move(hosting), std::move(server));
 }
 
 void CoordinatorLock::publish(const View& view) {

@@ -219,19 +219,17 @@ Result<void> restrict_access(const std::string& socket, const std::string& direc
 
 Result<std::unique_ptr<ControlServer>> listen_control(const std::string& directory,
                                                       const SocketAccess& access) {
-  auto address = socket_address(directory);
-  if (!address) return std::move(address).error();
+  ASSIGN_OR_RETURN(auto address, socket_address(directory));
   const std::string path = directory + "/" + kSocketName;
   ::unlink(path.c_str());
   Descriptor socket = make_socket();
   if (!socket.is_open()) return socket_error("cannot create a socket");
   // Code::Unavailable would mean that another process holds the coordinator lock.
-  if (::bind(socket.get(), as_sockaddr(address->name), sizeof address->name) != 0) {
+  if (::bind(socket.get(), as_sockaddr(address.name), sizeof address.name) != 0) {
     return Error{Code::Internal, socket_error(path).message};
   }
   // Until this point, the directory's mode 0700 keeps other users out.
-  if (auto restricted = restrict_access(path, directory, access); !restricted)
-    return std::move(restricted).error();
+  RETURN_IF_ERROR(restrict_access(path, directory, access));
   if (::listen(socket.get(), static_cast<int>(kMaxClients)) != 0) return socket_error(path);
   return std::unique_ptr<ControlServer>(
       std::make_unique<UnixServer>(std::move(socket), path, access));
@@ -246,11 +244,10 @@ Error coordinator_timeout_error() {
 Result<Json> call_coordinator(const std::string& directory, const ControlRequest& request,
                               Duration timeout) {
   const Tick deadline = SystemClock().now().tick + timeout;
-  auto address = socket_address(directory);
-  if (!address) return std::move(address).error();
+  ASSIGN_OR_RETURN(auto address, socket_address(directory));
   const Descriptor socket = make_socket();
   if (!socket.is_open()) return socket_error("cannot create a socket");
-  if (::connect(socket.get(), as_sockaddr(address->name), sizeof address->name) != 0) {
+  if (::connect(socket.get(), as_sockaddr(address.name), sizeof address.name) != 0) {
     return socket_error("cannot connect to " + directory + "/" + kSocketName);
   }
   const std::string line = encode(request) + "\n";  // Always fits in the socket buffer.

@@ -19,10 +19,10 @@ class QueueingServer : public HttpServer {
   }
 
   Result<void> start(const std::string& address) {
-    auto listener = start_http_listener(
-        address, [this](const HttpRequest& request) { return respond(request); }, limits_);
-    if (!listener) return std::move(listener).error();
-    listener_ = std::move(*listener);
+    ASSIGN_OR_RETURN(
+        listener_,
+        start_http_listener(
+            address, [this](const HttpRequest& request) { return respond(request); }, limits_));
     return {};
   }
 
@@ -64,7 +64,7 @@ class QueueingServer : public HttpServer {
 Result<std::unique_ptr<HttpServer>> listen_http(const std::string& endpoint,
                                                 const HttpLimits& limits) {
   auto server = std::make_unique<QueueingServer>(limits);
-  if (auto started = server->start(endpoint); !started) return std::move(started).error();
+  RETURN_IF_ERROR(server->start(endpoint));
   return std::unique_ptr<HttpServer>(std::move(server));
 }
 

@@ -14,9 +14,8 @@ namespace {
 /// name of a node they are acknowledged only if that node's data differs.
 Result<std::string> describe_recorded_conditions(const ClusterContext& context,
                                                  const std::string& node) {
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return ledger.error();
-  const ClusterState state = read_cluster_state(**ledger);
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  const ClusterState state = read_cluster_state(*ledger);
   std::string text;
   if (!node.empty() && !has_odd_data(state, context.node(node)->name)) return text;
   if (const auto tables = state.find(fact::kDifferingTables))

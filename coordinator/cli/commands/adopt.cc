@@ -34,19 +34,17 @@ namespace {
 namespace fs = std::filesystem;
 
 Result<NodeSnapshot> fetch_snapshot(const ClusterContext& context, const Machine& machine) {
-  auto result = run_script(context, machine, node_snapshot_script());
-  if (!result) return std::move(result).error();
-  if (result->status != 0) {
-    return Error{Code::Unavailable, machine.node.value + ": " + result->err};
+  ASSIGN_OR_RETURN(auto result, run_script(context, machine, node_snapshot_script()));
+  if (result.status != 0) {
+    return Error{Code::Unavailable, machine.node.value + ": " + result.err};
   }
-  return parse_node_snapshot(machine.node, result->out);
+  return parse_node_snapshot(machine.node, result.out);
 }
 
 Result<Inventory> find_inventory(const ClusterContext& context) {
-  if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
-  const auto provider = make_provider(context);
-  if (!provider) return provider.error();
-  return (*provider)->discover();
+  RETURN_IF_ERROR(check_state_access(context));
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  return provider->discover();
 }
 
 /// Reads all nodes in parallel. Each must respond, because any of them may have the highest term.
@@ -95,7 +93,7 @@ Result<void> set_old_keys_aside(const ClusterContext& context) {
 Result<Term> create_adopted_ledger(const ClusterContext& context, StateFile state) {
   state.facts.apply({{fact::kAdoptionPending, true}});
   keep_client_authority(context.state_dir, state);
-  if (auto aside = set_old_keys_aside(context); !aside) return std::move(aside).error();
+  RETURN_IF_ERROR(set_old_keys_aside(context));
   SystemRandom random;
   return import_state(context.state_dir, state, random);
 }

@@ -53,9 +53,8 @@ int with_backup_client(const Invocation& invocation, const std::string& node,
 template <typename Answer>
 Result<Answer> flush_and_query(const BackupClient& client, const BackupCall& call) {
   client.flush();
-  const auto document = client.query(call);
-  if (!document) return document.error();
-  return decode_json<Answer>(*document);
+  ASSIGN_OR_RETURN(const auto document, client.query(call));
+  return decode_json<Answer>(document);
 }
 
 Result<protocol::EventQuery> make_event_query(const BackupEventsOptions& options) {
@@ -63,9 +62,8 @@ Result<protocol::EventQuery> make_event_query(const BackupEventsOptions& options
   for (const auto& [text, bound] :
        {std::pair(options.since, &query.since), std::pair(options.until, &query.until)}) {
     if (text.empty()) continue;
-    const auto time = parse_time_argument(text, SystemClock().now().utc);
-    if (!time) return time.error();
-    *bound = *time;
+    ASSIGN_OR_RETURN(const auto time, parse_time_argument(text, SystemClock().now().utc));
+    *bound = time;
   }
   if (query.until && query.since > query.until)
     return Error{Code::Invalid, "--since is later than --until"};
@@ -76,42 +74,39 @@ Result<protocol::EventQuery> make_event_query(const BackupEventsOptions& options
 
 int run_command(const Invocation& invocation, const BackupCreateOptions& options) {
   const auto create = [](const BackupClient& client, const Config&) -> Result<BackupOutput> {
-    const auto result = client.run({.kind = protocol::BackupJobKind::Create});
-    if (!result) return result.error();
-    return BackupOutput{backup_created_text(client.node(), *result),
-                        backup_job_json(client.node(), *result)};
+    ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Create}));
+    return BackupOutput{backup_created_text(client.node(), result),
+                        backup_job_json(client.node(), result)};
   };
   return with_backup_client(invocation, options.node, create);
 }
 
 int run_command(const Invocation& invocation, const BackupVerifyOptions& options) {
   const auto check = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
-    const auto result =
-        client.run({.kind = protocol::BackupJobKind::Verify, .target = {.backup = options.backup}});
-    if (!result) return result.error();
-    return BackupOutput{backup_verified_text(client.node(), *result),
-                        backup_job_json(client.node(), *result)};
+    ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Verify,
+                                                    .target = {.backup = options.backup}}));
+    return BackupOutput{backup_verified_text(client.node(), result),
+                        backup_job_json(client.node(), result)};
   };
   return with_backup_client(invocation, options.node, check);
 }
 
 int run_command(const Invocation& invocation, const BackupPruneOptions& options) {
   const auto prune = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
-    const auto result =
-        client.run({.kind = protocol::BackupJobKind::Prune, .dry_run = options.dry_run});
-    if (!result) return result.error();
-    return BackupOutput{prune_text(result->pruned), prune_json(result->pruned)};
+    ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Prune,
+                                                    .dry_run = options.dry_run}));
+    return BackupOutput{prune_text(result.pruned), prune_json(result.pruned)};
   };
   return with_backup_client(invocation, "", prune);
 }
 
 int run_command(const Invocation& invocation, const BackupListOptions& /*options*/) {
   const auto read = [&](const BackupClient& client, const Config& config) -> Result<BackupOutput> {
-    const auto list = flush_and_query<protocol::BackupList>(client, {.arguments = {"list"}});
-    if (!list) return list.error();
+    ASSIGN_OR_RETURN(const auto list,
+                     flush_and_query<protocol::BackupList>(client, {.arguments = {"list"}}));
     const Utc now = SystemClock().now().utc;
-    return BackupOutput{backup_list_text(*list, config.cluster, now, result_style(invocation)),
-                        backup_list_json(*list)};
+    return BackupOutput{backup_list_text(list, config.cluster, now, result_style(invocation)),
+                        backup_list_json(list)};
   };
   return with_backup_client(invocation, "", read);
 }
@@ -121,11 +116,12 @@ int run_command(const Invocation& invocation, const BackupEventsOptions& options
   if (!query) return fail(invocation, "", query.error());
   const std::string restore = retry_command({.command = "restore", .config = invocation.config});
   const auto search = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
-    const auto found = flush_and_query<protocol::ArchivedEvents>(
-        client, {{"events"}, dump_json(encode_json(*query)), kEventSearchTimeout});
-    if (!found) return found.error();
-    return BackupOutput{backup_events_text(*found, restore, result_style(invocation)),
-                        backup_events_json(*found)};
+    ASSIGN_OR_RETURN(
+        const auto found,
+        flush_and_query<protocol::ArchivedEvents>(
+            client, {{"events"}, dump_json(encode_json(*query)), kEventSearchTimeout}));
+    return BackupOutput{backup_events_text(found, restore, result_style(invocation)),
+                        backup_events_json(found)};
   };
   return with_backup_client(invocation, "", search);
 }

@@ -24,9 +24,8 @@ Result<std::vector<NodeId>> nodes_to_cancel(const CancelOptions& options,
   if (options.nodes.empty()) return account.purchased_nodes();
   std::vector<NodeId> nodes;
   for (const std::string& name : options.nodes) {
-    const auto node = context.node(name);
-    if (!node) return node.error();
-    if (std::ranges::count(nodes, node->name) == 0) nodes.push_back(node->name);
+    ASSIGN_OR_RETURN(const auto node, context.node(name));
+    if (std::ranges::count(nodes, node.name) == 0) nodes.push_back(node.name);
   }
   return nodes;
 }
@@ -104,7 +103,7 @@ Result<void> clean_up_empty_account(const ClusterContext& context, Provider& pro
   const auto lock = CoordinatorLock::acquire_for_reading(context.state_dir);
   if (!lock || !provider.billing_account()->purchased_nodes().empty()) return {};
   for (const NodeConfig& node : context.roster) {
-    if (auto destroyed = provider.destroy(node.name, ""); !destroyed) return destroyed;
+    RETURN_IF_ERROR(provider.destroy(node.name, ""));
   }
   return {};
 }

@@ -41,14 +41,11 @@ CheckResult check_configuration(const ClusterContext& context) {
 
 /// Also checks the sizes of the machines that `skep up` would buy.
 Result<CheckResults> check_provider(const ClusterContext& context) {
-  const auto provider = make_provider(context);
-  if (!provider) return provider.error();
-  const auto prerequisites = (*provider)->check();
-  if (!prerequisites) return prerequisites.error();
-  const auto machines = machines_to_buy(context);
-  if (!machines) return machines.error();
-  CheckResults results = check_machine_sizes(context.config, (*provider)->sizes(*machines));
-  for (const Prerequisite& item : *prerequisites) {
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  ASSIGN_OR_RETURN(const auto prerequisites, provider->check());
+  ASSIGN_OR_RETURN(const auto machines, machines_to_buy(context));
+  CheckResults results = check_machine_sizes(context.config, provider->sizes(machines));
+  for (const Prerequisite& item : prerequisites) {
     const std::string message = item.name + ": " + item.message;
     results.push_back(
         item.passed ? CheckResult::pass(Check::Provider, message)
@@ -64,7 +61,7 @@ CheckResult check_image_inputs(const ClusterContext& context) {
 }
 
 Result<CheckResults> run_all_checks(const ClusterContext& context) {
-  if (auto inputs = read_account_inputs(context.config.accounts); !inputs) return inputs.error();
+  RETURN_IF_ERROR(read_account_inputs(context.config.accounts));
   CheckResults results{check_configuration(context)};
   if (const auto access = check_state_access(context); !access) {
     results.push_back(
@@ -76,9 +73,8 @@ Result<CheckResults> run_all_checks(const ClusterContext& context) {
   auto images = std::async(std::launch::async, check_image_inputs, std::cref(context));
   auto backups = std::async(std::launch::async, check_backups, std::cref(context));
   for (const auto check : {check_provider, check_all_hosts}) {
-    const auto more = check(context);
-    if (!more) return more.error();
-    results.insert(results.end(), more->begin(), more->end());
+    ASSIGN_OR_RETURN(const auto more, check(context));
+    results.insert(results.end(), more.begin(), more.end());
   }
   results.push_back(images.get());
   results.push_back(backups.get());

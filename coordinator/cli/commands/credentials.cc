@@ -41,9 +41,8 @@ Result<RotatePasswordParams> next_rotation(const ClusterContext& context, const 
                    "the password of " + user + " comes from a file or command in skep.yaml",
                    {.fix = {"Change the password there, then run `skep up`."}});
   }
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return ledger.error();
-  const Facts& facts = (*ledger)->facts();
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  const Facts& facts = ledger->facts();
   for (const Operation& operation : facts.get(fact::kOperations)) {
     const auto* params = std::get_if<RotatePasswordParams>(&operation.params);
     if (params != nullptr && params->user == user) return *params;
@@ -65,12 +64,11 @@ std::variant<View, int> rotate_password(const Invocation& invocation, const Clus
 }
 
 Result<Secret> working_password(const ClusterContext& context, const std::string& user) {
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return ledger.error();
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
   const AccountsConfig& accounts = context.config.accounts;
-  auto password = read_applied_password(context.state_dir, (*ledger)->facts(), accounts, user);
-  if (!password) return std::move(password).error();
-  if (*password) return std::move(**password);
+  ASSIGN_OR_RETURN(auto password,
+                   read_applied_password(context.state_dir, ledger->facts(), accounts, user));
+  if (password) return std::move(*password);
   Explanation explanation{
       .cause =
           "The user has not been created, a change of its password is unfinished, or it has "
@@ -84,13 +82,12 @@ Result<Secret> working_password(const ClusterContext& context, const std::string
 
 /// The file is missing after `skep state import`, until a coordinator has run.
 Result<void> refresh_client_ca(const ClusterContext& context) {
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return ledger.error();
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
   const std::string& directory = context.state_dir;
   Config config = context.config;
-  if (auto loaded = load_supplied_certificate(directory, config.client_tls); !loaded) return loaded;
+  RETURN_IF_ERROR(load_supplied_certificate(directory, config.client_tls));
   return publish_client_ca(directory,
-                           client_authorities(config, (*ledger)->facts(), read_keyring(directory)));
+                           client_authorities(config, ledger->facts(), read_keyring(directory)));
 }
 
 }  // namespace

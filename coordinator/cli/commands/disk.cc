@@ -23,12 +23,12 @@ const std::string& disk_identifier(const HostDisk& disk) {
 
 /// Asks the node's agent, so that the operator approves exactly the disk that the agent will use.
 Result<std::vector<HostDisk>> list_disks(const ClusterContext& context, const Machine& machine) {
-  const auto result = run_script(context, machine, "exec /opt/skep/bin/skep-agent disks");
-  if (!result) return result.error();
-  if (result->status == 0) return install::parse_host_disks(result->out);
+  ASSIGN_OR_RETURN(const auto result,
+                   run_script(context, machine, "exec /opt/skep/bin/skep-agent disks"));
+  if (result.status == 0) return install::parse_host_disks(result.out);
   // A host that has failed its disk check has no agent yet.
   AgentSession session({context.state_dir, installed::agent_bundle()}, machine);
-  if (auto started = session.start("disks"); !started) return started.error();
+  RETURN_IF_ERROR(session.start("disks"));
   const auto line = session.read_line();
   return line ? install::parse_host_disks(*line) : line.error();
 }

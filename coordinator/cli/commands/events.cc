@@ -16,16 +16,14 @@ namespace {
 /// A node's name selects the events of all machines that the node has had.
 Result<std::vector<LedgerEvent>> read_node_events(const ClusterContext& context, const NodeId& name,
                                                   std::size_t last) {
-  const auto current = context.node(configured_name(name).value);
-  if (!current) return current.error();
+  ASSIGN_OR_RETURN(const auto current, context.node(configured_name(name).value));
   if (name != configured_name(name)) return read_events(context, name, last);
-  const std::uint32_t next_generation = machine_generation(current->name) + 1;
+  const std::uint32_t next_generation = machine_generation(current.name) + 1;
   std::vector<LedgerEvent> all;
   for (NodeId machine = name; machine_generation(machine) <= next_generation;
        machine = successor_name(machine)) {
-    const auto events = read_events(context, machine, last);
-    if (!events) return events.error();
-    all.insert(all.end(), events->begin(), events->end());
+    ASSIGN_OR_RETURN(const auto events, read_events(context, machine, last));
+    all.insert(all.end(), events.begin(), events.end());
   }
   std::ranges::sort(all, {}, &LedgerEvent::number);
   all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(std::min(last, all.size())));

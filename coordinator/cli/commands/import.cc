@@ -74,13 +74,12 @@ std::vector<std::string> import_obstacles(const dump::Findings& findings, const 
 Result<dump::Scan> convert_dump(const std::string& path, const dump::Target& target,
                                 const ImportProgress& progress, const ImportWork::Run& run) {
   dump::Converter converter(target);
-  auto read =
+  RETURN_IF_ERROR(
       dump::read_dump(path, target.server, [&](dump::Statement statement, const auto& position) {
         progress(position);
         const auto step = converter.convert(std::move(statement));
         return step && run ? run(*step) : Result<void>{};
-      });
-  if (!read) return std::move(read).error();
+      }));
   return std::move(converter).finish();
 }
 
@@ -132,10 +131,10 @@ struct DumpImport {
 
   Result<void> load(const dump::Target& target, const dump::Scan& scan) const {
     const auto steps = [&](const ImportWork::Run& run_step) -> Result<void> {
-      const auto again =
-          convert_dump(options.file, target, ImportDisplay("Loading").callback(), run_step);
-      if (!again) return again.error();
-      if (again->findings.size == scan.findings.size) return {};
+      ASSIGN_OR_RETURN(
+          const auto again,
+          convert_dump(options.file, target, ImportDisplay("Loading").callback(), run_step));
+      if (again.findings.size == scan.findings.size) return {};
       return Error{Code::Unavailable, "the file has changed since it was scanned"};
     };
     auto skipped = load_import(member, target, scan, {steps});

@@ -62,12 +62,10 @@ int print_local_result(const Invocation& invocation, const ClusterContext& conte
 
 /// Machines are labeled with the cluster ID, and may be created before the first `up`.
 Result<ClusterId> ensure_cluster_id(const ClusterContext& context) {
-  auto ledger = open_ledger(context);
-  if (!ledger) return std::move(ledger).error();
+  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
   SystemRandom random;
-  auto known = load_or_create_identity(**ledger, random);
-  if (!known) return std::move(known).error();
-  return known->cluster;
+  ASSIGN_OR_RETURN(auto known, load_or_create_identity(*ledger, random));
+  return known.cluster;
 }
 
 }  // namespace

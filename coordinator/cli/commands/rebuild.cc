@@ -25,11 +25,10 @@ namespace {
 
 /// Checks what the coordinator's machine has to provide.
 Result<void> check_rebuild_inputs(const ClusterContext& context) {
-  if (auto allowed = check_state_access(context); !allowed) return allowed;
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return ledger.error();
-  if (auto valid = check_config_change(context, **ledger, /*rebuilds=*/true); !valid) return valid;
-  if (auto valid = check_certificate_inputs(context); !valid) return valid;
+  RETURN_IF_ERROR(check_state_access(context));
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  RETURN_IF_ERROR(check_config_change(context, *ledger, /*rebuilds=*/true));
+  RETURN_IF_ERROR(check_certificate_inputs(context));
   return check_images(context);
 }
 

@@ -29,9 +29,8 @@ Result<void> check_new_host_is_pinned(const ClusterContext& context, const NodeI
                                       const std::string& host) {
   const HostKeys& keys = context.config.host_keys;
   const std::string address = host.substr(0, host.find('='));
-  const auto node = context.node(machine.value);
-  if (!node) return node.error();
-  if (keys.empty() || !find_host_key(keys, address, node->port).empty()) return {};
+  ASSIGN_OR_RETURN(const auto node, context.node(machine.value));
+  if (keys.empty() || !find_host_key(keys, address, node.port).empty()) return {};
   return refusal(Reason::SshHostKeyNotPinned, "no host key is pinned for " + address,
                  {.fix = {"Add it to `host_keys` in " + context.file + ", then try again."}});
 }
@@ -41,19 +40,17 @@ Result<ReplaceParams> replace_params(const ClusterContext& context, const Replac
   if (options.nodes.all) {
     for (const NodeConfig& node : context.config.nodes) names.push_back(node.name.value);
   }
-  auto machines = context.machines(names);
-  if (!machines) return std::move(machines).error();
+  ASSIGN_OR_RETURN(auto machines, context.machines(names));
   if (!options.addresses.empty() && context.config.capabilities.manages_machines) {
     return Error{Code::Invalid, "--with is for existing hosts, but the " + context.config.provider +
                                     " provider creates its own machines"};
   }
-  if (!options.addresses.empty() && options.addresses.size() != machines->size())
+  if (!options.addresses.empty() && options.addresses.size() != machines.size())
     return Error{Code::Invalid, "give --with once for each node, in the same order"};
   for (std::size_t i = 0; i < options.addresses.size(); ++i) {
-    const auto pinned = check_new_host_is_pinned(context, (*machines)[i], options.addresses[i]);
-    if (!pinned) return pinned.error();
+    RETURN_IF_ERROR(check_new_host_is_pinned(context, machines[i], options.addresses[i]));
   }
-  return ReplaceParams{.nodes = std::move(*machines),
+  return ReplaceParams{.nodes = std::move(machines),
                        .addresses = options.addresses,
                        .lose_after = options.lose_after};
 }
@@ -79,7 +76,7 @@ Result<void> check_replaceable(const View& view, const ReplaceParams& params) {
     return refusal(Reason::MachineNotFound, name.value + " has no machine to replace",
                    {.fix = {"skep up"}});
   }
-  if (auto ok = check_no_unique_rows(view, params.nodes); !ok) return ok;
+  RETURN_IF_ERROR(check_no_unique_rows(view, params.nodes));
   // Whether a later node can be replaced depends on the replacements before it.
   if (params.nodes.size() > 1 || view.state_uuid.empty() || current_operation(view) != nullptr)
     return {};

@@ -116,17 +116,15 @@ struct ClusterRestore {
   }
 
   Result<protocol::ResolvedTarget> resolve() const {
-    const auto client = BackupClient::connect(invocation, context);
-    if (!client) return client.error();
-    return restoring::resolve_target(*client, target, cluster, options.from_cluster);
+    ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
+    return restoring::resolve_target(client, target, cluster, options.from_cluster);
   }
 
   /// Finds the target in the repository and prints it.
   Result<RestoreParams> plan() const {
-    const auto point = resolve();
-    if (!point) return point.error();
-    print_stderr("Restore point:\n" + restoring::target_text(*point) + "\n");
-    auto params = restoring::make_params(context.config, view, *point, options.from_cluster);
+    ASSIGN_OR_RETURN(const auto point, resolve());
+    print_stderr("Restore point:\n" + restoring::target_text(point) + "\n");
+    auto params = restoring::make_params(context.config, view, point, options.from_cluster);
     if (params && protocol::option_value(params->server.settings, "event_scheduler"))
       print_stderr("A restore disables scheduled events. Use ALTER EVENT to enable them again.\n");
     return params;
@@ -155,8 +153,7 @@ struct ClusterRestore {
   Result<void> check_recovery_key() const {
     if (options.recovery_key.empty()) return {};
     if (view.state_uuid.empty()) {
-      const auto saved = fetch_saved_state(context, options.recovery_key);
-      if (!saved) return saved.error();
+      RETURN_IF_ERROR(fetch_saved_state(context, options.recovery_key));
       return {};
     }
     return Error{
@@ -170,9 +167,8 @@ struct ClusterRestore {
 
   Result<void> use_recovery_key() const {
     if (options.recovery_key.empty()) return {};
-    const auto saved = fetch_saved_state(context, options.recovery_key);
-    if (!saved) return saved.error();
-    return recover_credentials(context, *saved);
+    ASSIGN_OR_RETURN(const auto saved, fetch_saved_state(context, options.recovery_key));
+    return recover_credentials(context, saved);
   }
 
   /// Runs `skep up`, but stops before it would create an empty database.

@@ -16,11 +16,10 @@ namespace skep::coordinator {
 namespace {
 
 Result<NodeId> find_data_node(const ClusterContext& context, const std::string& name) {
-  const auto node = context.node(name);
-  if (!node) return node.error();
-  if (node->role == NodeRole::Arbitrator)
+  ASSIGN_OR_RETURN(const auto node, context.node(name));
+  if (node.role == NodeRole::Arbitrator)
     return Error{Code::Invalid, name + " is an arbitrator and holds no data"};
-  return node->name;
+  return node.name;
 }
 
 Result<NodeId> select_donor(const ClusterContext& context, const View& view, const NodeId& node,

@@ -62,7 +62,7 @@ Result<int> serve_once(const Invocation& invocation, const ClusterContext& conte
                        LedgerFailureAlert& startup_alerts,
                        std::unique_ptr<AlertDispatcher>& dispatcher) {
   const std::string& cluster = context.config.cluster;
-  if (auto created = create_state_directory(context); !created) return std::move(created).error();
+  RETURN_IF_ERROR(create_state_directory(context));
   // Retrying cannot fix missing permissions.
   if (auto allowed = check_state_access(context); !allowed)
     return fail(invocation, cluster, allowed.error());
@@ -77,7 +77,7 @@ Result<int> serve_once(const Invocation& invocation, const ClusterContext& conte
     return fail(invocation, cluster, ledger.error());
   }
   if (!ledger) return std::move(ledger).error();
-  if (auto known = startup_alerts.move_to_ledger(**ledger); !known) return std::move(known).error();
+  RETURN_IF_ERROR(startup_alerts.move_to_ledger(**ledger));
   log::info("service_started", {{"cluster", cluster}});
   const auto result = Service(invocation, context, *lock, **ledger, std::move(dispatcher)).serve();
   if (!result) return fail(invocation, cluster, result.error());

@@ -44,26 +44,22 @@ Result<void> run_tool(const std::vector<std::string>& argv) {
 Result<void> install_files(const ClusterContext& context, const fs::path& file) {
   const std::string& cluster = context.config.cluster;
   // The credential and the drop-ins of another cluster with this name must not be overwritten.
-  if (auto unused = check_home_is_unused(context, service_home(cluster)); !unused) return unused;
-  const auto has_credential = store_provider_credential(context);
-  if (!has_credential) return has_credential.error();
-  auto program = install_program();
-  if (!program) return std::move(program).error();
-  ServiceLayout layout{.cluster = cluster, .program = *program};
+  RETURN_IF_ERROR(check_home_is_unused(context, service_home(cluster)));
+  ASSIGN_OR_RETURN(const auto has_credential, store_provider_credential(context));
+  ASSIGN_OR_RETURN(auto program, install_program());
+  ServiceLayout layout{.cluster = cluster, .program = program};
   layout.local = context.config.capabilities.on_this_computer;
   layout.directory = file.parent_path().string();
   layout.config_file = file.filename().string();
-  layout.has_credential = *has_credential;
+  layout.has_credential = has_credential;
   layout.systemd_version = running_systemd_version();
   for (const ServiceFile& unit_file : service_files(layout)) {
-    auto written = unit_file.text.empty() ? remove_file(unit_file.path)
-                                          : replace_file(unit_file.path, unit_file.text);
-    if (!written) return written;
+    RETURN_IF_ERROR(unit_file.text.empty() ? remove_file(unit_file.path)
+                                           : replace_file(unit_file.path, unit_file.text));
   }
-  if (auto created = run_tool({"systemd-sysusers", "skep.conf"}); !created) return created;
+  RETURN_IF_ERROR(run_tool({"systemd-sysusers", "skep.conf"}));
   if (!layout.local) {
-    if (auto moved = move_cluster_directory(context, file, service_home(cluster)); !moved)
-      return moved;
+    RETURN_IF_ERROR(move_cluster_directory(context, file, service_home(cluster)));
   }
   return run_tool({"systemctl", "daemon-reload"});
 }

@@ -40,15 +40,13 @@ bool path_exists(const std::string& path) {
 
 Result<StateFile> read_state(const StateImportOptions& options) {
   const std::string& file = options.file;
-  auto text = read_file(file, kMaxStateExportSize);
-  if (!text) return std::move(text).error();
-  if (!*text) return Error{Code::NotFound, file + ": no such file"};
-  if (is_encrypted_export(**text)) {
-    const auto passphrase = read_passphrase(options.passphrase_file);
-    if (!passphrase) return passphrase.error();
-    auto plain = decrypt_export(**text, *passphrase);
+  ASSIGN_OR_RETURN(auto text, read_file(file, kMaxStateExportSize));
+  if (!text) return Error{Code::NotFound, file + ": no such file"};
+  if (is_encrypted_export(*text)) {
+    ASSIGN_OR_RETURN(const auto passphrase, read_passphrase(options.passphrase_file));
+    auto plain = decrypt_export(*text, passphrase);
     if (!plain) return std::move(plain).error().within(file);
-    **text = std::move(*plain);
+    *text = std::move(*plain);
   } else if (!options.passphrase_file.empty()) {
     // Anyone can forge a plain export, and the operator expects an authenticated one.
     return Error{Code::Refused,
@@ -56,7 +54,7 @@ Result<StateFile> read_state(const StateImportOptions& options) {
                  Reason::DecryptionFailed,
                  {.fix = {"If it was never encrypted, import it without --passphrase-file."}}};
   }
-  auto state = decode_state(**text);
+  auto state = decode_state(*text);
   if (!state) return std::move(state).error().within(file);
   return state;
 }

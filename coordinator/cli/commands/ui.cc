@@ -44,10 +44,10 @@ void print_link(const Invocation& invocation, const std::string& cluster, const 
 }
 
 Result<void> prepare_token(const ClusterContext& context, bool replace) {
-  if (auto created = create_state_directory(context); !created) return created;
-  if (auto allowed = check_state_access(context); !allowed) return allowed;
+  RETURN_IF_ERROR(create_state_directory(context));
+  RETURN_IF_ERROR(check_state_access(context));
   if (!replace) return ensure_console_token(context.state_dir);
-  if (auto replaced = replace_console_token(context.state_dir); !replaced) return replaced;
+  RETURN_IF_ERROR(replace_console_token(context.state_dir));
   print_stderr("Replaced the token. Earlier links no longer work.\n");
   return {};
 }
@@ -60,11 +60,9 @@ Result<Secret> start_console(Console& console, const UiOptions& options,
   };
   // The names in a certificate for the network would not lead to a loopback address.
   if (!is_loopback(binding.endpoint) || is_loopback(config.listen)) {
-    const auto pem = read_console_certificate(config);
-    if (!pem) return pem.error();
-    binding.certificate = *pem;
+    ASSIGN_OR_RETURN(binding.certificate, read_console_certificate(config));
   }
-  if (auto listening = console.listen(binding); !listening) return listening.error();
+  RETURN_IF_ERROR(console.listen(binding));
   return console.link();
 }
 

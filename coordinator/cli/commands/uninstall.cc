@@ -23,9 +23,8 @@ Result<ClusterState> read_state(const ClusterContext& context) {
                    {.fix = {"Run the command in the directory where you ran `skep up`.",
                             "skep adopt  # if that directory is lost"}});
   }
-  const auto ledger = open_ledger(context);
-  if (!ledger) return ledger.error();
-  return read_cluster_state(**ledger);
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
+  return read_cluster_state(*ledger);
 }
 
 /// Returns the exit status unless the operator agrees. --yes is not enough to destroy data.
@@ -72,11 +71,9 @@ Result<void> record(const ClusterContext& context, CoordinatorLock& lock,
     if (host.result) request.uninstalled.push_back(host.name);
   }
   if (request.uninstalled.empty()) return {};
-  const auto ledger = open_ledger(context);
-  if (!ledger) return ledger.error();
-  const auto view =
-      execute_request(context, lock, **ledger, request, {[](const View&) {}, [] { return false; }});
-  if (!view) return view.error();
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
+  RETURN_IF_ERROR(
+      execute_request(context, lock, *ledger, request, {[](const View&) {}, [] { return false; }}));
   return {};
 }
 

@@ -122,9 +122,8 @@ void test_replication(const ClusterContext& context, VerifyTargets& targets,
 }
 
 Result<ClusterState> read_state_to_verify(const ClusterContext& context) {
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return ledger.error();
-  return read_cluster_state(**ledger);
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  return read_cluster_state(*ledger);
 }
 
 /// Returns why there is nothing to verify, or "" if there is a cluster to check.

@@ -17,12 +17,10 @@ constexpr Duration kListRetryDelay{30'000};
 /// Unlike `skep backup list`, this does not archive the latest commits first.
 Result<protocol::BackupList> list_backups_on(const ClusterContext& context, const NodeId& node,
                                              const std::atomic<bool>* cancel) {
-  const auto machine = find_machine(context, node.value);
-  if (!machine) return machine.error();
-  const auto list =
-      run_backup_on_node(context, *machine, {.arguments = {"list"}, .cancel = cancel});
-  if (!list) return list.error();
-  return decode_json<protocol::BackupList>(*list);
+  ASSIGN_OR_RETURN(const auto machine, find_machine(context, node.value));
+  ASSIGN_OR_RETURN(const auto list,
+                   run_backup_on_node(context, machine, {.arguments = {"list"}, .cancel = cancel}));
+  return decode_json<protocol::BackupList>(list);
 }
 
 /// Tries `nodes`, which must not be empty, in order. Fails with the error of the last one.

@@ -44,18 +44,16 @@ Result<void> copy_console_certificate(const ClusterContext& context) {
     print_stderr("skep: the console's certificate is only read by `sudo skep up`.\n");
     return {};
   }
-  const auto pem = read_console_certificate(context.config.console);
-  if (!pem) return pem.error();
-  if (auto created = create_state_directory(context); !created) return created;
-  return store_copy(context.state_dir, context.state_dir + kConsoleCertificateCopy, pem->reveal());
+  ASSIGN_OR_RETURN(const auto pem, read_console_certificate(context.config.console));
+  RETURN_IF_ERROR(create_state_directory(context));
+  return store_copy(context.state_dir, context.state_dir + kConsoleCertificateCopy, pem.reveal());
 }
 
 Result<Secret> read_console_certificate_copy(const ConsoleConfig& console,
                                              const std::string& directory) {
   if (console.certificate_file.empty()) return Secret();
-  const auto text = read_file(directory + kConsoleCertificateCopy);
-  if (!text) return text.error();
-  if (*text && !(*text)->empty()) return Secret(**text);
+  ASSIGN_OR_RETURN(const auto text, read_file(directory + kConsoleCertificateCopy));
+  if (text && !text->empty()) return Secret(*text);
   return Error{Code::NotFound, "Skep has no copy of console.certificate; run `sudo skep up`"};
 }
 

@@ -14,17 +14,17 @@
 namespace skep::coordinator {
 
 Result<void> Console::listen(const Binding& binding) {
-  if (auto ensured = ensure_console_token(directory_); !ensured) return ensured;
+  RETURN_IF_ERROR(ensure_console_token(directory_));
   if (listener_ && binding == binding_) return {};
   listener_.reset();
-  const auto tls = binding.certificate.empty() ? Result<TlsContext>(TlsContext())
-                                               : make_tls_context(binding.certificate);
-  if (!tls) return tls.error();
+  ASSIGN_OR_RETURN(const auto tls, binding.certificate.empty()
+                                       ? Result<TlsContext>(TlsContext())
+                                       : make_tls_context(binding.certificate));
   const ConsoleSite site{console_assets(), feed_, directory_};
-  auto listener = serve_console(binding.endpoint, site, *tls);
+  auto listener = serve_console(binding.endpoint, site, tls);
   if (!listener && binding.or_free_port) {
     log::warn("console_port_in_use", {{"error", listener.error().message}});
-    listener = serve_console("127.0.0.1:0", site, *tls);
+    listener = serve_console("127.0.0.1:0", site, tls);
   }
   if (!listener) return std::move(listener).error();
   listener_ = std::move(*listener);
@@ -50,10 +50,9 @@ void Console::configure(const ConsoleConfig& config) {
 
 Result<Secret> Console::link() const {
   if (!listener_) return off_reason_;
-  const auto token = read_console_token(directory_);
-  if (!token) return token.error();
+  ASSIGN_OR_RETURN(const auto token, read_console_token(directory_));
   return Secret(console_url(listener_->endpoint(), binding_.certificate) +
-                "#token=" + token->reveal());
+                "#token=" + token.reveal());
 }
 
 void Console::update(const ClusterContext& context, const View& view,

@@ -48,9 +48,8 @@ Result<Secret> read_password(const std::string& key, const PasswordSource& sourc
 Result<AccountInputs> read_account_inputs(const AccountsConfig& accounts) {
   AccountInputs inputs;
   for (const auto& [user, source] : accounts.password_sources) {
-    const auto password = read_password("users." + user + ".password", source);
-    if (!password) return password.error();
-    inputs.passwords[user] = *password;
+    ASSIGN_OR_RETURN(const auto password, read_password("users." + user + ".password", source));
+    inputs.passwords[user] = password;
   }
   const std::string key = "galera.init_scripts";
   std::size_t total = 0;
@@ -73,24 +72,21 @@ Result<void> copy_account_inputs(const ClusterContext& context) {
     print_stderr("skep: supplied passwords and init scripts are only read by `sudo skep up`.\n");
     return {};
   }
-  const auto inputs = read_account_inputs(context.config.accounts);
-  if (!inputs) return inputs.error();
-  if (auto created = create_state_directory(context); !created) return created;
-  return store_account_inputs(context.state_dir, *inputs);
+  ASSIGN_OR_RETURN(const auto inputs, read_account_inputs(context.config.accounts));
+  RETURN_IF_ERROR(create_state_directory(context));
+  return store_account_inputs(context.state_dir, inputs);
 }
 
 Result<void> add_password_changes(const ClusterContext& context, std::vector<PlanLine>& lines) {
   const AccountsConfig& accounts = context.config.accounts;
   if (!has_account_inputs(accounts) || !check_state_access(context)) return {};
-  const auto inputs = read_account_inputs(accounts);
-  if (!inputs) return inputs.error();
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return ledger.error();
-  const Facts& facts = (*ledger)->facts();
-  for (const auto& [user, password] : inputs->passwords) {
-    const auto applied = read_applied_password(context.state_dir, facts, accounts, user);
-    if (!applied) return applied.error();
-    if (*applied == password || !facts.has(fact::kAppliedPassword.of(user))) continue;
+  ASSIGN_OR_RETURN(const auto inputs, read_account_inputs(accounts));
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  const Facts& facts = ledger->facts();
+  for (const auto& [user, password] : inputs.passwords) {
+    ASSIGN_OR_RETURN(const auto applied,
+                     read_applied_password(context.state_dir, facts, accounts, user));
+    if (applied == password || !facts.has(fact::kAppliedPassword.of(user))) continue;
     lines.push_back({.action = PlanAction::ChangeSetting,
                      .target = "users." + user + ".password",
                      .detail = "(hidden)",

@@ -46,9 +46,8 @@ bool is_default_password_missing(const ClusterContext& context) {
 
 Result<Secret> read_backup_password(const ClusterContext& context) {
   if (is_default_password_missing(context)) {
-    const auto copy = read_repository_access(context.state_dir);
-    if (!copy) return copy.error();
-    if (!copy->password.empty()) return copy->password;
+    ASSIGN_OR_RETURN(const auto copy, read_repository_access(context.state_dir));
+    if (!copy.password.empty()) return copy.password;
   }
   auto text = read_backup_file("password_file", backup_password_path(context));
   if (text) return Secret(trim(*text));  // As restic reads such a file.
@@ -93,21 +92,19 @@ Result<protocol::RepositoryAccess> read_repository_login(const BackupConfig& bac
   for (const auto* text : {&variables, &key, &known_hosts, &ca}) {
     if (!*text) return text->error();
   }
-  const auto environment = parse_backup_environment(*variables);
-  if (!environment) return environment.error();
+  ASSIGN_OR_RETURN(const auto environment, parse_backup_environment(*variables));
   return protocol::RepositoryAccess{.location = backup.repository,
-                                    .environment = *environment,
+                                    .environment = environment,
                                     .ssh_key = Secret(*key),
                                     .known_hosts = *known_hosts,
                                     .ca = *ca};
 }
 
 Result<protocol::RepositoryAccess> read_backup_inputs(const ClusterContext& context) {
-  if (auto configured = require_backups(context); !configured) return configured.error();
-  const auto password = read_backup_password(context);
-  if (!password) return password.error();
+  RETURN_IF_ERROR(require_backups(context));
+  ASSIGN_OR_RETURN(const auto password, read_backup_password(context));
   auto access = read_repository_login(context.config.backup);
-  if (access) access->password = *password;
+  if (access) access->password = password;
   return access;
 }
 

@@ -26,12 +26,10 @@ Result<Json> try_repository(const ClusterContext& context) {
 
 Result<void> add_provider_login(const ClusterContext& context, protocol::RepositoryAccess& access) {
   if (!access.location.empty()) return {};
-  const auto provider = make_provider(context);
-  if (!provider) return provider.error();
-  const auto server = (*provider)->machine_control()->backup_server();
-  if (!server) return server.error();
-  access.environment = {{"RESTIC_REST_USERNAME", Secret(server->user)},
-                        {"RESTIC_REST_PASSWORD", server->password}};
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  ASSIGN_OR_RETURN(const auto server, provider->machine_control()->backup_server());
+  access.environment = {{"RESTIC_REST_USERNAME", Secret(server.user)},
+                        {"RESTIC_REST_PASSWORD", server.password}};
   return {};
 }
 
@@ -59,25 +57,23 @@ Result<void> copy_backup_inputs(const ClusterContext& context) {
     print_stderr("skep: the backup password and login are only read by `sudo skep up`.\n");
     return {};
   }
-  if (auto created = create_state_directory(context); !created) return created;
+  RETURN_IF_ERROR(create_state_directory(context));
   if (lacks_backup_password(context)) {
     SystemRandom random;
     const Secret password(random_password(random));
-    if (auto created = create_backup_password(context, password); !created) return created;
+    RETURN_IF_ERROR(create_backup_password(context, password));
   }
-  auto access = read_backup_inputs(context);
-  if (!access) return access.error();
-  if (auto checked = check_changed_password(context, access->password); !checked) return checked;
-  if (auto added = add_provider_login(context, *access); !added) return added;
-  return store_repository_access(context.state_dir, *access);
+  ASSIGN_OR_RETURN(auto access, read_backup_inputs(context));
+  RETURN_IF_ERROR(check_changed_password(context, access.password));
+  RETURN_IF_ERROR(add_provider_login(context, access));
+  return store_repository_access(context.state_dir, access);
 }
 
 Result<void> add_backup_input_changes(const ClusterContext& context, std::vector<PlanLine>& lines) {
   if (!context.config.backup.enabled || !check_state_access(context)) return {};
   const auto copy = read_repository_access(context.state_dir);
   if (!copy || copy->password.empty()) return {};  // Before the first `up`.
-  const auto desired = read_backup_inputs(context);
-  if (!desired) return desired.error();
+  ASSIGN_OR_RETURN(const auto desired, read_backup_inputs(context));
   const auto add = [&](const char* key, bool differs) {
     if (!differs) return;
     lines.push_back({.action = PlanAction::ChangeSetting,
@@ -85,12 +81,12 @@ Result<void> add_backup_input_changes(const ClusterContext& context, std::vector
                      .detail = "(hidden)",
                      .consequence = "applied online"});
   };
-  add("backup.password_file", copy->password != desired->password);
-  if (desired->location.empty() || desired->location != copy->location) return {};
-  add("backup.environment_file", copy->environment != desired->environment);
-  add("backup.ssh_key_file", copy->ssh_key != desired->ssh_key);
-  add("backup.known_hosts_file", copy->known_hosts != desired->known_hosts);
-  add("backup.ca_file", copy->ca != desired->ca);
+  add("backup.password_file", copy->password != desired.password);
+  if (desired.location.empty() || desired.location != copy->location) return {};
+  add("backup.environment_file", copy->environment != desired.environment);
+  add("backup.ssh_key_file", copy->ssh_key != desired.ssh_key);
+  add("backup.known_hosts_file", copy->known_hosts != desired.known_hosts);
+  add("backup.ca_file", copy->ca != desired.ca);
   return {};
 }
 
@@ -134,21 +130,19 @@ Result<void> recover_backup_password(const ClusterContext& context,
                                      const std::vector<Machine>& machines) {
   if (!context.config.backup.enabled) return {};
   const std::string path = backup_password_path(context);
-  const auto file = read_file(path);
-  if (!file) return file.error();
+  ASSIGN_OR_RETURN(const auto file, read_file(path));
   const std::string script = std::string("cat ") + protocol::kBackupSettingsPath + "\n";
   for (const Machine& machine : machines) {
-    const auto result = run_script(context, machine, script);
-    if (!result) return result.error();
-    const auto settings = protocol::decode_backup_settings(result->out);
+    ASSIGN_OR_RETURN(const auto result, run_script(context, machine, script));
+    const auto settings = protocol::decode_backup_settings(result.out);
     if (!settings || !settings->backup.enabled()) continue;
     const Secret& password = settings->backup.repository.password;
-    if (!*file) {
+    if (!file) {
       print_stderr("Copying the backup password from " + machine.node.value + " to " + path +
                    ".\n");
       return create_backup_password(context, password);
     }
-    if (Secret(trim(**file)) == password) return {};
+    if (Secret(trim(*file)) == password) return {};
     return refusal(Reason::RepositoryPasswordWrong,
                    path + " differs from the backup password that " + machine.node.value + " uses",
                    {.fix = {"Move the file away. `skep adopt` then copies the node's password."}});

@@ -57,14 +57,11 @@ Result<x509::Identity> read_current_certificate(const ClusterContext& context) {
 
 Result<x509::Identity> read_certificate_inputs(const ClientTlsConfig& tls, Utc now) {
   if (tls.certificate_file.empty()) return x509::Identity{};
-  const auto certificate = read_pem_input(tls, x509::Part::Certificate);
-  if (!certificate) return certificate.error();
-  const auto key = read_pem_input(tls, x509::Part::Key);
-  if (!key) return key.error();
-  const auto authorities = read_pem_input(tls, x509::Part::Authorities);
-  if (!authorities) return authorities.error();
+  ASSIGN_OR_RETURN(const auto certificate, read_pem_input(tls, x509::Part::Certificate));
+  ASSIGN_OR_RETURN(const auto key, read_pem_input(tls, x509::Part::Key));
+  ASSIGN_OR_RETURN(const auto authorities, read_pem_input(tls, x509::Part::Authorities));
 
-  x509::Identity identity{*authorities, *certificate, Secret(*key)};
+  x509::Identity identity{authorities, certificate, Secret(key)};
   x509::Usage usage;
   for (const std::string& name : tls.names)
     usage.names.push_back((parse_ipv4(name) ? "IP:" : "DNS:") + name);
@@ -75,8 +72,8 @@ Result<x509::Identity> read_certificate_inputs(const ClientTlsConfig& tls, Utc n
 
 Result<void> check_certificate_inputs(const ClusterContext& context) {
   if (!check_state_access(context)) return {};
-  if (const auto identity = read_current_certificate(context); !identity) return identity.error();
-  if (const auto pem = read_console_certificate(context.config.console); !pem) return pem.error();
+  RETURN_IF_ERROR(read_current_certificate(context));
+  RETURN_IF_ERROR(read_console_certificate(context.config.console));
   return {};
 }
 
@@ -86,20 +83,18 @@ Result<void> copy_certificate_inputs(const ClusterContext& context) {
     print_stderr("skep: the files of client.tls are only read by `sudo skep up`.\n");
     return {};
   }
-  const auto identity = read_current_certificate(context);
-  if (!identity) return identity.error();
-  if (auto created = create_state_directory(context); !created) return created;
-  return store_supplied_certificate(context.state_dir, *identity);
+  ASSIGN_OR_RETURN(const auto identity, read_current_certificate(context));
+  RETURN_IF_ERROR(create_state_directory(context));
+  return store_supplied_certificate(context.state_dir, identity);
 }
 
 Result<void> add_certificate_change(const ClusterContext& context, ClientTlsConfig applied,
                                     std::vector<PlanLine>& lines) {
   if (!check_state_access(context)) return {};
-  const auto desired = read_current_certificate(context);
-  if (!desired) return desired.error();
+  ASSIGN_OR_RETURN(const auto desired, read_current_certificate(context));
   if (!load_supplied_certificate(context.state_dir, applied)) return {};  // Before the first `up`.
-  const bool same_ca = desired->authorities == applied.supplied.authorities;
-  if (same_ca && desired->certificate == applied.supplied.certificate) return {};
+  const bool same_ca = desired.authorities == applied.supplied.authorities;
+  if (same_ca && desired.certificate == applied.supplied.certificate) return {};
   const std::string& file = context.config.client_tls.certificate_file;
   lines.push_back({.action = PlanAction::ChangeSetting,
                    .target = "client.tls.certificate",

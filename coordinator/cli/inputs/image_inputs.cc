@@ -47,10 +47,9 @@ Secret registry_auth(const std::string& host, const std::string& user, const Sec
 
 Result<void> check_images(const ClusterContext& context) {
   for (const auto& [host, account] : context.config.registries) {
-    const auto password = read_password(registry_password_key(host), account.password);
-    if (!password) return password.error();
+    RETURN_IF_ERROR(read_password(registry_password_key(host), account.password));
   }
-  if (auto usable = check_manager_archive(context.config); !usable) return usable;
+  RETURN_IF_ERROR(check_manager_archive(context.config));
   const auto ledger = open_ledger_or_empty(context);
   return install::verify_archives(
       installed::images_directory(),
@@ -80,12 +79,11 @@ Result<void> copy_registry_passwords(const ClusterContext& context) {
     print_stderr("skep: the passwords of registries are only read under sudo.\n");
     return {};
   }
-  if (auto created = create_state_directory(context); !created) return created;
+  RETURN_IF_ERROR(create_state_directory(context));
   for (const auto& [host, account] : context.config.registries) {
-    const auto password = read_password(registry_password_key(host), account.password);
-    if (!password) return password.error();
-    if (auto stored = store_registry_password(context.state_dir, host, *password); !stored)
-      return stored;
+    ASSIGN_OR_RETURN(const auto password,
+                     read_password(registry_password_key(host), account.password));
+    RETURN_IF_ERROR(store_registry_password(context.state_dir, host, password));
   }
   return {};
 }
@@ -94,9 +92,9 @@ Result<void> add_registry_changes(const ClusterContext& context, std::vector<Pla
   for (const auto& [host, account] : context.config.registries) {
     const auto copy = read_registry_password(context.state_dir, host);
     if (account.password.file.empty() || !copy || copy->empty()) continue;
-    const auto password = read_password(registry_password_key(host), account.password);
-    if (!password) return password.error();
-    if (*password == *copy) continue;
+    ASSIGN_OR_RETURN(const auto password,
+                     read_password(registry_password_key(host), account.password));
+    if (password == *copy) continue;
     lines.push_back({.action = PlanAction::ChangeSetting,
                      .target = registry_password_key(host),
                      .detail = "(hidden)",
@@ -108,10 +106,9 @@ Result<void> add_registry_changes(const ClusterContext& context, std::vector<Pla
 Result<protocol::ImageSources> load_image_sources(const ClusterContext& context) {
   protocol::ImageSources sources{.archives = install::list_archives(installed::images_directory())};
   for (const auto& [host, account] : context.config.registries) {
-    const auto password = read_registry_password(context.state_dir, host);
-    if (!password) return password.error();
-    if (!password->empty())
-      sources.logins.push_back({host, registry_auth(host, account.user, *password)});
+    ASSIGN_OR_RETURN(const auto password, read_registry_password(context.state_dir, host));
+    if (!password.empty())
+      sources.logins.push_back({host, registry_auth(host, account.user, password)});
   }
   add_manager_archive(context, sources);
   return sources;

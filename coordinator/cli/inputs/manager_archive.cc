@@ -17,12 +17,12 @@ Result<install::SavedImage> read_manager_copy(const ClusterContext& context) {
 }
 
 Result<void> update_manager_copy(const ClusterContext& context) {
-  const auto original = install::read_saved_image(context.config.classic.manager_archive);
-  if (!original) return original.error();
+  ASSIGN_OR_RETURN(const auto original,
+                   install::read_saved_image(context.config.classic.manager_archive));
   const auto copy = read_manager_copy(context);
-  if (copy && copy->archive == original->archive) return {};
-  if (auto created = create_state_directory(context); !created) return created;
-  return replace_file(install::manager_archive_path(context.state_dir), original->bytes);
+  if (copy && copy->archive == original.archive) return {};
+  RETURN_IF_ERROR(create_state_directory(context));
+  return replace_file(install::manager_archive_path(context.state_dir), original.bytes);
 }
 
 }  // namespace

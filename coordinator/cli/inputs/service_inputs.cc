@@ -60,13 +60,12 @@ Result<void> copy_provider_files(const ClusterContext& context, const std::strin
   for (const std::string& path : provider_type(written.provider).service_files(written)) {
     const std::string original = resolve_path(path, fs::path(context.state_dir).parent_path());
     const std::string copy = provider_file_copy(target, path);
-    const auto text = read_file(original);
-    if (!text) return text.error();
-    if (!*text && can_read(copy)) continue;
-    if (!*text) return Error{Code::NotFound, original + ": no such file"};
-    if (const auto old = read_file(copy); old && *old == *text) continue;
-    if (auto saved = replace_file(copy, **text, 0600); !saved) return saved;
-    if (auto owned = copy_owner(target, copy); !owned) return owned;
+    ASSIGN_OR_RETURN(const auto text, read_file(original));
+    if (!text && can_read(copy)) continue;
+    if (!text) return Error{Code::NotFound, original + ": no such file"};
+    if (const auto old = read_file(copy); old && *old == text) continue;
+    RETURN_IF_ERROR(replace_file(copy, *text, 0600));
+    RETURN_IF_ERROR(copy_owner(target, copy));
   }
   return {};
 }
@@ -90,8 +89,8 @@ Result<bool> store_provider_credential(const ClusterContext& context) {
     return true;
   }
   if (credential->empty()) return false;
-  if (auto created = make_directory(stored.parent_path(), 0700); !created) return created.error();
-  if (auto saved = replace_file(stored, credential->reveal(), 0600); !saved) return saved.error();
+  RETURN_IF_ERROR(make_directory(stored.parent_path(), 0700));
+  RETURN_IF_ERROR(replace_file(stored, credential->reveal(), 0600));
   return true;
 }
 

@@ -46,18 +46,16 @@ Error no_backup_node(const std::string& message) {
 
 Result<BackupClient> BackupClient::connect(const Invocation& invocation,
                                            const ClusterContext& context) {
-  if (auto configured = require_backups(context); !configured) return configured.error();
-  if (auto allowed = check_state_access(context); !allowed) return allowed.error();
+  RETURN_IF_ERROR(require_backups(context));
+  RETURN_IF_ERROR(check_state_access(context));
   BackupClient client(invocation, context);
   if (!has_ledger(context) || !applied_config(context).backup.enabled) return client;
-  const auto machines = find_machines(context);
-  if (!machines) return machines.error();
-  if (std::ranges::none_of(*machines, &Machine::running)) return client;
+  ASSIGN_OR_RETURN(const auto machines, find_machines(context));
+  if (std::ranges::none_of(machines, &Machine::running)) return client;
   for (const auto read : {read_view, read_complete_view}) {
-    const auto view = read(context);
-    if (!view) return view.error();
-    client.add_nodes(*view, *machines);
-    if (client.has_nodes() || view->down) break;
+    ASSIGN_OR_RETURN(const auto view, read(context));
+    client.add_nodes(view, machines);
+    if (client.has_nodes() || view.down) break;
   }
   return client;
 }
@@ -81,9 +79,8 @@ void BackupClient::add_nodes(const View& view, const std::vector<Machine>& machi
 }
 
 Result<void> BackupClient::select(const std::string& name) {
-  const auto wanted = context_->node(name);
-  if (!wanted) return wanted.error();
-  std::erase_if(nodes_, [&](const Node& each) { return each.machine.node != wanted->name; });
+  ASSIGN_OR_RETURN(const auto wanted, context_->node(name));
+  std::erase_if(nodes_, [&](const Node& each) { return each.machine.node != wanted.name; });
   if (!has_nodes()) return no_backup_node(name + " is not running the backup service");
   return {};
 }
@@ -107,9 +104,9 @@ Result<Json> BackupClient::query(const BackupCall& call) const {
 
 Result<protocol::BackupJobStatus> BackupClient::submit(
     const protocol::BackupJobRequest& request) const {
-  const auto status = query({{"submit"}, dump_json(encode_json(request)), kJobControlTimeout});
-  if (!status) return status.error();
-  return decode_json<protocol::BackupJobStatus>(*status);
+  ASSIGN_OR_RETURN(const auto status,
+                   query({{"submit"}, dump_json(encode_json(request)), kJobControlTimeout}));
+  return decode_json<protocol::BackupJobStatus>(status);
 }
 
 Result<void> BackupClient::start_or_join(protocol::BackupJobRequest& request) const {
@@ -133,18 +130,16 @@ Result<void> BackupClient::start_or_join(protocol::BackupJobRequest& request) co
 Result<protocol::BackupJobResult> BackupClient::follow(const std::string& id,
                                                        BackupCall call) const {
   call.arguments = {"follow", id};
-  const auto document = query(call);
-  if (!document) return document.error();
-  const auto status = decode_json<protocol::BackupJobStatus>(*document);
-  if (!status) return status.error();
-  if (status->result) return *status->result;
-  return status->error.value_or(Error{Code::Unavailable, "the job has not reported a result"});
+  ASSIGN_OR_RETURN(const auto document, query(call));
+  ASSIGN_OR_RETURN(const auto status, decode_json<protocol::BackupJobStatus>(document));
+  if (status.result) return *status.result;
+  return status.error.value_or(Error{Code::Unavailable, "the job has not reported a result"});
 }
 
 Result<protocol::BackupJobResult> BackupClient::run(protocol::BackupJobRequest request) const {
   if (!has_nodes()) return no_backup_node("no node is running the backup service");
   catch_interrupts();
-  if (auto started = start_or_join(request); !started) return started.error();
+  RETURN_IF_ERROR(start_or_join(request));
 
   std::atomic<bool> stop = false;
   const std::jthread watcher([&stop](const std::stop_token& done) {

@@ -58,10 +58,9 @@ Result<Json> last_backup_document(const ProcessResult& result, const std::string
 }
 
 Result<protocol::BackupSettings> backup_settings_here(const ClusterContext& context) {
-  auto access = read_backup_inputs(context);
-  if (!access) return access.error();
-  if (access->location.empty()) access->location = backup_directory(context.state_dir);
-  protocol::BackupSettings settings{.backup = {.repository = *access},
+  ASSIGN_OR_RETURN(auto access, read_backup_inputs(context));
+  if (access.location.empty()) access.location = backup_directory(context.state_dir);
+  protocol::BackupSettings settings{.backup = {.repository = access},
                                     .cluster_name = context.config.cluster};
   for (const char* name : {"http_proxy", "https_proxy", "no_proxy"}) {
     const char* value = std::getenv(name);
@@ -77,9 +76,9 @@ Result<Json> run_backup_on_node(const ClusterContext& context, const Machine& ma
                                 const BackupCall& call) {
   std::vector<std::string> remote{protocol::kBackupProgram};
   remote.insert(remote.end(), call.arguments.begin(), call.arguments.end());
-  const auto argv = ssh_arguments(context, machine, false, root_command(machine, remote));
-  if (!argv) return argv.error();
-  auto result = start_backup_program(*argv, call.input, call);
+  ASSIGN_OR_RETURN(const auto argv,
+                   ssh_arguments(context, machine, false, root_command(machine, remote)));
+  auto result = start_backup_program(argv, call.input, call);
   if (!result) return std::move(result).error().within(machine.node.value);
   if (result->status == install::kSshFailureStatus)
     return install::ssh_error(machine, result->status, result->err);
@@ -87,12 +86,10 @@ Result<Json> run_backup_on_node(const ClusterContext& context, const Machine& ma
 }
 
 Result<Json> run_backup_here(const ClusterContext& context, const BackupCall& call) {
-  auto settings = backup_settings_here(context);
-  if (!settings) return settings.error();
-  auto input = install::read_upload_stream(installed::agent_bundle());
-  if (!input) return input.error();
+  ASSIGN_OR_RETURN(auto settings, backup_settings_here(context));
+  ASSIGN_OR_RETURN(auto input, install::read_upload_stream(installed::agent_bundle()));
   std::error_code ec;
-  std::string& bundle = settings->paths.bundle;
+  std::string& bundle = settings.paths.bundle;
   bundle = std::filesystem::absolute(std::filesystem::temp_directory_path(ec) / "skep.XXXXXX", ec);
   if (::mkdtemp(bundle.data()) == nullptr)
     return Error{Code::Unavailable, "cannot create " + bundle + ": " + std::strerror(errno)};
@@ -100,8 +97,8 @@ Result<Json> run_backup_here(const ClusterContext& context, const BackupCall& ca
   const std::string script = std::string(install::kBundleFunctions) + kRunBackupScript;
   std::vector<std::string> argv{"sh", "-c", script, "skep", bundle};
   argv.insert(argv.end(), call.arguments.begin(), call.arguments.end());
-  *input += protocol::encode_backup_settings(*settings).reveal() + call.input;
-  auto result = start_backup_program(argv, std::move(*input), call);
+  input += protocol::encode_backup_settings(settings).reveal() + call.input;
+  auto result = start_backup_program(argv, std::move(input), call);
   std::filesystem::remove_all(bundle, ec);
   if (!result) return std::move(result).error().within("cannot read the backup repository");
   return last_backup_document(*result, "this computer");

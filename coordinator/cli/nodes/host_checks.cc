@@ -34,7 +34,7 @@ enum class CheckScope : std::uint8_t { AllHosts, NewHosts, AfterRebuild };
 Result<CheckResults> inspect_without_pinning(const ClusterContext& context,
                                              const std::vector<CheckTarget>& targets) {
   if (targets.empty()) return CheckResults{};
-  if (auto created = create_state_directory(context); !created) return created.error();
+  RETURN_IF_ERROR(create_state_directory(context));
   std::vector<NodeId> unpinned;
   for (const CheckTarget& target : targets) {
     const std::string path = install::known_hosts_path(context.state_dir, target.machine.node);
@@ -43,16 +43,14 @@ Result<CheckResults> inspect_without_pinning(const ClusterContext& context,
   }
   CheckResults results = inspect_hosts({context.state_dir, installed::agent_bundle()}, targets);
   for (const NodeId& node : unpinned) {
-    if (auto forgotten = forget_host_key(context.state_dir, node); !forgotten)
-      return forgotten.error();
+    RETURN_IF_ERROR(forget_host_key(context.state_dir, node));
   }
   return results;
 }
 
 Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope) {
-  const auto ledger = open_ledger_or_empty(context);
-  if (!ledger) return ledger.error();
-  ClusterState state = read_cluster_state(**ledger);
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  ClusterState state = read_cluster_state(*ledger);
   if (scope == CheckScope::AfterRebuild)
     state.facts.apply(facts_after_erasure(context.config, state.facts));
   // Before a rebuild, the hosts must suit the kind of swarm that they are going to get.
@@ -62,14 +60,12 @@ Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope
     return scope != CheckScope::NewHosts || checks::is_new_host(state, node);
   };
   if (std::ranges::none_of(roster.nodes, in_scope)) return CheckResults{};
-  const auto provider = make_provider(context);
-  if (!provider) return provider.error();
-  const auto machines = (*provider)->describe(roster.nodes);
-  if (!machines) return machines.error();
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  ASSIGN_OR_RETURN(const auto machines, provider->describe(roster.nodes));
 
   CheckResults stopped;
   std::vector<Machine> running;
-  for (const Machine& machine : *machines) {
+  for (const Machine& machine : machines) {
     const NodeConfig* node = find_in_roster(roster.nodes, machine.node);
     if (node == nullptr || node->listing == Listing::Deleted) continue;
     if (host_owner(state, *node) != node->name) continue;
@@ -82,7 +78,7 @@ Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope
                                         {.evidence = {machine.message}, .fix = {"skep up"}})
                           .on(machine.node));
   }
-  const MachineControl* control = (*provider)->machine_control();
+  const MachineControl* control = provider->machine_control();
   const auto environment =
       control == nullptr ? ProviderEnvironment{} : control->saved_environment();
   const Now now = SystemClock().now();
@@ -91,11 +87,10 @@ Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope
   for (CheckTarget& target : targets)
     target.network_only = !in_scope(*find_in_roster(roster.nodes, target.machine.node));
   if (scope == CheckScope::AfterRebuild) {
-    const auto sources = load_image_sources(context);
-    if (!sources) return sources.error();
+    ASSIGN_OR_RETURN(const auto sources, load_image_sources(context));
     for (CheckTarget& target : targets) {
       target.spec.rebuild = 1;
-      target.spec.image_sources = *sources;
+      target.spec.image_sources = sources;
     }
   }
   auto results = inspect_without_pinning(context, targets);

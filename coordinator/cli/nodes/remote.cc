@@ -82,19 +82,16 @@ std::vector<std::string> sql_argv(const std::string& node, bool prompt) {
 }
 
 Result<std::vector<Machine>> find_machines(const ClusterContext& context) {
-  if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
-  const auto provider = make_provider(context);
-  if (!provider) return provider.error();
-  return (*provider)->describe(context.roster);
+  RETURN_IF_ERROR(check_state_access(context));
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  return provider->describe(context.roster);
 }
 
 Result<Machine> find_machine(const ClusterContext& context, const std::string& node) {
-  const auto known = context.node(node);
-  if (!known) return known.error();
-  auto machines = find_machines(context);
-  if (!machines) return std::move(machines).error();
-  const auto found = std::ranges::find(*machines, known->name, &Machine::node);
-  if (found == machines->end()) {
+  ASSIGN_OR_RETURN(const auto known, context.node(node));
+  ASSIGN_OR_RETURN(auto machines, find_machines(context));
+  const auto found = std::ranges::find(machines, known.name, &Machine::node);
+  if (found == machines.end()) {
     return Error{Code::Unavailable, node + " has no machine yet; run `skep up` to create it"};
   }
   if (!found->running) {
@@ -109,11 +106,10 @@ Result<Machine> find_machine(const ClusterContext& context, const std::string& n
 Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context,
                                                const Machine& machine, bool terminal,
                                                const std::string& line) {
-  if (auto created = create_state_directory(context); !created) return std::move(created).error();
-  auto argv = install::pinned_ssh_argv(context.state_dir, machine);
-  if (!argv) return std::move(argv).error();
-  if (terminal) std::ranges::replace(*argv, std::string("-T"), std::string("-t"));
-  if (!line.empty()) argv->push_back(line);
+  RETURN_IF_ERROR(create_state_directory(context));
+  ASSIGN_OR_RETURN(auto argv, install::pinned_ssh_argv(context.state_dir, machine));
+  if (terminal) std::ranges::replace(argv, std::string("-T"), std::string("-t"));
+  if (!line.empty()) argv.push_back(line);
   return argv;
 }
 
@@ -129,9 +125,9 @@ Result<ProcessResult> run_script(const ClusterContext& context, const Machine& m
                                  const std::function<void(std::string_view)>& on_line,
                                  Duration timeout) {
   // On stdin the script needs no quoting and has no prefix length limit.
-  auto argv = ssh_arguments(context, machine, false, root_command(machine, {"sh", "-s"}));
-  if (!argv) return std::move(argv).error();
-  auto result = skep::run({.argv = std::move(*argv),
+  ASSIGN_OR_RETURN(auto argv,
+                   ssh_arguments(context, machine, false, root_command(machine, {"sh", "-s"})));
+  auto result = skep::run({.argv = std::move(argv),
                            .input = script,
                            .inherit_environment = true,
                            .timeout = timeout,

@@ -58,9 +58,9 @@ Result<std::unique_ptr<SqlSession>> SqlSession::open(const ClusterContext& conte
                                                      const Machine& machine) {
   std::vector<std::string> client = sql_argv(machine.node.value, /*prompt=*/false);
   for (std::string& option : client_options()) client.push_back(std::move(option));
-  const auto argv = ssh_arguments(context, machine, false, root_command(machine, client));
-  if (!argv) return argv.error();
-  return start(*argv);
+  ASSIGN_OR_RETURN(const auto argv,
+                   ssh_arguments(context, machine, false, root_command(machine, client)));
+  return start(argv);
 }
 
 Result<std::unique_ptr<SqlSession>> SqlSession::open(const ClusterContext& context,
@@ -78,19 +78,15 @@ Result<std::unique_ptr<SqlSession>> SqlSession::start(const InContainer& in_cont
   std::vector<std::string> client{"mariadb", "--default-character-set=utf8mb4"};
   for (std::string& option : client_options()) client.push_back(std::move(option));
   const JobCommand job = with_job_account(client, grants);
-  const auto argv = in_container(job.argv);
-  if (!argv) return argv.error();
-  auto session = start(*argv);
-  if (!session) return session;
-  if (auto sent = (*session)->send(job.input); !sent) return std::move(sent).error();
+  ASSIGN_OR_RETURN(const auto argv, in_container(job.argv));
+  ASSIGN_OR_RETURN(auto session, start(argv));
+  RETURN_IF_ERROR(session->send(job.input));
   return session;
 }
 
 Result<std::unique_ptr<SqlSession>> SqlSession::start(const std::vector<std::string>& argv) {
-  const auto program = find_program(argv.front());
-  if (!program) return program.error();
-  auto errors = make_pipe();
-  if (!errors) return std::move(errors).error();
+  ASSIGN_OR_RETURN(const auto program, find_program(argv.front()));
+  ASSIGN_OR_RETURN(auto errors, make_pipe());
   // Unlike a pipe, a socket can be written without the risk of SIGPIPE.
   std::array<int, 2> sockets{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets.data()) != 0)
@@ -98,16 +94,15 @@ Result<std::unique_ptr<SqlSession>> SqlSession::start(const std::vector<std::str
   Descriptor ours(sockets[0]);
   const Descriptor theirs(sockets[1]);
 
-  SpawnOptions options{.program = *program,
+  SpawnOptions options{.program = program,
                        .argv = argv,
                        .in = theirs.get(),
                        .out = theirs.get(),
-                       .err = errors->write.get()};
+                       .err = errors.write.get()};
   for (char** entry = environ; *entry != nullptr; ++entry) options.environment.emplace_back(*entry);
-  const auto client = spawn(options);
-  if (!client) return client.error();
+  ASSIGN_OR_RETURN(const auto client, spawn(options));
   return std::unique_ptr<SqlSession>(
-      new SqlSession(*client, std::move(ours), std::move(errors->read)));
+      new SqlSession(client, std::move(ours), std::move(errors.read)));
 }
 
 SqlSession::SqlSession(pid_t client, Descriptor socket, Descriptor errors)
@@ -144,7 +139,7 @@ Result<void> SqlSession::exchange(std::string_view& input, Duration timeout) {
 
 Result<void> SqlSession::send(std::string_view input, Duration timeout) {
   while (!input.empty()) {
-    if (auto exchanged = exchange(input, timeout); !exchanged) return exchanged;
+    RETURN_IF_ERROR(exchange(input, timeout));
   }
   return {};
 }
@@ -155,7 +150,7 @@ Result<std::vector<SqlRow>> SqlSession::receive(Duration timeout) {
   std::string_view input = statement;
   // A name that an application chose may end like the last line.
   while (output_ != last_line && !output_.ends_with("\n" + last_line)) {
-    if (auto exchanged = exchange(input, timeout); !exchanged) return std::move(exchanged).error();
+    RETURN_IF_ERROR(exchange(input, timeout));
   }
   output_.resize(output_.size() - last_line.size());
   return parse_batch_output(std::exchange(output_, {}));
@@ -164,16 +159,15 @@ Result<std::vector<SqlRow>> SqlSession::receive(Duration timeout) {
 Result<std::vector<SqlRow>> SqlSession::query(std::string_view statements, Duration timeout) {
   std::string input = trim_right(statements);
   input += input.ends_with(';') ? "\n" : ";\n";
-  if (auto sent = send(input, timeout); !sent) return std::move(sent).error();
+  RETURN_IF_ERROR(send(input, timeout));
   return receive(timeout);
 }
 
 Result<std::string> SqlSession::query_value(std::string_view statements, Duration timeout) {
-  auto rows = query(statements, timeout);
-  if (!rows) return std::move(rows).error();
-  if (rows->size() != 1 || rows->front().size() != 1)
+  ASSIGN_OR_RETURN(auto rows, query(statements, timeout));
+  if (rows.size() != 1 || rows.front().size() != 1)
     return Error{Code::Corrupt, "MariaDB returned an unexpected result"};
-  return std::move(rows->front().front());
+  return std::move(rows.front().front());
 }
 
 Result<void> SqlSession::for_each_row(const std::string& statements,
@@ -183,14 +177,14 @@ Result<void> SqlSession::for_each_row(const std::string& statements,
   std::string_view input = script;
   while (true) {
     const std::size_t searched = output_.size();
-    if (auto exchanged = exchange(input, timeout); !exchanged) return exchanged;
+    RETURN_IF_ERROR(exchange(input, timeout));
     if (output_.find('\n', searched) == std::string::npos) continue;
     const std::size_t end = output_.rfind('\n') + 1;
     const auto rows = parse_batch_output(std::string_view(output_).substr(0, end));
     output_.erase(0, end);
     for (const SqlRow& row : rows) {
       if (row.size() == 1 && row[0] == kEndOfResults) return {};
-      if (auto handled = on_row(row); !handled) return handled;
+      RETURN_IF_ERROR(on_row(row));
     }
   }
 }

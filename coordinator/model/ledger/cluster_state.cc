@@ -114,7 +114,7 @@ Result<void> write(Ledger& ledger, const std::vector<Entry>& entries) {
   // Capture by value: a failed transaction may be retried later on a reopened ledger.
   return ledger.transact([entries](Ledger& open) -> Result<void> {
     for (const Entry& entry : entries) {
-      if (auto done = write_entry(open, entry); !done) return done;
+      RETURN_IF_ERROR(write_entry(open, entry));
     }
     return {};
   });

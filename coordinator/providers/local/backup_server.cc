@@ -35,20 +35,18 @@ Result<BackupServer> ensure_backup_login(const StatePaths& paths) {
   auto result = make_directory(paths.state, 0700);
   if (result) result = make_directory(paths.local());
   if (!result) return std::move(result).error();
-  const auto lock = wait_for_lock(paths.local() + "/backup-server.lock");
-  if (!lock) return lock.error();
+  ASSIGN_OR_RETURN(const auto lock, wait_for_lock(paths.local() + "/backup-server.lock"));
 
   const std::string path = paths.local() + "/backup-server.password";
-  auto password = read_file(path);
-  if (!password) return std::move(password).error();
-  if (!*password) {
+  ASSIGN_OR_RETURN(auto password, read_file(path));
+  if (!password) {
     SystemRandom random;
-    *password = fmt::format("{:016x}{:016x}", random.next(), random.next());
-    result = replace_file(htpasswd_path(paths), htpasswd_line(**password), 0600);
-    if (result) result = replace_file(path, **password, 0600);
+    password = fmt::format("{:016x}{:016x}", random.next(), random.next());
+    result = replace_file(htpasswd_path(paths), htpasswd_line(*password), 0600);
+    if (result) result = replace_file(path, *password, 0600);
     if (!result) return std::move(result).error();
   }
-  return BackupServer{kRestUser, Secret(**password)};
+  return BackupServer{kRestUser, Secret(*password)};
 }
 
 std::string backup_server_url(const EnvironmentRecord& environment) {

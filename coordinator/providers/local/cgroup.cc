@@ -130,8 +130,7 @@ Result<void> CgroupTree::remove(const std::string& path) const {
       struct stat entry {};
       const int status = ::fstatat(directory.get(), name.c_str(), &entry, AT_SYMLINK_NOFOLLOW);
       if (status != 0 || !S_ISDIR(entry.st_mode)) continue;
-      auto removed = remove(path + "/" + name);
-      if (!removed) return removed;
+      RETURN_IF_ERROR(remove(path + "/" + name));
     }
   }
   // Removal can fail for a moment after the cgroup is reported as empty.

@@ -26,14 +26,12 @@ constexpr Duration kReapTimeout{5'000};
 
 Result<void> write_files(const std::string& upper, const std::vector<FirstBootFile>& files) {
   for (const std::string& directory : parent_directories(files)) {
-    auto created = make_directory(upper + "/" + directory, directory_mode(directory));
-    if (!created) return created;
+    RETURN_IF_ERROR(make_directory(upper + "/" + directory, directory_mode(directory)));
   }
   for (const FirstBootFile& file : files) {
     const std::string path = upper + "/" + file.path;
     if (file.link.empty()) {
-      auto written = replace_file(path, file.text, file.mode);
-      if (!written) return written;
+      RETURN_IF_ERROR(replace_file(path, file.text, file.mode));
       continue;
     }
     std::error_code error;
@@ -51,43 +49,34 @@ class ContainerDriver : public MachineDriver {
   Result<MachineRecord> create(const NodeId& node) override {
     const std::string directory = context_.paths.machine(node);
     for (const char* part : {"/upper", "/work", "/root"}) {
-      auto created = make_directory(directory + part);
-      if (!created) return std::move(created).error();
+      RETURN_IF_ERROR(make_directory(directory + part));
     }
     std::error_code error;
     const std::string& system = context_.config.system;
     const std::string image = root_file_system(context_.cache, system);
     const auto base = std::filesystem::canonical(image, error);
     if (error) return Error{Code::NotFound, image + ": " + error.message()};
-    auto identity = make_identity(context_, node);
-    if (!identity) return std::move(identity).error();
+    ASSIGN_OR_RETURN(auto identity, make_identity(context_, node));
     const ContainerNetwork network{
         .network_manager = std::filesystem::exists(base / "usr/sbin/NetworkManager", error),
         .gateway = is_custom_system(system) ? host_address_for_machines(context_.environment) : ""};
-    auto written = write_files(directory + "/upper", container_files(*identity, network));
-    if (!written) return std::move(written).error();
-    auto disk = ensure_disk(directory + "/disk.img", context_.config.disk);
-    if (!disk) return std::move(disk).error();
+    RETURN_IF_ERROR(write_files(directory + "/upper", container_files(identity, network)));
+    RETURN_IF_ERROR(ensure_disk(directory + "/disk.img", context_.config.disk));
     return MachineRecord{
-        .node = node, .base_image = base.string(), .host_key = identity->host_key_public};
+        .node = node, .base_image = base.string(), .host_key = identity.host_key_public};
   }
 
   Result<MachineRecord> start(MachineRecord machine) override {
     if (main_process(machine.node)) return machine;
     // If only the supervisor was killed, the old container is still running.
-    auto cleared = power_off(machine.node);
-    if (!cleared) return std::move(cleared).error();
+    RETURN_IF_ERROR(power_off(machine.node));
     delete_stale_veth(machine.node);
     const std::string directory = context_.paths.machine(machine.node);
-    auto loop = attach_loop_device(directory + "/disk.img");
-    if (!loop) return std::move(loop).error();
-    machine.loop_device = *loop;
-    auto saved = save_machine(context_.paths, machine);
-    if (!saved) return std::move(saved).error();
+    ASSIGN_OR_RETURN(machine.loop_device, attach_loop_device(directory + "/disk.img"));
+    RETURN_IF_ERROR(save_machine(context_.paths, machine));
     const std::string log = directory + "/console.log";
     trim_log(log);
-    auto started = start_detached(supervisor_argv(context_.program, directory), log);
-    if (!started) return std::move(started).error();
+    RETURN_IF_ERROR(start_detached(supervisor_argv(context_.program, directory), log));
     poll_until(kStartTimeout,
                [&] { return has_started_init(machine.node) || !main_process(machine.node); });
     // A slow boot is not a failure as long as nspawn is running.
@@ -100,18 +89,17 @@ class ContainerDriver : public MachineDriver {
     const std::string directory = context_.paths.machine(node);
     const std::string group =
         machine_name(context_.environment.cluster, host_number(context_, node));
-    auto tree = CgroupTree::open();
-    if (!tree) return std::move(tree).error();
+    ASSIGN_OR_RETURN(auto tree, CgroupTree::open());
     std::vector<int> processes;
     for (const auto& item : {main_process(node), nspawn_process(node)}) {
       if (item) processes.push_back(*item);
     }
-    auto killed = tree->kill(group);
+    auto killed = tree.kill(group);
     // A supervisor that has just started may not have entered its cgroup yet.
     if (killed)
       killed = kill_all([&](const auto& argv) { return is_supervisor_of(argv, directory); });
-    if (killed) killed = tree->kill(group);
-    if (killed) killed = tree->remove(group);
+    if (killed) killed = tree.kill(group);
+    if (killed) killed = tree.remove(group);
     if (killed) killed = detach_loop_device(directory + "/disk.img");
     wait_until_reaped(processes, kReapTimeout);
     return killed;

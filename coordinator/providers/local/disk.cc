@@ -22,10 +22,9 @@ Error disk_error(const std::string& what) {
 
 /// Returns the loop device attached to `path`, or "" if there is none.
 Result<std::string> find_loop_device(const std::string& path) {
-  auto loops =
-      run_tool({"losetup", "--noheadings", "--raw", "--output", "NAME", "--associated", path});
-  if (!loops) return std::move(loops).error();
-  return loops->substr(0, loops->find('\n'));
+  ASSIGN_OR_RETURN(auto loops, run_tool({"losetup", "--noheadings", "--raw", "--output", "NAME",
+                                         "--associated", path}));
+  return loops.substr(0, loops.find('\n'));
 }
 
 }  // namespace

@@ -24,13 +24,10 @@ std::uint32_t host_number(const DriverContext& context, const NodeId& node) {
 
 Result<MachineIdentity> make_identity(const DriverContext& context, const NodeId& node) {
   const std::string host_key_path = context.paths.machine(node) + "/host_key";
-  if (auto created = ensure_ssh_key(host_key_path, ""); !created) return std::move(created).error();
-  auto key = read_required_file(host_key_path);
-  if (!key) return std::move(key).error();
-  auto public_key = read_required_file(host_key_path + ".pub");
-  if (!public_key) return std::move(public_key).error();
-  auto authorized = read_required_file(context.paths.ssh_key() + ".pub");
-  if (!authorized) return std::move(authorized).error();
+  RETURN_IF_ERROR(ensure_ssh_key(host_key_path, ""));
+  ASSIGN_OR_RETURN(auto key, read_required_file(host_key_path));
+  ASSIGN_OR_RETURN(auto public_key, read_required_file(host_key_path + ".pub"));
+  ASSIGN_OR_RETURN(auto authorized, read_required_file(context.paths.ssh_key() + ".pub"));
   const std::string& system = context.config.system;
   Result<std::string> mirror_key = std::string();
   if (!is_custom_system(system))
@@ -44,9 +41,9 @@ Result<MachineIdentity> make_identity(const DriverContext& context, const NodeId
       .machine_id = fmt::format("{:016x}{:016x}", random.next(), random.next()),
       .address =
           fmt::format("{}/{}", address_in(*subnet, host_number(context, node)), subnet->prefix),
-      .authorized_key = trim_right(*authorized),
-      .host_key = Secret(*std::move(key)),
-      .host_key_public = trim_right(*public_key),
+      .authorized_key = trim_right(authorized),
+      .host_key = Secret(std::move(key)),
+      .host_key_public = trim_right(public_key),
       .system = system,
       .mirror = mirror_url(context.environment),
       .mirror_key = *std::move(mirror_key)};

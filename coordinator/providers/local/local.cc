@@ -86,16 +86,15 @@ LocalProvider::LocalProvider(const Config& config, ClusterId cluster, Options op
       paths_{canonical_path(options_.state_directory)} {}
 
 Result<EnvironmentRecord> LocalProvider::existing_environment() const {
-  auto environment = local::load_environment(paths_);
-  if (!environment) return std::move(environment).error();
-  if (!*environment) return Error{Code::NotFound, "there are no local machines in " + paths_.state};
-  if (!cluster_.empty() && (*environment)->cluster != cluster_) {
+  ASSIGN_OR_RETURN(auto environment, local::load_environment(paths_));
+  if (!environment) return Error{Code::NotFound, "there are no local machines in " + paths_.state};
+  if (!cluster_.empty() && environment->cluster != cluster_) {
     return refusal(Reason::LedgerLost, "the machines in " + paths_.state + " belong to cluster " +
-                                           (*environment)->cluster.value +
+                                           environment->cluster.value +
                                            ", whose ledger is missing; " +
                                            "`skep local destroy` deletes them and their data");
   }
-  return std::move(**environment);
+  return std::move(*environment);
 }
 
 /// Chooses the machine kind and subnet for a new cluster.
@@ -110,15 +109,14 @@ Result<EnvironmentRecord> LocalProvider::new_environment() const {
     kind = local::kvm_works(options_.cache_directory) ? MachineKind::Vm : MachineKind::Container;
   }
   environment.machine_kind = kind_name(kind);
-  auto taken = local::host_networks();
-  if (!taken) return std::move(taken).error();
+  ASSIGN_OR_RETURN(auto taken, local::host_networks());
   if (const auto overlay = parse_subnet(config_.overlay_subnet)) {
-    taken->push_back(*overlay);
+    taken.push_back(*overlay);
   }
-  auto subnet = settings_.subnet.empty() ? local::choose_subnet(cluster_, *taken)
-                                         : local::check_subnet(settings_.subnet, *taken);
-  if (!subnet) return std::move(subnet).error();
-  environment.subnet = to_string(*subnet);
+  ASSIGN_OR_RETURN(auto subnet, settings_.subnet.empty()
+                                    ? local::choose_subnet(cluster_, taken)
+                                    : local::check_subnet(settings_.subnet, taken));
+  environment.subnet = to_string(subnet);
   return environment;
 }
 
@@ -126,8 +124,7 @@ Result<EnvironmentRecord> LocalProvider::new_environment() const {
 Result<EnvironmentRecord> LocalProvider::environment_with(const NodeConfig& node) const {
   auto environment = existing_environment();
   if (!environment || environment->host_numbers.contains(node.name)) return environment;
-  auto lock = local::wait_for_lock(paths_.local() + "/lock");
-  if (!lock) return std::move(lock).error();
+  ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(paths_.local() + "/lock"));
   environment = existing_environment();  // It may have changed while we waited.
   if (!environment) return environment;
   auto result = assign_host_numbers(*environment, std::span(&node, 1));
@@ -138,19 +135,16 @@ Result<EnvironmentRecord> LocalProvider::environment_with(const NodeConfig& node
 
 Result<void> LocalProvider::set_up_network(EnvironmentRecord& environment) const {
   const local::ResourceNames names = local::resource_names(environment.cluster);
-  auto subnet = parse_subnet(environment.subnet);
-  if (!subnet) return std::move(subnet).error();
+  ASSIGN_OR_RETURN(auto subnet, parse_subnet(environment.subnet));
   Result<void> result;
-  if (environment.machine_kind == "container") result = local::ensure_network(names, *subnet);
+  if (environment.machine_kind == "container") result = local::ensure_network(names, subnet);
   if (!result) return result;
   if (environment.package_server_port == 0) {
     const std::string address = local::services_listen_address(environment);
-    auto packages = local::find_free_port(address, names.first_port, {});
-    if (!packages) return std::move(packages).error();
-    auto backups = local::find_free_port(address, names.first_port, {*packages});
-    if (!backups) return std::move(backups).error();
-    environment.package_server_port = *packages;
-    environment.backup_server_port = *backups;
+    ASSIGN_OR_RETURN(auto packages, local::find_free_port(address, names.first_port, {}));
+    ASSIGN_OR_RETURN(auto backups, local::find_free_port(address, names.first_port, {packages}));
+    environment.package_server_port = packages;
+    environment.backup_server_port = backups;
     environment.multicast_port = static_cast<std::uint16_t>(names.first_port + 1);
   }
   environment.state_directory = paths_.state;
@@ -163,8 +157,7 @@ Result<ProviderEnvironment> LocalProvider::prepare() {
   if (result) result = make_directory(paths_.local());
   if (result) result = make_directory(paths_.keys(), 0700);
   if (!result) return std::move(result).error();
-  auto lock = local::wait_for_lock(paths_.local() + "/lock");
-  if (!lock) return std::move(lock).error();
+  ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(paths_.local() + "/lock"));
   auto environment = existing_environment();
   if (!environment && environment.error().code == Code::NotFound) environment = new_environment();
   if (!environment) return std::move(environment).error();
@@ -192,28 +185,23 @@ Result<ProviderEnvironment> LocalProvider::prepare() {
 }
 
 Result<Machine> LocalProvider::order(const NodeConfig& wanted, const std::string& /*approval*/) {
-  if (auto allowed = require_root(); !allowed) return std::move(allowed).error();
-  const auto environment = environment_with(wanted);
-  if (!environment) return environment.error();
+  RETURN_IF_ERROR(require_root());
+  ASSIGN_OR_RETURN(const auto environment, environment_with(wanted));
   const NodeId& node = wanted.name;
-  auto created = make_directory(paths_.machine(node));
-  if (!created) return std::move(created).error();
-  auto lock = local::wait_for_lock(paths_.machine(node) + "/lock");
-  if (!lock) return std::move(lock).error();
-  auto record = local::load_machine(paths_, node);
-  if (!record) return std::move(record).error();
-  const auto driver = make_driver(*environment);
-  if (!*record) {
+  RETURN_IF_ERROR(make_directory(paths_.machine(node)));
+  ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(paths_.machine(node) + "/lock"));
+  ASSIGN_OR_RETURN(auto record, local::load_machine(paths_, node));
+  const auto driver = make_driver(environment);
+  if (!record) {
     auto new_record = driver->create(node);
     if (!new_record)
       return std::move(new_record).error().within(node.value + ": cannot create the machine");
-    auto saved = local::save_machine(paths_, *new_record);
-    if (!saved) return std::move(saved).error();
-    *record = std::move(*new_record);
+    RETURN_IF_ERROR(local::save_machine(paths_, *new_record));
+    record = std::move(*new_record);
   }
-  auto started = driver->start(std::move(**record));
+  auto started = driver->start(std::move(*record));
   if (!started) return std::move(started).error().within(node.value);
-  return to_machine(*environment, *started);
+  return to_machine(environment, *started);
 }
 
 Machine LocalProvider::to_machine(const EnvironmentRecord& environment,
@@ -243,29 +231,26 @@ Result<std::vector<Machine>> LocalProvider::list() {
   if (!environment) return std::move(environment).error();
   std::vector<Machine> result;
   for (const auto& [node, host] : environment->host_numbers) {
-    auto record = local::load_machine(paths_, node);
-    if (!record) return std::move(record).error();
-    if (*record) result.push_back(to_machine(*environment, **record));
+    ASSIGN_OR_RETURN(auto record, local::load_machine(paths_, node));
+    if (record) result.push_back(to_machine(*environment, *record));
   }
   return result;
 }
 
 Result<std::vector<Machine>> LocalProvider::describe(std::span<const NodeConfig> nodes) {
-  auto machines = list();
-  if (!machines) return machines;
-  std::erase_if(*machines, [&](const Machine& machine) {
+  ASSIGN_OR_RETURN(auto machines, list());
+  std::erase_if(machines, [&](const Machine& machine) {
     return std::ranges::find(nodes, machine.node, &NodeConfig::name) == nodes.end();
   });
   return machines;
 }
 
 Result<Inventory> LocalProvider::discover() {
-  auto machines = list();
-  if (!machines) return std::move(machines).error();
-  std::erase_if(*machines, [&](const Machine& machine) {
+  ASSIGN_OR_RETURN(auto machines, list());
+  std::erase_if(machines, [&](const Machine& machine) {
     return std::ranges::count(config_.nodes, configured_name(machine.node), &NodeConfig::name) == 0;
   });
-  return Inventory{.machines = std::move(*machines)};
+  return Inventory{.machines = std::move(machines)};
 }
 
 Result<std::vector<Prerequisite>> LocalProvider::check() {
@@ -292,33 +277,27 @@ Result<BackupServer> LocalProvider::backup_server() {
 }
 
 Result<void> LocalProvider::power_off(const NodeId& node) {
-  auto result = require_root();
-  if (!result) return result;
-  auto environment = existing_environment();
-  if (!environment) return std::move(environment).error();
-  auto record = local::load_machine(paths_, node);
-  if (!record) return std::move(record).error();
-  if (!*record || !environment->host_numbers.contains(node)) return no_such_machine(node);
-  auto lock = local::wait_for_lock(paths_.machine(node) + "/lock");
-  if (!lock) return std::move(lock).error();
-  auto stopped = make_driver(*environment)->power_off(node);
+  RETURN_IF_ERROR(require_root());
+  ASSIGN_OR_RETURN(auto environment, existing_environment());
+  ASSIGN_OR_RETURN(auto record, local::load_machine(paths_, node));
+  if (!record || !environment.host_numbers.contains(node)) return no_such_machine(node);
+  ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(paths_.machine(node) + "/lock"));
+  auto stopped = make_driver(environment)->power_off(node);
   if (!stopped) return std::move(stopped).error().within(node.value);
   return {};
 }
 
 Result<void> LocalProvider::console(const NodeId& node) {
-  auto environment = existing_environment();
-  if (!environment) return std::move(environment).error();
-  if (!environment->host_numbers.contains(node)) return no_such_machine(node);
-  return make_driver(*environment)->console(node);
+  ASSIGN_OR_RETURN(auto environment, existing_environment());
+  if (!environment.host_numbers.contains(node)) return no_such_machine(node);
+  return make_driver(environment)->console(node);
 }
 
 /// The caller holds the environment's lock.
 Result<void> LocalProvider::remove(const EnvironmentRecord& environment, const NodeId& node) const {
   const std::string directory = paths_.machine(node);
   // A concurrent start would leave the machine running without its files.
-  auto lock = local::wait_for_lock(directory + "/lock");
-  if (!lock) return std::move(lock).error();
+  ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(directory + "/lock"));
   auto result = make_driver(environment)->power_off(node);
   if (result) result = local::remove_tree(directory, directory + "/root");
   if (!result) return std::move(result).error().within(node.value);
@@ -326,17 +305,14 @@ Result<void> LocalProvider::remove(const EnvironmentRecord& environment, const N
 }
 
 Result<void> LocalProvider::destroy(const NodeId& node, const std::string& machine_id) {
-  if (auto allowed = require_root(); !allowed) return allowed;
-  auto lock = local::wait_for_lock(paths_.local() + "/lock");
-  if (!lock) return std::move(lock).error();
-  const auto environment = existing_environment();
-  if (!environment) return environment.error();
-  const auto record = local::load_machine(paths_, node);
-  if (!record) return record.error();
-  if (*record && !machine_id.empty() && (*record)->host_key != machine_id) return {};
+  RETURN_IF_ERROR(require_root());
+  ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(paths_.local() + "/lock"));
+  ASSIGN_OR_RETURN(const auto environment, existing_environment());
+  ASSIGN_OR_RETURN(const auto record, local::load_machine(paths_, node));
+  if (record && !machine_id.empty() && record->host_key != machine_id) return {};
   // Without a record, an interrupted order() or destroy() may still have left files.
-  if (environment->host_numbers.contains(node)) {
-    if (auto removed = remove(*environment, node); !removed) return removed;
+  if (environment.host_numbers.contains(node)) {
+    RETURN_IF_ERROR(remove(environment, node));
   }
   return forget_host_key(paths_.state, node);
 }
@@ -344,17 +320,15 @@ Result<void> LocalProvider::destroy(const NodeId& node, const std::string& machi
 Result<void> LocalProvider::destroy_all() {
   auto result = require_root();
   if (!result) return result;
-  auto lock = local::wait_for_lock(paths_.local() + "/lock");
-  if (!lock) return std::move(lock).error();
+  ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(paths_.local() + "/lock"));
   // Load under the lock, so that a machine that is being added concurrently is not missed.
-  auto environment = local::load_environment(paths_);
-  if (!environment) return std::move(environment).error();
-  if (!*environment) return {};
-  for (const auto& [node, host] : (*environment)->host_numbers) {
-    if (result = remove(**environment, node); !result) return result;
+  ASSIGN_OR_RETURN(auto environment, local::load_environment(paths_));
+  if (!environment) return {};
+  for (const auto& [node, host] : environment->host_numbers) {
+    if (result = remove(*environment, node); !result) return result;
   }
-  const local::ResourceNames names = local::resource_names((*environment)->cluster);
-  result = local::stop_services(**environment);
+  const local::ResourceNames names = local::resource_names(environment->cluster);
+  result = local::stop_services(*environment);
   if (result) result = local::remove_network(names);
   if (result) result = local::remove_tree(names.socket_directory, "");
   // This fails harmlessly if other clusters have sockets there.

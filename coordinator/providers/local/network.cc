@@ -49,9 +49,8 @@ class CommandSequence {
 }  // namespace
 
 Result<std::vector<Subnet>> host_networks() {
-  auto routes = run_tool({"ip", "-4", "route", "show", "table", "all"});
-  if (!routes) return std::move(routes).error();
-  return parse_routes(*routes);
+  ASSIGN_OR_RETURN(auto routes, run_tool({"ip", "-4", "route", "show", "table", "all"}));
+  return parse_routes(routes);
 }
 
 Result<void> ensure_network(const ResourceNames& names, const Subnet& subnet) {

@@ -82,9 +82,8 @@ std::string encode_machine(const MachineRecord& machine) {
 }
 
 Result<EnvironmentRecord> decode_environment(std::string_view text) {
-  auto environment = decode_record<EnvironmentRecord>(text);
-  if (!environment) return environment;
-  for (const auto& [node, host] : environment->host_numbers) {
+  ASSIGN_OR_RETURN(auto environment, decode_record<EnvironmentRecord>(text));
+  for (const auto& [node, host] : environment.host_numbers) {
     if (host > UINT16_MAX) return Error{Code::Corrupt, "invalid host number for " + node.value};
   }
   return environment;
@@ -95,15 +94,13 @@ Result<MachineRecord> decode_machine(std::string_view text) {
 }
 
 Result<std::optional<EnvironmentRecord>> load_environment(const StatePaths& paths) {
-  auto text = read_file(paths.environment());
-  if (!text) return std::move(text).error();
-  if (!*text) {
-    auto old = read_file(paths.local() + kVersion1EnvironmentFile);
-    if (!old) return std::move(old).error();
-    if (*old) return unsupported_format("Skep 0.1").within(paths.state);
+  ASSIGN_OR_RETURN(auto text, read_file(paths.environment()));
+  if (!text) {
+    ASSIGN_OR_RETURN(auto old, read_file(paths.local() + kVersion1EnvironmentFile));
+    if (old) return unsupported_format("Skep 0.1").within(paths.state);
     return std::optional<EnvironmentRecord>{};
   }
-  auto environment = decode_environment(**text);
+  auto environment = decode_environment(*text);
   if (!environment) return std::move(environment).error().within(paths.environment());
   if (environment->state_directory != paths.state) {
     return refusal(Reason::StateDirectoryCopied,
@@ -116,10 +113,9 @@ Result<std::optional<EnvironmentRecord>> load_environment(const StatePaths& path
 }
 
 Result<std::optional<MachineRecord>> load_machine(const StatePaths& paths, const NodeId& node) {
-  auto text = read_file(paths.record(node));
-  if (!text) return std::move(text).error();
-  if (!*text) return std::optional<MachineRecord>{};
-  auto machine = decode_machine(**text);
+  ASSIGN_OR_RETURN(auto text, read_file(paths.record(node)));
+  if (!text) return std::optional<MachineRecord>{};
+  auto machine = decode_machine(*text);
   if (!machine) return std::move(machine).error().within(paths.record(node));
   return std::optional(std::move(*machine));
 }

@@ -74,12 +74,11 @@ std::string services_listen_address(const EnvironmentRecord& environment) {
 
 Result<void> start_services(const DriverContext& context) {
   const HostService packages = package_service(context.environment);
-  auto started = start_service(packages,
-                               package_server_argv(context.program, context.cache + "/mirror",
-                                                   packages.address, packages.port),
-                               context.paths.local() + "/package-server.log");
-  if (!started) return started;
-  if (auto login = ensure_backup_login(context.paths); !login) return std::move(login).error();
+  RETURN_IF_ERROR(start_service(packages,
+                                package_server_argv(context.program, context.cache + "/mirror",
+                                                    packages.address, packages.port),
+                                context.paths.local() + "/package-server.log"));
+  RETURN_IF_ERROR(ensure_backup_login(context.paths));
   const HostService backups = backup_service(context.environment);
   return start_service(backups, backup_server_argv(context, backups.address),
                        context.paths.local() + "/backup-server.log");

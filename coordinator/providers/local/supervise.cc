@@ -72,10 +72,8 @@ Result<void> mount_file_systems(const CgroupTree& tree, const std::string& direc
 /// Boots the machine once and returns nspawn's exit status.
 Result<int> boot(const CgroupTree& tree, const std::string& group, const Argv& argv) {
   // Remove the previous boot's cgroups, because nspawn needs an empty one.
-  auto removed = tree.remove(group);
-  if (!removed) return std::move(removed).error();
-  auto created = tree.create(group);
-  if (!created) return std::move(created).error();
+  RETURN_IF_ERROR(tree.remove(group));
+  RETURN_IF_ERROR(tree.create(group));
   const pid_t child = ::fork();
   if (child < 0) return errno_error("fork");
   if (child == 0) {
@@ -97,49 +95,43 @@ struct Records {
 };
 
 Result<Records> read_records(const StatePaths& state, const NodeId& node) {
-  auto environment = load_environment(state);
-  if (!environment) return std::move(environment).error();
-  auto machine = load_machine(state, node);
-  if (!machine) return std::move(machine).error();
-  if (!*environment || !*machine || !(*environment)->host_numbers.contains(node)) {
+  ASSIGN_OR_RETURN(auto environment, load_environment(state));
+  ASSIGN_OR_RETURN(auto machine, load_machine(state, node));
+  if (!environment || !machine || !environment->host_numbers.contains(node)) {
     return Error{Code::NotFound, node.value + ": no such machine"};
   }
-  return Records{std::move(**environment), std::move(**machine)};
+  return Records{std::move(*environment), std::move(*machine)};
 }
 
 Result<int> run_machine(const std::string& directory) {
   // Two supervisors for one machine would write to the same disk.
-  auto lock = FileLock::try_acquire(directory + "/runs");
-  if (!lock) return std::move(lock).error();
+  ASSIGN_OR_RETURN(const auto lock, FileLock::try_acquire(directory + "/runs"));
   const std::string machines = directory.substr(0, directory.rfind('/'));
   const StatePaths state{machines.substr(0, machines.rfind('/'))};
   const NodeId node(directory.substr(directory.rfind('/') + 1));
-  auto records = read_records(state, node);
-  if (!records) return std::move(records).error();
-  const std::uint32_t host = records->environment.host_numbers.at(node);
-  const ClusterId& cluster = records->environment.cluster;
+  ASSIGN_OR_RETURN(auto records, read_records(state, node));
+  const std::uint32_t host = records.environment.host_numbers.at(node);
+  const ClusterId& cluster = records.environment.cluster;
   const std::string name = machine_name(cluster, host);
 
-  auto entered = enter_network(resource_names(cluster));
-  if (!entered) return std::move(entered).error();
+  RETURN_IF_ERROR(enter_network(resource_names(cluster)));
   if (::unshare(CLONE_NEWNS) != 0) return errno_error("mount namespace");
   auto result = mount_on("none", "/", nullptr, MS_REC | MS_PRIVATE);
   if (!result) return std::move(result).error();
-  auto tree = CgroupTree::open();
-  if (!tree) return std::move(tree).error();
-  result = tree->create(name + "/watch");
-  if (result) result = tree->enter(name + "/watch");
-  if (result) result = mount_file_systems(*tree, directory, records->machine.base_image);
+  ASSIGN_OR_RETURN(auto tree, CgroupTree::open());
+  result = tree.create(name + "/watch");
+  if (result) result = tree.enter(name + "/watch");
+  if (result) result = mount_file_systems(tree, directory, records.machine.base_image);
   if (!result) return std::move(result).error();
 
   const Argv argv = nspawn_argv({.root = directory + "/root",
                                  .name = name,
                                  .hostname = node.value,
-                                 .loop = records->machine.loop_device,
+                                 .loop = records.machine.loop_device,
                                  .serial = disk_serial(cluster, host),
                                  .btrfs = ::access("/dev/btrfs-control", F_OK) == 0});
   for (;;) {
-    auto status = boot(*tree, name + "/run", argv);
+    auto status = boot(tree, name + "/run", argv);
     if (!status || *status != kRebootStatus) return status;
   }
 }

@@ -26,13 +26,12 @@ std::string last_output_line(const ProcessResult& result) {
 }  // namespace
 
 Result<std::string> run_tool(const std::vector<std::string>& argv) {
-  auto result = run({.argv = argv, .timeout = kToolTimeout});
-  if (!result) return std::move(result).error();
-  if (result->status == 0) return std::move(result->out);
+  ASSIGN_OR_RETURN(auto result, run({.argv = argv, .timeout = kToolTimeout}));
+  if (result.status == 0) return std::move(result.out);
   std::string line;
   for (const auto& word : argv) line += (line.empty() ? "" : " ") + word;
-  return Error{Code::Unavailable, line + ": " + last_output_line(*result) + " (exit " +
-                                      std::to_string(result->status) + ")"};
+  return Error{Code::Unavailable, line + ": " + last_output_line(result) + " (exit " +
+                                      std::to_string(result.status) + ")"};
 }
 
 bool tool_succeeds(const std::vector<std::string>& argv) {

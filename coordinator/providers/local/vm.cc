@@ -30,49 +30,42 @@ class VmDriver : public MachineDriver {
 
   Result<MachineRecord> create(const NodeId& node) override {
     const std::string directory = context_.paths.machine(node);
-    auto created = make_directory(directory);
-    if (!created) return std::move(created).error();
+    RETURN_IF_ERROR(make_directory(directory));
     std::error_code error;
     const auto base = std::filesystem::canonical(context_.cache + "/node/vm", error);
     if (error) return Error{Code::NotFound, context_.cache + "/node/vm: " + error.message()};
-    auto identity = make_identity(context_, node);
-    if (!identity) return std::move(identity).error();
+    ASSIGN_OR_RETURN(auto identity, make_identity(context_, node));
     const VmNetwork network{.nat_mac = mac(node, 0),
                             .private_mac = mac(node, 1),
                             .time_server = host_address_for_machines(context_.environment)};
-    auto seed = replace_file(directory + "/seed.tar", make_tar(vm_files(*identity, network)), 0600);
-    if (!seed) return std::move(seed).error();
-    auto root = run_tool({"qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b",
-                          base.string() + "/disk.ext4", directory + "/root.qcow2"});
-    if (!root) return std::move(root).error();
-    auto disk = ensure_disk(directory + "/disk.img", context_.config.disk);
-    if (!disk) return std::move(disk).error();
+    RETURN_IF_ERROR(
+        replace_file(directory + "/seed.tar", make_tar(vm_files(identity, network)), 0600));
+    RETURN_IF_ERROR(run_tool({"qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b",
+                              base.string() + "/disk.ext4", directory + "/root.qcow2"}));
+    RETURN_IF_ERROR(ensure_disk(directory + "/disk.img", context_.config.disk));
     return MachineRecord{.node = node,
                          .base_image = base.string(),
-                         .host_key = identity->host_key_public,
+                         .host_key = identity.host_key_public,
                          .ssh_port = 0};
   }
 
   Result<MachineRecord> start(MachineRecord machine) override {
     if (main_process(machine.node)) return machine;
-    auto cleared = power_off(machine.node);
-    if (!cleared) return std::move(cleared).error();
-    auto created = make_directory(names_.socket_directory, 0700);
-    if (!created) return std::move(created).error();
+    RETURN_IF_ERROR(power_off(machine.node));
+    RETURN_IF_ERROR(make_directory(names_.socket_directory, 0700));
     const std::uint32_t host = host_number(context_, machine.node);
     // Keep the previous SSH port if it is free, because the operator may be relying on it.
     if (machine.ssh_port == 0 || !is_port_free(kLoopback, machine.ssh_port)) {
-      auto port = find_free_port(kLoopback, static_cast<std::uint16_t>(names_.first_port + host),
-                                 reserved_ports());
-      if (!port) return std::move(port).error();
-      machine.ssh_port = *port;
+      ASSIGN_OR_RETURN(
+          machine.ssh_port,
+          find_free_port(kLoopback, static_cast<std::uint16_t>(names_.first_port + host),
+                         reserved_ports()));
     }
-    auto saved = save_machine(context_.paths, machine);
-    if (!saved) return std::move(saved).error();
+    RETURN_IF_ERROR(save_machine(context_.paths, machine));
     const std::string machine_directory = context_.paths.machine(machine.node);
     trim_log(machine_directory + "/console.log");
-    auto started = start_detached(qemu_argv(vm_options(machine)), machine_directory + "/qemu.out");
-    if (!started) return std::move(started).error();
+    RETURN_IF_ERROR(
+        start_detached(qemu_argv(vm_options(machine)), machine_directory + "/qemu.out"));
     bool running = false;
     poll_until(kStartTimeout, [&] {
       running = ::access(console_path(host).c_str(), F_OK) == 0;
@@ -87,8 +80,7 @@ class VmDriver : public MachineDriver {
 
   Result<void> power_off(const NodeId& node) override {
     const std::string directory = context_.paths.machine(node);
-    auto killed = kill_all([&](const auto& argv) { return is_qemu_of(argv, directory); });
-    if (!killed) return killed;
+    RETURN_IF_ERROR(kill_all([&](const auto& argv) { return is_qemu_of(argv, directory); }));
     return remove_file(console_path(host_number(context_, node)));
   }
 

@@ -17,21 +17,19 @@ std::string GuestAccess::private_key_path() const {
 
 Result<PublicKey> GuestAccess::public_key() const {
   const std::string path = private_key_path() + ".pub";
-  auto text = read_file(path, kib(16));
-  if (!text) return std::move(text).error();
-  if (!*text) return Error{Code::NotFound, path + ": no such file"};
-  auto output = run_ssh_keygen({"-l", "-E", "md5", "-f", path});
-  if (!output) return std::move(output).error();
-  auto fingerprint = parse_fingerprint(*output);
+  ASSIGN_OR_RETURN(auto text, read_file(path, kib(16)));
+  if (!text) return Error{Code::NotFound, path + ": no such file"};
+  ASSIGN_OR_RETURN(auto output, run_ssh_keygen({"-l", "-E", "md5", "-f", path}));
+  auto fingerprint = parse_fingerprint(output);
   if (!fingerprint) return std::move(fingerprint).error().within(path);
-  std::string line = **text;
+  std::string line = *text;
   while (line.ends_with('\n')) line.pop_back();
   return PublicKey{.text = std::move(line), .fingerprint = std::move(*fingerprint)};
 }
 
 Result<void> GuestAccess::generate_key() const {
   if (!uses_generated_key()) return {};
-  if (auto created = make_directory(key_directory_, 0700); !created) return created;
+  RETURN_IF_ERROR(make_directory(key_directory_, 0700));
   return ensure_ssh_key(private_key_path(), "skep " + config_.cluster);
 }
 

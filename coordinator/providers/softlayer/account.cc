@@ -39,14 +39,13 @@ Result<void> Account::cancel(const BilledGuest& guest) {
 }
 
 Result<Inventory> Account::discover(std::span<const NodeConfig> nodes, Utc now) {
-  const auto targets = canceller_.find_orphans();
-  if (!targets) return targets.error();
+  ASSIGN_OR_RETURN(const auto targets, canceller_.find_orphans());
   // Only the order journal knows its format, so let it write to a temporary ledger.
   const auto ledger = make_memory_ledger();
   OrderJournal journal(*ledger);
   Inventory inventory;
   std::map<NodeId, std::string> descriptions;
-  for (const CancelTarget& target : *targets) {
+  for (const CancelTarget& target : targets) {
     if (std::ranges::count(nodes, configured_name(target.node), &NodeConfig::name) == 0) continue;
     const auto [first, is_new] = descriptions.emplace(target.node, describe(target.guest));
     if (!is_new) {
@@ -55,12 +54,12 @@ Result<Inventory> Account::discover(std::span<const NodeConfig> nodes, Utc now) 
                          " and " + describe(target.guest),
                      {.fix = {"skep orphans  # find the unused one, then cancel it"}});
     }
-    if (auto recorded = record_adopted(journal, target, now); !recorded) return recorded.error();
+    RETURN_IF_ERROR(record_adopted(journal, target, now));
     inventory.machines.push_back(access_.to_machine(target.node, target.guest));
     inventory.machines.back().running = target.guest.running;
   }
   if (const auto key = access_.public_key(); key && access_.uses_generated_key()) {
-    if (auto recorded = journal.record_key(key->fingerprint); !recorded) return recorded.error();
+    RETURN_IF_ERROR(journal.record_key(key->fingerprint));
   }
   inventory.facts = ledger->facts().to_updates();
   inventory.intents = ledger->intents();

@@ -30,12 +30,10 @@ Result<void> ApiClient::ensure_token() {
 Result<Login> ApiClient::login() {
   const std::lock_guard guard(mutex_);
   if (!credentials_) {
-    auto loaded = load_credentials_();
-    if (!loaded) return std::move(loaded).error();
-    credentials_ = std::move(*loaded);
+    ASSIGN_OR_RETURN(credentials_, load_credentials_());
   }
   if (!credentials_->uses_iam) return Login{.user = credentials_->user, .key = credentials_->key};
-  if (auto taken = ensure_token(); !taken) return std::move(taken).error();
+  RETURN_IF_ERROR(ensure_token());
   return Login{.bearer = token_->bearer};
 }
 
@@ -122,9 +120,8 @@ Result<std::optional<std::vector<Guest>>> ApiClient::read_pages(const std::strin
 Result<std::vector<Guest>> ApiClient::guests(const std::string& domain,
                                              std::span<const NodeId> hostnames) {
   for (std::uint32_t attempt = 0; attempt < kMaxAttempts; ++attempt) {
-    auto all = read_pages(domain, hostnames);
-    if (!all) return std::move(all).error();
-    if (*all) return std::move(**all);
+    ASSIGN_OR_RETURN(auto all, read_pages(domain, hostnames));
+    if (all) return std::move(*all);
   }
   return Error{Code::Unavailable, "cannot list the guests of " + domain +
                                       ": the list changed during each of " +

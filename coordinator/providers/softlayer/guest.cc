@@ -58,16 +58,14 @@ Result<Guest> parse_guest(const Json& value) {
 Result<std::vector<Guest>> parse_guests(const Json& value) {
   std::vector<Guest> guests;
   if (value.is_object()) {
-    auto guest = parse_guest(value);
-    if (!guest) return std::move(guest).error();
-    guests.push_back(std::move(*guest));
+    ASSIGN_OR_RETURN(auto guest, parse_guest(value));
+    guests.push_back(std::move(guest));
     return guests;
   }
   if (!value.is_array()) return Error{Code::Corrupt, "SoftLayer did not return a list of guests"};
   for (const Json& item : json_array(value)) {
-    auto guest = parse_guest(item);
-    if (!guest) return std::move(guest).error();
-    guests.push_back(std::move(*guest));
+    ASSIGN_OR_RETURN(auto guest, parse_guest(item));
+    guests.push_back(std::move(guest));
   }
   return guests;
 }

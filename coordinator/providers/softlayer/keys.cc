@@ -37,12 +37,10 @@ Result<std::string> parse_fingerprint(const std::string& output) {
 
 Result<std::int64_t> ensure_key(ApiClient& api, OrderJournal& journal, const PublicKey& key,
                                 const std::string& label) {
-  auto known = find_key(api, key.fingerprint);
-  if (!known) return std::move(known).error();
-  if (*known) return **known;
+  ASSIGN_OR_RETURN(auto known, find_key(api, key.fingerprint));
+  if (known) return *known;
   // Record ownership first, so that a crash cannot leave a key that we would never remove.
-  if (auto recorded = journal.record_key(key.fingerprint); !recorded)
-    return std::move(recorded).error();
+  RETURN_IF_ERROR(journal.record_key(key.fingerprint));
   const Request request = create_key(label, key.text);
   const ApiResponse response = api.call(request);
   if (response.ok() && json_int(response.value, "id") > 0) return json_int(response.value, "id");
@@ -54,10 +52,9 @@ Result<std::int64_t> ensure_key(ApiClient& api, OrderJournal& journal, const Pub
 
 Result<void> remove_key(ApiClient& api, OrderJournal& journal, const std::string& fingerprint) {
   if (!journal.owns_key(fingerprint)) return {};
-  auto known = find_key(api, fingerprint);
-  if (!known) return std::move(known).error();
-  if (*known) {
-    const Request request = delete_key(**known);
+  ASSIGN_OR_RETURN(auto known, find_key(api, fingerprint));
+  if (known) {
+    const Request request = delete_key(*known);
     const ApiResponse response = api.call(request);
     if (!response.ok() && response.status != ApiStatus::NotFound)
       return to_error(response, request.action);

@@ -52,8 +52,7 @@ std::size_t OrderJournal::guests_bought(const NodeId& node) const {
 
 Result<void> OrderJournal::begin_purchase(const NodeId& node, const Nonce& nonce, Utc at) {
   const std::lock_guard guard(mutex_);
-  auto begun = ledger_.begin({.node = node, .params = PurchaseIntent{nonce.value}, .at = at});
-  if (!begun) return std::move(begun).error();
+  RETURN_IF_ERROR(ledger_.begin({.node = node, .params = PurchaseIntent{nonce.value}, .at = at}));
   return {};
 }
 
@@ -77,8 +76,7 @@ Result<void> OrderJournal::begin_cancel(const NodeId& node, GuestId guest, Utc a
   for (const Intent& intent : ledger_.intents(IntentKind::Cancel)) {
     if (intent.as<CancelIntent>().guest_id == guest) return {};  // An earlier attempt opened it.
   }
-  auto begun = ledger_.begin({.node = node, .params = CancelIntent{guest}, .at = at});
-  if (!begun) return std::move(begun).error();
+  RETURN_IF_ERROR(ledger_.begin({.node = node, .params = CancelIntent{guest}, .at = at}));
   return {};
 }
 

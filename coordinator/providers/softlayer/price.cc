@@ -106,10 +106,9 @@ Result<Quote> parse_quote(const Json& container, bool hourly) {
 
 Result<std::vector<Quote>> fetch_quotes(ApiClient& api, const Config& config,
                                         std::span<const NodeConfig> nodes) {
-  const auto completed = complete_shapes(api, nodes);
-  if (!completed) return completed.error();
+  ASSIGN_OR_RETURN(const auto completed, complete_shapes(api, nodes));
   std::vector<Quote> quotes;
-  for (const NodeConfig& node : *completed) {
+  for (const NodeConfig& node : completed) {
     const auto same_shape = std::ranges::find_if(
         quotes, [&](const Quote& item) { return item.shape.same_as(guest_shape(node)); });
     if (same_shape != quotes.end()) {

@@ -170,16 +170,15 @@ Result<bool> Provisioner::refresh(bool force) {
       unknown |= purchase.state == PurchaseState::Unknown;
   }
   std::set<NodeId> names = names_to_poll();
-  auto guests =
-      api_.guests(softlayer_config(config_).domain, std::vector(names.begin(), names.end()));
-  if (!guests) return std::move(guests).error();
+  ASSIGN_OR_RETURN(auto guests, api_.guests(softlayer_config(config_).domain,
+                                            std::vector(names.begin(), names.end())));
   std::vector<PendingOrder> pending;
   if (unknown) {
     if (auto orders = pending_orders()) pending = std::move(*orders);
   }
   const std::lock_guard guard(mutex_);
   polled_names_ = std::move(names);
-  store_poll(std::move(*guests), std::move(pending));
+  store_poll(std::move(guests), std::move(pending));
   return true;
 }
 
@@ -192,17 +191,15 @@ Result<OrderStatus> Provisioner::order(const NodeConfig& node,
     Result<void> result;
     switch (decision.step) {
       case OrderStep::Refresh: {
-        auto fresh = refresh(true);
-        if (!fresh) return std::move(fresh).error();
+        RETURN_IF_ERROR(refresh(true));
         refreshed = true;
         continue;
       }
       case OrderStep::Wait: {
         if (decision.guest.id != 0) tag_guest(name, decision.guest);
-        auto fresh = refreshed ? Result<bool>(false) : refresh(false);
-        if (!fresh) return std::move(fresh).error();
+        ASSIGN_OR_RETURN(auto fresh, refreshed ? Result<bool>(false) : refresh(false));
         refreshed = true;
-        if (*fresh) continue;
+        if (fresh) continue;
         return to_status(name, std::move(decision));
       }
       case OrderStep::FetchGuest:
@@ -231,10 +228,9 @@ Result<OrderStatus> Provisioner::order(const NodeConfig& node,
         return to_status(name, std::move(decision));
       case OrderStep::Blocked: {
         // Involve the operator only on the basis of a current poll.
-        auto fresh = refreshed ? Result<bool>(false) : refresh(false);
-        if (!fresh) return std::move(fresh).error();
+        ASSIGN_OR_RETURN(auto fresh, refreshed ? Result<bool>(false) : refresh(false));
         refreshed = true;
-        if (*fresh) continue;
+        if (fresh) continue;
         return to_status(name, std::move(decision));
       }
     }
@@ -249,12 +245,11 @@ void Provisioner::forget(const NodeId& node) {
 }
 
 Result<void> Provisioner::fetch_guest(const NodeId& node, GuestId id) {
-  auto guest = api_.guest(id);
-  if (!guest) return std::move(guest).error();
+  ASSIGN_OR_RETURN(auto guest, api_.guest(id));
   const std::lock_guard guard(mutex_);
-  if (*guest) count_idle_poll(**guest);
+  if (guest) count_idle_poll(*guest);
   tracking_[node].fetched_in_poll = poll_count_;
-  tracking_[node].fetched = std::move(*guest);
+  tracking_[node].fetched = std::move(guest);
   return {};
 }
 
@@ -270,16 +265,15 @@ Result<void> Provisioner::verify_account() {
     }
   }
   for (const Purchase& purchase : active) {
-    auto guest = api_.guest(purchase.guest);
-    if (!guest) return std::move(guest).error();
-    if (*guest) return {};
+    ASSIGN_OR_RETURN(auto guest, api_.guest(purchase.guest));
+    if (guest) return {};
   }
   if (active.empty()) return {};
   return wrong_account_error(active);
 }
 
 Result<OrderStatus> Provisioner::buy(const NodeConfig& node, const OrderOptions& options) {
-  if (auto verified = verify_account(); !verified) return std::move(verified).error();
+  RETURN_IF_ERROR(verify_account());
   OwnerMarker marker{.cluster = config_.cluster, .node = node.name, .nonce = {}};
   GuestOrder guest_order = make_order(config_, node);
   if (guest_order.shape.needs_default_os()) guest_order.shape.os = options.default_os;
@@ -287,19 +281,15 @@ Result<OrderStatus> Provisioner::buy(const NodeConfig& node, const OrderOptions&
   {
     const std::lock_guard guard(mutex_);
     marker.nonce = generate_nonce(deps_.random);
-    auto user_data = add_marker(marker, options.user_data);
-    if (!user_data) return std::move(user_data).error();
-    guest_order.user_data = std::move(*user_data);
+    ASSIGN_OR_RETURN(guest_order.user_data, add_marker(marker, options.user_data));
     CHECK(!journal_.current_purchase(node.name),
           "the node already has an active or unknown purchase");
     // Once this is recorded, the order must be treated as possibly sent.
-    auto begun = journal_.begin_purchase(node.name, marker.nonce, deps_.clock.now().utc);
-    if (!begun) return std::move(begun).error();
+    RETURN_IF_ERROR(journal_.begin_purchase(node.name, marker.nonce, deps_.clock.now().utc));
   }
   const Request request = create_guest(guest_order);
   const ApiResponse response = api_.call(request);
-  auto written = record_outcome(node, response);
-  if (!written) return std::move(written).error();
+  RETURN_IF_ERROR(record_outcome(node, response));
   if (response.ok() || !had_no_effect(response.status)) {
     return OrderStatus{.node = node.name,
                        .step = OrderStep::Wait,
@@ -373,8 +363,7 @@ void Provisioner::tag_guest(const NodeId& node, const Guest& guest) {
 }
 
 Result<std::vector<OrderStatus>> Provisioner::statuses(std::span<const NodeConfig> nodes) {
-  auto fresh = refresh(false);
-  if (!fresh) return std::move(fresh).error();
+  RETURN_IF_ERROR(refresh(false));
   std::vector<OrderStatus> all;
   bool found = false;
   // may_run, disregarding that the account reports the guest as gone.
@@ -384,8 +373,7 @@ Result<std::vector<OrderStatus>> Provisioner::statuses(std::span<const NodeConfi
     if (!facts.purchase) continue;
     Decision decision = decide(facts);
     if (decision.step == OrderStep::FetchGuest) {
-      auto fetched = fetch_guest(node.name, facts.purchase->guest);
-      if (!fetched) return std::move(fetched).error();
+      RETURN_IF_ERROR(fetch_guest(node.name, facts.purchase->guest));
       facts = gather_facts(node);
       decision = decide(facts);
     }

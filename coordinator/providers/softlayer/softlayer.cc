@@ -64,11 +64,10 @@ std::string format_errors(const Config& config, const std::vector<Diagnostic>& e
 /// Returns "" for an empty `path`. Fails if the file cannot carry an owner marker.
 Result<std::string> read_user_data(const std::string& path) {
   if (path.empty()) return std::string();
-  auto text = read_file(path, Bytes{softlayer::kMaxUserDataBytes});
-  if (!text) return std::move(text).error();
-  if (!*text) return Error{Code::Invalid, path + ": no such file"};
-  if (auto marked = softlayer::add_marker({}, **text); !marked) return marked;
-  return std::move(**text);
+  ASSIGN_OR_RETURN(auto text, read_file(path, Bytes{softlayer::kMaxUserDataBytes}));
+  if (!text) return Error{Code::Invalid, path + ": no such file"};
+  RETURN_IF_ERROR(softlayer::add_marker({}, *text));
+  return std::move(*text);
 }
 
 }  // namespace
@@ -111,10 +110,9 @@ Result<ProviderEnvironment> SoftLayerProvider::prepare() {
     return std::ranges::count(purchased, configured_name(node.name), configured_name) > 0;
   };
   if (std::ranges::all_of(config_.nodes, has_guest)) return environment;
-  auto errors = check_catalog();
-  if (!errors) return std::move(errors).error();
-  if (!errors->empty()) return Error{Code::Invalid, format_errors(config_, *errors)};
-  if (auto options = order_options(); !options) return std::move(options).error();
+  ASSIGN_OR_RETURN(auto errors, check_catalog());
+  if (!errors.empty()) return Error{Code::Invalid, format_errors(config_, errors)};
+  RETURN_IF_ERROR(order_options());
   return environment;
 }
 
@@ -133,13 +131,11 @@ std::map<NodeId, MachineSize> SoftLayerProvider::sizes(std::span<const NodeConfi
 
 Result<PriceQuote> SoftLayerProvider::quote(std::span<const NodeConfig> nodes) {
   if (nodes.empty()) return PriceQuote{};
-  auto errors = check_catalog();
-  if (!errors) return std::move(errors).error();
-  if (!errors->empty()) return PriceQuote{.errors = std::move(*errors)};
-  const auto prices = softlayer::fetch_quotes(api_, config_, nodes);
-  if (!prices) return prices.error();
-  PriceQuote result{.lines = softlayer::plan_lines(*prices)};
-  for (const softlayer::Quote& price : *prices) {
+  ASSIGN_OR_RETURN(auto errors, check_catalog());
+  if (!errors.empty()) return PriceQuote{.errors = std::move(errors)};
+  ASSIGN_OR_RETURN(const auto prices, softlayer::fetch_quotes(api_, config_, nodes));
+  PriceQuote result{.lines = softlayer::plan_lines(prices)};
+  for (const softlayer::Quote& price : prices) {
     for (const NodeId& name : price.nodes) {
       const NodeConfig& node = *std::ranges::find(nodes, name, &NodeConfig::name);
       result.approval[name] = approval_digest(config_, node, price, journal_.guests_bought(name));
@@ -154,14 +150,14 @@ Result<OrderOptions> SoftLayerProvider::order_options() {
   const std::lock_guard guard(key_mutex_);
   auto user_data = read_user_data(softlayer_config(config_).user_data);
   if (!user_data) return std::move(user_data).error().within("softlayer.user_data");
-  if (auto generated = access_.generate_key(); !generated) return std::move(generated).error();
+  RETURN_IF_ERROR(access_.generate_key());
   auto key = access_.public_key();
   if (!key) return std::move(key).error().within("softlayer.ssh_key");
   const std::string& label = softlayer_config(config_).ssh_key_label;
-  auto id = softlayer::ensure_key(api_, journal_, *key,
-                                  label.empty() ? "skep " + config_.cluster : label);
-  if (!id) return std::move(id).error();
-  return OrderOptions{.user_data = std::move(*user_data), .keys = {*id}};
+  ASSIGN_OR_RETURN(auto id,
+                   softlayer::ensure_key(api_, journal_, *key,
+                                         label.empty() ? "skep " + config_.cluster : label));
+  return OrderOptions{.user_data = std::move(*user_data), .keys = {id}};
 }
 
 /// Succeeds only if the node needs a guest, and `approval` covers it.
@@ -171,36 +167,33 @@ Result<OrderOptions> SoftLayerProvider::authorize(const NodeConfig& node,
     return softlayer::not_approved_error(false);
   }
   // Fetch the current price: a service may be resuming with an approval that is days old.
-  const auto prices = softlayer::fetch_quotes(api_, config_, std::span(&node, 1));
-  if (!prices) return prices.error();
+  ASSIGN_OR_RETURN(const auto prices, softlayer::fetch_quotes(api_, config_, std::span(&node, 1)));
   const std::size_t bought = journal_.guests_bought(node.name);
-  if (approval != approval_digest(config_, node, prices->front(), bought)) {
+  if (approval != approval_digest(config_, node, prices.front(), bought)) {
     return softlayer::not_approved_error(true);
   }
   auto options = order_options();
-  if (options) options->default_os = prices->front().shape.os;
+  if (options) options->default_os = prices.front().shape.os;
   return options;
 }
 
 Result<Machine> SoftLayerProvider::order(const NodeConfig& node, const std::string& approval) {
-  auto status = provisioner_.order(node, authorize(node, approval));
-  if (!status) return std::move(status).error();
-  if (status->step == OrderStep::Blocked) {
-    return refusal(status->reason, status->message, status->explanation);
+  ASSIGN_OR_RETURN(auto status, provisioner_.order(node, authorize(node, approval)));
+  if (status.step == OrderStep::Blocked) {
+    return refusal(status.reason, status.message, status.explanation);
   }
-  Machine machine = access_.to_machine(node.name, status->guest);
-  machine.running = status->step == OrderStep::Ready;
-  machine.message = status->message;
+  Machine machine = access_.to_machine(node.name, status.guest);
+  machine.running = status.step == OrderStep::Ready;
+  machine.message = status.message;
   return machine;
 }
 
 Result<std::vector<Machine>> SoftLayerProvider::describe(std::span<const NodeConfig> nodes) {
   // Avoid needing credentials or the network before the first order.
   if (journal_.purchases().empty()) return std::vector<Machine>{};
-  auto statuses = provisioner_.statuses(nodes);
-  if (!statuses) return std::move(statuses).error();
+  ASSIGN_OR_RETURN(auto statuses, provisioner_.statuses(nodes));
   std::vector<Machine> result;
-  for (const OrderStatus& status : *statuses) {
+  for (const OrderStatus& status : statuses) {
     Machine machine = access_.to_machine(status.node, status.guest);
     machine.running = status.step == OrderStep::Ready;
     machine.may_run = status.may_run;
@@ -219,19 +212,18 @@ Result<void> SoftLayerProvider::destroy(const NodeId& node, const std::string& m
     const auto search = order({.name = node}, "");
     return search ? Error{Code::Unavailable, search->message} : search.error();
   }
-  const auto targets = canceller_.find_guests(std::span(&node, 1));
-  if (!targets) return targets.error();
-  for (const softlayer::CancelTarget& target : *targets) {
+  ASSIGN_OR_RETURN(const auto targets, canceller_.find_guests(std::span(&node, 1)));
+  for (const softlayer::CancelTarget& target : targets) {
     // cancel() would wait, but provisioning takes too long to occupy a worker.
     if (!target.guest.transaction.empty()) {
       return Error{Code::Unavailable, softlayer::describe(target.guest) +
                                           " is still billed, and cannot be cancelled during " +
                                           target.guest.transaction};
     }
-    if (auto cancelled = canceller_.cancel(target); !cancelled) return cancelled;
+    RETURN_IF_ERROR(canceller_.cancel(target));
     provisioner_.forget(node);
   }
-  if (auto forgotten = forget_host_key(state_directory_, node); !forgotten) return forgotten;
+  RETURN_IF_ERROR(forget_host_key(state_directory_, node));
   return journal_.purchased_nodes().empty() ? remove_key() : Result<void>{};
 }
 
@@ -249,17 +241,15 @@ Result<Inventory> SoftLayerProvider::discover() {
 }
 
 Result<std::vector<Prerequisite>> SoftLayerProvider::check() {
-  const auto errors = check_catalog();
-  if (!errors) return errors.error();
+  ASSIGN_OR_RETURN(const auto errors, check_catalog());
   std::vector<Prerequisite> results{{"SoftLayer", "credentials accepted"}};
-  for (const Diagnostic& item : *errors) {
+  for (const Diagnostic& item : errors) {
     results.push_back(
         {config_.path + ":" + std::to_string(item.line), item.key + ": " + item.message, false});
   }
-  if (!errors->empty()) return results;
-  const auto prices = softlayer::fetch_quotes(api_, config_, config_.nodes);
-  if (!prices) return prices.error();
-  for (const softlayer::Quote& price : *prices) {
+  if (!errors.empty()) return results;
+  ASSIGN_OR_RETURN(const auto prices, softlayer::fetch_quotes(api_, config_, config_.nodes));
+  for (const softlayer::Quote& price : prices) {
     results.push_back(
         {"price", softlayer::describe(price.shape) + ": " + softlayer::describe(price)});
   }

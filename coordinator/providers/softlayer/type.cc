@@ -103,9 +103,9 @@ class SoftLayerType : public ProviderType {
   }
 
   Result<Secret> read_credential(const Config& config) const override {
-    const auto credentials = softlayer::load_credentials(softlayer_config(config).credentials);
-    if (!credentials) return credentials.error();
-    return softlayer::format_credentials(*credentials);
+    ASSIGN_OR_RETURN(const auto credentials,
+                     softlayer::load_credentials(softlayer_config(config).credentials));
+    return softlayer::format_credentials(credentials);
   }
 
   void use_credential_file(Config& config, const std::string& path) const override {
@@ -113,10 +113,9 @@ class SoftLayerType : public ProviderType {
   }
 
   Result<std::unique_ptr<Provider>> create(const ProviderContext& context) const override {
-    auto ledger = context.open_ledger();
-    if (!ledger) return std::move(ledger).error();
+    ASSIGN_OR_RETURN(auto ledger, context.open_ledger());
     return std::unique_ptr<Provider>(std::make_unique<SoftLayerProvider>(
-        context.config, std::move(*ledger), context.state_directory));
+        context.config, std::move(ledger), context.state_directory));
   }
 };
 

@@ -48,7 +48,7 @@ void LedgerFailureAlert::save_if_delivered() {
 
 Result<void> LedgerFailureAlert::move_to_ledger(Ledger& ledger) {
   if (facts_.empty()) return {};
-  if (auto put = ledger.put(facts_); !put) return put;
+  RETURN_IF_ERROR(ledger.put(facts_));
   return remove_file(file_);
 }
 

@@ -57,9 +57,8 @@ class SlackNotifier : public Notifier {
   std::string name() const override { return "slack"; }
 
   Result<void> notify(const std::string& json, const std::atomic<bool>& stopping) override {
-    const auto alert = parse_json(json);
-    if (!alert) return alert.error();
-    return call_url(url_, dump_json(slack_message(*alert)), stopping);
+    ASSIGN_OR_RETURN(const auto alert, parse_json(json));
+    return call_url(url_, dump_json(slack_message(alert)), stopping);
   }
 
  private:

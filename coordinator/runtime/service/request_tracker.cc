@@ -99,7 +99,7 @@ Result<std::string> abandon_request(Ledger& ledger) {
   // Dropping the request does not end an operation, so there is nothing to report for one.
   const bool operates = tracker.current()->params.request.kind == RunKind::Operate;
   std::string command = operates ? "" : tracker.current()->holder.command;
-  if (auto dropped = ledger.put(tracker.finish({})); !dropped) return std::move(dropped).error();
+  RETURN_IF_ERROR(ledger.put(tracker.finish({})));
   return command;
 }
 
@@ -108,17 +108,14 @@ Result<RequestProgress> decode_progress(const Json& document) {
     return Error{Code::NotFound, json_string(document, "error")};
   RequestProgress progress{.finished = json_bool(document, "finished")};
   if (document.contains("view")) {
-    auto view = decode_view(json_at(document, "view"));
-    if (!view) return std::move(view).error();
-    progress.view = std::move(*view);
+    ASSIGN_OR_RETURN(progress.view, decode_view(json_at(document, "view")));
   }
   if (!progress.finished) return progress;
   progress.outcome.view = progress.view;
   progress.outcome.last_stopped = json_string(document, "last_stopped");
   if (document.contains("failed")) {
-    auto failure = decode_json<std::optional<Error>>(json_at(document, "failed"));
-    if (!failure) return std::move(failure).error();
-    progress.outcome.error = std::move(*failure);
+    ASSIGN_OR_RETURN(progress.outcome.error,
+                     decode_json<std::optional<Error>>(json_at(document, "failed")));
   }
   return progress;
 }

@@ -88,7 +88,7 @@ Result<void> adopt_credentials(const protocol::NodeSpec& agreed,
   for (const IdentitySpec& identity : agreed.tls.identities) {
     key_version = std::max(key_version, identity.key_version);
     if (!running || !identity.supplied_key.empty()) continue;
-    if (auto adopted = adopt_authority(identity, snapshots, state); !adopted) return adopted;
+    RETURN_IF_ERROR(adopt_authority(identity, snapshots, state));
   }
   adopt_version(NodeKeys, key_version, state);
   const protocol::StoreSpec& store = agreed.consul.store;

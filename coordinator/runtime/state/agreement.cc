@@ -112,7 +112,7 @@ Result<NodeSnapshot> agreed_snapshot(const std::vector<NodeSnapshot>& snapshots,
   NodeSnapshot agreed = *found;
   protocol::PersistentState& state = agreed.state;
   for (const NodeSnapshot& other : snapshots) {
-    if (auto allowed = check_can_override(*found, other); !allowed) return allowed.error();
+    RETURN_IF_ERROR(check_can_override(*found, other));
     // These two only have to be high enough for every agent to accept the new ledger.
     state.generation = std::max(state.generation, other.state.generation);
     state.credential_revision =

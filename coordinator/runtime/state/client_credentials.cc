@@ -16,7 +16,7 @@ Result<InheritedCredentials> inherit_client_credentials(const StateFile& lost,
     const auto password = lost.files.find(generated_password_file(lost.facts, user));
     if (password == lost.files.end()) continue;
     const std::string path = root + generated_password_file(facts, user);
-    if (auto stored = store_copy(directory, path, password->second); !stored) return stored.error();
+    RETURN_IF_ERROR(store_copy(directory, path, password->second));
     ++inherited.passwords;
   }
 
@@ -25,12 +25,10 @@ Result<InheritedCredentials> inherit_client_credentials(const StateFile& lost,
       lost.files.find(credential_file({kKind, credential_state(lost.facts, kKind).active()}));
   if (authority == lost.files.end()) return inherited;
   CredentialVersion target{kKind, credential_state(facts, kKind).version};
-  const auto current = read_file(root + credential_file(target));
-  if (!current) return current.error();
-  inherited.needs_rotation = *current && **current != authority->second;
+  ASSIGN_OR_RETURN(const auto current, read_file(root + credential_file(target)));
+  inherited.needs_rotation = current && *current != authority->second;
   if (inherited.needs_rotation) ++target.version;
-  auto stored = store_copy(directory, root + credential_file(target), authority->second);
-  if (!stored) return stored.error();
+  RETURN_IF_ERROR(store_copy(directory, root + credential_file(target), authority->second));
   return inherited;
 }
 

@@ -55,11 +55,10 @@ Result<std::string> encrypt_export(std::string_view text, const Secret& passphra
   Octets file(kEncryptionOverhead + text.size());
   std::ranges::copy(kEncryptedHeader, file.begin());
   randombytes_buf(&file[kSaltOffset], kBoxOffset - kSaltOffset);
-  const auto key = derive_export_key(passphrase, file);
-  if (!key) return key.error();
+  ASSIGN_OR_RETURN(const auto key, derive_export_key(passphrase, file));
   const Octets plain(text.begin(), text.end());
   CHECK(crypto_secretbox_easy(&file[kBoxOffset], plain.data(), plain.size(), &file[kNonceOffset],
-                              key->data()) == 0,
+                              key.data()) == 0,
         "cannot encrypt the export");
   return std::string(file.begin(), file.end());
 }
@@ -68,11 +67,10 @@ Result<std::string> decrypt_export(std::string_view bytes, const Secret& passphr
   CHECK(sodium_init() >= 0, "cannot initialize libsodium");
   if (!is_encrypted_export(bytes) || bytes.size() < kEncryptionOverhead) return decryption_error();
   const Octets file(bytes.begin(), bytes.end());
-  const auto key = derive_export_key(passphrase, file);
-  if (!key) return key.error();
+  ASSIGN_OR_RETURN(const auto key, derive_export_key(passphrase, file));
   Octets plain(file.size() - kEncryptionOverhead);
   if (crypto_secretbox_open_easy(plain.data(), &file[kBoxOffset], file.size() - kBoxOffset,
-                                 &file[kNonceOffset], key->data()) != 0) {
+                                 &file[kNonceOffset], key.data()) != 0) {
     return decryption_error();
   }
   return std::string(plain.begin(), plain.end());

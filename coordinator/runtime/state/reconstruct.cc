@@ -333,16 +333,13 @@ class StateBuilder {
 Result<StateFile> reconstruct_state(const Config& config,
                                     const std::vector<NodeSnapshot>& snapshots, Utc now,
                                     const NodeId& trusted) {
-  if (auto checked = check_same_cluster(config, snapshots); !checked)
-    return std::move(checked).error();
-  const auto agreed = agreed_snapshot(snapshots, trusted);
-  if (!agreed) return agreed.error();
-  if (auto checked = check_newest_machines(config, snapshots, *agreed->spec); !checked)
-    return std::move(checked).error();
-  if (auto checked = check_roles(config, *agreed->spec); !checked) return checked.error();
-  if (auto same = check_adopted_swarm_kind(config, *agreed->spec); !same) return same.error();
-  StateFile state = StateBuilder(config, snapshots, *agreed, now).build();
-  if (auto added = adopt_credentials(*agreed->spec, snapshots, state); !added) return added.error();
+  RETURN_IF_ERROR(check_same_cluster(config, snapshots));
+  ASSIGN_OR_RETURN(const auto agreed, agreed_snapshot(snapshots, trusted));
+  RETURN_IF_ERROR(check_newest_machines(config, snapshots, *agreed.spec));
+  RETURN_IF_ERROR(check_roles(config, *agreed.spec));
+  RETURN_IF_ERROR(check_adopted_swarm_kind(config, *agreed.spec));
+  StateFile state = StateBuilder(config, snapshots, agreed, now).build();
+  RETURN_IF_ERROR(adopt_credentials(*agreed.spec, snapshots, state));
   return state;
 }
 

@@ -77,14 +77,12 @@ Result<StateFile> from_document(const Json& document) {
                   .events = decode_events(json_at(document, "events")),
                   .files = parse_files(json_at(document, "files"))};
   for (const Json& row : json_array(document, "facts")) {
-    auto update = parse_fact_row(row);
-    if (!update) return std::move(update).error();
-    state.facts.apply({std::move(*update)});
+    ASSIGN_OR_RETURN(auto update, parse_fact_row(row));
+    state.facts.apply({std::move(update)});
   }
   for (const Json& row : json_array(document, "intents")) {
-    auto intent = parse_intent_row(row);
-    if (!intent) return std::move(intent).error();
-    state.intents.push_back(std::move(*intent));
+    ASSIGN_OR_RETURN(auto intent, parse_intent_row(row));
+    state.intents.push_back(std::move(intent));
   }
   for (const auto& [path, text] : state.files) {
     if (!is_exportable_path(path)) {
@@ -150,7 +148,7 @@ Result<StateFile> decode_state(std::string_view text) {
   rest.remove_prefix(kExportHeader.size());
   const auto version = consume_number(rest, ' ');
   if (!version) return not_an_export;
-  if (auto known = check_ledger_format(*version); !known) return std::move(known).error();
+  RETURN_IF_ERROR(check_ledger_format(*version));
   const auto length = consume_number(rest, '\n');
   if (!length) return not_an_export;
   const auto size = static_cast<std::size_t>(*length);
@@ -166,9 +164,8 @@ Result<StateFile> decode_state(std::string_view text) {
     return Error{Code::Corrupt,
                  "the export's checksum does not match its content. Use another copy"};
   }
-  auto document = parse_json(json);
-  if (!document) return std::move(document).error();
-  return from_document(*document);
+  ASSIGN_OR_RETURN(auto document, parse_json(json));
+  return from_document(document);
 }
 
 }  // namespace skep::coordinator

@@ -83,19 +83,16 @@ bool StateSaver::await_delivery(Duration timeout) {
 Result<void> StateSaver::deliver_if_changed(const View& view, Utc now) {
   if (!config_.backup.enabled) return {};
   const auto nodes = state_recipients(view, resolve_roster(config_, ledger_.facts()));
-  const auto key = read_file(directory_ + kSealingKeyFile);
-  if (!key) return key.error();
-  if (!*key || nodes.empty()) return {};
-  auto state = export_state(directory_, view.cluster, ledger_, now, 0);
-  if (!state) return std::move(state).error();
-  const std::string digest = durable_digest(*state);
+  ASSIGN_OR_RETURN(const auto key, read_file(directory_ + kSealingKeyFile));
+  if (!key || nodes.empty()) return {};
+  ASSIGN_OR_RETURN(auto state, export_state(directory_, view.cluster, ledger_, now, 0));
+  const std::string digest = durable_digest(state);
   if (const auto saved = read_file(directory_ + kSavedDigestFile); saved && *saved == digest) {
     return {};
   }
-  state->events = ledger_.events({}, kSavedEvents);
-  auto sealed = seal_state(*state, Secret(**key));
-  if (!sealed) return std::move(sealed).error();
-  delivery_ = std::async(std::launch::async, [this, nodes, digest, box = std::move(*sealed)] {
+  state.events = ledger_.events({}, kSavedEvents);
+  ASSIGN_OR_RETURN(auto sealed, seal_state(state, Secret(*key)));
+  delivery_ = std::async(std::launch::async, [this, nodes, digest, box = std::move(sealed)] {
     Result<void> delivered;
     for (const NodeConfig& node : nodes) {
       delivered = deliver_(node, box, cancel_);

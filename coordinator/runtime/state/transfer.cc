@@ -18,33 +18,30 @@ namespace fs = std::filesystem;
 /// Adds the exportable files in `directory` and its immediate subdirectories to `state`.
 Result<void> collect_files(const std::string& directory, const std::string& prefix,
                            StateFile& state) {
-  const auto names = list_directory(directory + "/" + prefix);
-  if (!names) return names.error();
-  if (!*names) return {};
-  for (const std::string& name : **names) {
+  ASSIGN_OR_RETURN(const auto names, list_directory(directory + "/" + prefix));
+  if (!names) return {};
+  for (const std::string& name : *names) {
     const std::string path = prefix + name;
     std::error_code error;
     if (prefix.empty() && fs::is_directory(directory + "/" + path, error)) {
-      if (auto result = collect_files(directory, path + "/", state); !result) return result;
+      RETURN_IF_ERROR(collect_files(directory, path + "/", state));
     }
     if (!is_exportable_path(path)) continue;
-    auto text = read_file(directory + "/" + path, kMaxExportedFileSize);
-    if (!text) return std::move(text).error();
-    if (*text) state.files[path] = std::move(**text);
+    ASSIGN_OR_RETURN(auto text, read_file(directory + "/" + path, kMaxExportedFileSize));
+    if (text) state.files[path] = std::move(*text);
   }
   return {};
 }
 
 Result<void> write_ledger(Ledger& ledger, const StateFile& state) {
-  if (auto put = ledger.put(state.facts.to_updates()); !put) return put;
+  RETURN_IF_ERROR(ledger.put(state.facts.to_updates()));
   for (const Intent& intent : state.intents) {
-    auto id = ledger.begin(intent);
-    if (!id) return std::move(id).error();
+    ASSIGN_OR_RETURN(auto id, ledger.begin(intent));
     if (intent.state == IntentState::Open) continue;
-    if (auto ended = ledger.end(*id, intent.state, intent.outcome); !ended) return ended;
+    RETURN_IF_ERROR(ledger.end(id, intent.state, intent.outcome));
   }
   for (const LedgerEvent& event : state.events) {
-    if (auto recorded = ledger.record(event); !recorded) return recorded;
+    RETURN_IF_ERROR(ledger.record(event));
   }
   return {};
 }
@@ -58,9 +55,7 @@ Result<StateFile> export_state(const std::string& directory, const std::string& 
                   .facts = ledger.facts(),
                   .intents = ledger.intents(),
                   .events = ledger.events({}, max_events)};
-  if (auto collected = collect_files(directory, "", state); !collected) {
-    return std::move(collected).error();
-  }
+  RETURN_IF_ERROR(collect_files(directory, "", state));
   return state;
 }
 
@@ -79,22 +74,15 @@ Result<Term> import_state(const std::string& directory, const StateFile& state, 
     return Error{Code::Invalid, "the export is incomplete: it has no term (ownership counter)"};
   ++term;
   for (const auto& [path, text] : state.files) {
-    if (auto created =
-            make_directory(fs::path(directory + "/" + path).parent_path().string(), 0700);
-        !created) {
-      return std::move(created).error();
-    }
+    RETURN_IF_ERROR(make_directory(fs::path(directory + "/" + path).parent_path().string(), 0700));
     // The service's group compares skep.yaml with applied.yaml. All other files are secret.
     const std::uint32_t mode = path == "applied.yaml" ? 0640 : 0600;
-    if (auto put = replace_file(directory + "/" + path, text, mode); !put) {
-      return std::move(put).error();
-    }
+    RETURN_IF_ERROR(replace_file(directory + "/" + path, text, mode));
   }
   const std::string temporary = ledger_path + ".new";
   for (const char* suffix : {"", "-wal", "-shm"}) fs::remove(temporary + suffix, error);
   {
-    auto ledger = open_sqlite_ledger(temporary);
-    if (!ledger) return std::move(ledger).error();
+    ASSIGN_OR_RETURN(auto ledger, open_sqlite_ledger(temporary));
     StateFile imported = state;
     imported.facts.apply({{fact::kTerm, term},
                           {fact::kInstanceId, InstanceId(fmt::format("{:016x}", random.next()))}});
@@ -104,13 +92,11 @@ Result<Term> import_state(const std::string& directory, const StateFile& state, 
     for (const auto& [key, alert] : state.facts.all(fact::kActiveAlert)) {
       imported.facts.apply({{fact::kActiveAlert.of(key), kUnset}});
     }
-    if (auto written = write_ledger(**ledger, imported); !written)
-      return std::move(written).error();
+    RETURN_IF_ERROR(write_ledger(*ledger, imported));
   }
   // SQLite would apply the WAL of a lost ledger to the new one.
   for (const char* suffix : {"-wal", "-shm"}) {
-    if (auto removed = remove_file(ledger_path + suffix); !removed)
-      return std::move(removed).error();
+    RETURN_IF_ERROR(remove_file(ledger_path + suffix));
   }
   // Closing the ledger checkpointed its WAL, so only one file has to be renamed.
   fs::rename(temporary, ledger_path, error);

@@ -64,14 +64,12 @@ Result<std::optional<Facts>> read(const protocol::NodeSpec& spec,
                                   std::span<const EffectResult> results) {
   auto facts = find_overlay(spec, results);
   if (!facts) return facts;
-  const auto neighbors = as<ToolResult>(results[2]);
-  if (!neighbors) return neighbors.error();
-  const auto database = as<ToolResult>(results[3]);
-  if (!database) return database.error();
+  ASSIGN_OR_RETURN(const auto neighbors, as<ToolResult>(results[2]));
+  ASSIGN_OR_RETURN(const auto database, as<ToolResult>(results[3]));
   // Docker removes the tunnel together with the last container.
-  if (neighbors->status != 0 || database->status != 0) return std::optional<Facts>{};
-  facts->macs = parse_table(neighbors->out, "lladdr");
-  facts->hosts = parse_table(database->out, "dst");
+  if (neighbors.status != 0 || database.status != 0) return std::optional<Facts>{};
+  facts->macs = parse_table(neighbors.out, "lladdr");
+  facts->hosts = parse_table(database.out, "dst");
   return facts;
 }
 

@@ -29,9 +29,8 @@ class ForwardingReconciler : public Reconciler {
     return forwarding::follow_up_probes(spec_, results);
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override {
-    const auto facts = read(spec_, results);
-    if (!facts) return facts.error();
-    return *facts ? forwarding::decide(**facts, spec_) : Satisfied{};
+    ASSIGN_OR_RETURN(const auto facts, read(spec_, results));
+    return facts ? forwarding::decide(*facts, spec_) : Satisfied{};
   }
 
  private:

@@ -28,16 +28,12 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
 }
 
 Result<Facts> read(std::span<const EffectResult> results) {
-  auto container = docker::read_container(results[kContainer]);
-  if (!container) return std::move(container).error();
-  auto token = file_text(results[kToken]);
-  if (!token) return std::move(token).error();
-  Facts facts{.container = std::move(*container), .token = std::move(*token)};
+  ASSIGN_OR_RETURN(auto container, docker::read_container(results[kContainer]));
+  ASSIGN_OR_RETURN(auto token, file_text(results[kToken]));
+  Facts facts{.container = std::move(container), .token = std::move(token)};
   if (results.size() <= kLog) return facts;
   if (auto log = docker::read_log(results[kLog])) facts.log = std::move(*log);
-  auto identity = as<InstalledIdentity>(results[kIdentity]);
-  if (!identity) return std::move(identity).error();
-  facts.identity = std::move(*identity);
+  ASSIGN_OR_RETURN(facts.identity, as<InstalledIdentity>(results[kIdentity]));
   if (results.size() <= kImage) return facts;
   const auto image = http_body(results[kImage]);
   facts.has_image = image && image->has_value();

@@ -20,9 +20,8 @@ class ManagerReconciler : public Reconciler {
 
   std::vector<Effect> probes() const override { return manager::probes(spec_); }
   Result<Decision> decide(std::span<const EffectResult> results) const override {
-    const auto facts = read(results);
-    if (!facts) return facts.error();
-    return manager::decide(*facts, spec_);
+    ASSIGN_OR_RETURN(const auto facts, read(results));
+    return manager::decide(facts, spec_);
   }
 
  private:

@@ -40,33 +40,25 @@ Result<Facts> read(std::span<const EffectResult> results) {
   for (auto* field :
        {&facts.tls_revision, &facts.tls_key, &facts.config, &facts.drop_in, &facts.undo,
         &facts.environment, &facts.working, &facts.rejected, &facts.reloaded}) {
-    auto text = file_text(results[next++]);
-    if (!text) return std::move(text).error();
-    *field = std::move(*text);
+    ASSIGN_OR_RETURN(auto text, file_text(results[next++]));
+    *field = std::move(text);
   }
   auto properties = tool_output(results[next++]);
   if (!properties) return std::move(properties).error().within("docker.service");
   facts.program = text_between(*properties, "path=", " ;");
   facts.needs_reload = properties->find("NeedDaemonReload=yes") != std::string::npos;
-  auto service = as<UnitStatus>(results[next++]);
-  if (!service) return std::move(service).error();
-  facts.service = *service;
-  auto socket = as<UnitStatus>(results[next++]);
-  if (!socket) return std::move(socket).error();
-  facts.socket = *socket;
+  ASSIGN_OR_RETURN(facts.service, as<UnitStatus>(results[next++]));
+  ASSIGN_OR_RETURN(facts.socket, as<UnitStatus>(results[next++]));
   auto mounted = as<ToolResult>(results[next++]);
   if (!mounted) return std::move(mounted).error().within("findmnt");
   if (mounted->status == 0) facts.file_system = mounted->out.substr(0, mounted->out.find('\n'));
-  const auto claim = claim_from_result(results[next++]);
-  if (!claim) return claim.error();
+  ASSIGN_OR_RETURN(const auto claim, claim_from_result(results[next++]));
   facts.storage_driver =
-      resolve_driver(claim->value_or(Claim{}).storage_driver, facts.file_system == "btrfs");
+      resolve_driver(claim.value_or(Claim{}).storage_driver, facts.file_system == "btrfs");
   // An unresponsive daemon is an observation, not an error.
   if (auto info = docker::read_info(results[next++]); info) facts.info = std::move(*info);
   facts.routes = read_routes(results[next++]);
-  auto layers = docker::find_suspect_layers(results.subspan(next));
-  if (!layers) return std::move(layers).error();
-  facts.suspect_layers = std::move(*layers);
+  ASSIGN_OR_RETURN(facts.suspect_layers, docker::find_suspect_layers(results.subspan(next)));
   return facts;
 }
 

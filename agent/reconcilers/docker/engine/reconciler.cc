@@ -65,20 +65,18 @@ std::vector<Effect> EngineReconciler::verification_probes() const {
 }
 
 Result<void> EngineReconciler::verify(std::span<const EffectResult> results) const {
-  auto dial_result = as<DialResult>(results[0]);
-  if (!dial_result) return std::move(dial_result).error();
-  const bool listening = dial_result->outcome == DialOutcome::Connected;
+  ASSIGN_OR_RETURN(auto dial_result, as<DialResult>(results[0]));
+  const bool listening = dial_result.outcome == DialOutcome::Connected;
   if (listening == desired_.down) {
     return Error{Code::Unavailable,
                  "Docker's port 2376 on " + desired_.address +
-                     (listening ? " is still open" : " is not reachable: " + dial_result->message)};
+                     (listening ? " is still open" : " is not reachable: " + dial_result.message)};
   }
   if (desired_.down) return {};
-  auto info = docker::read_info(results[1]);
-  if (!info) return std::move(info).error();
-  if (info->root == desired_.docker_path) return {};
+  ASSIGN_OR_RETURN(auto info, docker::read_info(results[1]));
+  if (info.root == desired_.docker_path) return {};
   return Error{Code::Corrupt,
-               "Docker's data root is " + info->root + " instead of " + desired_.docker_path};
+               "Docker's data root is " + info.root + " instead of " + desired_.docker_path};
 }
 
 }  // namespace skep::agent::engine

@@ -41,26 +41,20 @@ std::size_t probe_count(const Desired& desired) {
 }
 
 Result<std::vector<std::string>> listed_names(const EffectResult& result) {
-  auto listing = as<DirectoryListing>(result);
-  if (!listing) return std::move(listing).error();
-  return listing->names.value_or(std::vector<std::string>{});
+  ASSIGN_OR_RETURN(auto listing, as<DirectoryListing>(result));
+  return listing.names.value_or(std::vector<std::string>{});
 }
 
 /// Parses only the results of probes().
 Result<Facts> read_inventory(std::span<const EffectResult> results, const Desired& desired) {
   Facts facts;
   const auto layer_results = results.subspan(desired.images.size());
-  auto pull_marker = file_text(layer_results[0]);
-  if (!pull_marker) return std::move(pull_marker).error();
-  facts.pull_marker = std::move(*pull_marker);
+  ASSIGN_OR_RETURN(facts.pull_marker, file_text(layer_results[0]));
   for (std::size_t at = 0; at < docker::kImageStores.size(); ++at) {
-    const auto layers = listed_names(layer_results[1 + at]);
-    if (!layers) return layers.error();
-    for (const std::string& layer : *layers) facts.layers += layer + "\n";
+    ASSIGN_OR_RETURN(const auto layers, listed_names(layer_results[1 + at]));
+    for (const std::string& layer : layers) facts.layers += layer + "\n";
   }
-  auto archives = listed_names(results[probe_count(desired) - 1]);
-  if (!archives) return std::move(archives).error();
-  facts.archives = std::move(*archives);
+  ASSIGN_OR_RETURN(facts.archives, listed_names(results[probe_count(desired) - 1]));
   for (std::size_t i = 0; i < desired.images.size(); ++i) {
     const auto body = http_body(results[i]);
     if (!body && !has_missing_layers(results[i])) return body.error();
@@ -107,29 +101,26 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
 }
 
 Result<Facts> read(std::span<const EffectResult> results, const Desired& desired) {
-  auto facts = read_inventory(results, desired);
-  if (!facts) return facts;
+  ASSIGN_OR_RETURN(auto facts, read_inventory(results, desired));
   const auto repositories = results.subspan(probe_count(desired));
   for (std::size_t i = 0; i < desired.images.size(); ++i) {
     if (!has_missing_layers(results[i])) continue;
     for (std::size_t at = 0; at < docker::kImageStores.size(); ++at) {
-      const auto text = file_text(repositories[at]);
-      if (!text) return text.error();
+      ASSIGN_OR_RETURN(const auto text, file_text(repositories[at]));
       const std::string id =
-          text->has_value() ? find_image_id(**text, canonical_name(desired.images[i])) : "";
+          text.has_value() ? find_image_id(*text, canonical_name(desired.images[i])) : "";
       if (id.empty()) continue;
-      facts->broken_images.push_back(std::string(docker::kImageStores[at]) +
-                                     "/imagedb/content/sha256/" + id);
+      facts.broken_images.push_back(std::string(docker::kImageStores[at]) +
+                                    "/imagedb/content/sha256/" + id);
     }
   }
-  if (const auto* archive = archive_to_load(*facts, desired)) {
-    const auto output = tool_output(results.back());
-    if (!output) return output.error();
+  if (const auto* archive = archive_to_load(facts, desired)) {
+    ASSIGN_OR_RETURN(const auto output, tool_output(results.back()));
     // Only a real digest may condemn the archive: there may be no coordinator to replace it.
-    const auto fields = split_fields(*output);
+    const auto fields = split_fields(output);
     if (fields.size() != 2 || fields[1] != archive->path())
       return Error{Code::Corrupt, "sha256sum printed no digest for " + archive->path()};
-    facts->archive_sha256 = fields[0];
+    facts.archive_sha256 = fields[0];
   }
   return facts;
 }
@@ -148,9 +139,8 @@ std::string canonical_name(const std::string& image) {
 }
 
 Result<std::vector<std::string>> read_list(const EffectResult& result) {
-  auto body = http_body(result);
-  if (!body) return std::move(body).error();
-  const JsonDocument document(body->value_or(""));
+  ASSIGN_OR_RETURN(auto body, http_body(result));
+  const JsonDocument document(body.value_or(""));
   if (!document.root().is_array())
     return Error{Code::Corrupt, "list images: the response is not a JSON array"};
   std::vector<std::string> names;

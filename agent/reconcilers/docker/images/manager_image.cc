@@ -41,20 +41,18 @@ std::vector<Effect> ManagerImageReconciler::follow_up_probes(
 
 Result<Decision> ManagerImageReconciler::decide(std::span<const EffectResult> results) const {
   if (desired_.images.empty()) return Satisfied{};
-  const auto facts = read(results, desired_);
-  if (!facts) return facts.error();
-  auto next = images::decide(*facts, desired_);
-  if (!next) return next;
+  ASSIGN_OR_RETURN(const auto facts, read(results, desired_));
+  ASSIGN_OR_RETURN(auto next, images::decide(facts, desired_));
   // A wait would keep the node from completing its stage.
-  if (const auto* wait = std::get_if<Wait>(&*next))
+  if (const auto* wait = std::get_if<Wait>(&next))
     return Error{Code::Unavailable, wait->message, wait->reason, wait->explanation};
-  if (auto* change = std::get_if<Change>(&*next)) {
+  if (auto* change = std::get_if<Change>(&next)) {
     change->failure_explanation.cause = "The swarm manager needs this image, but MariaDB does not.";
     change->failure_explanation.fix.emplace_back(
         "classic.manager_image can also be the path of a `docker save` archive, or `none`.");
     // ImagesReconciler removes the marker of a failed pull, and reports a discarded archive.
     change->affects =
-        facts->missing.empty() ? protocol::reconciler::kManager : protocol::reconciler::kImages;
+        facts.missing.empty() ? protocol::reconciler::kManager : protocol::reconciler::kImages;
   }
   return next;
 }

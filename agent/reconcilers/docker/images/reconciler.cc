@@ -16,17 +16,16 @@ ImagesReconciler::ImagesReconciler(const Context& context)
 }
 
 Result<Decision> ImagesReconciler::decide(std::span<const EffectResult> results) const {
-  auto facts = read(results, desired_);
-  if (!facts) return std::move(facts).error();
+  ASSIGN_OR_RETURN(auto facts, read(results, desired_));
   // The old image may no longer be available anywhere, so switch to the current spec.
-  if (already_applied_ && !facts->missing.empty()) {
+  if (already_applied_ && !facts.missing.empty()) {
     return Change{
-        .description = "discard the applied spec: image " + facts->missing.front() + " is missing",
+        .description = "discard the applied spec: image " + facts.missing.front() + " is missing",
         .effect = RemoveFile{.path = std::string(kAppliedSpecPath)}};
   }
   // Keep the pull marker: a task's pull, or one from before the agent restarted, may be running.
-  if (update_pending_ && facts->missing.empty()) return Satisfied{};
-  return images::decide(*facts, desired_);
+  if (update_pending_ && facts.missing.empty()) return Satisfied{};
+  return images::decide(facts, desired_);
 }
 
 std::vector<Effect> ImagesReconciler::verification_probes() const {
@@ -36,10 +35,9 @@ std::vector<Effect> ImagesReconciler::verification_probes() const {
 
 Result<void> ImagesReconciler::verify(std::span<const EffectResult> results) const {
   if (desired_.images.empty()) return {};
-  auto names = read_list(results[0]);
-  if (!names) return std::move(names).error();
+  ASSIGN_OR_RETURN(auto names, read_list(results[0]));
   for (const std::string& image : desired_.images) {
-    if (std::find(names->begin(), names->end(), canonical_name(image)) == names->end()) {
+    if (std::find(names.begin(), names.end(), canonical_name(image)) == names.end()) {
       return Error{Code::Corrupt, "Docker does not list the image " + image};
     }
   }

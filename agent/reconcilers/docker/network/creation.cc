@@ -110,7 +110,7 @@ Result<Decision> ensure_network(const Facts& facts, const Desired& desired) {
                              desired.network.name,
                   .recheck_after = Duration(500)};
     }
-    if (auto ours = check_network(*facts.network, desired); !ours) return std::move(ours).error();
+    RETURN_IF_ERROR(check_network(*facts.network, desired));
     return Satisfied{};
   }
   for (const docker::Network& other : facts.all) {

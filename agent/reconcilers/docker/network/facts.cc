@@ -65,22 +65,14 @@ std::vector<Effect> follow_up_probes(const Desired& desired,
 
 Result<Facts> read(const Desired& desired, std::span<const EffectResult> results) {
   Facts facts;
-  auto info = docker::read_info(results[0]);
-  if (!info) return std::move(info).error();
-  facts.info = std::move(*info);
-  auto all = docker::read_networks(results[2]);
-  if (!all) return std::move(all).error();
-  facts.all = std::move(*all);
+  ASSIGN_OR_RETURN(facts.info, docker::read_info(results[0]));
+  ASSIGN_OR_RETURN(facts.all, docker::read_networks(results[2]));
   auto network = docker::read_network(results[1]);
   if (!network) network = find_duplicate(facts.all);
   if (!network) return docker::read_network(results[1]).error();
   facts.network = std::move(*network);
-  auto probe = docker::read_container(results[3]);
-  if (!probe) return std::move(probe).error();
-  facts.probe = std::move(*probe);
-  auto attachments = read_attempts(results[4], results[5]);
-  if (!attachments) return std::move(attachments).error();
-  facts.attachments = std::move(*attachments);
+  ASSIGN_OR_RETURN(facts.probe, docker::read_container(results[3]));
+  ASSIGN_OR_RETURN(facts.attachments, read_attempts(results[4], results[5]));
   if (needs_store(results)) {
     facts.store = cluster_store::read_snapshot(results[6], desired.network);
   } else if (results.size() > 6) {

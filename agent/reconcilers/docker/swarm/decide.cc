@@ -251,7 +251,7 @@ Result<Decision> reconcile_credentials(const Facts& facts, const Desired& desire
 }
 
 Result<Decision> reconcile_active(const Facts& facts, const Desired& desired) {
-  if (auto ours = check_membership(facts, desired); !ours) return std::move(ours).error();
+  RETURN_IF_ERROR(check_membership(facts, desired));
   if (!facts.info.swarm_manager) return reconcile_worker(facts, desired);
   // Another manager will demote this node, but not while it has lost its session.
   if (!desired.manager && facts.node_state == "down") return await_ready_manager(facts);

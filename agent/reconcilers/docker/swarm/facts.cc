@@ -149,23 +149,17 @@ Result<Facts> read(std::span<const EffectResult> results,
                    const protocol::QuorumRecoverySpec& recovery,
                    const std::vector<std::string>& removed) {
   Facts facts;
-  auto info = docker::read_info(results[0]);
-  if (!info) return std::move(info).error();
-  facts.info = std::move(*info);
-  auto member = file_text(results[1]);
-  if (!member) return std::move(member).error();
-  if (*member) facts.member_of = (*member)->substr(0, (*member)->find('\n'));
+  ASSIGN_OR_RETURN(facts.info, docker::read_info(results[0]));
+  ASSIGN_OR_RETURN(auto member, file_text(results[1]));
+  if (member) facts.member_of = member->substr(0, member->find('\n'));
 
-  auto marker = file_text(results[4]);
-  if (!marker) return std::move(marker).error();
-  facts.quorum_recovery = parse_recovery_marker(*marker);
+  ASSIGN_OR_RETURN(auto marker, file_text(results[4]));
+  facts.quorum_recovery = parse_recovery_marker(marker);
   facts.routes = read_routes(results[5]);
   const auto follow_ups = results.subspan(kFirstFollowUp);
   const bool inspected_member = may_stop_member(facts, recovery);
   if (inspected_member && !follow_ups.empty()) {
-    auto container = docker::read_container(follow_ups.front());
-    if (!container) return std::move(container).error();
-    facts.member = std::move(*container);
+    ASSIGN_OR_RETURN(facts.member, docker::read_container(follow_ups.front()));
   }
 
   const JsonDocument result = parse_json_body(results[2]);

@@ -54,9 +54,8 @@ std::vector<Effect> SwarmReconciler::verification_probes() const {
 
 Result<void> SwarmReconciler::verify(std::span<const EffectResult> results) const {
   if (!desired_.manager) return {};
-  auto dial_result = as<DialResult>(results[0]);
-  if (!dial_result) return std::move(dial_result).error();
-  const bool listening = dial_result->outcome == DialOutcome::Connected;
+  ASSIGN_OR_RETURN(auto dial_result, as<DialResult>(results[0]));
+  const bool listening = dial_result.outcome == DialOutcome::Connected;
   if (listening != desired_.down) return {};
   if (desired_.down) {
     // Skep's swarm has been left, so the port belongs to a foreign one.
@@ -65,7 +64,7 @@ Result<void> SwarmReconciler::verify(std::span<const EffectResult> results) cons
   }
   return Error{Code::Unavailable,
                "swarm port 2377 on " + desired_.address +
-                   (listening ? " is still open" : " is not reachable: " + dial_result->message)};
+                   (listening ? " is still open" : " is not reachable: " + dial_result.message)};
 }
 
 protocol::JoinTokens SwarmReconciler::secrets(std::span<const EffectResult> results) const {

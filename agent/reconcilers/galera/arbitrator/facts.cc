@@ -57,26 +57,20 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
 }
 
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
-  auto info = docker::read_info(results[kInfo]);
-  if (!info) return std::move(info).error();
-  auto container = docker::read_container(results[kContainer]);
-  if (!container) return std::move(container).error();
-  auto attempts = read_attempts(results[kAttempts], results[kDockerUnit]);
-  if (!attempts) return std::move(attempts).error();
-  auto directory = as<DirectoryListing>(results[kDirectory]);
-  if (!directory) return std::move(directory).error();
-  auto view = file_text(results[kView]);
-  if (!view) return std::move(view).error();
-  auto revision = file_text(results[kRevision]);
-  if (!revision) return std::move(revision).error();
+  ASSIGN_OR_RETURN(auto info, docker::read_info(results[kInfo]));
+  ASSIGN_OR_RETURN(auto container, docker::read_container(results[kContainer]));
+  ASSIGN_OR_RETURN(auto attempts, read_attempts(results[kAttempts], results[kDockerUnit]));
+  ASSIGN_OR_RETURN(auto directory, as<DirectoryListing>(results[kDirectory]));
+  ASSIGN_OR_RETURN(auto view, file_text(results[kView]));
+  ASSIGN_OR_RETURN(auto revision, file_text(results[kRevision]));
 
-  Facts facts{.info = std::move(*info),
-              .container = std::move(*container),
-              .start_attempts = std::move(*attempts),
-              .has_work_directory = directory->names.has_value(),
-              .has_view_file = view->has_value(),
-              .view = galera::parse_saved_view(view->value_or("")),
-              .revision = revision->value_or("")};
+  Facts facts{.info = std::move(info),
+              .container = std::move(container),
+              .start_attempts = std::move(attempts),
+              .has_work_directory = directory.names.has_value(),
+              .has_view_file = view.has_value(),
+              .view = galera::parse_saved_view(view.value_or("")),
+              .revision = revision.value_or("")};
   // The network reconciler reports problems with the network.
   const auto network = docker::read_network(results[kNetwork]);
   // On a global network, an endpoint of this name may be another machine's.

@@ -5,9 +5,8 @@
 namespace skep::agent::arbitrator {
 
 Result<Decision> ArbitratorReconciler::decide(std::span<const EffectResult> results) const {
-  const auto facts = read(spec_, results);
-  if (!facts) return facts.error();
-  return arbitrator::decide(*facts, spec_);
+  ASSIGN_OR_RETURN(const auto facts, read(spec_, results));
+  return arbitrator::decide(facts, spec_);
 }
 
 Findings ArbitratorReconciler::findings(std::span<const EffectResult> results) const {

@@ -165,8 +165,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
         .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.data.marked_ahead)};
   }
   if (desired.spec.down) return tear_down(facts, desired);
-  if (auto allowed = check_epoch_and_uuid(facts, desired); !allowed)
-    return std::move(allowed).error();
+  RETURN_IF_ERROR(check_epoch_and_uuid(facts, desired));
   if (desired.spec.galera.stopped) {
     if (auto change = ensure_stopped(facts, desired)) return *change;
     return Satisfied{};

@@ -60,9 +60,8 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
   std::vector<std::optional<std::string>> texts;
   texts.reserve(results.size());
   for (const EffectResult& result : results) {
-    auto text = file_text(result);
-    if (!text) return std::move(text).error();
-    texts.push_back(std::move(*text));
+    ASSIGN_OR_RETURN(auto text, file_text(result));
+    texts.push_back(std::move(text));
   }
   facts.config = std::move(texts[0]);
   facts.token = texts[1];
@@ -78,9 +77,8 @@ Result<void> read_directories(std::span<const EffectResult> results, Facts& fact
   std::vector<std::optional<Names>> directories;
   directories.reserve(results.size());
   for (const EffectResult& result : results) {
-    auto listed = as<DirectoryListing>(result);
-    if (!listed) return std::move(listed).error();
-    directories.push_back(std::move(listed->names));
+    ASSIGN_OR_RETURN(auto listed, as<DirectoryListing>(result));
+    directories.push_back(std::move(listed.names));
   }
   facts.data_exists = directories[0].has_value();
   facts.has_control_directory = directories[1].has_value();
@@ -100,20 +98,14 @@ datadir::Contents read_contents(std::span<const EffectResult> results) {
 }
 
 Result<void> read_docker(std::span<const EffectResult> results, Facts& facts) {
-  auto info = docker::read_info(results[0]);
-  if (!info) return std::move(info).error();
-  facts.info = std::move(*info);
+  ASSIGN_OR_RETURN(facts.info, docker::read_info(results[0]));
   auto network = docker::read_network(results[1]);
   // The network reconciler reports an ambiguous name. It must not block teardown here.
   const bool ambiguous = http_error_contains(results[1], "ambiguous");
   if (!network && !ambiguous) return std::move(network).error();
   if (network) facts.network = std::move(*network);
-  auto member = docker::read_container(results[2]);
-  if (!member) return std::move(member).error();
-  facts.member = std::move(*member);
-  auto recovery = docker::read_container(results[3]);
-  if (!recovery) return std::move(recovery).error();
-  facts.recovery = std::move(*recovery);
+  ASSIGN_OR_RETURN(facts.member, docker::read_container(results[2]));
+  ASSIGN_OR_RETURN(facts.recovery, docker::read_container(results[3]));
   return {};
 }
 
@@ -236,9 +228,8 @@ bool lists_no_errors(std::string_view status_file) {
 /// Reads what determines whether the data must be preserved, and whether it can be.
 Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const EffectResult> results,
                              Facts& facts) {
-  auto volume = as<DirectoryListing>(results[kVolume]);
-  if (!volume) return std::move(volume).error();
-  facts.volume = volume->names.value_or(Names{});
+  ASSIGN_OR_RETURN(auto volume, as<DirectoryListing>(results[kVolume]));
+  facts.volume = volume.names.value_or(Names{});
   if (const auto status_file = file_text(results[kReversal]); status_file && *status_file) {
     facts.lost_vote = database::reports_lost_vote(**status_file);
     facts.ran_without_errors = lists_no_errors(**status_file);
@@ -320,32 +311,23 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
 
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   Facts facts;
-  if (auto files = read_files(results.first(kData), facts); !files) return std::move(files).error();
-  if (auto directories = read_directories(results.subspan(kData, 3), facts); !directories) {
-    return std::move(directories).error();
-  }
+  RETURN_IF_ERROR(read_files(results.first(kData), facts));
+  RETURN_IF_ERROR(read_directories(results.subspan(kData, 3), facts));
   facts.data = read_contents(results);
-  if (auto engine = read_docker(results.subspan(kData + 3, 4), facts); !engine) {
-    return std::move(engine).error();
-  }
+  RETURN_IF_ERROR(read_docker(results.subspan(kData + 3, 4), facts));
   if (auto service = http_body(results[kRegistered]); service)
     facts.registered = service->has_value();
   facts.registered_token_version =
       parse_json_body(results[kRegistered]).root()["Meta"]["token_version"].text();
-  auto start_attempts = read_attempts(results[14], results[15]);
-  if (!start_attempts) return std::move(start_attempts).error();
-  facts.start_attempts = std::move(*start_attempts);
+  ASSIGN_OR_RETURN(facts.start_attempts, read_attempts(results[14], results[15]));
   // An unreadable saved view must not be mistaken for a missing one.
-  if (auto view = file_text(results[kView]); !view) return std::move(view).error();
+  RETURN_IF_ERROR(file_text(results[kView]));
   facts.view = last_view(spec, results);
-  auto pinned_uuid = file_text(results[kPinnedUuid]);
-  if (!pinned_uuid) return std::move(pinned_uuid).error();
-  if (*pinned_uuid) facts.pinned_uuid = (*pinned_uuid)->substr(0, (*pinned_uuid)->find('\n'));
-  if (auto checked = read_divergence(spec, results, facts); !checked)
-    return std::move(checked).error();
-  auto revisions = read_revisions(results.subspan(kRevisions, kFirstFollowUp - kRevisions));
-  if (!revisions) return std::move(revisions).error();
-  facts.certificates = std::move(*revisions);
+  ASSIGN_OR_RETURN(auto pinned_uuid, file_text(results[kPinnedUuid]));
+  if (pinned_uuid) facts.pinned_uuid = pinned_uuid->substr(0, pinned_uuid->find('\n'));
+  RETURN_IF_ERROR(read_divergence(spec, results, facts));
+  ASSIGN_OR_RETURN(facts.certificates,
+                   read_revisions(results.subspan(kRevisions, kFirstFollowUp - kRevisions)));
   if (!facts.member) return facts;
   if (const auto state = file_text(results[kServerState])) {
     facts.server_state = database::parse_server_state(state->value_or(""));
@@ -361,9 +343,8 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
     facts.locked_out = !status && status.error().reason == Reason::SqlAccessDenied;
     if (status) facts.status = std::move(*status);
   } else {
-    auto dial_result = as<DialResult>(results[kFirstFollowUp + 1]);
-    if (!dial_result) return std::move(dial_result).error();
-    facts.port_open = dial_result->outcome == DialOutcome::Connected;
+    ASSIGN_OR_RETURN(auto dial_result, as<DialResult>(results[kFirstFollowUp + 1]));
+    facts.port_open = dial_result.outcome == DialOutcome::Connected;
   }
   read_replication(facts);
   read_peer_probes(spec, plan_peer_probes(spec, facts.view, facts.running(), results),

@@ -321,7 +321,7 @@ Result<Decision> supervise(const Facts& facts, const Desired& desired) {
     return stop(facts, desired, "stop MariaDB: it is waiting to restore an outdated view");
   }
   if (facts.status) {
-    if (auto ours = check_state_uuid(*facts.status, desired); !ours) return std::move(ours).error();
+    RETURN_IF_ERROR(check_state_uuid(*facts.status, desired));
   }
   if (has_outlived_view(facts)) return kill_survivor(desired);
   const bool outside_primary = facts.status ? !primary : lacks_quorum(facts);

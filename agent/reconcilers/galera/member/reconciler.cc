@@ -54,11 +54,10 @@ std::vector<Effect> GaleraReconciler::verification_probes() const {
 
 Result<void> GaleraReconciler::verify(std::span<const EffectResult> results) const {
   if (results.empty()) return {};
-  auto dial_result = as<DialResult>(results[0]);
-  if (!dial_result) return std::move(dial_result).error();
+  ASSIGN_OR_RETURN(auto dial_result, as<DialResult>(results[0]));
   const ClientPath path = client_path(desired_.spec, desired_.spec.self());
   const std::string port = "port " + std::to_string(path.port) + " on " + path.address;
-  const bool listening = dial_result->outcome == DialOutcome::Connected;
+  const bool listening = dial_result.outcome == DialOutcome::Connected;
   if (!should_run()) {
     if (!listening) return {};
     return Error{Code::Unavailable,
@@ -68,15 +67,14 @@ Result<void> GaleraReconciler::verify(std::span<const EffectResult> results) con
                  Reason::PortInUse};
   }
   if (!listening)
-    return Error{Code::Unavailable, port + " is not reachable: " + dial_result->message,
+    return Error{Code::Unavailable, port + " is not reachable: " + dial_result.message,
                  Reason::ClientPortUnreachable};
-  auto status = read_status(results[1]);
-  if (!status) return std::move(status).error();
+  ASSIGN_OR_RETURN(auto status, read_status(results[1]));
   const std::string& pinned = desired_.spec.galera.state_uuid;
-  if (status->is_serving() && (pinned.empty() || status->state_uuid == pinned)) return {};
+  if (status.is_serving() && (pinned.empty() || status.state_uuid == pinned)) return {};
   return Error{Code::Unavailable, "MariaDB is not serving this cluster: it reports " +
-                                      status->state + ", " + status->cluster_status + ", UUID " +
-                                      status->state_uuid};
+                                      status.state + ", " + status.cluster_status + ", UUID " +
+                                      status.state_uuid};
 }
 
 protocol::GaleraFindings GaleraReconciler::make_findings(const Facts& facts) const {

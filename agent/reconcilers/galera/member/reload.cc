@@ -25,9 +25,8 @@ std::vector<Effect> revision_probes() {
 Result<CertificateRevisions> read_revisions(std::span<const EffectResult> results) {
   std::vector<std::string> texts;
   for (const EffectResult& result : results) {
-    auto text = file_text(result);
-    if (!text) return std::move(text).error();
-    texts.push_back(text->value_or(""));
+    ASSIGN_OR_RETURN(auto text, file_text(result));
+    texts.push_back(text.value_or(""));
   }
   return CertificateRevisions{.installed = texts[0] + texts[1], .loaded = texts[2]};
 }

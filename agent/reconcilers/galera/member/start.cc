@@ -235,8 +235,7 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
   if (facts.data.must_be_kept() && facts.donor_available && bootstrap_was_refused(facts, desired)) {
     return remove_member(desired, "remove the MariaDB container: it refused to overwrite its data");
   }
-  if (auto allowed = check_data_allows_start(facts, desired); !allowed)
-    return std::move(allowed).error();
+  RETURN_IF_ERROR(check_data_allows_start(facts, desired));
   if (auto wait = await_swarm(facts.info)) return *std::move(wait);
   if (!is_bootstrap_due(facts, desired)) {
     if (auto step = set_aside_inconsistent(facts, desired)) return *std::move(step);
@@ -250,9 +249,8 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
   }
   if (facts.member) {
     if (auto backoff = back_off_after_crash(facts, desired)) return *backoff;
-    auto port_step = handle_port_conflict(facts, desired);
-    if (!port_step) return std::move(port_step).error();
-    if (*port_step) return **port_step;
+    ASSIGN_OR_RETURN(auto port_step, handle_port_conflict(facts, desired));
+    if (port_step) return *port_step;
     if (auto retry = handle_attach_failure(facts)) return *std::move(retry);
     if (auto removal = remove_unusable_container(facts, desired)) return *removal;
   }

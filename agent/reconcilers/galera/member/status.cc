@@ -33,10 +33,9 @@ RunSql status_query() {
 }
 
 Result<Status> read_status(const EffectResult& result) {
-  auto rows = as<Rows>(result);
-  if (!rows) return std::move(rows).error();
+  ASSIGN_OR_RETURN(auto rows, as<Rows>(result));
   Status status;
-  for (const auto& row : rows->rows) {
+  for (const auto& row : rows.rows) {
     if (row.size() != 2)
       return Error{Code::Corrupt, "the wsrep status query did not return two columns"};
     const std::string name = to_lower(row[0]);

@@ -31,21 +31,16 @@ struct WipeFacts {
 };
 
 Result<WipeFacts> read(std::span<const EffectResult> results) {
-  auto volume = as<DirectoryListing>(results[0]);
-  if (!volume) return std::move(volume).error();
-  auto data = as<DirectoryListing>(results[1]);
-  if (!data) return std::move(data).error();
-  auto bootstrapping = file_text(results[2]);
-  if (!bootstrapping) return std::move(bootstrapping).error();
-  auto position = file_text(results[3]);
-  if (!position) return std::move(position).error();
-  auto claim = claim_from_result(results[4]);
-  if (!claim) return std::move(claim).error();
-  return WipeFacts{.volume_claimed = *claim && (*claim)->step(kMountStep) == Progress::Done,
-                   .volume = volume->names.value_or(Names{}),
-                   .data = data->names.value_or(Names{}),
-                   .bootstrapping = bootstrapping->has_value(),
-                   .position = position->has_value()};
+  ASSIGN_OR_RETURN(auto volume, as<DirectoryListing>(results[0]));
+  ASSIGN_OR_RETURN(auto data, as<DirectoryListing>(results[1]));
+  ASSIGN_OR_RETURN(auto bootstrapping, file_text(results[2]));
+  ASSIGN_OR_RETURN(auto position, file_text(results[3]));
+  ASSIGN_OR_RETURN(auto claim, claim_from_result(results[4]));
+  return WipeFacts{.volume_claimed = claim && claim->step(kMountStep) == Progress::Done,
+                   .volume = volume.names.value_or(Names{}),
+                   .data = data.names.value_or(Names{}),
+                   .bootstrapping = bootstrapping.has_value(),
+                   .position = position.has_value()};
 }
 
 RunTool tool(std::vector<std::string> argv) {
@@ -108,9 +103,8 @@ std::vector<Effect> WipeReconciler::follow_up_probes(std::span<const EffectResul
 Result<Decision> WipeReconciler::decide(std::span<const EffectResult> results) const {
   auto decision = inner_->decide(results.subspan(kWipeProbes));
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
-  auto facts = read(results);
-  if (!facts) return std::move(facts).error();
-  return next_wipe_step(*facts, spec_);
+  ASSIGN_OR_RETURN(auto facts, read(results));
+  return next_wipe_step(facts, spec_);
 }
 
 Findings WipeReconciler::findings(std::span<const EffectResult> results) const {

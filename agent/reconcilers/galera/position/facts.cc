@@ -33,22 +33,16 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
   if (!control) return std::move(control).error().within("control");
   facts.bootstrap_unconfirmed =
       control->names && contains(*control->names, database::kBootstrappingName);
-  auto saved = file_text(results[2]);
-  if (!saved) return std::move(saved).error();
-  facts.data = datadir::classify(names->names.value_or(std::vector<std::string>{}), *saved,
+  ASSIGN_OR_RETURN(auto saved, file_text(results[2]));
+  facts.data = datadir::classify(names->names.value_or(std::vector<std::string>{}), saved,
                                  facts.bootstrap_unconfirmed);
-  auto cached = file_text(results[3]);
-  if (!cached) return std::move(cached).error();
-  if (*cached) facts.cached = parse_cached_position(**cached);
-  auto config = file_text(results[4]);
-  if (!config) return std::move(config).error();
-  facts.config = std::move(*config);
-  auto ahead = file_text(results[5]);
-  if (!ahead) return std::move(ahead).error();
-  if (*ahead) facts.ahead = database::parse_ahead(**ahead);
-  auto token = file_text(results[10]);
-  if (!token) return std::move(token).error();
-  if (const auto parsed = datadir::parse_token(token->value_or(""))) {
+  ASSIGN_OR_RETURN(auto cached, file_text(results[3]));
+  if (cached) facts.cached = parse_cached_position(*cached);
+  ASSIGN_OR_RETURN(facts.config, file_text(results[4]));
+  ASSIGN_OR_RETURN(auto ahead, file_text(results[5]));
+  if (ahead) facts.ahead = database::parse_ahead(*ahead);
+  ASSIGN_OR_RETURN(auto token, file_text(results[10]));
+  if (const auto parsed = datadir::parse_token(token.value_or(""))) {
     facts.token_epoch = parsed->epoch;
   }
   return {};
@@ -83,21 +77,14 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
 
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   Facts facts;
-  if (auto files = read_files(results, facts); !files) return std::move(files).error();
-  auto member = docker::read_container(results[6]);
-  if (!member) return std::move(member).error();
-  facts.member = std::move(*member);
-  auto recovery = docker::read_container(results[7]);
-  if (!recovery) return std::move(recovery).error();
-  facts.recovery = std::move(*recovery);
+  RETURN_IF_ERROR(read_files(results, facts));
+  ASSIGN_OR_RETURN(facts.member, docker::read_container(results[6]));
+  ASSIGN_OR_RETURN(facts.recovery, docker::read_container(results[7]));
   if (facts.recovery) {
-    auto log = docker::read_log(results[8]);
-    if (!log) return std::move(log).error();
-    facts.recovery_log = std::move(*log);
-    const auto info = docker::read_info(results[9]);
-    if (!info) return info.error();
+    ASSIGN_OR_RETURN(facts.recovery_log, docker::read_log(results[8]));
+    ASSIGN_OR_RETURN(const auto info, docker::read_info(results[9]));
     facts.seconds_since_recovery =
-        docker::seconds_between(facts.recovery->finished_at, info->system_time);
+        docker::seconds_between(facts.recovery->finished_at, info.system_time);
   }
   if (!facts.running() && (facts.data.saved || facts.data.has_position())) {
     facts.reversal = datadir::read_reversal(spec, results[11], results[12]);

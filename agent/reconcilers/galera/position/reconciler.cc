@@ -8,9 +8,8 @@ PositionReconciler::PositionReconciler(const Context& context)
                .promised_epoch = context.persistent_state.epoch} {}
 
 Result<Decision> PositionReconciler::decide(std::span<const EffectResult> results) const {
-  auto facts = read(desired_.spec, results);
-  if (!facts) return std::move(facts).error();
-  auto decision = position::decide(*facts, desired_);
+  ASSIGN_OR_RETURN(auto facts, read(desired_.spec, results));
+  auto decision = position::decide(facts, desired_);
   // These changes never undo an operator's edits, so they run even with `drift: report`.
   if (auto* change = decision ? std::get_if<Change>(&*decision) : nullptr)
     change->restores_service = true;

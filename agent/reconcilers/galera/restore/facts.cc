@@ -15,25 +15,20 @@ ReadFile probe_grastate(const std::string& directory) {
 }
 
 Result<std::string> read_uuid(const EffectResult& grastate) {
-  const auto text = file_text(grastate);
-  if (!text) return text.error();
-  const auto saved = database::parse_grastate(text->value_or(""));
+  ASSIGN_OR_RETURN(const auto text, file_text(grastate));
+  const auto saved = database::parse_grastate(text.value_or(""));
   return saved ? saved->position.uuid : std::string();
 }
 
 Result<PresentData> read_present_data(std::span<const EffectResult> results) {
-  const auto data = as<DirectoryListing>(results[kData]);
-  if (!data) return data.error();
-  const auto uuid = read_uuid(results[kDataState]);
-  if (!uuid) return uuid.error();
-  const auto member = docker::read_container(results[kMember]);
-  if (!member) return member.error();
-  const auto recovery = docker::read_container(results[kRecovery]);
-  if (!recovery) return recovery.error();
-  return PresentData{.empty = !data->names || data->names->empty(),
-                     .uuid = *uuid,
-                     .member = *member,
-                     .has_recovery_container = recovery->has_value()};
+  ASSIGN_OR_RETURN(const auto data, as<DirectoryListing>(results[kData]));
+  ASSIGN_OR_RETURN(const auto uuid, read_uuid(results[kDataState]));
+  ASSIGN_OR_RETURN(const auto member, docker::read_container(results[kMember]));
+  ASSIGN_OR_RETURN(const auto recovery, docker::read_container(results[kRecovery]));
+  return PresentData{.empty = !data.names || data.names->empty(),
+                     .uuid = uuid,
+                     .member = member,
+                     .has_recovery_container = recovery.has_value()};
 }
 
 }  // namespace
@@ -63,16 +58,12 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
 
 Result<Facts> read(std::span<const EffectResult> results) {
   if (results.empty()) return Facts{};
-  const auto volume = as<DirectoryListing>(results[kVolume]);
-  if (!volume) return volume.error();
-  const auto staged = read_uuid(results[kStagedState]);
-  if (!staged) return staged.error();
+  ASSIGN_OR_RETURN(const auto volume, as<DirectoryListing>(results[kVolume]));
+  ASSIGN_OR_RETURN(const auto staged, read_uuid(results[kStagedState]));
   if (!results[kEpoch]) return results[kEpoch].error();
-  Facts facts{.volume = volume->names.value_or(std::vector<std::string>{}), .staged_uuid = *staged};
+  Facts facts{.volume = volume.names.value_or(std::vector<std::string>{}), .staged_uuid = staged};
   if (results.size() <= kData) return facts;
-  auto present = read_present_data(results);
-  if (!present) return std::move(present).error();
-  facts.present = *std::move(present);
+  ASSIGN_OR_RETURN(facts.present, read_present_data(results));
   return facts;
 }
 

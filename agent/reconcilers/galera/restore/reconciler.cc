@@ -91,9 +91,8 @@ std::optional<Change> next_change(const Facts& facts, const NodeSpec& spec, bool
 }  // namespace
 
 Result<Decision> RestoreReconciler::decide(std::span<const EffectResult> results) const {
-  const auto facts = read(results);
-  if (!facts) return facts.error();
-  auto change = next_change(*facts, spec_, serving_);
+  ASSIGN_OR_RETURN(const auto facts, read(results));
+  auto change = next_change(facts, spec_, serving_);
   if (!change) return Satisfied{};
   // The operator has asked for these changes, so they are made even with `drift: report`.
   change->restores_service = true;

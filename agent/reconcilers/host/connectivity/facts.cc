@@ -70,8 +70,7 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
 
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   Facts facts;
-  auto data = as<DirectoryListing>(results[0]);
-  if (!data) return std::move(data).error();
+  RETURN_IF_ERROR(as<DirectoryListing>(results[0]));
   facts.joined_quorum = has_joined_quorum(results[0]);
   auto listeners = tool_output(results[1]);
   if (!listeners) return std::move(listeners).error().within("ss");
@@ -80,12 +79,11 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   std::size_t at = 2;
   for (const auto* peer : other_peers(spec)) {
     for (const std::uint16_t port : required_ports(spec.swarm.kind, protocol::IpProtocol::Tcp)) {
-      auto dialled = as<DialResult>(results[at++]);
-      if (!dialled) return std::move(dialled).error();
+      ASSIGN_OR_RETURN(auto dialled, as<DialResult>(results[at++]));
       facts.peer_ports.push_back({.node = peer->node.value,
                                   .address = peer->private_address,
                                   .port = port,
-                                  .outcome = dialled->outcome});
+                                  .outcome = dialled.outcome});
     }
   }
   return facts;

@@ -10,9 +10,8 @@ ConnectivityReconciler::ConnectivityReconciler(const Context& context)
                .swarm = spec_.swarm.kind} {}
 
 Result<Decision> ConnectivityReconciler::decide(std::span<const EffectResult> results) const {
-  auto facts = read(spec_, results);
-  if (!facts) return std::move(facts).error();
-  return connectivity::decide(*facts, desired_);
+  ASSIGN_OR_RETURN(auto facts, read(spec_, results));
+  return connectivity::decide(facts, desired_);
 }
 
 }  // namespace skep::agent::connectivity

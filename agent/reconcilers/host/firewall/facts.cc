@@ -22,13 +22,11 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec, const protocol::HostF
 }
 
 Result<Facts> read(std::span<const EffectResult> results) {
-  auto chains = read_ruleset(results[0]);
-  if (!chains) return std::move(chains).error();
-  const auto unit = as<UnitStatus>(results[2]);
-  if (!unit) return unit.error();
-  Facts facts{.chains = std::move(*chains),
+  ASSIGN_OR_RETURN(auto chains, read_ruleset(results[0]));
+  ASSIGN_OR_RETURN(const auto unit, as<UnitStatus>(results[2]));
+  Facts facts{.chains = std::move(chains),
               .firewalld = as<FirewalldStatus>(results[1]),
-              .boot_unit_enabled = unit->enabled};
+              .boot_unit_enabled = unit.enabled};
 
   std::optional<std::string> record;
   std::optional<std::string> ufw_program;
@@ -37,9 +35,8 @@ Result<Facts> read(std::span<const EffectResult> results) {
   std::size_t next = 3;
   for (auto* file : {&facts.table, &facts.openings, &facts.boot_unit, &facts.reload_hook, &record,
                      &ufw_program, &ufw_config, &ufw_rules}) {
-    auto text = file_text(results[next++]);
-    if (!text) return std::move(text).error();
-    *file = std::move(*text);
+    ASSIGN_OR_RETURN(auto text, file_text(results[next++]));
+    *file = std::move(text);
   }
   facts.firewalld_record = parse_firewalld_record(record.value_or(""));
   facts.ufw = {.installed = ufw_program && ufw_rules,

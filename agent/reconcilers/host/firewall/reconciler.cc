@@ -41,11 +41,10 @@ Result<Decision> FirewallReconciler::next_step(std::span<const EffectResult> res
   if (restricts()) {
     auto listeners = tool_output(results.back());
     if (!listeners) return std::move(listeners).error().within("ss");
-    if (const auto safe = check_ssh_unaffected(*listeners, spec_); !safe) return safe.error();
+    RETURN_IF_ERROR(check_ssh_unaffected(*listeners, spec_));
   }
-  const auto facts = read(results.subspan(kFirstFollowUp));
-  if (!facts) return facts.error();
-  return firewall::decide(*facts, spec_);
+  ASSIGN_OR_RETURN(const auto facts, read(results.subspan(kFirstFollowUp)));
+  return firewall::decide(facts, spec_);
 }
 
 Result<Decision> FirewallReconciler::decide(std::span<const EffectResult> results) const {

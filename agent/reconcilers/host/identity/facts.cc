@@ -25,9 +25,8 @@ std::vector<Effect> probes() {
 Result<Facts> read(std::span<const EffectResult> results) {
   std::vector<std::optional<std::string>> texts;
   for (const EffectResult& result : results) {
-    auto text = file_text(result);
-    if (!text) return std::move(text).error();
-    texts.push_back(std::move(*text));
+    ASSIGN_OR_RETURN(auto text, file_text(result));
+    texts.push_back(std::move(text));
   }
   Facts facts;
   facts.stored_name = parse_hostname(texts[0].value_or(""));

@@ -12,9 +12,8 @@ IdentityReconciler::IdentityReconciler(const Context& context)
       address_(context.spec.self().private_address) {}
 
 Result<Decision> IdentityReconciler::decide(std::span<const EffectResult> results) const {
-  auto facts = read(results);
-  if (!facts) return std::move(facts).error();
-  return identity::decide(*facts, desired_);
+  ASSIGN_OR_RETURN(auto facts, read(results));
+  return identity::decide(facts, desired_);
 }
 
 std::vector<Effect> IdentityReconciler::verification_probes() const {

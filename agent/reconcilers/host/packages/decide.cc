@@ -64,9 +64,9 @@ Result<Decision> prepare(const Facts& facts, const Desired& desired,
                          const std::optional<Transaction>& transaction) {
   const bool is_new = !facts.joined_quorum && !desired.down;
   if (is_new && facts.cloud_init_running) return await_cloud_init(desired);
-  if (auto checked = check_conflicts(facts, desired); !checked) return std::move(checked).error();
+  RETURN_IF_ERROR(check_conflicts(facts, desired));
   if (is_new) {
-    if (auto usable = check_cluster_store(facts, desired); !usable) return usable.error();
+    RETURN_IF_ERROR(check_cluster_store(facts, desired));
   }
 
   const bool installs_docker = transaction && transaction->installs_docker;

@@ -45,9 +45,8 @@ RunTool query_dpkg(const char* format) {
 Result<Facts> read_apt(const Names& extra, std::span<const EffectResult> results) {
   auto listed = tool_output(results[DpkgAt]);
   if (!listed) return std::move(listed).error().within("dpkg-query");
-  auto known = parse_dpkg(*listed);
-  if (!known) return std::move(known).error();
-  Facts facts{.packages = std::move(*known)};
+  ASSIGN_OR_RETURN(auto known, parse_dpkg(*listed));
+  Facts facts{.packages = std::move(known)};
   auto journal = as<DirectoryListing>(results[JournalAt]);
   if (!journal) return std::move(journal).error().within("/var/lib/dpkg/updates");
   facts.interrupted = std::ranges::any_of(journal->names.value_or(Names{}), is_digits);
@@ -71,7 +70,7 @@ Result<Facts> read_apt(const Names& extra, std::span<const EffectResult> results
 Result<Facts> read_rpm(const Names& wanted, std::span<const EffectResult> results) {
   auto listed = as<ToolResult>(results[RpmAt]);
   if (!listed) return std::move(listed).error().within("rpm");
-  if (auto opened = check_rpm_database(*listed); !opened) return std::move(opened).error();
+  RETURN_IF_ERROR(check_rpm_database(*listed));
   if (listed->status != 0) return tool_output(results[RpmAt]).error().within("rpm");
   Facts facts{.packages = parse_rpm(listed->out)};
   if (wanted.empty()) return facts;
@@ -138,18 +137,17 @@ std::vector<Effect> probes(const Desired& desired) {
 Result<Facts> read(const Desired& desired, std::span<const EffectResult> results) {
   const Names paths = observed_files(desired);
   const auto manager = results.subspan(FirstFileAt + paths.size());
-  auto facts = desired.backend == Backend::Apt ? read_apt(desired.extra, manager)
-                                               : read_rpm(tools_and_extra(desired), manager);
-  if (!facts) return facts;
-  facts->joined_quorum = has_joined_quorum(results[ConsulDataAt]);
-  facts->cloud_init_running = is_cloud_init_running(results[CloudInitAt]);
+  ASSIGN_OR_RETURN(auto facts, desired.backend == Backend::Apt
+                                   ? read_apt(desired.extra, manager)
+                                   : read_rpm(tools_and_extra(desired), manager));
+  facts.joined_quorum = has_joined_quorum(results[ConsulDataAt]);
+  facts.cloud_init_running = is_cloud_init_running(results[CloudInitAt]);
   for (std::size_t i = 0; i < paths.size(); ++i) {
-    auto text = file_text(results[FirstFileAt + i]);
-    if (!text) return std::move(text).error();
-    if (*text) facts->files[paths[i]] = std::move(**text);
+    ASSIGN_OR_RETURN(auto text, file_text(results[FirstFileAt + i]));
+    if (text) facts.files[paths[i]] = std::move(*text);
   }
-  for (const auto& name : parse_excludes(facts->file(config_path(desired.backend)).value_or("")))
-    facts->packages[name].held = true;
+  for (const auto& name : parse_excludes(facts.file(config_path(desired.backend)).value_or("")))
+    facts.packages[name].held = true;
   return facts;
 }
 

@@ -116,9 +116,8 @@ Result<Decision> accept_preview(const Facts& facts, const Desired& desired,
   if (!resolved) return handle_failed_preview(facts, desired, transaction, *result, offered);
   if (transaction.installs_docker) {
     const bool newest = transaction.docker_version.empty() && !offered.empty();
-    const auto supported =
-        check_driver_support(facts, desired, newest ? offered.front() : transaction.docker_version);
-    if (!supported) return supported.error();
+    RETURN_IF_ERROR(check_driver_support(facts, desired,
+                                         newest ? offered.front() : transaction.docker_version));
   }
   const Preview preview = parse_preview(result->out);
   if (!preview.removed.empty())

@@ -30,9 +30,8 @@ std::vector<Effect> PurgeReconciler::follow_up_probes(std::span<const EffectResu
 Result<Decision> PurgeReconciler::decide(std::span<const EffectResult> results) const {
   auto decision = inner_->decide(results.subspan(own_probe_count_));
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
-  auto initramfs = file_text(results[own_probe_count_ - 1]);
-  if (!initramfs) return std::move(initramfs).error();
-  if (auto change = restore_initramfs_updates(*initramfs)) return *std::move(change);
+  ASSIGN_OR_RETURN(auto initramfs, file_text(results[own_probe_count_ - 1]));
+  if (auto change = restore_initramfs_updates(initramfs)) return *std::move(change);
   if (!removal_) return Satisfied{};
   return removal_->decide(results);
 }

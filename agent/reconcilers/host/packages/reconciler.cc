@@ -55,9 +55,8 @@ std::vector<Effect> PackagesReconciler::verification_probes() const {
 Result<void> PackagesReconciler::verify(std::span<const EffectResult> results) const {
   std::set<std::string> present;
   for (const EffectResult& result : results) {
-    auto listed = as<DirectoryListing>(result);
-    if (!listed) return std::move(listed).error();
-    if (listed->names) present.insert(listed->names->begin(), listed->names->end());
+    ASSIGN_OR_RETURN(auto listed, as<DirectoryListing>(result));
+    if (listed.names) present.insert(listed.names->begin(), listed.names->end());
   }
   for (const auto& program : desired_.programs) {
     if (!present.contains(program)) {

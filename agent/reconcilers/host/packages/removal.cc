@@ -37,17 +37,16 @@ Change removal_one_by_one(Backend backend, const std::vector<std::string>& names
 }
 
 Result<Removability> read_dry_run(const EffectResult& dry_run) {
-  auto tool = as<ToolResult>(dry_run);
-  if (!tool) return std::move(tool).error();
-  if (auto opened = check_rpm_database(*tool); !opened) return std::move(opened).error();
+  ASSIGN_OR_RETURN(auto tool, as<ToolResult>(dry_run));
+  RETURN_IF_ERROR(check_rpm_database(tool));
   // rpm keeps one modules package per kernel and refuses to remove them by their common name.
   for (const char* obstacle : {"dependenc", "specifies multiple", "should not be removed"}) {
-    if (tool->status != 0 && contains(tool->err, obstacle)) return Removability::Needed;
+    if (tool.status != 0 && contains(tool.err, obstacle)) return Removability::Needed;
   }
   // For a package that is not installed, dpkg succeeds with a warning and rpm fails.
-  if (contains(tool->err, "ignoring request") || contains(tool->err, "is not installed"))
+  if (contains(tool.err, "ignoring request") || contains(tool.err, "is not installed"))
     return Removability::Absent;
-  if (tool->status == 0) return Removability::Removable;
+  if (tool.status == 0) return Removability::Removable;
   return tool_output(dry_run).error();
 }
 
@@ -80,9 +79,8 @@ std::vector<Effect> RemovalReconciler::follow_up_probes(
 }
 
 Result<Decision> RemovalReconciler::decide(std::span<const EffectResult> results) const {
-  const auto record = file_text(results[0]);
-  if (!record) return record.error();
-  if (!*record) return Satisfied{};
+  ASSIGN_OR_RETURN(const auto record, file_text(results[0]));
+  if (!record) return Satisfied{};
   const auto names = candidates(results);
   const auto dry_runs = results.last(names.size() + 1);
   // This is faster, and the only way for packages that depend on each other.
@@ -90,7 +88,7 @@ Result<Decision> RemovalReconciler::decide(std::span<const EffectResult> results
       read_dry_run(dry_runs.back()).value_or(Removability::Needed) == Removability::Removable) {
     return removal_of(backend_, names);
   }
-  std::vector<std::string> remaining = split_lines(**record);
+  std::vector<std::string> remaining = split_lines(*record);
   std::vector<std::string> removable;
   for (std::size_t i = 0; i < names.size(); ++i) {
     auto found = read_dry_run(dry_runs[i]);
@@ -102,15 +100,14 @@ Result<Decision> RemovalReconciler::decide(std::span<const EffectResult> results
       std::erase(remaining, names[i]);
   }
   if (!removable.empty()) return removal_one_by_one(backend_, removable);
-  const auto drop_in = file_text(results[1]);
-  if (!drop_in) return drop_in.error();
+  ASSIGN_OR_RETURN(const auto drop_in, file_text(results[1]));
   // The drop-in would prevent a Docker that is installed later from starting.
-  if (*drop_in) {
+  if (drop_in) {
     return Change{.description = "remove the drop-in for docker.service",
                   .effect = RemoveFile{.path = kDropInPath}};
   }
   const std::string text = remaining.empty() ? "" : join(remaining, "\n") + "\n";
-  if (text == **record) return Satisfied{};
+  if (text == *record) return Satisfied{};
   return Change{.description = "update the record of installed packages",
                 .effect = ReplaceFile{.path = kInstallRecordPath, .text = text}};
 }

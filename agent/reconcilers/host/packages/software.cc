@@ -53,9 +53,8 @@ std::vector<Effect> SoftwareReconciler::follow_up_probes(
 Result<Decision> SoftwareReconciler::decide(std::span<const EffectResult> results) const {
   if (installer_) return installer_->decide(results);
   if (!purge_) return Satisfied{};
-  auto facts = read(*purge_, results);
-  if (!facts) return std::move(facts).error();
-  return restore_configuration(*facts, *purge_);
+  ASSIGN_OR_RETURN(auto facts, read(*purge_, results));
+  return restore_configuration(facts, *purge_);
 }
 
 Findings SoftwareReconciler::findings(std::span<const EffectResult> results) const {

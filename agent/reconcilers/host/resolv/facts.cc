@@ -46,25 +46,22 @@ Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
   for (const ProbeIndex index :
        {CurrentAt, OriginalAt, OriginalLinkAt, ResolvedAt, ManagerFileAt}) {
-    auto text = file_text(results[index]);
-    if (!text) return std::move(text).error();
-    if (index == CurrentAt) facts.current = text->value_or("");
-    if (index == OriginalAt) facts.original = *text;
-    if (index == OriginalLinkAt && *text) facts.original_link = first_line(**text);
-    if (index == ResolvedAt) facts.resolved = text->value_or("");
-    if (index == ManagerFileAt) facts.manager_file = *text;
+    ASSIGN_OR_RETURN(auto text, file_text(results[index]));
+    if (index == CurrentAt) facts.current = text.value_or("");
+    if (index == OriginalAt) facts.original = text;
+    if (index == OriginalLinkAt && text) facts.original_link = first_line(*text);
+    if (index == ResolvedAt) facts.resolved = text.value_or("");
+    if (index == ManagerFileAt) facts.manager_file = text;
   }
   auto link = as<ToolResult>(results[LinkAt]);
   if (!link) return std::move(link).error().within("readlink");
   if (link->status == 0) facts.link = first_line(link->out);
-  auto manager = as<UnitStatus>(results[ManagerAt]);
-  if (!manager) return std::move(manager).error();
-  facts.network_manager = manager->active == "active";
-  auto hooks = as<DirectoryListing>(results[HooksAt]);
-  if (!hooks) return std::move(hooks).error();
-  facts.dhclient = hooks->names.has_value();
-  facts.has_dhclient_hook = facts.dhclient && std::find(hooks->names->begin(), hooks->names->end(),
-                                                        "skep") != hooks->names->end();
+  ASSIGN_OR_RETURN(auto manager, as<UnitStatus>(results[ManagerAt]));
+  facts.network_manager = manager.active == "active";
+  ASSIGN_OR_RETURN(auto hooks, as<DirectoryListing>(results[HooksAt]));
+  facts.dhclient = hooks.names.has_value();
+  facts.has_dhclient_hook = facts.dhclient && std::find(hooks.names->begin(), hooks.names->end(),
+                                                        "skep") != hooks.names->end();
   if (results.size() > ManagerModeAt) {
     auto mode = as<ToolResult>(results[ManagerModeAt]);
     if (!mode) return std::move(mode).error().within("busctl");

@@ -10,9 +10,8 @@ ResolvReconciler::ResolvReconciler(const Context& context)
                .down = context.spec.down} {}
 
 Result<Decision> ResolvReconciler::decide(std::span<const EffectResult> results) const {
-  auto facts = read(results);
-  if (!facts) return std::move(facts).error();
-  return resolv::decide(*facts, desired_);
+  ASSIGN_OR_RETURN(auto facts, read(results));
+  return resolv::decide(facts, desired_);
 }
 
 std::vector<Effect> ResolvReconciler::verification_probes() const {

@@ -111,11 +111,9 @@ std::optional<Duration> parse_timesync(std::string_view text) {
 Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
   for (std::size_t i = 0; i < std::size(kUnits); ++i) {
-    auto unit = as<UnitStatus>(results[i]);
-    if (!unit) return std::move(unit).error();
-    facts.services.push_back({.unit = kUnits[i],
-                              .installed = unit->load == "loaded",
-                              .active = unit->active == "active"});
+    ASSIGN_OR_RETURN(auto unit, as<UnitStatus>(results[i]));
+    facts.services.push_back(
+        {.unit = kUnits[i], .installed = unit.load == "loaded", .active = unit.active == "active"});
   }
   facts.joined_quorum = has_joined_quorum(results[std::size(kUnits)]);
   if (results.size() == kProbeCount) return facts;
@@ -127,9 +125,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
     facts.offset = parse_timesync(tool->out);
     return facts;
   }
-  auto offset = parse_tracking(tool->out);
-  if (!offset) return std::move(offset).error();
-  facts.offset = *offset;
+  ASSIGN_OR_RETURN(facts.offset, parse_tracking(tool->out));
   return facts;
 }
 

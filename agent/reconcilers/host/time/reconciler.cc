@@ -17,9 +17,8 @@ std::vector<Effect> TimeReconciler::follow_up_probes(std::span<const EffectResul
 
 Result<Decision> TimeReconciler::decide(std::span<const EffectResult> results) const {
   if (in_container_) return Satisfied{};
-  auto facts = read(results);
-  if (!facts) return std::move(facts).error();
-  return time::decide(*facts);
+  ASSIGN_OR_RETURN(auto facts, read(results));
+  return time::decide(facts);
 }
 
 Findings TimeReconciler::findings(std::span<const EffectResult> results) const {

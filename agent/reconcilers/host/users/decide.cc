@@ -47,10 +47,8 @@ RunTool add_user(const ServiceUser& user) {
 }  // namespace
 
 Result<Decision> decide(const Facts& facts, const NodeId& node) {
-  if (auto unique = check_unique(facts.users, "user", node); !unique)
-    return std::move(unique).error();
-  if (auto unique = check_unique(facts.groups, "group", node); !unique)
-    return std::move(unique).error();
+  RETURN_IF_ERROR(check_unique(facts.users, "user", node));
+  RETURN_IF_ERROR(check_unique(facts.groups, "group", node));
   std::vector<Effect> steps;
   for (const ServiceUser& user : kServiceUsers) {
     if (!has_entry(facts.groups, user)) steps.emplace_back(add_group(user));

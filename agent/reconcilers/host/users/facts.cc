@@ -23,12 +23,10 @@ RunTool look_up(const char* database) {
 
 /// The lookup also covers LDAP, but only the file shows a second entry with the same ID.
 Result<Entries> read_entries(const EffectResult& file, const EffectResult& lookup) {
-  const auto local = file_text(file);
-  if (!local) return local.error();
+  ASSIGN_OR_RETURN(const auto local, file_text(file));
   // getent fails if a key is unknown, but still prints the others.
-  const auto found = as<ToolResult>(lookup);
-  if (!found) return found.error();
-  return parse_entries(local->value_or("") + "\n" + found->out);
+  ASSIGN_OR_RETURN(const auto found, as<ToolResult>(lookup));
+  return parse_entries(local.value_or("") + "\n" + found.out);
 }
 
 }  // namespace
@@ -55,11 +53,9 @@ std::vector<Effect> probes() {
 }
 
 Result<Facts> read(std::span<const EffectResult> results) {
-  auto accounts = read_entries(results[UserFileAt], results[UserLookupAt]);
-  if (!accounts) return std::move(accounts).error();
-  auto groups = read_entries(results[GroupFileAt], results[GroupLookupAt]);
-  if (!groups) return std::move(groups).error();
-  return Facts{.users = *std::move(accounts), .groups = *std::move(groups)};
+  ASSIGN_OR_RETURN(auto accounts, read_entries(results[UserFileAt], results[UserLookupAt]));
+  ASSIGN_OR_RETURN(auto groups, read_entries(results[GroupFileAt], results[GroupLookupAt]));
+  return Facts{.users = std::move(accounts), .groups = std::move(groups)};
 }
 
 }  // namespace skep::agent::users

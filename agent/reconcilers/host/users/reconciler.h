@@ -17,9 +17,8 @@ class UsersReconciler : public Reconciler {
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> probes() const override { return users::probes(); }
   Result<Decision> decide(std::span<const EffectResult> results) const override {
-    const auto facts = read(results);
-    if (!facts) return facts.error();
-    return users::decide(*facts, node_);
+    ASSIGN_OR_RETURN(const auto facts, read(results));
+    return users::decide(facts, node_);
   }
 
   /// Keeping an existing member down would not protect the files that it already has.

@@ -43,7 +43,7 @@ Result<Decision> decide(const Facts& facts, const protocol::DiskSpec& spec) {
   }
   if (!asks_for_switch(facts.claim, spec)) return Satisfied{};
   const StorageDriver wanted = spec.storage_driver;
-  if (const auto suits = check_layout(facts.claim, wanted); !suits) return suits.error();
+  RETURN_IF_ERROR(check_layout(facts.claim, wanted));
   if (facts.has_images) {
     return keep_driver(Reason::StorageDriverPending, facts.claim, wanted,
                        "The new driver would not see the existing images and containers.",

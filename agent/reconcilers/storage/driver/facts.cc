@@ -24,9 +24,8 @@ Result<void> read_pool(std::span<const EffectResult> results, Facts& facts) {
   if (facts.volumes.empty()) return Error{Code::Corrupt, "lvs listed no volumes"};
   if (!results[StatusAt]) return Error(results[StatusAt].error()).within("dmsetup");
   if (const auto status = thin_pool::read_status(results[StatusAt])) facts.pool = *status;
-  const auto base = file_text(results[BaseDeviceAt]);
-  if (!base) return base.error();
-  facts.has_base_device = base->has_value();
+  ASSIGN_OR_RETURN(const auto base, file_text(results[BaseDeviceAt]));
+  facts.has_base_device = base.has_value();
   return {};
 }
 
@@ -61,16 +60,14 @@ std::vector<Effect> follow_up_probes(const protocol::DiskSpec& spec,
 }
 
 Result<std::optional<Facts>> read(std::span<const EffectResult> results) {
-  const auto claim = claim_from_result(results[ClaimAt]);
-  if (!claim) return claim.error();
+  ASSIGN_OR_RETURN(const auto claim, claim_from_result(results[ClaimAt]));
   if (results.size() == MountAt) return std::nullopt;
   if (!tool_output(results[MountAt]))
     return Error{Code::Unavailable, "Docker's volume is not mounted", Reason::VolumeNotMounted};
-  const auto layers = as<DirectoryListing>(results[LayersAt]);
-  if (!layers) return layers.error();
-  Facts facts{.claim = **claim, .has_images = layers->names && !layers->names->empty()};
+  ASSIGN_OR_RETURN(const auto layers, as<DirectoryListing>(results[LayersAt]));
+  Facts facts{.claim = *claim, .has_images = layers.names && !layers.names->empty()};
   if (!facts.claim.has_thin_pool()) return facts;
-  if (const auto pool = read_pool(results, facts); !pool) return pool.error();
+  RETURN_IF_ERROR(read_pool(results, facts));
   return facts;
 }
 

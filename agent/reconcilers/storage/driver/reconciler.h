@@ -26,9 +26,8 @@ class DriverReconciler : public Reconciler {
     return driver::follow_up_probes(spec_, results);
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override {
-    const auto facts = read(results);
-    if (!facts) return facts.error();
-    return *facts ? driver::decide(**facts, spec_) : Satisfied{};
+    ASSIGN_OR_RETURN(const auto facts, read(results));
+    return facts ? driver::decide(*facts, spec_) : Satisfied{};
   }
 
  private:

@@ -10,12 +10,11 @@ constexpr std::size_t kDisks = 1;
 constexpr std::size_t kFirstFollowUp = 2;
 
 Result<Facts> read_claimed_volumes(std::span<const EffectResult> results) {
-  auto claim = claim_from_result(results[kClaim]);
-  if (!claim) return std::move(claim).error();
+  ASSIGN_OR_RETURN(auto claim, claim_from_result(results[kClaim]));
   auto disks = as<DiskListing>(results[kDisks]);
   if (!disks) return std::move(disks).error().within("list the disks");
   Facts facts;
-  facts.claim = std::move(*claim);
+  facts.claim = std::move(claim);
   if (!facts.claim) return facts;
   if (const Disk* disk = claimed_disk(*facts.claim, disks->disks)) {
     facts.volumes = planned_volumes(*facts.claim, disk->device);
@@ -38,12 +37,11 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
 }
 
 Result<Facts> read(std::span<const EffectResult> results) {
-  auto facts = read_claimed_volumes(results);
-  if (!facts) return facts;
+  ASSIGN_OR_RETURN(auto facts, read_claimed_volumes(results));
   for (const EffectResult& result : results.subspan(kFirstFollowUp)) {
     auto probed = as<DiskProbeResult>(result);
     if (!probed) return std::move(probed).error().within("probe the volume");
-    facts->probed.push_back(std::move(*probed));
+    facts.probed.push_back(std::move(*probed));
   }
   return facts;
 }

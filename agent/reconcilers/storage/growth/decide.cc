@@ -79,9 +79,8 @@ std::optional<Change> extend_volumes(const Facts& facts) {
 
 Result<Decision> decide(const Facts& facts) {
   if (facts.claim.layout == protocol::Layout::Lvm) {
-    const auto of_partition = extend_partition(facts);
-    if (!of_partition) return of_partition.error();
-    if (*of_partition) return **of_partition;
+    ASSIGN_OR_RETURN(const auto of_partition, extend_partition(facts));
+    if (of_partition) return *of_partition;
     if (const auto change = extend_volumes(facts)) return *change;
   }
   for (const Volume& volume : facts.volumes) {

@@ -41,16 +41,15 @@ RunTool measure_file_system(const Claim& claim, const std::string& path) {
 /// Returns the first two numbers that a tool has printed after `marker`.
 Result<std::array<std::uint64_t, 2>> read_two_numbers(const EffectResult& result,
                                                       std::string_view marker = "") {
-  const auto out = tool_output(result);
-  if (!out) return out.error();
-  std::string line = text_between(*out, marker, "\n");
+  ASSIGN_OR_RETURN(const auto out, tool_output(result));
+  std::string line = text_between(out, marker, "\n");
   std::ranges::replace_if(
       line, [](char c) { return c < '0' || c > '9'; }, ' ');
   const auto fields = split_fields(line);
   std::array<std::uint64_t, 2> numbers{};
   if (fields.size() < 2 || !parse_integer_into(fields[0], numbers[0]) ||
       !parse_integer_into(fields[1], numbers[1]))
-    return Error{Code::Corrupt, "unexpected output: " + first_line(*out)};
+    return Error{Code::Corrupt, "unexpected output: " + first_line(out)};
   return numbers;
 }
 
@@ -58,9 +57,8 @@ Result<void> read_lvm_sizes(std::span<const EffectResult> results, Facts& facts)
   auto dump = tool_output(results[0]);
   if (!dump) return std::move(dump).error().within("sfdisk");
   facts.table = partition::parse_table(*dump);
-  const auto probed = as<DiskProbeResult>(results[1]);
-  if (!probed) return probed.error();
-  facts.partition_size = probed->disk.size;
+  ASSIGN_OR_RETURN(const auto probed, as<DiskProbeResult>(results[1]));
+  facts.partition_size = probed.disk.size;
   auto physical = read_two_numbers(results[2]);
   if (!physical) return std::move(physical).error().within("pvs");
   facts.physical_size = {physical->front()};
@@ -99,9 +97,8 @@ Result<std::optional<Facts>> read(const protocol::DiskSpec& spec,
   results = results.subspan(kFirstFollowUp);
   const bool xfs = facts->claim.file_system == protocol::FileSystem::Xfs;
   for (Volume& volume : facts->volumes) {
-    const auto probed = as<DiskProbeResult>(results[0]);
-    if (!probed) return probed.error();
-    volume.size = probed->disk.size;
+    ASSIGN_OR_RETURN(const auto probed, as<DiskProbeResult>(results[0]));
+    volume.size = probed.disk.size;
     results = results.subspan(1);
     if (volume.path.empty()) continue;
     // xfs_info prints "data     =      bsize=4096   blocks=262144, imaxpct=25".
@@ -111,7 +108,7 @@ Result<std::optional<Facts>> read(const protocol::DiskSpec& spec,
     results = results.subspan(1);
   }
   if (facts->claim.layout == protocol::Layout::Plain) return facts;
-  if (const auto sizes = read_lvm_sizes(results, *facts); !sizes) return sizes.error();
+  RETURN_IF_ERROR(read_lvm_sizes(results, *facts));
   return facts;
 }
 

@@ -186,9 +186,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
       find(facts.physical, [&](const PhysicalVolume& pv) { return pv.device == facts.device; });
   const auto* group =
       find(facts.groups, [&](const VolumeGroup& vg) { return vg.name == kVolumeGroup; });
-  if (auto belongs = check_ownership(facts, group, physical, desired.tag); !belongs) {
-    return std::move(belongs).error();
-  }
+  RETURN_IF_ERROR(check_ownership(facts, group, physical, desired.tag));
   if (physical == nullptr) return make_physical(facts, *facts.claim);
   if (facts.claim->step(kPhysicalStep) != Progress::Done) {
     return record_step(*facts.claim, kPhysicalStep, Progress::Done);

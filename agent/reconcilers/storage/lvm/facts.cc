@@ -33,12 +33,11 @@ Result<void> read_rows(const EffectResult& result, const char* kind,
 /// Returns the claim and its partition's device node, which is empty if the disk is missing.
 Result<std::pair<std::optional<Claim>, std::string>> read_claimed_partition(
     std::span<const EffectResult> results) {
-  auto claim = claim_from_result(results[kClaim]);
-  if (!claim) return std::move(claim).error();
+  ASSIGN_OR_RETURN(auto claim, claim_from_result(results[kClaim]));
   auto disks = as<DiskListing>(results[kDisks]);
   if (!disks) return std::move(disks).error().within("list the disks");
-  const Disk* disk = *claim ? claimed_disk(**claim, disks->disks) : nullptr;
-  return std::pair(*claim, disk == nullptr ? "" : first_partition(disk->device));
+  const Disk* disk = claim ? claimed_disk(*claim, disks->disks) : nullptr;
+  return std::pair(claim, disk == nullptr ? "" : first_partition(disk->device));
 }
 
 }  // namespace
@@ -56,30 +55,26 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
 }
 
 Result<Facts> read(std::span<const EffectResult> results) {
-  auto found = read_claimed_partition(results);
-  if (!found) return std::move(found).error();
+  ASSIGN_OR_RETURN(auto found, read_claimed_partition(results));
   Facts facts;
-  facts.claim = std::move(found->first);
-  facts.device = std::move(found->second);
+  facts.claim = std::move(found.first);
+  facts.device = std::move(found.second);
   if (results.size() == kFirstFollowUp) return facts;
 
-  auto physical = read_rows(results[kFirstFollowUp], "pv", [&facts](const Json& row) {
+  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp], "pv", [&facts](const Json& row) {
     facts.physical.push_back({.device = row["pv_name"].text(), .group = row["vg_name"].text()});
-  });
-  if (!physical) return std::move(physical).error();
-  auto groups = read_rows(results[kFirstFollowUp + 1], "vg", [&facts](const Json& row) {
+  }));
+  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp + 1], "vg", [&facts](const Json& row) {
     facts.groups.push_back(
         {.name = row["vg_name"].text(),
          .tags = split(row["vg_tags"].text(), ','),
          .size = {parse_leading_integer<std::uint64_t>(row["vg_size"].text()).value_or(0)}});
-  });
-  if (!groups) return std::move(groups).error();
-  auto logical = read_rows(results[kFirstFollowUp + 2], "lv", [&facts](const Json& row) {
+  }));
+  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp + 2], "lv", [&facts](const Json& row) {
     facts.logical.push_back({.group = row["vg_name"].text(),
                              .name = row["lv_name"].text(),
                              .active = row["lv_active"].text() == "active"});
-  });
-  if (!logical) return std::move(logical).error();
+  }));
   auto partition = as<DiskProbeResult>(results[kFirstFollowUp + 3]);
   if (!partition) return std::move(partition).error().within(facts.device);
 

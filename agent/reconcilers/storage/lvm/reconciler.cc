@@ -8,9 +8,8 @@ LvmReconciler::LvmReconciler(const Context& context)
     : desired_{.disk = context.spec.disk, .tag = "skep.cluster=" + context.spec.cluster.value} {}
 
 Result<Decision> LvmReconciler::decide(std::span<const EffectResult> results) const {
-  auto facts = read(results);
-  if (!facts) return std::move(facts).error();
-  return lvm::decide(*facts, desired_);
+  ASSIGN_OR_RETURN(auto facts, read(results));
+  return lvm::decide(facts, desired_);
 }
 
 std::vector<Effect> LvmReconciler::verification_probes() const {
@@ -23,9 +22,8 @@ std::vector<Effect> LvmReconciler::verification_probes() const {
 }
 
 Result<void> LvmReconciler::verify(std::span<const EffectResult> results) const {
-  const auto claim = claim_from_result(results[0]);
-  if (!claim) return claim.error();
-  if (*claim && (*claim)->layout == protocol::Layout::Plain) return {};
+  ASSIGN_OR_RETURN(const auto claim, claim_from_result(results[0]));
+  if (claim && claim->layout == protocol::Layout::Plain) return {};
   for (const EffectResult& result : results.subspan(1)) {
     const auto type = tool_output(result);
     if (!type) return Error(type.error()).within("cannot find the volume's block device");

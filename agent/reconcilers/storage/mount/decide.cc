@@ -195,7 +195,7 @@ Explanation explain_mount_failure(const Facts& facts) {
 }
 
 Result<std::optional<Change>> next_mount(const Facts& facts, const MountPoint& point) {
-  if (auto available = check_not_in_use(facts, point); !available) return available.error();
+  RETURN_IF_ERROR(check_not_in_use(facts, point));
   if (is_mounted(facts, point)) return std::optional<Change>{};
   if (auto part = next_subvolume(facts, point)) return part;
   if (point.name == "docker" && facts.docker_running) {
@@ -268,18 +268,15 @@ Result<Decision> decide(const Facts& facts, const Paths& paths) {
     return Error{Code::Unavailable, "the data disk is not attached", Reason::ClaimedDiskMissing};
   const auto desired = mount_points(facts, paths);
   for (const MountPoint& point : desired) {
-    if (auto checked = check_hides_no_data(facts, point); !checked)
-      return std::move(checked).error();
+    RETURN_IF_ERROR(check_hides_no_data(facts, point));
   }
-  auto fstab = next_fstab(facts, desired);
-  if (!fstab) return std::move(fstab).error();
-  if (*fstab) return std::move(**fstab);
+  ASSIGN_OR_RETURN(auto fstab, next_fstab(facts, desired));
+  if (fstab) return std::move(*fstab);
   for (const MountPoint& point : desired) {
-    auto change = next_mount(facts, point);
-    if (!change) return std::move(change).error();
-    if (*change) {
-      (*change)->restores_service = true;
-      return std::move(**change);
+    ASSIGN_OR_RETURN(auto change, next_mount(facts, point));
+    if (change) {
+      change->restores_service = true;
+      return std::move(*change);
     }
   }
   if (!facts.unlabeled.empty()) return label_volume(facts.unlabeled.front(), paths);

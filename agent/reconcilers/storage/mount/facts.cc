@@ -44,9 +44,8 @@ std::vector<std::string> read_unlabeled(const EffectResult& result) {
 }
 
 Result<Names> names(const EffectResult& result) {
-  auto listed = as<DirectoryListing>(result);
-  if (!listed) return std::move(listed).error();
-  return std::move(listed->names);
+  ASSIGN_OR_RETURN(auto listed, as<DirectoryListing>(result));
+  return std::move(listed.names);
 }
 
 }  // namespace
@@ -74,9 +73,7 @@ std::vector<Effect> follow_up_probes(const Paths& paths, std::span<const EffectR
 
 Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  auto claim = claim_from_result(results[ClaimAt]);
-  if (!claim) return std::move(claim).error();
-  facts.claim = std::move(*claim);
+  ASSIGN_OR_RETURN(facts.claim, claim_from_result(results[ClaimAt]));
   auto disks = as<DiskListing>(results[DisksAt]);
   if (!disks) return std::move(disks).error().within("list the disks");
   if (facts.claim) {
@@ -96,13 +93,11 @@ Result<Facts> read(std::span<const EffectResult> results) {
   for (const auto& [index, into] :
        {std::pair{DockerAt, &facts.docker}, std::pair{MysqlAt, &facts.mysql},
         std::pair{WholeAt, &facts.whole_disk}}) {
-    auto directory = names(results[index]);
-    if (!directory) return std::move(directory).error();
-    *into = std::move(*directory);
+    ASSIGN_OR_RETURN(auto directory, names(results[index]));
+    *into = std::move(directory);
   }
-  auto unit = as<UnitStatus>(results[DockerUnitAt]);
-  if (!unit) return std::move(unit).error();
-  facts.docker_running = unit->active == "active" || unit->active == "activating";
+  ASSIGN_OR_RETURN(auto unit, as<UnitStatus>(results[DockerUnitAt]));
+  facts.docker_running = unit.active == "active" || unit.active == "activating";
   if (results.size() > LabelsAt) facts.unlabeled = read_unlabeled(results[LabelsAt]);
   return facts;
 }

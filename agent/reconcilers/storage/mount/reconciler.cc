@@ -10,9 +10,8 @@ MountReconciler::MountReconciler(const Context& context)
              .autodefrag = context.spec.disk.autodefrag} {}
 
 Result<Decision> MountReconciler::decide(std::span<const EffectResult> results) const {
-  auto facts = read(results);
-  if (!facts) return std::move(facts).error();
-  return mount::decide(*facts, paths_);
+  ASSIGN_OR_RETURN(auto facts, read(results));
+  return mount::decide(facts, paths_);
 }
 
 std::vector<Effect> MountReconciler::verification_probes() const {

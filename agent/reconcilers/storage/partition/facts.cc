@@ -53,9 +53,7 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
 
 Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  auto claim = claim_from_result(results[kClaim]);
-  if (!claim) return std::move(claim).error();
-  facts.claim = std::move(*claim);
+  ASSIGN_OR_RETURN(facts.claim, claim_from_result(results[kClaim]));
   auto disks = as<DiskListing>(results[kDisks]);
   if (!disks) return std::move(disks).error().within("list the disks");
   facts.disks = std::move(disks->disks);

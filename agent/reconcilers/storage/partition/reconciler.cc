@@ -11,9 +11,8 @@ PartitionReconciler::PartitionReconciler(const Context& context)
 }
 
 Result<Decision> PartitionReconciler::decide(std::span<const EffectResult> results) const {
-  auto facts = read(results);
-  if (!facts) return std::move(facts).error();
-  return partition::decide(*facts, desired_);
+  ASSIGN_OR_RETURN(auto facts, read(results));
+  return partition::decide(facts, desired_);
 }
 
 Findings PartitionReconciler::findings(std::span<const EffectResult> results) const {

@@ -56,20 +56,19 @@ class DumpWriter {
 
   /// Adds the programs that come from a catalog, because the database's views may need them.
   Result<void> write(const dump::Use& use) {
-    if (auto written = write(use.statement); !written) return written;
+    RETURN_IF_ERROR(write(use.statement));
     if (!selected_.insert(use.database).second) return {};
-    if (auto settings = wait(); !settings) return settings.error();
+    RETURN_IF_ERROR(wait());
     for (const dump::Program& program : scan_.programs) {
       if (!program.settings || program.database != use.database) continue;
-      if (auto written = programs_.write(program, *program.settings); !written) return written;
+      RETURN_IF_ERROR(programs_.write(program, *program.settings));
     }
     return {};
   }
 
   Result<void> write(const dump::Program& program) {
-    const auto settings = wait();
-    if (!settings) return settings.error();
-    return programs_.write(program, *settings);
+    ASSIGN_OR_RETURN(const auto settings, wait());
+    return programs_.write(program, settings);
   }
 
   /// Waits until all statements have run, and returns the state of the session. The random number
@@ -108,20 +107,19 @@ class DumpWriter {
 /// When this returns, the session has ended and its account is being dropped.
 Result<void> run_steps(const InContainer& member, const dump::Target& target,
                        const dump::Scan& scan, const ImportWork& work, ProgramWriter& programs) {
-  auto session = open_import_session(
-      member, import_grants(scan.findings, fmt::format("{}, EXECUTE", kLoadPrivileges)));
-  if (!session) return std::move(session).error();
-  DumpWriter writer(std::move(*session), target, scan, programs);
+  ASSIGN_OR_RETURN(
+      auto session,
+      open_import_session(
+          member, import_grants(scan.findings, fmt::format("{}, EXECUTE", kLoadPrivileges))));
+  DumpWriter writer(std::move(session), target, scan, programs);
   if (scan.findings.databases.contains(target.database)) {
     for (const char* verb : {"CREATE DATABASE IF NOT EXISTS ", "USE "}) {
-      auto written = writer.write(dump::Statement{verb + quote_identifier(target.database)});
-      if (!written) return written;
+      RETURN_IF_ERROR(writer.write(dump::Statement{verb + quote_identifier(target.database)}));
     }
   }
-  auto sent = work.steps([&](const dump::Step& step) {
+  RETURN_IF_ERROR(work.steps([&](const dump::Step& step) {
     return std::visit([&](const auto& each) { return writer.write(each); }, step);
-  });
-  if (!sent) return sent;
+  }));
   const auto settings = writer.wait();
   return settings ? Result<void>{} : settings.error();
 }
@@ -137,9 +135,7 @@ Result<std::vector<std::string>> run_account_statements(const InContainer& membe
     const std::string line = dump::single_statement(statement, target.max_allowed_packet);
     const std::string input = session ? line : set_role + line;
     if (!session) {
-      auto opened = open_root_session(member);
-      if (!opened) return std::move(opened).error();
-      session = std::move(*opened);
+      ASSIGN_OR_RETURN(session, open_root_session(member));
     }
     if (to_upper(statement).starts_with("SET ROLE")) set_role = line;
     const auto result = session->query(input, kImportStatementTimeout);
@@ -156,9 +152,8 @@ Result<std::vector<std::string>> run_account_statements(const InContainer& membe
 }  // namespace
 
 Result<dump::Target> read_import_target(const InContainer& member) {
-  const auto session = open_root_session(member);
-  if (!session) return session.error();
-  const auto rows = (*session)->query(kImportTargetQuery);
+  ASSIGN_OR_RETURN(const auto session, open_root_session(member));
+  const auto rows = session->query(kImportTargetQuery);
   if (!rows) return Error{Code::Unavailable, rows.error().message};
   dump::Target target;
   for (const SqlRow& row : *rows) {
@@ -184,7 +179,7 @@ Result<std::vector<std::string>> load_import(const InContainer& member, const du
   // A view can be created only if the definers of the views that it reads exist.
   auto skipped = run_account_statements(member, target, scan);
   if (!skipped) return skipped;
-  if (auto created = programs.finish(); !created) return std::move(created).error();
+  RETURN_IF_ERROR(programs.finish());
   return skipped;
 }
 

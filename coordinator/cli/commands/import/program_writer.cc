@@ -93,9 +93,7 @@ Result<void> ProgramWriter::open() {
   if (session_) return {};
   Grants grants = import_grants(scan_.findings, "ALL");
   grants.insert(grants.end(), {"SET USER ON *.*", "SELECT ON mysql.proc"});
-  auto session = open_import_session(member_, grants);
-  if (!session) return std::move(session).error();
-  session_ = std::move(*session);
+  ASSIGN_OR_RETURN(session_, open_import_session(member_, grants));
   const auto locked = session_->query("DO GET_LOCK(" + quote_string(stand_in_.user) + ", 0)");
   return locked ? Result<void>{} : locked.error();
 }
@@ -103,9 +101,8 @@ Result<void> ProgramWriter::open() {
 /// Unlike a job account, the stand-in exists on all members, because each of them creates the
 /// views.
 Result<void> ProgramWriter::create_stand_in() {
-  if (auto opened = open(); !opened) return opened;
-  const auto root = open_root_session(member_);
-  if (!root) return root.error();
+  RETURN_IF_ERROR(open());
+  ASSIGN_OR_RETURN(const auto root, open_root_session(member_));
   std::string sql = fmt::format("{}CREATE USER {} IDENTIFIED VIA unix_socket ACCOUNT LOCK;\n",
                                 kDropAbandonedStandIns, stand_in_.text());
   const Grants grants =
@@ -117,20 +114,19 @@ Result<void> ProgramWriter::create_stand_in() {
                                   target_.max_allowed_packet);
   }
   has_stand_in_ = true;
-  const auto created = (*root)->query(sql, kImportStatementTimeout);
+  const auto created = root->query(sql, kImportStatementTimeout);
   return created ? Result<void>{} : created.error();
 }
 
 Result<void> ProgramWriter::create_provisional(const dump::Program& program) {
   if (!has_stand_in_) {
-    if (auto created = create_stand_in(); !created) return created;
+    RETURN_IF_ERROR(create_stand_in());
   }
   std::vector<std::string> statements{dump::provisional_sql(program, stand_in_)};
   if (program.conditional)
     statements.push_back("SHOW CREATE " + program.type + " " + program.written_name);
-  const auto shown = run(program, statements);
-  if (!shown) return shown.error();
-  if (program.conditional && !is_provisional_copy(*shown)) {
+  ASSIGN_OR_RETURN(const auto shown, run(program, statements));
+  if (program.conditional && !is_provisional_copy(shown)) {
     existing_.insert(program.number);
     return {};
   }
@@ -151,26 +147,24 @@ Result<void> ProgramWriter::create_final(dump::Program program) {
   }
   // A program keeps the collation that its database had when it was created.
   const std::string& collation = settings_[program.number].database_collation;
-  const auto current = run(program, {"SELECT @@collation_database LIMIT 1"});
-  if (!current) return current.error();
+  ASSIGN_OR_RETURN(const auto current, run(program, {"SELECT @@collation_database LIMIT 1"}));
   const auto set_collation = [&](const std::string& name) -> Result<void> {
-    if (collation.empty() || *current == std::vector<SqlRow>{{collation}}) return {};
+    if (collation.empty() || current == std::vector<SqlRow>{{collation}}) return {};
     const auto altered = run(program, {"ALTER DATABASE COLLATE " + quote_string(name)});
     return altered ? Result<void>{} : altered.error();
   };
-  if (auto set = set_collation(collation); !set) return set;
+  RETURN_IF_ERROR(set_collation(collation));
   if (program.type == "EVENT" && target_.runs_events) {
-    if (auto created = create_disabled_event(program); !created) return created;
+    RETURN_IF_ERROR(create_disabled_event(program));
   } else if (const auto created = run(program, {dump::program_sql(program)}); !created) {
     return created.error();
   }
-  return set_collation(current->empty() ? "" : current->front().front());
+  return set_collation(current.empty() ? "" : current.front().front());
 }
 
 /// Until it is disabled, the event cannot run because its definer does not exist.
 Result<void> ProgramWriter::create_disabled_event(const dump::Program& event) {
-  const auto created = run(event, {dump::provisional_sql(event, {stand_in_.user, "nowhere"})});
-  if (!created) return created.error();
+  RETURN_IF_ERROR(run(event, {dump::provisional_sql(event, {stand_in_.user, "nowhere"})}));
   const auto disabled = run(event, {dump::disable_event_sql(event)});
   const bool has_expired = !disabled && error_number(disabled.error()) == "1539";
   return disabled || has_expired ? Result<void>{} : disabled.error();
@@ -178,7 +172,7 @@ Result<void> ProgramWriter::create_disabled_event(const dump::Program& event) {
 
 Result<std::vector<SqlRow>> ProgramWriter::run(const dump::Program& program,
                                                const std::vector<std::string>& statements) {
-  if (auto opened = open(); !opened) return opened.error();
+  RETURN_IF_ERROR(open());
   const dump::ProgramSettings& settings = settings_[program.number];
   const std::string& database = settings.database.empty() ? program.database : settings.database;
   std::string input = "SET NAMES utf8mb4, sql_mode = '';\n";

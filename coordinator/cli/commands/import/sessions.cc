@@ -37,16 +37,14 @@ Result<std::unique_ptr<SqlSession>> open_root_session(const InContainer& member)
       "mariadb", "--user=root", "--default-character-set=utf8mb4",
       "--init-command=SET sql_mode = 'NO_AUTO_CREATE_USER', max_statement_time = 0"};
   for (std::string& option : SqlSession::client_options()) client.push_back(std::move(option));
-  const auto argv = member(client);
-  if (!argv) return argv.error();
-  return SqlSession::start(*argv);
+  ASSIGN_OR_RETURN(const auto argv, member(client));
+  return SqlSession::start(argv);
 }
 
 Result<std::unique_ptr<SqlSession>> open_import_session(const InContainer& member,
                                                         const Grants& grants) {
-  auto session = SqlSession::start(member, grants);
-  if (!session) return session;
-  const auto system_grants = (*session)->query_value(kImportSetup, kImportStatementTimeout);
+  ASSIGN_OR_RETURN(auto session, SqlSession::start(member, grants));
+  const auto system_grants = session->query_value(kImportSetup, kImportStatementTimeout);
   if (!system_grants) return Error{Code::Unavailable, system_grants.error().message};
   if (*system_grants != "0")
     return Error{Code::Refused, "the server takes one of the databases for mysql or skep"};

@@ -56,17 +56,13 @@ Result<Compared> compare_with_source(const Members& members, const Record& recor
   for (const Member& member : members)
     servers.push_back(
         {member.name, [&member](const Grants& grants) { return member.connect_as(grants); }});
-  auto sessions = verify_data::Sessions::open(servers, {"SELECT ON *.*"});
-  if (!sessions) return std::move(sessions).error();
-  const auto started = sessions->query(
-      "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT aligned;", kLongTimeout);
-  if (!started) return started.error();
-  auto listers = verify_data::Sessions::open(servers, {kDescribeTables});
-  if (!listers) return std::move(listers).error();
-  const auto listed = listers->query(verify_data::list_tables_sql(), kLongTimeout);
-  if (!listed) return listed.error();
+  ASSIGN_OR_RETURN(auto sessions, verify_data::Sessions::open(servers, {"SELECT ON *.*"}));
+  RETURN_IF_ERROR(sessions.query(
+      "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT aligned;", kLongTimeout));
+  ASSIGN_OR_RETURN(auto listers, verify_data::Sessions::open(servers, {kDescribeTables}));
+  ASSIGN_OR_RETURN(const auto listed, listers.query(verify_data::list_tables_sql(), kLongTimeout));
   std::vector<verify_data::Tables> listings;
-  for (const auto& rows : *listed) listings.push_back(verify_data::parse_tables(rows));
+  for (const auto& rows : listed) listings.push_back(verify_data::parse_tables(rows));
 
   Compared compared;
   std::vector<std::string> differences;
@@ -76,7 +72,7 @@ Result<Compared> compare_with_source(const Members& members, const Record& recor
                                           ++compared.tables, names.size());
     auto readings = verify_data::empty_readings(servers, listings, name);
     auto read =
-        verify_data::read_table(*sessions, name, readings, verify_data::Pace::Full,
+        verify_data::read_table(sessions, name, readings, verify_data::Pace::Full,
                                 [&](const std::string& rows) { on_progress(title + rows); });
     if (!read) return std::move(read).error().within("cannot compare " + to_string(name));
     compared.rows += readings.front().rows;

@@ -62,17 +62,14 @@ struct LiveImport {
 
   Result<void> find_source() {
     if (options.status || options.abort) return {};
-    auto named = options.cutover ? record->source : parse_source_url(options.from);
-    if (!named) return std::move(named).error();
-    if (record && record->source.address() != named->address()) {
+    ASSIGN_OR_RETURN(auto named, options.cutover ? record->source : parse_source_url(options.from));
+    if (record && record->source.address() != named.address()) {
       return refusal(Reason::ImportInProgress,
                      "the cluster is already importing " + record->source.address(),
                      {.fix = {"skep import --cutover", "skep import --abort"}});
     }
-    if (record) named->ca = record->source.ca;
-    auto complete = complete_login(std::move(*named), options, destination.state_dir);
-    if (!complete) return std::move(complete).error();
-    source = std::move(*complete);
+    if (record) named.ca = record->source.ca;
+    ASSIGN_OR_RETURN(source, complete_login(std::move(named), options, destination.state_dir));
     return {};
   }
 
@@ -90,9 +87,9 @@ struct LiveImport {
                                .free_space = destination.free_space,
                                .dry_run = options.dry_run,
                                .on_checked = on_checked};
-    const auto replica = start_import(destination.members, request, progress.callback());
-    if (!replica) return replica.error();
-    Report report = *replica ? following_report(source, **replica) : dry_run_report();
+    ASSIGN_OR_RETURN(const auto replica,
+                     start_import(destination.members, request, progress.callback()));
+    Report report = replica ? following_report(source, *replica) : dry_run_report();
     report.fields.update(checked.fields);
     return report;
   }
@@ -101,16 +98,15 @@ struct LiveImport {
     if (!record) return no_import_report();
     if (!record->copied) return copying_report(record->source);
     const Replica follower = find_follower(destination.members);
-    if (auto following = check_following(follower, record->source); !following)
-      return std::move(following).error();
+    RETURN_IF_ERROR(check_following(follower, record->source));
     return following_report(record->source, follower);
   }
 
   Result<Report> cutover() {
     record->source = source;
-    const auto state = verify_final_state(destination.members, *record, progress.callback());
-    if (!state) return state.error();
-    return detach(cutover_report(source, *state));
+    ASSIGN_OR_RETURN(const auto state,
+                     verify_final_state(destination.members, *record, progress.callback()));
+    return detach(cutover_report(source, state));
   }
 
   /// The record goes last, so that an interrupted command can be repeated.
@@ -129,8 +125,8 @@ struct LiveImport {
   }
 
   Result<Report> run() {
-    if (auto usable = check_record(); !usable) return std::move(usable).error();
-    if (auto found = find_source(); !found) return std::move(found).error();
+    RETURN_IF_ERROR(check_record());
+    RETURN_IF_ERROR(find_source());
     auto report = perform();
     progress.clear();
     return report ? report : import_failure(report.error());

@@ -48,33 +48,31 @@ Result<void> copy_table(SqlSession& source, SqlSession& target, const verify_dat
     return target.send(prefix + std::exchange(batch, {}) + ";\n", kLongTimeout);
   };
   const auto add = [&](const SqlRow& row) -> Result<void> {
-    const auto literal = row_literal(table, row);
-    if (!literal) return literal.error();
-    if (batch.size() + literal->size() > kBatchSize.count) {
-      if (auto sent = flush(); !sent) return sent;
+    ASSIGN_OR_RETURN(const auto literal, row_literal(table, row));
+    if (batch.size() + literal.size() > kBatchSize.count) {
+      RETURN_IF_ERROR(flush());
     }
-    batch.append(batch.empty() ? "" : ",").append(*literal);
+    batch.append(batch.empty() ? "" : ",").append(literal);
     ++count;
     return {};
   };
   const std::string select = select_rows_sql(name, table) + kReleaseTable;
-  if (auto read = source.for_each_row(select, add, kLongTimeout); !read) return read;
-  if (auto sent = flush(); !sent) return sent;
-  if (auto stored = target.receive(kLongTimeout); !stored) return std::move(stored).error();
+  RETURN_IF_ERROR(source.for_each_row(select, add, kLongTimeout));
+  RETURN_IF_ERROR(flush());
+  RETURN_IF_ERROR(target.receive(kLongTimeout));
   return {};
 }
 
 Result<void> copy_rows(SqlSession& source, const SourceSnapshot& snapshot, const Member& member,
                        const Grants& grants, const OnProgress& on_progress) {
-  const auto target = member.connect_as(grants);
-  if (!target) return target.error();
-  if (auto sent = (*target)->send(kLoadSettings); !sent) return sent;
-  if (auto sent = source.send("SET character_set_results = binary;\n"); !sent) return sent;
+  ASSIGN_OR_RETURN(const auto target, member.connect_as(grants));
+  RETURN_IF_ERROR(target->send(kLoadSettings));
+  RETURN_IF_ERROR(source.send("SET character_set_results = binary;\n"));
   std::size_t number = 0;
   for (const auto& [name, table] : snapshot.tables) {
     const std::string title = fmt::format("Copying {} (table {} of {}): ", to_string(name),
                                           ++number, snapshot.tables.size());
-    auto copied = copy_table(source, **target, name, table,
+    auto copied = copy_table(source, *target, name, table,
                              [&](const std::string& rows) { on_progress(title + rows); });
     if (!copied) return std::move(copied).error().within("cannot copy " + to_string(name));
   }
@@ -88,20 +86,17 @@ Result<std::string> read_ddl_marker(SqlSession& source) {
 }
 
 Result<SourceSnapshot> start_snapshot(SqlSession& source, const std::string& ddl_marker) {
-  const auto gtids = source.query_value(kStartSnapshot, kLongTimeout);
-  if (!gtids) return gtids.error();
-  auto position = GtidPosition::parse(*gtids);
+  ASSIGN_OR_RETURN(const auto gtids, source.query_value(kStartSnapshot, kLongTimeout));
+  auto position = GtidPosition::parse(gtids);
   if (!position) return std::move(position).error().within("the position of the snapshot");
-  const auto tables = source.query(verify_data::list_tables_sql(), kLongTimeout);
-  if (!tables) return tables.error();
-  const auto marker = read_ddl_marker(source);
-  if (!marker) return marker.error();
-  if (*marker != ddl_marker) {
+  ASSIGN_OR_RETURN(const auto tables, source.query(verify_data::list_tables_sql(), kLongTimeout));
+  ASSIGN_OR_RETURN(const auto marker, read_ddl_marker(source));
+  if (marker != ddl_marker) {
     return refusal(Reason::ImportSourceBusy,
                    "the source's definitions changed while they were read; nothing was changed",
                    {.fix = {"Repeat the command while nobody changes tables or accounts there."}});
   }
-  return SourceSnapshot{std::move(*position), verify_data::parse_tables(*tables)};
+  return SourceSnapshot{std::move(*position), verify_data::parse_tables(tables)};
 }
 
 Result<void> copy_snapshot(SqlSession& source, const SourceSnapshot& snapshot,
@@ -110,7 +105,7 @@ Result<void> copy_snapshot(SqlSession& source, const SourceSnapshot& snapshot,
   const auto steps = [&](const ImportWork::Run& run) -> Result<void> {
     on_progress("Creating tables");
     for (const dump::Step& step : definitions.steps) {
-      if (auto done = run(step); !done) return done;
+      RETURN_IF_ERROR(run(step));
     }
     return {};
   };

@@ -14,13 +14,12 @@ namespace {
 constexpr const char* kWatchForWrites = "DO SLEEP(2);\n";
 
 Result<void> check_unchanged(SqlSession& source, const GtidPosition& expected) {
-  const auto position = read_binlog_position(source);
-  if (!position) return position.error();
-  if (*position == expected) return {};
+  ASSIGN_OR_RETURN(const auto position, read_binlog_position(source));
+  if (position == expected) return {};
   return refusal(Reason::ImportSourceBusy,
                  "the source is still being written, so the cluster keeps following it",
                  {"Writes after the cutover would be lost.",
-                  {"its position moved from " + expected.text() + " to " + position->text()},
+                  {"its position moved from " + expected.text() + " to " + position.text()},
                   {"Stop the applications, and run this on the source:",
                    "SET GLOBAL read_only = ON, GLOBAL event_scheduler = OFF;",
                    "Accounts with ALL PRIVILEGES on *.* can still write, so disconnect them. Then:",
@@ -32,32 +31,25 @@ Result<void> check_unchanged(SqlSession& source, const GtidPosition& expected) {
 Result<FinalState> verify_final_state(const Members& members, const Record& record,
                                       const OnProgress& on_progress) {
   on_progress("Checking that " + record.source.address() + " is no longer written");
-  const auto session = members.front().connect_to(record.source);
-  if (!session) return session.error();
-  SqlSession& source = **session;
-  const auto position = read_binlog_position(source);
-  if (!position) return position.error();
-  if (auto sent = source.send(kWatchForWrites); !sent) return sent.error();
-  const auto follower = start_following(members, record);
-  if (!follower) return follower.error();
-  if (auto quiet = check_unchanged(source, *position); !quiet) return quiet.error();
-  if (auto replica = catch_up(*follower, record.source, *position, on_progress); !replica)
-    return std::move(replica).error();
+  ASSIGN_OR_RETURN(const auto session, members.front().connect_to(record.source));
+  SqlSession& source = *session;
+  ASSIGN_OR_RETURN(const auto position, read_binlog_position(source));
+  RETURN_IF_ERROR(source.send(kWatchForWrites));
+  ASSIGN_OR_RETURN(const auto follower, start_following(members, record));
+  RETURN_IF_ERROR(check_unchanged(source, position));
+  RETURN_IF_ERROR(catch_up(follower, record.source, position, on_progress));
 
-  if (auto copied = copy_sequences(source, *follower); !copied) return copied.error();
+  RETURN_IF_ERROR(copy_sequences(source, follower));
   const auto compared = compare_with_source(members, record, on_progress);
   // A firewall may have dropped the idle connection during a long comparison.
-  const auto fresh = members.front().connect_to(record.source);
-  if (!fresh) return fresh.error();
-  const auto facts = read_settings(**fresh);
-  if (!facts) return facts.error();
+  ASSIGN_OR_RETURN(const auto fresh, members.front().connect_to(record.source));
+  ASSIGN_OR_RETURN(const auto facts, read_settings(*fresh));
   // This comes first, because a late write also explains a difference.
-  if (auto quiet = check_unchanged(**fresh, *position); !quiet) return quiet.error();
+  RETURN_IF_ERROR(check_unchanged(*fresh, position));
   if (!compared) return compared.error();
-  const auto rights = record.rights.empty() ? Rights() : read_rights(members);
-  if (!rights) return rights.error();
-  return FinalState{*position, *compared, (*facts)["read_only"] != "OFF",
-                    accounts_with_new_rights(record.rights, *rights)};
+  ASSIGN_OR_RETURN(const auto rights, record.rights.empty() ? Rights() : read_rights(members));
+  return FinalState{position, *compared, facts["read_only"] != "OFF",
+                    accounts_with_new_rights(record.rights, rights)};
 }
 
 }  // namespace skep::coordinator::live_import

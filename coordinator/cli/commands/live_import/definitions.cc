@@ -43,15 +43,15 @@ std::string create_databases(const ServerFacts& facts) {
 /// `name` has the type, database and name.
 Result<dump::CatalogProgram> read_program(SqlSession& source, const SqlRow& name) {
   const std::string& type = name[0];
-  const auto rows = source.query(fmt::format("SET sql_mode = '{}'; SHOW CREATE {} {}.{}",
-                                             type.starts_with("PACKAGE") ? "ORACLE" : "", type,
-                                             quote_identifier(name[1]), quote_identifier(name[2])));
-  if (!rows) return rows.error();
+  ASSIGN_OR_RETURN(const auto rows,
+                   source.query(fmt::format("SET sql_mode = '{}'; SHOW CREATE {} {}.{}",
+                                            type.starts_with("PACKAGE") ? "ORACLE" : "", type,
+                                            quote_identifier(name[1]), quote_identifier(name[2]))));
   // The columns are the name, sql_mode, an event's time zone, the statement and three settings.
   const std::size_t statement = type == "EVENT" ? 3 : 2;
-  if (rows->size() != 1 || rows->front().size() < statement + 4)
+  if (rows.size() != 1 || rows.front().size() < statement + 4)
     return Error{Code::Corrupt, "the source sent a malformed definition"};
-  const SqlRow& row = rows->front();
+  const SqlRow& row = rows.front();
   return dump::CatalogProgram{row[statement],
                               {.database = name[1],
                                .sql_mode = row[1],
@@ -64,14 +64,12 @@ Result<dump::CatalogProgram> read_program(SqlSession& source, const SqlRow& name
 /// Asks for each program by itself. In a dump, its text could pose as further statements.
 Result<std::vector<dump::CatalogProgram>> read_programs(const Member& member, const Source& source,
                                                         const ServerFacts& facts) {
-  const auto session = member.connect_to(source);
-  if (!session) return session.error();
-  const auto names = (*session)->query(kListPrograms, kLongTimeout);
-  if (!names) return names.error();
+  ASSIGN_OR_RETURN(const auto session, member.connect_to(source));
+  ASSIGN_OR_RETURN(const auto names, session->query(kListPrograms, kLongTimeout));
   std::vector<dump::CatalogProgram> programs;
-  for (const SqlRow& name : *names) {
+  for (const SqlRow& name : names) {
     if (name.size() != 3 || !facts.databases.contains(name[1])) continue;
-    auto program = read_program(**session, name);
+    auto program = read_program(*session, name);
     if (!program)
       return std::move(program).error().within("cannot read " + name[1] + "." + name[2]);
     programs.push_back(std::move(*program));
@@ -82,11 +80,10 @@ Result<std::vector<dump::CatalogProgram>> read_programs(const Member& member, co
 Result<std::vector<dump::Step>> convert_all(dump::Converter& converter, const dump::Server& server,
                                             const std::string& sql) {
   dump::Splitter splitter(server);
-  auto statements = splitter.feed(sql + "\n");
-  if (!statements) return std::move(statements).error();
-  if (auto ended = splitter.finish(); !ended) return std::move(ended).error();
+  ASSIGN_OR_RETURN(auto statements, splitter.feed(sql + "\n"));
+  RETURN_IF_ERROR(splitter.finish());
   std::vector<dump::Step> steps;
-  for (dump::Statement& statement : *statements) {
+  for (dump::Statement& statement : statements) {
     if (auto step = converter.convert(std::move(statement))) steps.push_back(std::move(*step));
   }
   return steps;
@@ -96,27 +93,24 @@ Result<std::vector<dump::Step>> convert_all(dump::Converter& converter, const du
 
 Result<Definitions> read_definitions(const Member& member, const Source& source,
                                      const ServerFacts& facts, dump::Target target) {
-  const auto tables = member.dump_from(source, tables_and_views(facts));
-  if (!tables) return tables.error();
-  const auto programs = read_programs(member, source, facts);
-  if (!programs) return programs.error();
-  const auto accounts = member.dump_from(source, grant_tables(facts));
-  if (!accounts) return accounts.error();
+  ASSIGN_OR_RETURN(const auto tables, member.dump_from(source, tables_and_views(facts)));
+  ASSIGN_OR_RETURN(const auto programs, read_programs(member, source, facts));
+  ASSIGN_OR_RETURN(const auto accounts, member.dump_from(source, grant_tables(facts)));
 
   const auto names_importer = [&](const std::string& sql) {
     return contains(sql, "DEFINER=" + quote_identifier(source.user) + "@") ||
            contains(sql, "DEFINER=\"" + source.user + "\"@");
   };
-  if (!names_importer(*tables) &&
-      std::ranges::none_of(*programs, names_importer, &dump::CatalogProgram::statement))
+  if (!names_importer(tables) &&
+      std::ranges::none_of(programs, names_importer, &dump::CatalogProgram::statement))
     target.declared_users.insert(source.user);
   dump::Converter converter(target);
-  auto steps = convert_all(converter, target.server,
-                           create_databases(facts) + *tables + "USE mysql;\n" + *accounts);
-  if (!steps) return std::move(steps).error();
-  for (const dump::CatalogProgram& program : *programs) converter.add(program);
+  ASSIGN_OR_RETURN(auto steps,
+                   convert_all(converter, target.server,
+                               create_databases(facts) + tables + "USE mysql;\n" + accounts));
+  for (const dump::CatalogProgram& program : programs) converter.add(program);
   dump::Scan scan = std::move(converter).finish();
-  return Definitions{std::move(target), std::move(*steps), std::move(scan)};
+  return Definitions{std::move(target), std::move(steps), std::move(scan)};
 }
 
 }  // namespace skep::coordinator::live_import

@@ -19,9 +19,8 @@ std::string set_position_sql(const GtidPosition& position) {
 }
 
 Result<Replica> read_replica(const Member& member) {
-  const auto rows = member.query(kReplicaQuery);
-  if (!rows) return rows.error();
-  return parse_replica(member.name, *rows);
+  ASSIGN_OR_RETURN(const auto rows, member.query(kReplicaQuery));
+  return parse_replica(member.name, rows);
 }
 
 }  // namespace
@@ -53,69 +52,57 @@ Replica find_follower(const Members& members) {
 
 Result<void> set_position(const Members& members, const GtidPosition& position) {
   for (const Member& member : members) {
-    if (auto set = member.execute(set_position_sql(position)); !set) return set;
+    RETURN_IF_ERROR(member.execute(set_position_sql(position)));
   }
   return {};
 }
 
 Result<void> stop_following(const Members& members) {
-  const auto replicas = read_replicas(members);
-  if (!replicas) return replicas.error();
+  ASSIGN_OR_RETURN(const auto replicas, read_replicas(members));
   for (std::size_t i = 0; i < members.size(); ++i) {
-    if (!(*replicas)[i].configured) continue;
-    auto removed = members[i].execute(std::string(kStopReplica) + kRemoveReplica, kLongTimeout);
-    if (!removed) return removed;
+    if (!replicas[i].configured) continue;
+    RETURN_IF_ERROR(members[i].execute(std::string(kStopReplica) + kRemoveReplica, kLongTimeout));
   }
   return {};
 }
 
 Result<Member> start_following(const Members& members, const Record& record) {
-  const auto replicas = read_replicas(members);
-  if (!replicas) return replicas.error();
-  const auto found = std::ranges::find_if(*replicas, &Replica::configured);
+  ASSIGN_OR_RETURN(const auto replicas, read_replicas(members));
+  const auto found = std::ranges::find_if(replicas, &Replica::configured);
   const Member& follower =
-      members[found == replicas->end() ? 0 : static_cast<std::size_t>(found - replicas->begin())];
+      members[found == replicas.end() ? 0 : static_cast<std::size_t>(found - replicas.begin())];
 
-  const auto session = follower.connect_to(record.source);
-  if (!session) return session.error();
-  const auto facts = read_settings(**session);
-  if (!facts) return facts.error();
-  const auto sequences = list_sequences(**session);
-  if (!sequences) return sequences.error();
-  if (found != replicas->end()) {
-    if (auto stopped = follower.execute(kStopReplica, kLongTimeout); !stopped)
-      return std::move(stopped).error();
+  ASSIGN_OR_RETURN(const auto session, follower.connect_to(record.source));
+  ASSIGN_OR_RETURN(const auto facts, read_settings(*session));
+  ASSIGN_OR_RETURN(const auto sequences, list_sequences(*session));
+  if (found != replicas.end()) {
+    RETURN_IF_ERROR(follower.execute(kStopReplica, kLongTimeout));
   }
-  const auto replica = read_replica(follower);
-  if (!replica) return replica.error();
+  ASSIGN_OR_RETURN(const auto replica, read_replica(follower));
   const Secret start =
-      start_replica_sql(record, *sequences, facts->is_encrypted(), replica->skip_counter);
-  auto started = follower.execute(set_position_sql(replica->applied) + start.reveal());
-  if (!started) return std::move(started).error();
+      start_replica_sql(record, sequences, facts.is_encrypted(), replica.skip_counter);
+  RETURN_IF_ERROR(follower.execute(set_position_sql(replica.applied) + start.reveal()));
   return follower;
 }
 
 Result<GtidPosition> read_binlog_position(SqlSession& source) {
-  const auto gtids = source.query_value("SELECT @@gtid_binlog_pos");
-  if (!gtids) return gtids.error();
-  return GtidPosition::parse(*gtids);
+  ASSIGN_OR_RETURN(const auto gtids, source.query_value("SELECT @@gtid_binlog_pos"));
+  return GtidPosition::parse(gtids);
 }
 
 Result<Replica> catch_up(const Member& follower, const Source& source, const GtidPosition& target,
                          const OnProgress& on_progress) {
-  const auto session = follower.connect();
-  if (!session) return session.error();
+  ASSIGN_OR_RETURN(const auto session, follower.connect());
   // There is no time limit, because the operator watches the progress.
   while (true) {
-    const auto rows = (*session)->query(std::string("DO SLEEP(0.25); ") + kReplicaQuery);
-    if (!rows) return rows.error();
-    auto replica = parse_replica(follower.name, *rows);
-    if (!replica) return replica;
-    if (auto following = check_following(*replica, source); !following) return following.error();
-    if (!replica->lag_seconds) continue;  // It is still connecting.
-    const std::uint64_t left = replica->applied.distance_to(target);
+    ASSIGN_OR_RETURN(const auto rows,
+                     session->query(std::string("DO SLEEP(0.25); ") + kReplicaQuery));
+    ASSIGN_OR_RETURN(auto replica, parse_replica(follower.name, rows));
+    RETURN_IF_ERROR(check_following(replica, source));
+    if (!replica.lag_seconds) continue;  // It is still connecting.
+    const std::uint64_t left = replica.applied.distance_to(target);
     if (left == 0) return replica;
-    on_progress(fmt::format("Catching up: lag {} s, {} to go", *replica->lag_seconds,
+    on_progress(fmt::format("Catching up: lag {} s, {} to go", *replica.lag_seconds,
                             plural(left, "transaction")));
   }
 }

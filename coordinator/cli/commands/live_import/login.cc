@@ -45,7 +45,7 @@ Result<Source> complete_login(Source source, const ImportOptions& options,
                                     ? "the source's password is missing; pass --password-file FILE"
                                     : "cannot read a password from " + options.password_file};
   }
-  if (auto valid = check_password(source.password); !valid) return std::move(valid).error();
+  RETURN_IF_ERROR(check_password(source.password));
   return source;
 }
 

@@ -49,11 +49,10 @@ std::string login_input(const Source& source) {
 }
 
 Result<Session> start_client(const Member& member, const Argv& client, const std::string& input) {
-  const auto argv = member.in_container(appended(client, SqlSession::client_options()));
-  if (!argv) return argv.error();
-  auto session = SqlSession::start(*argv);
-  if (!session) return session;
-  if (auto ready = (*session)->query(input); !ready) return std::move(ready).error();
+  ASSIGN_OR_RETURN(const auto argv,
+                   member.in_container(appended(client, SqlSession::client_options())));
+  ASSIGN_OR_RETURN(auto session, SqlSession::start(argv));
+  RETURN_IF_ERROR(session->query(input));
   return session;
 }
 
@@ -65,12 +64,10 @@ Result<Session> Member::connect() const {
 }
 
 Result<Session> Member::connect_as(const Grants& grants) const {
-  auto session = SqlSession::start(in_container, grants);
-  if (!session) return session;
+  ASSIGN_OR_RETURN(auto session, SqlSession::start(in_container, grants));
   // init_connect may have changed the character set.
-  const auto ready =
-      (*session)->query(std::string(kSettings) + "SET NAMES utf8mb4, wsrep_sync_wait = 1");
-  if (!ready) return ready.error();
+  RETURN_IF_ERROR(
+      session->query(std::string(kSettings) + "SET NAMES utf8mb4, wsrep_sync_wait = 1"));
   return session;
 }
 
@@ -83,7 +80,7 @@ Result<std::vector<SqlRow>> Member::query(const std::string& statements, Duratio
 }
 
 Result<void> Member::execute(const std::string& statements, Duration timeout) const {
-  if (auto rows = query(statements, timeout); !rows) return std::move(rows).error();
+  RETURN_IF_ERROR(query(statements, timeout));
   return {};
 }
 
@@ -104,25 +101,24 @@ Result<Session> Member::connect_to(const Source& source) const {
 }
 
 Result<std::string> Member::dump_from(const Source& source, const Argv& arguments) const {
-  auto argv = in_container(appended(with_login({"mariadb-dump", "--skip-lock-tables"}), arguments));
-  if (!argv) return std::move(argv).error();
-  auto result = skep::run({.argv = std::move(*argv),
-                           .input = login_input(source),
-                           .inherit_environment = true,
-                           .timeout = kLongTimeout,
-                           .max_output = {2 * kMaxDumpSize.count}});
-  if (!result) return std::move(result).error();
-  if (result->status != 0) {
+  ASSIGN_OR_RETURN(auto argv, in_container(appended(
+                                  with_login({"mariadb-dump", "--skip-lock-tables"}), arguments)));
+  ASSIGN_OR_RETURN(auto result, skep::run({.argv = std::move(argv),
+                                           .input = login_input(source),
+                                           .inherit_environment = true,
+                                           .timeout = kLongTimeout,
+                                           .max_output = {2 * kMaxDumpSize.count}}));
+  if (result.status != 0) {
     return Error{Code::Unavailable,
                  "cannot read the source's definitions; nothing was changed",
                  Reason::ImportFailed,
-                 {.evidence = split_lines(result->err),
+                 {.evidence = split_lines(result.err),
                   .fix = {"If a view is named, repair or drop it on the source.",
                           "If it calls a function, GRANT EXECUTE ON *.* to the account."}}};
   }
-  if (result->out.size() > kMaxDumpSize.count)
+  if (result.out.size() > kMaxDumpSize.count)
     return Error{Code::Unavailable, "the definitions exceed " + format_bytes(kMaxDumpSize)};
-  return std::move(result->out);
+  return std::move(result.out);
 }
 
 }  // namespace skep::coordinator::live_import

@@ -64,21 +64,19 @@ Result<Record> parse_record(const std::string& text) {
 }
 
 Result<std::optional<Record>> read_record(const Member& member) {
-  const auto session = member.connect_as({"SELECT ON skep.*"});
-  if (!session) return session.error();
-  auto rows = (*session)->query(kFindRecordTable);
+  ASSIGN_OR_RETURN(const auto session, member.connect_as({"SELECT ON skep.*"}));
+  auto rows = session->query(kFindRecordTable);
   if (rows && !rows->empty()) {
-    rows = (*session)->query(fmt::format(kSelectRecord, kStateUuid));
+    rows = session->query(fmt::format(kSelectRecord, kStateUuid));
     const std::vector<std::string> wrong_column_or_index{"1054", "1176"};
     if (!rows && contains(wrong_column_or_index, error_number(rows.error())))
       return damaged_record();
   }
   if (!rows) return std::move(rows).error().within(member.name.value);
   if (rows->empty()) return std::optional<Record>();
-  auto record = parse_record(rows->front().front());
-  if (!record) return std::move(record).error();
-  record->restored = rows->front().back() == "1";
-  return std::optional(std::move(*record));
+  ASSIGN_OR_RETURN(auto record, parse_record(rows->front().front()));
+  record.restored = rows->front().back() == "1";
+  return std::optional(std::move(record));
 }
 
 Result<void> write_record(const Member& member, const Record& record) {

@@ -63,9 +63,7 @@ Result<Replica> parse_replica(const NodeId& node, const std::vector<SqlRow>& row
       replica.apply_error = without_password(row[kSqlError]);
     }
   }
-  auto applied = GtidPosition::parse(gtids);
-  if (!applied) return std::move(applied).error();
-  replica.applied = std::move(*applied);
+  ASSIGN_OR_RETURN(replica.applied, GtidPosition::parse(gtids));
   return replica;
 }
 

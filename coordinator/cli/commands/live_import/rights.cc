@@ -27,9 +27,8 @@ Result<Rights> read_rights(const Members& members) {
       fmt::format("NOT (Host = 'localhost' AND User RLIKE '^{}$')", kJobUserPattern);
   Rights rights;
   for (const Member& member : members) {
-    const auto rows = member.query(fmt::format(kSelectRights, lasting));
-    if (!rows) return rows.error();
-    for (const SqlRow& row : *rows) {
+    ASSIGN_OR_RETURN(const auto rows, member.query(fmt::format(kSelectRights, lasting)));
+    for (const SqlRow& row : rows) {
       if (row.size() < 2) continue;
       rights.insert(sha256(join(row, "\t")) + " " + row[0] + (row[1].empty() ? "" : "@" + row[1]));
     }

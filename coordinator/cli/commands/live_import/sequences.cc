@@ -22,39 +22,36 @@ FROM )";
 }  // namespace
 
 Result<std::vector<verify_data::TableName>> list_sequences(SqlSession& source) {
-  const auto rows = source.query(
-      "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES"
-      " WHERE TABLE_TYPE = 'SEQUENCE'",
-      kLongTimeout);
-  if (!rows) return rows.error();
+  ASSIGN_OR_RETURN(const auto rows,
+                   source.query("SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES"
+                                " WHERE TABLE_TYPE = 'SEQUENCE'",
+                                kLongTimeout));
   std::vector<verify_data::TableName> names;
-  for (const SqlRow& row : *rows) {
+  for (const SqlRow& row : rows) {
     if (!dump::is_system_schema(row.front())) names.push_back({row.front(), row.back()});
   }
   return names;
 }
 
 Result<void> copy_sequences(SqlSession& source, const Member& member) {
-  const auto names = list_sequences(source);
-  if (!names) return names.error();
-  if (names->empty()) return {};
+  ASSIGN_OR_RETURN(const auto names, list_sequences(source));
+  if (names.empty()) return {};
   std::string sql;
   std::set<std::string> databases;
-  for (const auto& name : *names) {
-    const auto options =
-        source.query_value(kSelectSequenceOptions + quote_table(name) + " USE INDEX ()");
-    if (!options) return options.error();
+  for (const auto& name : names) {
+    ASSIGN_OR_RETURN(const auto options, source.query_value(kSelectSequenceOptions +
+                                                            quote_table(name) + " USE INDEX ()"));
     // An application can replace its sequence with a table that has text in these columns.
-    if (!std::ranges::all_of(*options, [](char c) { return is_letter_digit_or(" -", c); }))
+    if (!std::ranges::all_of(options, [](char c) { return is_letter_digit_or(" -", c); }))
       return Error{Code::Corrupt, to_string(name) + " is no longer a sequence on the source"};
     databases.insert(name.database);
     sql +=
         fmt::format("CREATE SEQUENCE IF NOT EXISTS {0} NOCACHE; ALTER SEQUENCE {0} {1} NOCACHE;\n",
-                    quote_table(name), *options);
+                    quote_table(name), options);
   }
-  const auto session = member.connect_as(grants_on(databases, "CREATE, ALTER, SELECT, INSERT"));
-  if (!session) return session.error();
-  const auto copied = (*session)->query(sql, kLongTimeout);
+  ASSIGN_OR_RETURN(const auto session,
+                   member.connect_as(grants_on(databases, "CREATE, ALTER, SELECT, INSERT")));
+  const auto copied = session->query(sql, kLongTimeout);
   return copied ? Result<void>{} : copied.error();
 }
 

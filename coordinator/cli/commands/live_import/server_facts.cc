@@ -54,10 +54,9 @@ std::string ServerFacts::operator[](const std::string& name) const {
 }
 
 Result<ServerFacts> read_settings(SqlSession& session) {
-  const auto rows = session.query(kSettingsQuery);
-  if (!rows) return rows.error();
+  ASSIGN_OR_RETURN(const auto rows, session.query(kSettingsQuery));
   ServerFacts facts;
-  for (const SqlRow& row : *rows) {
+  for (const SqlRow& row : rows) {
     if (row.size() == 1) add_global_privileges(row[0], facts);
     if (row.size() == 2) facts.variables[to_lower(row[0])] = row[1];
   }
@@ -65,9 +64,9 @@ Result<ServerFacts> read_settings(SqlSession& session) {
 }
 
 Result<void> read_contents(SqlSession& session, ServerFacts& facts) {
-  const auto rows = session.query(fmt::format(kContentsQuery, kIsImported), kLongTimeout);
-  if (!rows) return rows.error();
-  for (const SqlRow& row : *rows) {
+  ASSIGN_OR_RETURN(const auto rows,
+                   session.query(fmt::format(kContentsQuery, kIsImported), kLongTimeout));
+  for (const SqlRow& row : rows) {
     if (row.size() == 6) {
       add_object(row, facts);
     } else if (row.size() >= 4) {  // File, Position, Binlog_Do_DB, Binlog_Ignore_DB.

@@ -26,26 +26,23 @@ struct Start {
   }
 
   Result<void> read_both_sides() {
-    const auto member =
-        writer().connect_as({kDescribeTables, "SELECT ON mysql.event", "BINLOG MONITOR ON *.*"});
-    if (!member) return member.error();
-    auto ours = read_settings(**member);
-    if (!ours) return std::move(ours).error();
-    auto theirs = read_settings(session);
-    if (!theirs) return std::move(theirs).error();
-    cluster = std::move(*ours);
-    source = std::move(*theirs);
-    if (auto usable = refuse_if_any(check_access(source, cluster)); !usable) return usable;
-    if (auto read = read_contents(**member, cluster); !read) return read;
+    ASSIGN_OR_RETURN(
+        const auto member,
+        writer().connect_as({kDescribeTables, "SELECT ON mysql.event", "BINLOG MONITOR ON *.*"}));
+    ASSIGN_OR_RETURN(auto ours, read_settings(*member));
+    ASSIGN_OR_RETURN(auto theirs, read_settings(session));
+    cluster = std::move(ours);
+    source = std::move(theirs);
+    RETURN_IF_ERROR(refuse_if_any(check_access(source, cluster)));
+    RETURN_IF_ERROR(read_contents(*member, cluster));
     return read_contents(session, source);
   }
 
   Result<void> check() {
-    const auto replicas = read_replicas(members);
-    if (!replicas) return replicas.error();
-    if (auto read = read_both_sides(); !read) return read;
+    ASSIGN_OR_RETURN(const auto replicas, read_replicas(members));
+    RETURN_IF_ERROR(read_both_sides());
     Obstacles obstacles = check_replication(source, cluster);
-    for (const Replica& replica : *replicas) {
+    for (const Replica& replica : replicas) {
       if (!replica.has_other_source) continue;
       obstacles.push_back({replica.node.value + " is already a replica of another server",
                            "Remove that connection with STOP SLAVE and RESET SLAVE ALL."});
@@ -60,18 +57,17 @@ struct Start {
   }
 
   Result<Definitions> convert_definitions() const {
-    auto target = read_import_target(writer().in_container);
-    if (!target) return std::move(target).error();
-    target->declared_users = request.declared_users;
-    auto definitions = read_definitions(writer(), request.source, source, std::move(*target));
-    if (!definitions) return definitions;
+    ASSIGN_OR_RETURN(auto target, read_import_target(writer().in_container));
+    target.declared_users = request.declared_users;
+    ASSIGN_OR_RETURN(auto definitions,
+                     read_definitions(writer(), request.source, source, std::move(target)));
     Obstacles obstacles;
-    for (const std::string& text : definitions->scan.findings.refusals) {
+    for (const std::string& text : definitions.scan.findings.refusals) {
       // The line number refers to a dump that the operator never sees.
       obstacles.push_back({text.starts_with("line ") ? text.substr(text.find(": ") + 2) : text,
                            "Change or drop these objects on the source."});
     }
-    if (auto usable = refuse_if_any(obstacles); !usable) return std::move(usable).error();
+    RETURN_IF_ERROR(refuse_if_any(obstacles));
     return definitions;
   }
 
@@ -85,21 +81,16 @@ struct Start {
   }
 
   Result<void> copy() {
-    const auto ddl_marker = read_ddl_marker(session);
-    if (!ddl_marker) return ddl_marker.error();
-    const auto definitions = convert_definitions();
-    if (!definitions) return definitions.error();
-    const auto snapshot = start_snapshot(session, *ddl_marker);
-    if (!snapshot) return snapshot.error();
-    auto done = request.on_checked(source, &definitions->scan.findings);
+    ASSIGN_OR_RETURN(const auto ddl_marker, read_ddl_marker(session));
+    ASSIGN_OR_RETURN(const auto definitions, convert_definitions());
+    ASSIGN_OR_RETURN(const auto snapshot, start_snapshot(session, ddl_marker));
+    auto done = request.on_checked(source, &definitions.scan.findings);
     if (request.dry_run) return done;
     if (done) done = record_databases();
-    if (done) done = copy_snapshot(session, *snapshot, *definitions, writer(), on_progress);
-    if (done) done = set_position(members, snapshot->position);
+    if (done) done = copy_snapshot(session, snapshot, definitions, writer(), on_progress);
+    if (done) done = set_position(members, snapshot.position);
     if (!done) return done;
-    auto rights = read_rights(members);
-    if (!rights) return std::move(rights).error();
-    record.rights = std::move(*rights);
+    ASSIGN_OR_RETURN(record.rights, read_rights(members));
     return {};
   }
 
@@ -111,14 +102,11 @@ struct Start {
     if (request.dry_run) return std::optional<Replica>();
 
     record.copied = true;
-    if (auto written = write_record(writer(), record); !written) return written.error();
-    const auto follower = start_following(members, record);
-    if (!follower) return follower.error();
-    const auto position = read_binlog_position(session);
-    if (!position) return position.error();
-    auto replica = catch_up(*follower, record.source, *position, on_progress);
-    if (!replica) return std::move(replica).error();
-    return std::optional(std::move(*replica));
+    RETURN_IF_ERROR(write_record(writer(), record));
+    ASSIGN_OR_RETURN(const auto follower, start_following(members, record));
+    ASSIGN_OR_RETURN(const auto position, read_binlog_position(session));
+    ASSIGN_OR_RETURN(auto replica, catch_up(follower, record.source, position, on_progress));
+    return std::optional(std::move(replica));
   }
 };
 
@@ -127,9 +115,8 @@ struct Start {
 Result<std::optional<Replica>> start_import(const Members& members, const StartRequest& request,
                                             const OnProgress& on_progress) {
   on_progress("Checking " + request.source.address());
-  const auto session = members.front().connect_to(request.source);
-  if (!session) return session.error();
-  return Start{members, request, on_progress, **session}.run();
+  ASSIGN_OR_RETURN(const auto session, members.front().connect_to(request.source));
+  return Start{members, request, on_progress, *session}.run();
 }
 
 }  // namespace skep::coordinator::live_import

@@ -34,10 +34,9 @@ Result<protocol::ResolvedTarget> resolve_target(const BackupClient& client,
                                                 const std::string& from_cluster) {
   const bool replays = target.backup.empty() || target.to_time || !target.to_gtid.empty();
   if (replays && from_cluster.empty()) client.flush();
-  const auto output =
-      client.query({.arguments = {"resolve"}, .input = dump_json(encode_json(target))});
-  if (!output) return output.error();
-  auto point = decode_json<protocol::ResolvedTarget>(*output);
+  ASSIGN_OR_RETURN(const auto output, client.query({.arguments = {"resolve"},
+                                                    .input = dump_json(encode_json(target))}));
+  auto point = decode_json<protocol::ResolvedTarget>(output);
   const std::string& expected = from_cluster.empty() ? cluster : from_cluster;
   if (!point || point->owner_name == expected) return point;
   const std::string owner = sanitize(point->owner_name);

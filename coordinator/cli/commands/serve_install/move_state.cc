@@ -23,7 +23,7 @@ Result<void> copy_state(const fs::path& from, const fs::path& to) {
     if (entry.is_socket() || entry.is_symlink()) continue;
     const fs::path target = to / entry.path().filename();
     if (entry.is_directory()) {
-      if (auto done = copy_state(entry.path(), target); !done) return done;
+      RETURN_IF_ERROR(copy_state(entry.path(), target));
     } else {
       fs::copy_file(entry.path(), target, ec);
       if (ec) return filesystem_error(target.string(), ec);
@@ -36,9 +36,9 @@ Result<void> copy_state(const fs::path& from, const fs::path& to) {
 /// Copies the nodes' SSH keys and the provider's files into `state`, for the service's user.
 Result<void> copy_inputs(const ClusterContext& context, const fs::path& state) {
   std::error_code ec;
-  if (auto copied = copy_provider_files(context, state); !copied) return copied;
+  RETURN_IF_ERROR(copy_provider_files(context, state));
   if (context.config.capabilities.manages_machines) return {};  // The provider has the key.
-  if (auto named = check_key_paths_under_sudo(context); !named) return named;
+  RETURN_IF_ERROR(check_key_paths_under_sudo(context));
   for (const NodeConfig& node : nodes_as_written(context)) {
     if (node.key.empty()) {
       return Error{Code::Refused,
@@ -47,13 +47,11 @@ Result<void> copy_inputs(const ClusterContext& context, const fs::path& state) {
                    Reason::SshKeyMissing,
                    {.fix = {"Add an absolute path, such as `key: /home/anna/.ssh/id_ed25519`."}}};
     }
-    auto text = read_file(node.key);
-    if (!text) return std::move(text).error();
+    ASSIGN_OR_RETURN(auto text, read_file(node.key));
     const std::string copy = copied_key_path(state.string(), node.name);
-    if (!*text && fs::exists(copy, ec)) continue;  // An earlier installation copied it.
-    if (!*text) return Error{Code::NotFound, node.key + ": no such file"};
-    auto saved = replace_file(copy, **text, 0600);
-    if (!saved) return saved;
+    if (!text && fs::exists(copy, ec)) continue;  // An earlier installation copied it.
+    if (!text) return Error{Code::NotFound, node.key + ": no such file"};
+    RETURN_IF_ERROR(replace_file(copy, *text, 0600));
   }
   return {};
 }
@@ -65,15 +63,14 @@ Result<void> move_config(const ClusterContext& context, const fs::path& file,
   if (fs::read_symlink(file, ec) == home / "skep.yaml") return {};
   const auto service = find_service_account();
   if (!service) return Error{Code::NotFound, "the user skep does not exist"};
-  auto saved = replace_file((home / "skep.yaml").string(), context.text, 0640, service->group);
-  if (!saved) return saved;
+  RETURN_IF_ERROR(replace_file((home / "skep.yaml").string(), context.text, 0640, service->group));
   return replace_with_link(file.string(), (home / "skep.yaml").string());
 }
 
 /// Deletes the old ledger so that it cannot be used by mistake, but only once the new one is
 /// synced.
 Result<void> remove_old_state(const ClusterContext& context, const fs::path& home) {
-  if (auto synced = sync_file_system(home.string()); !synced) return synced;
+  RETURN_IF_ERROR(sync_file_system(home.string()));
   std::error_code ec;
   const std::string old = context.state_dir + ".moved";
   fs::remove_all(old, ec);
@@ -97,8 +94,8 @@ Result<void> move_cluster_directory(const ClusterContext& context, const fs::pat
   const fs::path state = context.state_dir;
   if (fs::is_symlink(state, ec)) {
     // Already installed: copy only the keys and skep.yaml, which may have changed.
-    if (auto removed = remove_old_state(context, home); !removed) return removed;
-    if (auto copied = copy_inputs(context, home / ".skep"); !copied) return copied;
+    RETURN_IF_ERROR(remove_old_state(context, home));
+    RETURN_IF_ERROR(copy_inputs(context, home / ".skep"));
     return move_config(context, file, home);
   }
   fs::create_directories(home, ec);
@@ -107,15 +104,15 @@ Result<void> move_cluster_directory(const ClusterContext& context, const fs::pat
   ::chmod(home.c_str(), 0750);
   const fs::path temporary = home / ".skep.new";
   fs::remove_all(temporary, ec);
-  if (auto copied = copy_state(state, temporary); !copied) return copied;
-  if (auto copied = copy_inputs(context, temporary); !copied) return copied;
-  if (auto synced = sync_file_system(home.string()); !synced) return synced;
+  RETURN_IF_ERROR(copy_state(state, temporary));
+  RETURN_IF_ERROR(copy_inputs(context, temporary));
+  RETURN_IF_ERROR(sync_file_system(home.string()));
   fs::rename(state, state.string() + ".moved", ec);
   if (!ec) fs::create_directory_symlink(home / ".skep", state, ec);
   // This comes last, so that two usable ledgers never exist at the same time.
   if (!ec) fs::rename(temporary, home / ".skep", ec);
   if (ec) return filesystem_error(state.string(), ec);
-  if (auto moved = move_config(context, file, home); !moved) return moved;
+  RETURN_IF_ERROR(move_config(context, file, home));
   return remove_old_state(context, home);
 }
 

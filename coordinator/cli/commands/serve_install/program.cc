@@ -44,17 +44,17 @@ Result<std::string> install_program() {
   std::error_code ec;
   for (const auto& [name, source] : files) {
     const fs::path temporary = (prefix / name).concat(".new");
-    if (auto created = make_directory(temporary.parent_path()); !created) return created.error();
+    RETURN_IF_ERROR(make_directory(temporary.parent_path()));
     fs::copy_file(source, temporary, fs::copy_options::overwrite_existing, ec);
     if (!ec) fs::permissions(temporary, fs::perms(0755), ec);
     if (ec) return filesystem_error("copy to " + temporary.string(), ec);
   }
-  if (auto synced = sync_file_system(prefix); !synced) return synced.error();
+  RETURN_IF_ERROR(sync_file_system(prefix));
   for (const auto& [name, source] : files) {
     fs::rename((prefix / name).concat(".new"), prefix / name, ec);
     if (ec) return filesystem_error(prefix / name, ec);
   }
-  if (auto synced = sync_file_system(prefix); !synced) return synced.error();
+  RETURN_IF_ERROR(sync_file_system(prefix));
   return (prefix / "bin/skep").string();
 }
 

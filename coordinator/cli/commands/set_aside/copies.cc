@@ -52,26 +52,25 @@ Result<std::string> run_in_volume(const ClusterContext& context, const Machine& 
                              "\n"
                              R"sh(changed_at() { date -ud "@$(stat -c %Z "./$name")" +%FT%TZ; })sh"
                              "\n";
-  const auto result = run_script(context, machine, prefix + script, {}, kScriptTimeout);
-  if (!result) return result.error();
-  if (result->status == 0) return result->out;
-  return Error{Code::Unavailable, machine.node.value + ": " + sanitize(trim(result->err))};
+  ASSIGN_OR_RETURN(const auto result,
+                   run_script(context, machine, prefix + script, {}, kScriptTimeout));
+  if (result.status == 0) return result.out;
+  return Error{Code::Unavailable, machine.node.value + ": " + sanitize(trim(result.err))};
 }
 
 /// With `held`, lists the data directory instead of the copies.
 Result<std::vector<Copy>> list_node(const ClusterContext& context, const std::string& node,
                                     bool held = false) {
-  const auto machine = find_machine(context, node);
-  if (!machine) return machine.error();
+  ASSIGN_OR_RETURN(const auto machine, find_machine(context, node));
   const std::string names(held ? kHeldName : "*.*");
-  const auto output = run_in_volume(context, *machine, "names='" + names + "'" + kListScript);
-  if (!output) return output.error();
+  ASSIGN_OR_RETURN(const auto output,
+                   run_in_volume(context, machine, "names='" + names + "'" + kListScript));
   std::vector<Copy> copies;
-  for (const std::string& line : split_lines(*output)) {
+  for (const std::string& line : split_lines(output)) {
     const auto cells = split(line, '/');
     if (cells.size() != 4 || (!held && !protocol::is_set_aside_name(cells[0]))) continue;
     copies.push_back(
-        {.machine = *machine,
+        {.machine = machine,
          .name = cells[0],
          .path = context.config.disk.mysql_path + "/" + cells[0],
          .size = Bytes{parse_integer<std::uint64_t>(cells[1]).value_or(0)},
@@ -83,16 +82,14 @@ Result<std::vector<Copy>> list_node(const ClusterContext& context, const std::st
 
 Result<Copy> find_held_data(const ClusterContext& context, const std::string& node) {
   // The status is read second, so it stays true for as long as the directory is unchanged.
-  const auto found = list_node(context, node, /*held=*/true);
-  if (!found) return found.error();
-  const auto view = read_complete_view(context);
-  if (!view) return view.error();
-  const NodeView* state = found->empty() ? nullptr : find_node(*view, found->front().machine.node);
+  ASSIGN_OR_RETURN(const auto found, list_node(context, node, /*held=*/true));
+  ASSIGN_OR_RETURN(const auto view, read_complete_view(context));
+  const NodeView* state = found.empty() ? nullptr : find_node(view, found.front().machine.node);
   const bool is_held = state != nullptr && state->condition != NodeCondition::Lost &&
                        state->health && !state->health->galera.container_running &&
                        std::ranges::count(state->reconcilers, Reason::NoSpaceToSetAside,
                                           &ReconcilerView::reason) > 0;
-  if (is_held && std::ranges::any_of(view->nodes, serves_clients)) return found->front();
+  if (is_held && std::ranges::any_of(view.nodes, serves_clients)) return found.front();
   return Error{.code = Code::Invalid,
                .message = node +
                           " has no copy named \"data\". The data directory counts as one only "
@@ -103,10 +100,9 @@ Result<Copy> find_held_data(const ClusterContext& context, const std::string& no
 /// Runs `script` with $name set, and waits while the agent's report of the copy `is_stale`.
 Result<void> change_copy(const ClusterContext& context, const Copy& copy, const std::string& script,
                          const std::function<bool(const protocol::SetAsideData&)>& is_stale) {
-  const auto changed =
+  RETURN_IF_ERROR(
       run_in_volume(context, copy.machine,
-                    "name=" + install::shell_quote(copy.name) + "; " + script + "; sync .");
-  if (!changed) return changed.error();
+                    "name=" + install::shell_quote(copy.name) + "; " + script + "; sync ."));
   const Tick started = SystemClock().now().tick;
   while (SystemClock().now().tick - started < kReportTimeout) {
     const auto view = read_view(context);
@@ -125,9 +121,7 @@ Result<void> change_copy(const ClusterContext& context, const Copy& copy, const 
 Result<Inventory> list_copies(const ClusterContext& context, const std::string& node) {
   Inventory inventory;
   if (!node.empty()) {
-    auto copies = list_node(context, node);
-    if (!copies) return std::move(copies).error();
-    inventory.copies = std::move(*copies);
+    ASSIGN_OR_RETURN(inventory.copies, list_node(context, node));
     return inventory;
   }
   for (const NodeConfig& each : context.roster) {
@@ -144,9 +138,8 @@ Result<Inventory> list_copies(const ClusterContext& context, const std::string& 
 Result<Copy> find_copy(const ClusterContext& context, const std::string& node,
                        const std::string& name) {
   if (name == kHeldName) return find_held_data(context, node);
-  const auto copies = list_node(context, node);
-  if (!copies) return copies.error();
-  for (const Copy& copy : *copies) {
+  ASSIGN_OR_RETURN(const auto copies, list_node(context, node));
+  for (const Copy& copy : copies) {
     if (name == copy.name || name == copy.path) return copy;
   }
   return Error{.code = Code::Invalid,

@@ -28,26 +28,24 @@ unpack_bundle /opt/skep.uninstall && run_agent /opt/skep.uninstall uninstall "$@
 Result<protocol::UninstallReport> run_uninstaller(const ClusterContext& context,
                                                   const Machine& host,
                                                   const std::vector<std::string>& arguments) {
-  auto bundle = install::read_upload_stream(installed::agent_bundle());
-  if (!bundle) return std::move(bundle).error();
+  ASSIGN_OR_RETURN(auto bundle, install::read_upload_stream(installed::agent_bundle()));
   const std::string script = std::string(install::kBundleFunctions) + kUninstallScript;
-  auto argv = ssh_arguments(context, host, false, install::root_command(host, script, arguments));
-  if (!argv) return std::move(argv).error();
+  ASSIGN_OR_RETURN(auto argv, ssh_arguments(context, host, false,
+                                            install::root_command(host, script, arguments)));
   const auto show_progress = [&](std::string_view line) {
     if (!line.starts_with('{')) print_stderr(host.node.value + "  " + sanitize(line) + "\n");
   };
-  const auto result = skep::run({.argv = std::move(*argv),
-                                 .input = std::move(*bundle),
-                                 .inherit_environment = true,
-                                 .timeout = kUninstallTimeout,
-                                 .on_line = show_progress});
-  if (!result) return result.error();
-  const auto lines = split_lines(result->out);
+  ASSIGN_OR_RETURN(const auto result, skep::run({.argv = std::move(argv),
+                                                 .input = std::move(bundle),
+                                                 .inherit_environment = true,
+                                                 .timeout = kUninstallTimeout,
+                                                 .on_line = show_progress}));
+  const auto lines = split_lines(result.out);
   auto report = protocol::decode_uninstall_result(lines.empty() ? "" : lines.back());
   if (!report && report.error().code == Code::Corrupt) {
     report.error().code = Code::Unavailable;
     report.error().explanation.evidence = {
-        install::ssh_error(host, result->status, result->err).message};
+        install::ssh_error(host, result.status, result.err).message};
   }
   return report;
 }

@@ -89,46 +89,42 @@ Result<Machine> parse_host(const UninstallOptions& options, const NodeConfig& ex
 
 Result<std::vector<Machine>> find_cluster_hosts(const ClusterContext& context,
                                                 const UninstallOptions& options) {
-  const auto missing = context.machines(options.missing);
-  if (!missing) return missing.error();
-  auto hosts = find_machines(context);
-  if (!hosts) return hosts;
-  std::erase_if(*hosts,
-                [&](const Machine& host) { return std::ranges::count(*missing, host.node); });
-  for (const Machine& host : *hosts) {
-    const auto output =
-        survey(context, host, "To go on without it, add --missing " + host.node.value);
-    if (!output) return output.error();
-    if (auto checked = check_containers(host, *output); !checked) return checked.error();
+  ASSIGN_OR_RETURN(const auto missing, context.machines(options.missing));
+  ASSIGN_OR_RETURN(auto hosts, find_machines(context));
+  std::erase_if(hosts, [&](const Machine& host) { return std::ranges::count(missing, host.node); });
+  for (const Machine& host : hosts) {
+    ASSIGN_OR_RETURN(
+        const auto output,
+        survey(context, host, "To go on without it, add --missing " + host.node.value));
+    RETURN_IF_ERROR(check_containers(host, output));
   }
   return hosts;
 }
 
 Result<Machine> find_former_host(const ClusterContext& context, const ClusterState& state,
                                  const UninstallOptions& options) {
-  auto host = parse_host(options, context.config.nodes.front());
-  if (!host) return host;
-  const NodeId name(host->ssh_address);
+  ASSIGN_OR_RETURN(auto host, parse_host(options, context.config.nodes.front()));
+  const NodeId name(host.ssh_address);
   if (const NodeConfig* node = find_in_roster(context.roster, name))
     return refuse_current_node(context, state, node->name);
   for (const protocol::Peer& peer : state.get(fact::kRemovedPeers)) {
     if (peer.node == name || configured_name(peer.node) == name)
-      host->ssh_address = peer.private_address;
+      host.ssh_address = peer.private_address;
   }
-  host->node = NodeId(host->ssh_address);
-  host->host_key = find_host_key(context.config.host_keys, host->ssh_address, host->ssh_port);
+  host.node = NodeId(host.ssh_address);
+  host.host_key = find_host_key(context.config.host_keys, host.ssh_address, host.ssh_port);
 
-  const auto output = survey(context, *host, "Or give its login: USER@ADDRESS:PORT --key FILE");
+  const auto output = survey(context, host, "Or give its login: USER@ADDRESS:PORT --key FILE");
   for (const NodeConfig& node : context.roster) {
     const std::string& address = state.get(fact::kPrivateAddress.of(node.name));
-    const bool listed = node.address == host->ssh_address && node.port == host->ssh_port;
-    if (listed || address == host->ssh_address ||
+    const bool listed = node.address == host.ssh_address && node.port == host.ssh_port;
+    if (listed || address == host.ssh_address ||
         contains(output.value_or(""), "inet " + address + "/")) {
       return refuse_current_node(context, state, node.name);
     }
   }
   if (!output) return output.error();
-  if (auto checked = check_containers(*host, *output); !checked) return checked.error();
+  RETURN_IF_ERROR(check_containers(host, *output));
   return host;
 }
 

@@ -47,7 +47,7 @@ Result<void> remove_unit(const std::string& unit) {
 Result<void> remove_service(const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
   if (const std::string unit = service_unit_name(cluster); is_installed(context, unit)) {
-    if (auto removed = remove_unit(unit); !removed) return removed;
+    RETURN_IF_ERROR(remove_unit(unit));
   }
   // The record of a holder that was killed is stale, so it counts only while the lock is held.
   const LockHolder self = current_process_holder("skep uninstall", SystemClock().now().utc);

@@ -28,12 +28,10 @@ Result<Member> find_synced_member(const ClusterContext& context,
                   return grants.empty() ? SqlSession::open(context, *machine)
                                         : SqlSession::open(context, *machine, grants);
                 }};
-  const auto session = member.connect({});
-  if (!session) return session.error();
-  const auto rows = (*session)->query(std::string(verify::kAwaitSynced) +
-                                      "SHOW STATUS LIKE 'wsrep_local_state_comment'");
-  if (!rows) return rows.error();
-  const std::string state = rows->empty() ? "unknown" : rows->front().back();
+  ASSIGN_OR_RETURN(const auto session, member.connect({}));
+  ASSIGN_OR_RETURN(const auto rows, session->query(std::string(verify::kAwaitSynced) +
+                                                   "SHOW STATUS LIKE 'wsrep_local_state_comment'"));
+  const std::string state = rows.empty() ? "unknown" : rows.front().back();
   if (state != "Synced") return Error{Code::Unavailable, "its Galera state is " + state};
   return member;
 }

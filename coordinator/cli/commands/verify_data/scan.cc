@@ -43,18 +43,17 @@ Result<bool> add_chunk(const std::vector<SqlRow>& result, Reading& reading) {
 /// Compares pending tables in a new snapshot. A table that cannot be read ends the snapshot.
 Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& comparison,
                            const OnProgress& on_progress) {
-  auto snapshot = take_snapshot(members);
-  if (!snapshot) return std::move(snapshot).error();
+  ASSIGN_OR_RETURN(auto snapshot, take_snapshot(members));
   std::vector<Tables> tables;
-  for (const auto& rows : snapshot->listings) tables.push_back(parse_tables(rows));
+  for (const auto& rows : snapshot.listings) tables.push_back(parse_tables(rows));
   if (comparison.seqno < 0) {
-    comparison.seqno = snapshot->seqno;
+    comparison.seqno = snapshot.seqno;
     for (const Tables& listed : tables) {
       for (const auto& [name, table] : listed) comparison.tables.try_emplace(name);
     }
   }
 
-  const std::set<TableName> views = parse_views(snapshot->listings.front());
+  const std::set<TableName> views = parse_views(snapshot.listings.front());
   std::size_t number = 0;
   for (auto& [name, result] : comparison.tables) {
     const std::string title = fmt::format("Comparing {} (table {} of {}): ", to_string(name),
@@ -62,7 +61,7 @@ Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& compa
     if (!is_pending(result)) continue;
     Readings readings = empty_readings(members, tables, name);
     ++result.attempts;
-    const auto read = read_table(snapshot->readers, name, readings, Pace::Half,
+    const auto read = read_table(snapshot.readers, name, readings, Pace::Half,
                                  [&](const std::string& rows) { on_progress(title + rows); });
     result.error = read ? "" : read.error().message;
     if (!read) break;
@@ -99,14 +98,12 @@ Result<void> read_table(Sessions& readers, const TableName& name, Readings& read
     const Tick started = SystemClock().now().tick;
     for (const std::size_t i : unfinished) {
       const std::string sql = checksum_chunk_sql(name, *readings[i].table, chunk == 0, size);
-      if (auto sent = readers.send(i, sql); !sent) return sent;
+      RETURN_IF_ERROR(readers.send(i, sql));
     }
-    const auto results = readers.query(kReleaseTables, kReadTimeout);
-    if (!results) return results.error();
+    ASSIGN_OR_RETURN(const auto results, readers.query(kReleaseTables, kReadTimeout));
     for (const std::size_t i : std::exchange(unfinished, {})) {
-      const auto more = add_chunk((*results)[i], readings[i]);
-      if (!more) return more.error();
-      if (*more) unfinished.push_back(i);
+      ASSIGN_OR_RETURN(const auto more, add_chunk(results[i], readings[i]));
+      if (more) unfinished.push_back(i);
     }
     const Duration took = SystemClock().now().tick - started;
     size = std::clamp(took < kChunkDuration ? size * 2 : size / 2, kMinChunkRows, kMaxChunkRows);

@@ -77,11 +77,11 @@ Result<RowsByMember> run_barrier(Sessions& origin, Sessions& gates, Sessions& re
                                                             {readers, kHoldSignal},
                                                             {gates, kCloseGate}};
   for (const auto& [sessions, statements] : preparations) {
-    if (auto prepared = sessions.query(statements); !prepared) return prepared;
+    RETURN_IF_ERROR(sessions.query(statements));
   }
-  if (auto sent = gates.send(kOpenGateOnSignal); !sent) return std::move(sent).error();
-  if (auto sent = readers.send(kSnapshotAtBarrier); !sent) return std::move(sent).error();
-  if (auto passed = origin.query(kBarrier); !passed) return passed;
+  RETURN_IF_ERROR(gates.send(kOpenGateOnSignal));
+  RETURN_IF_ERROR(readers.send(kSnapshotAtBarrier));
+  RETURN_IF_ERROR(origin.query(kBarrier));
   return readers.query("");
 }
 
@@ -106,13 +106,13 @@ Result<void> Sessions::send(std::size_t member, const std::string& statements) {
 
 Result<void> Sessions::send(const std::string& statements) {
   for (std::size_t i = 0; i < sessions_.size(); ++i) {
-    if (auto sent = send(i, statements); !sent) return sent;
+    RETURN_IF_ERROR(send(i, statements));
   }
   return {};
 }
 
 Result<RowsByMember> Sessions::query(const std::string& statements, Duration timeout) {
-  if (auto sent = send(statements); !sent) return std::move(sent).error();
+  RETURN_IF_ERROR(send(statements));
   RowsByMember all;
   for (std::size_t i = 0; i < sessions_.size(); ++i) {
     auto rows = sessions_[i]->receive(timeout);
@@ -124,24 +124,19 @@ Result<RowsByMember> Sessions::query(const std::string& statements, Duration tim
 
 Result<Snapshot> take_snapshot(const std::vector<Member>& members) {
   // The origin and the gates touch only Skep's own table.
-  auto origin = Sessions::open({members.front()}, {});
-  if (!origin) return std::move(origin).error();
-  auto gates = Sessions::open(members, {});
-  if (!gates) return std::move(gates).error();
-  auto readers = Sessions::open(members, {kReaderGrant});
-  if (!readers) return std::move(readers).error();
+  ASSIGN_OR_RETURN(auto origin, Sessions::open({members.front()}, {}));
+  ASSIGN_OR_RETURN(auto gates, Sessions::open(members, {}));
+  ASSIGN_OR_RETURN(auto readers, Sessions::open(members, {kReaderGrant}));
 
-  const auto seqnos = run_barrier(*origin, *gates, *readers);
-  if (!seqnos) return seqnos.error();
-  const std::vector<SqlRow>& first = seqnos->front();
-  if (first.empty() || std::ranges::count(*seqnos, first) != std::ssize(members))
+  ASSIGN_OR_RETURN(const auto seqnos, run_barrier(origin, gates, readers));
+  const std::vector<SqlRow>& first = seqnos.front();
+  if (first.empty() || std::ranges::count(seqnos, first) != std::ssize(members))
     return Error{Code::Unavailable, "the members did not reach the same seqno in time"};
 
-  auto listers = Sessions::open(members, {kDescribeTables});
-  if (!listers) return std::move(listers).error();
-  auto listings = listers->query(kSessionSettings + list_tables_sql(), kListTimeout);
-  if (!listings) return std::move(listings).error();
-  return Snapshot{std::move(*readers), std::move(*listings),
+  ASSIGN_OR_RETURN(auto listers, Sessions::open(members, {kDescribeTables}));
+  ASSIGN_OR_RETURN(auto listings,
+                   listers.query(kSessionSettings + list_tables_sql(), kListTimeout));
+  return Snapshot{std::move(readers), std::move(listings),
                   parse_integer<std::int64_t>(first[0][0]).value_or(-1)};
 }
 
