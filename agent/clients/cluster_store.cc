@@ -17,9 +17,9 @@ std::string network_key(const std::string& suffix) {
 }
 
 /// Skips the empty keys that Docker creates as directories.
-std::vector<Record> records_under(const std::vector<Json>& entries, const std::string& prefix) {
+std::vector<Record> records_under(const std::vector<JsonView>& entries, const std::string& prefix) {
   std::vector<Record> records;
-  for (const Json& entry : entries) {
+  for (const JsonView& entry : entries) {
     std::string key = entry["Key"].text();
     if (!key.starts_with(prefix)) continue;
     std::string value = decode_base64(entry["Value"].text()).value_or("");
@@ -32,7 +32,7 @@ std::vector<Record> records_under(const std::vector<Json>& entries, const std::s
 
 Endpoint parse_endpoint(const Record& record) {
   const JsonDocument document(record.value);
-  const Json json = document.root();
+  const JsonView json = document.root();
   const std::string cidr = json["ep_iface"]["addr"].text();
   return {.id = json["id"].text(),
           .name = json["name"].text(),
@@ -56,7 +56,7 @@ Result<Snapshot> read_snapshot(const EffectResult& result, const protocol::Netwo
   ASSIGN_OR_RETURN(const auto body, http_body(result));
   const JsonDocument document(body.value_or("[]"));
   if (!document.root().is_array()) return Error{Code::Corrupt, "the response is not a JSON array"};
-  const std::vector<Json> entries = document.root().elements();
+  const std::vector<JsonView> entries = document.root().elements();
 
   Snapshot snapshot;
   for (const Record& engine : records_under(entries, "docker/nodes/"))

@@ -28,7 +28,7 @@ bool is_denied(const EffectResult& result) {
 std::optional<bool> has_instances(const EffectResult& result) {
   const JsonDocument document = parse_json_body(result);
   const auto instances = document.root().elements();
-  if (!document.root().is_array() || !std::ranges::all_of(instances, &Json::is_object))
+  if (!document.root().is_array() || !std::ranges::all_of(instances, &JsonView::is_object))
     return std::nullopt;
   return !instances.empty();
 }

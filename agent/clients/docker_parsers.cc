@@ -17,12 +17,12 @@ Error not_json(std::string_view what) {
   return {Code::Corrupt, std::string(what) + ": the response is not valid JSON"};
 }
 
-std::string timestamp_or_empty(const Json& json) {
+std::string timestamp_or_empty(const JsonView& json) {
   std::string found = json.text();
   return found == kNever ? "" : found;
 }
 
-Network parse_network(const Json& json) {
+Network parse_network(const JsonView& json) {
   Network network{.id = json["Id"].text(),
                   .name = json["Name"].text(),
                   .driver = json["Driver"].text(),
@@ -39,7 +39,7 @@ Network parse_network(const Json& json) {
 
 /// After swarm has failed and recovered by itself, Docker keeps reporting "error" with an empty
 /// message although the node works (20.10.24, after a full disk). That counts as "active".
-std::string effective_swarm_state(const Json& swarm) {
+std::string effective_swarm_state(const JsonView& swarm) {
   std::string state = swarm["LocalNodeState"].text();
   const bool stale_error = state == "error" && swarm["Error"].text().empty() &&
                            !swarm["NodeID"].text().empty() && !swarm["NodeAddr"].text().empty();
@@ -72,9 +72,9 @@ Result<std::optional<Container>> read_container(const EffectResult& result) {
   if (!*body) return std::optional<Container>{};
   const JsonDocument document(**body);
   if (!document.is_json()) return not_json("inspect container");
-  const Json json = document.root();
-  const Json state = json["State"];
-  const Json config = json["Config"];
+  const JsonView json = document.root();
+  const JsonView state = json["State"];
+  const JsonView config = json["Config"];
   Container container{.id = json["Id"].text(),
                       .image = config["Image"].text(),
                       .status = state["Status"].text(),
@@ -100,8 +100,8 @@ Result<Info> read_info(const EffectResult& result) {
   if (!body) return Error(body.error()).within("docker info");
   const JsonDocument document(body->value_or(""));
   if (!document.is_json()) return not_json("docker info");
-  const Json json = document.root();
-  const Json swarm = json["Swarm"];
+  const JsonView json = document.root();
+  const JsonView swarm = json["Swarm"];
   Info info{.version = json["ServerVersion"].text(),
             .storage = json["Driver"].text(),
             .root = json["DockerRootDir"].text(),
@@ -112,13 +112,13 @@ Result<Info> read_info(const EffectResult& result) {
             .swarm_address = swarm["NodeAddr"].text(),
             .swarm_cluster = swarm["Cluster"]["ID"].text(),
             .swarm_manager = swarm["ControlAvailable"].flag().value_or(false)};
-  for (const Json& manager : swarm["RemoteManagers"].elements()) {
+  for (const JsonView& manager : swarm["RemoteManagers"].elements()) {
     info.swarm_managers.push_back(manager["Addr"].text());
   }
-  for (const Json& label : json["Labels"].elements()) {
+  for (const JsonView& label : json["Labels"].elements()) {
     if (label.is_text()) info.labels.push_back(label.text());
   }
-  for (const Json& mirror : json["RegistryConfig"]["Mirrors"].elements())
+  for (const JsonView& mirror : json["RegistryConfig"]["Mirrors"].elements())
     info.mirrors.push_back(mirror.text());
   info.cluster_store = json["ClusterStore"].text();
   return info;
@@ -140,7 +140,7 @@ Result<std::vector<Network>> read_networks(const EffectResult& result) {
   if (!document.root().is_array())
     return Error{Code::Corrupt, "list networks: the response is not a JSON array"};
   std::vector<Network> networks;
-  for (const Json& entry : document.root().elements()) networks.push_back(parse_network(entry));
+  for (const JsonView& entry : document.root().elements()) networks.push_back(parse_network(entry));
   return networks;
 }
 

@@ -39,15 +39,15 @@ JsonDocument::JsonDocument(std::string_view text) : parser_(std::make_unique<Par
 JsonDocument::~JsonDocument() = default;
 
 template <typename T>
-std::optional<T> Json::as() const {
+std::optional<T> JsonView::as() const {
   if (!exists()) return std::nullopt;
   T value{};
   const bool matches = std::bit_cast<dom::element>(handle_).get(value) == simdjson::SUCCESS;
   return matches ? std::optional(value) : std::nullopt;
 }
 
-Json Json::operator[](std::string_view key) const {
-  Json found;
+JsonView JsonView::operator[](std::string_view key) const {
+  JsonView found;
   dom::element value;
   const auto object = as<dom::object>();
   if (object && object->at_key(key).get(value) == simdjson::SUCCESS) {
@@ -56,8 +56,8 @@ Json Json::operator[](std::string_view key) const {
   return found;
 }
 
-std::vector<Json> Json::elements() const {
-  std::vector<Json> all;
+std::vector<JsonView> JsonView::elements() const {
+  std::vector<JsonView> all;
   if (const auto array = as<dom::array>()) {
     for (const dom::element element : *array)
       all.emplace_back().handle_ = std::bit_cast<Handle>(element);
@@ -65,32 +65,32 @@ std::vector<Json> Json::elements() const {
   return all;
 }
 
-std::vector<std::pair<std::string_view, Json>> Json::members() const {
-  std::vector<std::pair<std::string_view, Json>> all;
+std::vector<std::pair<std::string_view, JsonView>> JsonView::members() const {
+  std::vector<std::pair<std::string_view, JsonView>> all;
   if (const auto object = as<dom::object>()) {
     for (const auto [key, value] : *object) {
-      all.emplace_back(key, Json{}).second.handle_ = std::bit_cast<Handle>(value);
+      all.emplace_back(key, JsonView{}).second.handle_ = std::bit_cast<Handle>(value);
     }
   }
   return all;
 }
 
-std::string Json::text() const {
+std::string JsonView::text() const {
   return std::string(as<std::string_view>().value_or(""));
 }
-std::optional<bool> Json::flag() const {
+std::optional<bool> JsonView::flag() const {
   return as<bool>();
 }
-std::optional<std::int64_t> Json::number() const {
+std::optional<std::int64_t> JsonView::number() const {
   return as<std::int64_t>();
 }
-bool Json::is_object() const {
+bool JsonView::is_object() const {
   return as<dom::object>().has_value();
 }
-bool Json::is_array() const {
+bool JsonView::is_array() const {
   return as<dom::array>().has_value();
 }
-bool Json::is_text() const {
+bool JsonView::is_text() const {
   return as<std::string_view>().has_value();
 }
 

@@ -18,14 +18,14 @@
 namespace skep::agent {
 
 /// Refers to a value in a JsonDocument. The document must outlive it.
-class Json {
+class JsonView {
  public:
   /// Looks up a key in an object.
-  Json operator[](std::string_view key) const;
+  JsonView operator[](std::string_view key) const;
   /// Returns an array's elements in order.
-  std::vector<Json> elements() const;
+  std::vector<JsonView> elements() const;
   /// Returns an object's members in document order.
-  std::vector<std::pair<std::string_view, Json>> members() const;
+  std::vector<std::pair<std::string_view, JsonView>> members() const;
 
   /// These return "" or nullopt if the value is missing or has another type.
   std::string text() const;
@@ -54,12 +54,12 @@ class JsonDocument {
   JsonDocument& operator=(const JsonDocument&) = delete;
 
   bool is_json() const { return root_.exists(); }
-  Json root() const { return root_; }
+  JsonView root() const { return root_; }
 
  private:
   struct Parser;
   std::unique_ptr<Parser> parser_;
-  Json root_;
+  JsonView root_;
 };
 
 /// Parses the body of a 2xx response. The document is empty if the request failed, as it does while

@@ -10,7 +10,7 @@ namespace skep::agent {
 
 RaftRole read_consul_role(const EffectResult& result, std::string_view address) {
   const JsonDocument document = parse_json_body(result);
-  for (const Json& server : document.root()["Servers"].elements()) {
+  for (const JsonView& server : document.root()["Servers"].elements()) {
     const std::string endpoint = server["Address"].text();
     if (endpoint.substr(0, endpoint.rfind(':')) != address) continue;
     const bool voter = server["Voter"].flag().value_or(false);

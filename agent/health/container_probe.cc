@@ -26,10 +26,11 @@ bool overrides_start(const std::string& setting) {
 
 /// A member must start from the position that the start program has just recovered, because a
 /// stale one diverges silently (galera.md 10.6). Returns what prevents that, or an empty string.
-std::string start_fault(const Json& container) {
-  const Json config = container["Config"];
-  for (const Json& list : {config["Entrypoint"], config["Cmd"], config["Env"], container["Args"]}) {
-    for (const Json& setting : list.elements()) {
+std::string start_fault(const JsonView& container) {
+  const JsonView config = container["Config"];
+  for (const JsonView& list :
+       {config["Entrypoint"], config["Cmd"], config["Env"], container["Args"]}) {
+    for (const JsonView& setting : list.elements()) {
       if (!overrides_start(setting.text())) continue;
       return "the MariaDB container is configured with \"" +
              setting.text().substr(0, kMaxReportTextBytes / 4) +

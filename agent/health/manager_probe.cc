@@ -38,7 +38,7 @@ protocol::ManagerStatus read_manager_status(const EffectResult& result,
   protocol::ManagerStatus status;
   std::map<std::string, ManagedEngine> engines;
   std::string address;
-  for (const Json& row : document.root()["SystemStatus"].elements()) {
+  for (const JsonView& row : document.root()["SystemStatus"].elements()) {
     const auto pair = row.elements();
     if (pair.size() != 2) continue;
     const std::string key = pair[0].text();

@@ -18,7 +18,7 @@ Probes ask_if_manager(const Node& node, const char* path) {
 }
 
 /// Only managers can see the node list, so they also look after the workers.
-bool is_responsible_for(const protocol::NodeSpec& spec, const Json& entry) {
+bool is_responsible_for(const protocol::NodeSpec& spec, const JsonView& entry) {
   if (entry["ManagerStatus"].is_object())
     return entry["ManagerStatus"]["Addr"].text() == spec.self().private_address + ":2377";
   const std::string address = entry["Status"]["Addr"].text();
@@ -35,7 +35,7 @@ Probes probe_availability(const Node& node) {
 Finding check_availability(const Node& node, Results results) {
   ASSIGN_OR_RETURN(const auto body, http_body(results[0]));
   const JsonDocument document(body.value_or(""));
-  for (const Json& entry : document.root().elements()) {
+  for (const JsonView& entry : document.root().elements()) {
     const std::string availability = entry["Spec"]["Availability"].text();
     if (availability != "drain" && availability != "pause") continue;
     if (entry["Status"]["State"].text() != "ready" || !is_responsible_for(node.spec, entry))
@@ -59,7 +59,7 @@ Probes probe_managers(const Node& node) {
 Finding check_managers(const Node& node, Results results) {
   ASSIGN_OR_RETURN(const auto body, http_body(results[0]));
   const JsonDocument document(body.value_or(""));
-  for (const Json& entry : document.root().elements()) {
+  for (const JsonView& entry : document.root().elements()) {
     if (entry["Spec"]["Role"].text() != "worker" || entry["Status"]["State"].text() != "ready")
       continue;
     const auto peer = std::ranges::find(node.spec.peers, entry["Status"]["Addr"].text(),

@@ -10,9 +10,9 @@
 namespace skep::agent::registration {
 namespace {
 
-std::vector<Binding> read_bindings(const Json& ports) {
+std::vector<Binding> read_bindings(const JsonView& ports) {
   std::vector<Binding> bindings;
-  for (const Json& port : ports.elements()) {
+  for (const JsonView& port : ports.elements()) {
     const std::string address = port["IP"].text();
     const auto host_port = port["PublicPort"].number();
     if (!host_port || !parse_ipv4(address) || address.starts_with("127.")) continue;
@@ -36,14 +36,14 @@ void add_setting(std::string_view key, std::string value, Metadata& metadata) {
 
 }  // namespace
 
-std::vector<Container> read_containers(const Json& list) {
+std::vector<Container> read_containers(const JsonView& list) {
   std::vector<Container> containers;
-  for (const Json& entry : list.elements()) {
+  for (const JsonView& entry : list.elements()) {
     if (entry["State"].text() != "running" || entry["Labels"][docker::kConfigLabel].exists())
       continue;
     Container container{.id = entry["Id"].text(), .bindings = read_bindings(entry["Ports"])};
     // The other names, such as "/web/cache", are those of links.
-    for (const Json& name : entry["Names"].elements()) {
+    for (const JsonView& name : entry["Names"].elements()) {
       if (name.text().rfind('/') == 0) container.name = name.text().substr(1);
     }
     if (!container.bindings.empty()) containers.push_back(std::move(container));
@@ -52,10 +52,10 @@ std::vector<Container> read_containers(const Json& list) {
   return containers;
 }
 
-Metadata read_metadata(const Json& container) {
-  const Json config = container["Config"];
+Metadata read_metadata(const JsonView& container) {
+  const JsonView config = container["Config"];
   Metadata metadata{.image = config["Image"].text()};
-  for (const Json& entry : config["Env"].elements()) {
+  for (const JsonView& entry : config["Env"].elements()) {
     const std::string variable = entry.text();
     if (const auto equals = variable.find('='); equals != std::string::npos)
       add_setting(variable.substr(0, equals), variable.substr(equals + 1), metadata);

@@ -35,9 +35,9 @@ struct Metadata {
 
 /// Parses GET /containers/json. Returns the running containers that publish a port which other
 /// hosts can reach over IPv4, the oldest first. Skips Skep's own.
-std::vector<Container> read_containers(const Json& list);
+std::vector<Container> read_containers(const JsonView& list);
 
 /// Parses GET /containers/ID/json. A label overrides a variable of the same name.
-Metadata read_metadata(const Json& container);
+Metadata read_metadata(const JsonView& container);
 
 }  // namespace skep::agent::registration

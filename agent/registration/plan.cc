@@ -13,10 +13,10 @@ constexpr const char* kRevisionMeta = "skep_revision";
 
 }  // namespace
 
-Registered read_registered(const Json& services) {
+Registered read_registered(const JsonView& services) {
   Registered registered;
   for (const auto& [id, service] : services.members()) {
-    const Json revision = service["Meta"][kRevisionMeta];
+    const JsonView revision = service["Meta"][kRevisionMeta];
     if (id.starts_with(kServiceIdPrefix) && revision.exists())
       registered.emplace(id, revision.text());
   }

@@ -19,7 +19,7 @@ constexpr std::size_t kMaxServices = 256;  // On one node.
 using Registered = std::map<std::string, std::string>;
 
 /// Parses GET /v1/agent/services. Skips all services that anybody else has registered.
-Registered read_registered(const Json& services);
+Registered read_registered(const JsonView& services);
 
 struct Observed {
   Registered registered;

@@ -50,7 +50,7 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
                                   .ledger = ledger,
                                   .directory = context.state_dir,
                                   .agent_version = read_only ? "" : agent_version()};
-  if (read_only) return run(context.config, request, dependencies, hooks);
+  if (read_only) return run_coordinator(context.config, request, dependencies, hooks);
   StateSaver saver(context.config, context.state_dir, ledger,
                    std::bind_front(put_state, std::cref(context), std::ref(*provider)));
   RunHooks saving = hooks;
@@ -58,7 +58,7 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
     if (hooks.on_view) hooks.on_view(view);
     saver.observe(view, SystemClock().now());
   };
-  auto view = run(context.config, request, dependencies, saving);
+  auto view = run_coordinator(context.config, request, dependencies, saving);
   if (view) saver.finish(*view, SystemClock().now());
   return view;
 }

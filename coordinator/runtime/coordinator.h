@@ -27,7 +27,7 @@ struct Dependencies {
   std::string agent_version;  // Agents of other versions are reinstalled. Empty accepts any.
 };
 
-/// Optional callbacks, invoked on the thread that called run().
+/// Optional callbacks, invoked on the thread that called run_coordinator().
 struct RunHooks {
   /// Receives a status snapshot up to ten times a second, and whenever `wake_fd` is readable.
   std::function<void(const View&)> on_view;
@@ -39,7 +39,7 @@ struct RunHooks {
 /// Runs until `request` is fulfilled, cannot proceed without an operator, or is interrupted.
 /// Returns the final view, with View::error set in the last two cases. Fails only if the ledger or
 /// the key files cannot be used.
-Result<View> run(const Config& config, const Request& request, const Dependencies& dependencies,
-                 const RunHooks& hooks);
+Result<View> run_coordinator(const Config& config, const Request& request,
+                             const Dependencies& dependencies, const RunHooks& hooks);
 
 }  // namespace skep::coordinator

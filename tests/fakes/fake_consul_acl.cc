@@ -74,7 +74,7 @@ agent::HttpResult FakeConsulAcl::handle(const agent::CallConsul& call) {
   if (call.method == "GET") return {200, list_acl(*this, call)};
   std::string id = call.path.substr(call.path.rfind('/') + 1);
   const agent::JsonDocument document(call.body);
-  const agent::Json body = document.root();
+  const agent::JsonView body = document.root();
   ++index;
   if (call.method == "DELETE") {
     tokens.erase(id);

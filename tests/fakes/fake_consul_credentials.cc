@@ -16,7 +16,7 @@ constexpr const char* kWanKeyringPath = "/var/lib/skep/consul/serf/remote.keyrin
 
 void FakeConsulCredentials::start() {
   const agent::JsonDocument config(files.text("/etc/skep/consul/consul.json").value_or(""));
-  const agent::Json tokens = config.root()["acl"]["tokens"];
+  const agent::JsonView tokens = config.root()["acl"]["tokens"];
   node = config.root()["node_name"].text();
   server = config.root()["server"].flag() == true;
   initial_token = tokens["master"].text() + tokens["initial_management"].text();
@@ -24,7 +24,7 @@ void FakeConsulCredentials::start() {
   revision = config.root()["node_meta"]["skep-tls-revision"].text();
   const agent::JsonDocument keyring(files.text(kLanKeyringPath).value_or(""));
   keys.clear();
-  for (const agent::Json& key : keyring.root().elements()) keys.push_back(key.text());
+  for (const agent::JsonView& key : keyring.root().elements()) keys.push_back(key.text());
   if (keys.empty()) keys.push_back(config.root()["encrypt"].text());
 }
 

@@ -19,17 +19,17 @@ bool is_acl_id(const std::string& text) {
 AclListing read_listing(std::span<const EffectResult> results) {
   AclListing listing{.denied = is_denied(results[0])};
   const JsonDocument tokens = parse_json_body(results[0]);
-  for (const Json& entry : tokens.root().elements()) {
+  for (const JsonView& entry : tokens.root().elements()) {
     const std::string id = entry["AccessorID"].text();
     if (!is_acl_id(id)) continue;
     AclToken& token = listing.tokens[id];
     token.description = entry["Description"].text();
     token.created = entry["CreateIndex"].number().value_or(0);
-    for (const Json& link : entry["Policies"].elements())
+    for (const JsonView& link : entry["Policies"].elements())
       token.policies.push_back(link["Name"].text());
   }
   const JsonDocument policies = parse_json_body(results[1]);
-  for (const Json& entry : policies.root().elements()) {
+  for (const JsonView& entry : policies.root().elements()) {
     if (const std::string id = entry["ID"].text(); is_acl_id(id))
       listing.policies[entry["Name"].text()] = {id, entry["Description"].text()};
   }

@@ -47,7 +47,7 @@ enum ProbeIndex : std::uint8_t {
 };
 
 /// Returns a Raft address such as "10.77.0.11:8300", or "" if `value` is anything else.
-std::string raft_address(const Json& value) {
+std::string raft_address(const JsonView& value) {
   const std::string text = value.text();
   return text.ends_with(":8300") && parse_ipv4(text.substr(0, text.rfind(':'))) ? text : "";
 }
@@ -55,7 +55,7 @@ std::string raft_address(const Json& value) {
 Keyring parse_keyring(const std::string& text) {
   const JsonDocument document(text);
   Keyring keys;
-  for (const Json& key : document.root().elements()) keys.push_back(key.text());
+  for (const JsonView& key : document.root().elements()) keys.push_back(key.text());
   return keys;
 }
 
@@ -89,7 +89,7 @@ void read_local_agent(std::span<const EffectResult> results, Facts& facts) {
   if (self.root().is_object()) facts.loaded_revision = self.root()["Meta"][kRevisionKey].text();
   facts.has_other_tokens = is_denied(results[kSelf]);
   const JsonDocument members = parse_json_body(results[kMembers]);
-  for (const Json& member : members.root().elements()) {
+  for (const JsonView& member : members.root().elements()) {
     const auto status = member["Status"].number();
     if (status == kAlive) facts.nodes_alive.push_back(member["Addr"].text());
     if (status == kFailed) facts.failed_names.push_back(member["Name"].text());
@@ -98,13 +98,14 @@ void read_local_agent(std::span<const EffectResult> results, Facts& facts) {
     if (status == kFailed) facts.servers_failed.push_back(member["Addr"].text());
   }
   const JsonDocument peers = parse_json_body(results[kRaftPeers]);
-  for (const Json& peer : peers.root().elements()) facts.raft_peers.push_back(raft_address(peer));
+  for (const JsonView& peer : peers.root().elements())
+    facts.raft_peers.push_back(raft_address(peer));
   std::erase(facts.raft_peers, "");
 }
 
 void read_cluster(std::span<const EffectResult> results, Facts& facts) {
   const JsonDocument raft = parse_json_body(results[kRaftConfiguration]);
-  for (const Json& server : raft.root()["Servers"].elements()) {
+  for (const JsonView& server : raft.root()["Servers"].elements()) {
     if (server["Voter"].flag() == true) facts.voters.push_back(raft_address(server["Address"]));
   }
   std::erase(facts.voters, "");
@@ -176,7 +177,7 @@ Result<std::vector<std::string>> read_catalog(const EffectResult& result) {
     return Error{Code::Unavailable, "cannot read Consul's catalog"};
   }
   std::vector<std::string> addresses;
-  for (const Json& node : nodes.root().elements()) addresses.push_back(node["Address"].text());
+  for (const JsonView& node : nodes.root().elements()) addresses.push_back(node["Address"].text());
   return addresses;
 }
 

@@ -35,7 +35,7 @@ std::uint64_t fnv(std::string_view text, std::uint64_t hash) {
   return hash ^ (hash >> 31U);
 }
 
-std::optional<std::map<std::string, Progress>> parse_steps(const Json& json) {
+std::optional<std::map<std::string, Progress>> parse_steps(const JsonView& json) {
   std::map<std::string, Progress> steps;
   for (const auto& [step, value] : json.members()) {
     const auto at = std::ranges::find(kProgressNames, value.text());
@@ -92,7 +92,7 @@ std::string encode_claim(const Claim& claim) {
 
 Result<Claim> decode_claim(std::string_view text) {
   const JsonDocument document(text);
-  const Json json = document.root();
+  const JsonView json = document.root();
   const auto bad = [](const char* what) {
     return Error{Code::Corrupt, std::string(kClaimPath) + ": " + what};
   };
@@ -118,7 +118,7 @@ Result<Claim> decode_claim(std::string_view text) {
   claim.grown_to = {static_cast<std::uint64_t>(json["grown_to"].number().value_or(0))};
   claim.layout = layout == "lvm" ? Layout::Lvm : Layout::Plain;
   claim.file_system = file_system == "btrfs" ? FileSystem::Btrfs : FileSystem::Xfs;
-  if (const Json driver = json["storage_driver"]; driver.is_text()) {
+  if (const JsonView driver = json["storage_driver"]; driver.is_text()) {
     const auto known = protocol::parse_enum<StorageDriver>(driver.text());
     if (!known) return bad("unknown storage driver");
     claim.storage_driver = *known;

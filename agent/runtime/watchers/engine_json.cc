@@ -8,7 +8,7 @@ namespace skep::agent {
 
 std::optional<Event> parse_docker_event(std::string_view line) {
   const JsonDocument document(line);
-  const Json json = document.root();
+  const JsonView json = document.root();
   if (json["Type"].text() == "node") {
     const bool state_changed = json["Actor"]["Attributes"]["state.new"].is_text();
     return state_changed ? std::optional<Event>(SwarmEvent{}) : std::nullopt;

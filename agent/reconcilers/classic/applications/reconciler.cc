@@ -17,7 +17,7 @@ constexpr Duration kStartAllTimeout{60'000};
 enum ResultIndex : std::uint8_t { kListing, kAttempts, kOverlay, kFirstContainer };
 
 /// A successful start clears the error, so a container that was stopped afterwards has none.
-bool failed_to_attach(const Json& container, const docker::Network& network) {
+bool failed_to_attach(const JsonView& container, const docker::Network& network) {
   const std::string policy = container["HostConfig"]["RestartPolicy"]["Name"].text();
   const std::string error = container["State"]["Error"].text();
   return !policy.empty() && policy != "no" &&
@@ -36,10 +36,11 @@ std::vector<Effect> ApplicationsReconciler::probes() const {
 std::vector<Effect> ApplicationsReconciler::follow_up_probes(
     std::span<const EffectResult> results) const {
   const JsonDocument listing = parse_json_body(results[kListing]);
-  const std::vector<Json> exited = listing.root().elements();
+  const std::vector<JsonView> exited = listing.root().elements();
   if (!active_ || exited.empty()) return {};
   std::vector<Effect> all{ReadFile{.path = kAttemptsPath}, docker::inspect_network(network_)};
-  for (const Json& entry : exited) all.emplace_back(docker::inspect_container(entry["Id"].text()));
+  for (const JsonView& entry : exited)
+    all.emplace_back(docker::inspect_container(entry["Id"].text()));
   return all;
 }
 
@@ -55,7 +56,7 @@ Result<Decision> ApplicationsReconciler::decide(std::span<const EffectResult> re
   std::string attempts;
   for (const EffectResult& result : results.subspan(kFirstContainer)) {
     const JsonDocument document = parse_json_body(result);
-    const Json container = document.root();
+    const JsonView container = document.root();
     const std::string id = container["Id"].text();
     const std::string name = trim(container["Name"].text(), "/");
     const std::string attempt = id + " " + container["State"]["FinishedAt"].text() + "\n";

@@ -144,9 +144,9 @@ Result<std::vector<std::string>> read_list(const EffectResult& result) {
   if (!document.root().is_array())
     return Error{Code::Corrupt, "list images: the response is not a JSON array"};
   std::vector<std::string> names;
-  for (const Json& image : document.root().elements()) {
+  for (const JsonView& image : document.root().elements()) {
     for (const char* kind : {"RepoTags", "RepoDigests"}) {
-      for (const Json& name : image[kind].elements()) {
+      for (const JsonView& name : image[kind].elements()) {
         if (name.is_text()) names.push_back(name.text());
       }
     }

@@ -16,7 +16,7 @@ constexpr std::chrono::nanoseconds kNodeCertificateLifetime = std::chrono::days(
 
 }  // namespace
 
-Credentials read_credentials(const Json& swarm, std::string_view document) {
+Credentials read_credentials(const JsonView& swarm, std::string_view document) {
   if (!swarm["Spec"].is_object()) return {};
   const auto version = [&](const char* label) {
     return parse_integer<std::uint64_t>(swarm["Spec"]["Labels"][label].text()).value_or(0);

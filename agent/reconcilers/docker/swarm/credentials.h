@@ -22,7 +22,7 @@ struct Credentials {
 };
 
 /// `swarm` is the root of `document`.
-Credentials read_credentials(const Json& swarm, std::string_view document);
+Credentials read_credentials(const JsonView& swarm, std::string_view document);
 
 /// Returns the "Spec" for POST /swarm/init. Set `is_new` unless it recovers quorum.
 nlohmann::json initial_settings(const protocol::SwarmSpec& desired, bool is_new);

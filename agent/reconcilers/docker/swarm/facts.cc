@@ -12,24 +12,24 @@ namespace {
 
 constexpr std::size_t kFirstFollowUp = 6;
 
-std::string node_hostname(const Json& node) {
+std::string node_hostname(const JsonView& node) {
   return node["Description"]["Hostname"].text();
 }
 
 /// Returns whether this entry is down, and its machine was removed or has another that is ready.
-bool is_stale_entry(const Json& node, const std::vector<Json>& nodes,
+bool is_stale_entry(const JsonView& node, const std::vector<JsonView>& nodes,
                     const std::vector<std::string>& removed) {
   const std::string name = node_hostname(node);
   if (name.empty() || node["Status"]["State"].text() != "down") return false;
   if (contains(removed, name)) return true;
-  return std::ranges::any_of(nodes, [&](const Json& other) {
+  return std::ranges::any_of(nodes, [&](const JsonView& other) {
     return node_hostname(other) == name && other["Status"]["State"].text() == "ready";
   });
 }
 
 /// A join that Docker had to retry leaves an entry that no node ever uses. It is harmless until a
 /// rotation of the CA waits for it.
-bool blocks_rotation(const Json& node, const Facts& facts) {
+bool blocks_rotation(const JsonView& node, const Facts& facts) {
   constexpr std::int64_t kMaxJoinSeconds = 60;
   return facts.credentials.rotating && node_hostname(node).empty() &&
          !node["ManagerStatus"].is_object() &&
@@ -37,18 +37,18 @@ bool blocks_rotation(const Json& node, const Facts& facts) {
              kMaxJoinSeconds;
 }
 
-std::uint64_t node_version(const Json& node) {
+std::uint64_t node_version(const JsonView& node) {
   return static_cast<std::uint64_t>(node["Version"]["Index"].number().value_or(0));
 }
 
 /// Prefers a manager's advertised address. That of its connection can be 0.0.0.0 on the leader.
-std::string node_address(const Json& node) {
+std::string node_address(const JsonView& node) {
   const std::string advertised = node["ManagerStatus"]["Addr"].text();
   if (advertised.empty()) return node["Status"]["Addr"].text();
   return advertised.substr(0, advertised.rfind(':'));
 }
 
-PeerNode parse_node(const Json& node) {
+PeerNode parse_node(const JsonView& node) {
   return {.id = node["ID"].text(),
           .version = node_version(node),
           .address = node_address(node),
@@ -58,8 +58,8 @@ PeerNode parse_node(const Json& node) {
 
 /// Skips a manager that is down but reachable in Raft: it has only lost its session, and quorum may
 /// depend on it.
-void read_down_manager(const Json& node, Facts& facts) {
-  const Json manager = node["ManagerStatus"];
+void read_down_manager(const JsonView& node, Facts& facts) {
+  const JsonView manager = node["ManagerStatus"];
   if (manager["Addr"].text().empty() || manager["Reachability"].text() == "reachable") return;
   facts.down_managers.push_back(parse_node(node));
 }
@@ -69,10 +69,10 @@ std::pair<bool, bool> urgency(const StaleEntry& entry) {
   return {entry.keeps_vote(), entry.own};
 }
 
-void read_nodes(const std::vector<Json>& nodes, const std::vector<std::string>& removed,
+void read_nodes(const std::vector<JsonView>& nodes, const std::vector<std::string>& removed,
                 Facts& facts) {
   std::string own;
-  for (const Json& node : nodes) {
+  for (const JsonView& node : nodes) {
     if (node["ManagerStatus"].is_object()) ++facts.managers;
     if (node["ID"].text() != facts.info.swarm_node) {
       const std::string state = node["Status"]["State"].text();
@@ -84,7 +84,7 @@ void read_nodes(const std::vector<Json>& nodes, const std::vector<std::string>& 
     facts.node_state = node["Status"]["State"].text();
     facts.reachability = node["ManagerStatus"]["Reachability"].text();
   }
-  for (const Json& node : nodes) {
+  for (const JsonView& node : nodes) {
     if (!is_stale_entry(node, nodes, removed) && !blocks_rotation(node, facts)) continue;
     StaleEntry entry{.id = node["ID"].text(),
                      .version = node_version(node),
@@ -163,7 +163,7 @@ Result<Facts> read(std::span<const EffectResult> results,
   }
 
   const JsonDocument result = parse_json_body(results[2]);
-  const Json swarm = result.root();
+  const JsonView swarm = result.root();
   facts.cluster = swarm.is_object() ? swarm["ID"].text() : facts.info.swarm_cluster;
   const bool worker = facts.info.swarm_state == "active" && !facts.info.swarm_manager;
   if (worker) facts.cluster = facts.member_of.value_or("");

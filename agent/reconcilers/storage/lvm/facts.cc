@@ -19,14 +19,14 @@ Effect report(const char* tool, const char* columns) {
 
 /// Calls `read` for each row of a report: {"report": [{"<kind>": [row, ...]}]}.
 Result<void> read_rows(const EffectResult& result, const char* kind,
-                       const std::function<void(const Json&)>& read) {
+                       const std::function<void(const JsonView&)>& read) {
   auto out = tool_output(result);
   if (!out) return std::move(out).error().within(kind);
   const JsonDocument document(*out);
   const auto reports = document.root()["report"].elements();
-  const Json rows = reports.empty() ? Json{} : reports.front()[kind];
+  const JsonView rows = reports.empty() ? JsonView{} : reports.front()[kind];
   if (!rows.is_array()) return Error{Code::Corrupt, std::string(kind) + ": not an LVM report"};
-  for (const Json& row : rows.elements()) read(row);
+  for (const JsonView& row : rows.elements()) read(row);
   return {};
 }
 
@@ -61,16 +61,16 @@ Result<Facts> read(std::span<const EffectResult> results) {
   facts.device = std::move(found.second);
   if (results.size() == kFirstFollowUp) return facts;
 
-  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp], "pv", [&facts](const Json& row) {
+  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp], "pv", [&facts](const JsonView& row) {
     facts.physical.push_back({.device = row["pv_name"].text(), .group = row["vg_name"].text()});
   }));
-  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp + 1], "vg", [&facts](const Json& row) {
+  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp + 1], "vg", [&facts](const JsonView& row) {
     facts.groups.push_back(
         {.name = row["vg_name"].text(),
          .tags = split(row["vg_tags"].text(), ','),
          .size = {parse_leading_integer<std::uint64_t>(row["vg_size"].text()).value_or(0)}});
   }));
-  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp + 2], "lv", [&facts](const Json& row) {
+  RETURN_IF_ERROR(read_rows(results[kFirstFollowUp + 2], "lv", [&facts](const JsonView& row) {
     facts.logical.push_back({.group = row["vg_name"].text(),
                              .name = row["lv_name"].text(),
                              .active = row["lv_active"].text() == "active"});

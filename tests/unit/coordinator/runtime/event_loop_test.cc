@@ -155,8 +155,8 @@ TEST(EventLoopTest, RefusesIncompatibleAgentWithoutRefusalLoop) {
                          return now - started > 60s || (refused && now - *refused > 500ms);
                        }};
 
-  const auto view = run(config, {.kind = RunKind::Up},
-                        {provider, installer, **ledger, directory.path(), ""}, hooks);
+  const auto view = run_coordinator(config, {.kind = RunKind::Up},
+                                    {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view) << view.error().message;
   EXPECT_EQ(installer.received(), 1);
@@ -176,8 +176,8 @@ TEST(EventLoopTest, RunsUpObserveAndDown) {
     const RunHooks hooks{
         .on_view = [&](const View&) { ++views; },
         .should_stop = [&] { return std::chrono::steady_clock::now() - started > 60s; }};
-    auto view =
-        run(config, {.kind = kind}, {provider, installer, **ledger, directory.path(), ""}, hooks);
+    auto view = run_coordinator(config, {.kind = kind},
+                                {provider, installer, **ledger, directory.path(), ""}, hooks);
     EXPECT_TRUE(view) << view.error().message;
     EXPECT_FALSE(view->error) << view->error->message;
     EXPECT_GT(views, 0);
@@ -205,8 +205,8 @@ TEST(EventLoopTest, DoesNotRegenerateKeysOnceNodesAreEnrolled) {
   config.nodes.resize(1);
   const RunHooks hooks{.on_view = {}, .should_stop = [] { return true; }};
   const auto command = [&] {
-    return run(config, {.kind = RunKind::Up}, {provider, installer, **ledger, directory.path(), ""},
-               hooks);
+    return run_coordinator(config, {.kind = RunKind::Up},
+                           {provider, installer, **ledger, directory.path(), ""}, hooks);
   };
   ASSERT_TRUE(command());
   ASSERT_TRUE((*ledger)->put({{fact::kAgentKey.of(NodeId("sw1")), "k"}}));
@@ -235,8 +235,8 @@ TEST(EventLoopTest, ReportsInterruption) {
   Config config = three_nodes();
   config.nodes.resize(1);
 
-  const auto view = run(config, {.kind = RunKind::Up},
-                        {provider, installer, **ledger, directory.path(), ""}, hooks);
+  const auto view = run_coordinator(config, {.kind = RunKind::Up},
+                                    {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view);
   EXPECT_TRUE(view->interrupted);
