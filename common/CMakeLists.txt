@@ -8,3 +8,16 @@ target_link_libraries(skep_common_pure PRIVATE OpenSSL::Crypto)
 
 skep_library(skep_common ${system_sources})
 target_link_libraries(skep_common PUBLIC skep_common_pure PRIVATE OpenSSL::Crypto spdlog::spdlog)
+
+# The table of reason codes is generated from their lists.
+foreach(list agent host storage certificates docker galera clients preconditions health
+    policy operations state commands providers backup)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS reasons/${list}.h)
+  file(READ reasons/${list}.h text)
+  string(REGEX MATCHALL "REASON\\([A-Za-z0-9]+\\)" codes "${text}")
+  string(APPEND includes "#include \"common/reasons/${list}.h\"\n")
+  string(JOIN " " entries ${entries} ${codes})
+endforeach()
+file(CONFIGURE OUTPUT generated/all_reasons.h
+  CONTENT "${includes}#define SKEP_FOR_EACH_REASON(REASON) ${entries}\n")
+target_include_directories(skep_common_pure PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)

@@ -5,6 +5,9 @@
 #include <span>
 #include <utility>
 
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
+
 namespace skep {
 namespace {
 
@@ -32,11 +35,11 @@ std::string unwrap_lines(std::string_view text) {
 
 }  // namespace
 
-Error refusal(Reason reason, std::string message, Explanation explanation) {
+Error refusal(ReasonCode reason, std::string message, Explanation explanation) {
   return {Code::Refused, std::move(message), reason, std::move(explanation)};
 }
 
-bool requires_operator(Reason reason) {
+bool requires_operator(ReasonCode reason) {
   return reason == Reason::AgentLockedOut || reason == Reason::MemberFrozen ||
          reason == Reason::SwarmCertificateExpired || reason == Reason::NoSpaceToSetAside;
 }

@@ -11,11 +11,11 @@
 namespace skep {
 
 /// Returns an Error with Code::Refused: retrying does not help until the operator has acted.
-Error refusal(Reason reason, std::string message, Explanation explanation = {});
+Error refusal(ReasonCode reason, std::string message, Explanation explanation = {});
 
 /// Returns whether a wait with this reason lasts until the operator acts. Unlike a refusal, such a
 /// wait then ends without another `skep up`.
-bool requires_operator(Reason reason);
+bool requires_operator(ReasonCode reason);
 
 /// Returns `message`, followed by a labelled block for each part of `explanation` that is not
 /// empty. The result has no trailing newline. It is for display only and must not be parsed.

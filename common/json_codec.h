@@ -1,7 +1,7 @@
 // Converts structs to and from JSON by their fields() tables (see protocol/encoding/fields.h).
 //
 // A Duration or Utc is a number of milliseconds, Bytes is a count, and an empty optional is null.
-// An enum is stored by name if it is Reason or has enum_names(). Any other enum E is stored by
+// An enum is stored by name if it is ReasonCode or has enum_names(). Any other enum E is stored by
 // number and needs a function highest(E) that returns its last enumerator.
 // A variant is an object with one key, the kName of its alternative.
 // Secrets are deliberately not supported. Include this header from source files only.
@@ -81,7 +81,7 @@ bool read(const Json& json, T& value, std::string& path) {
     value = static_cast<T>(json_int(json));
     if (json.is_number_unsigned()) return std::in_range<T>(json.get<std::uint64_t>());
     return json.is_number_integer() && std::in_range<T>(json_int(json));
-  } else if constexpr (std::same_as<T, Reason>) {
+  } else if constexpr (std::same_as<T, ReasonCode>) {
     // A later version may have added codes.
     value = parse_reason(json_string(json)).value_or(Reason::None);
     return json.is_string();
@@ -142,7 +142,7 @@ Json encode_json(const T& value) {
   using json_codec::kIsA;
   if constexpr (std::is_arithmetic_v<T> || std::same_as<T, std::string>) {
     return value;
-  } else if constexpr (std::same_as<T, Reason>) {
+  } else if constexpr (std::same_as<T, ReasonCode>) {
     return to_string(value);
   } else if constexpr (requires { enum_names(value); }) {
     return enum_names(value)[static_cast<std::size_t>(value)];

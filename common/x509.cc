@@ -7,6 +7,7 @@
 #include <ctime>
 
 #include "common/openssl.h"
+#include "common/reasons/certificates.h"
 
 namespace skep::x509 {
 namespace {

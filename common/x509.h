@@ -44,7 +44,7 @@ struct Usage {
 
 struct Defect {
   Part part = Part::Certificate;
-  Reason reason{};
+  ReasonCode reason{};
   /// Completes a sentence that begins with the name of the file: "expired on 2027-01-01T00:00:00Z".
   std::string predicate;
   bool operator==(const Defect&) const = default;

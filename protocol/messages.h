@@ -100,7 +100,7 @@ struct Report {
   Stage stage = Stage::Enrolled;  // The stage that the reconciler belongs to.
   ReconcilerState state = ReconcilerState::Pending;
   std::string message;  // For display: the current activity, or what went wrong.
-  Reason reason{};      // Set for Waiting, Failed and Refused.
+  ReasonCode reason{};  // Set for Waiting, Failed and Refused.
   Explanation explanation;
   std::vector<std::string> changes;  // Descriptions of the changes in this pass, in order.
   std::uint32_t observations = 0;    // The number of observations in this pass.
@@ -132,7 +132,7 @@ struct LogRequest {
 struct Refusal {
   std::uint64_t sequence = 0;  // The sequence of the refused message.
   std::string message;
-  Reason reason{};
+  ReasonCode reason{};
   bool operator==(const Refusal&) const = default;
 };
 

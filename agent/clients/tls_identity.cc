@@ -3,6 +3,7 @@
 #include "agent/clients/docker.h"
 #include "agent/clients/service_users.h"
 #include "agent/clients/tls_files.h"
+#include "common/reasons/certificates.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::agent::tls {
@@ -36,7 +37,7 @@ std::string revision_of(std::string_view authorities, std::string_view certifica
 
 std::optional<BadFile> find_bad_file(TrustDomain domain, const InstalledIdentity& found) {
   const std::optional<x509::Defect>& defect = found.defect;
-  const Reason reason = defect ? defect->reason : Reason::CertificateModified;
+  const ReasonCode reason = defect ? defect->reason : Reason::CertificateModified;
   const auto modified = [&](const std::string& path, const std::string& predicate) {
     return BadFile{reason, path + " " + predicate, true};
   };
@@ -57,7 +58,7 @@ std::optional<BadFile> find_bad_file(TrustDomain domain, const InstalledIdentity
   return BadFile{reason, path + " " + defect->predicate};
 }
 
-std::string renewal_advice(const protocol::IdentitySpec& identity, Reason defect) {
+std::string renewal_advice(const protocol::IdentitySpec& identity, ReasonCode defect) {
   if (defect == Reason::CertificateNotYetValid)
     return "Check the clocks of this node and of the machine that runs skep.";
   if (!identity.supplied_key.empty())

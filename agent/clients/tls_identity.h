@@ -21,7 +21,7 @@ const char* consumer(protocol::TrustDomain domain);
 std::string revision_of(std::string_view authorities, std::string_view certificate);
 
 struct BadFile {
-  Reason reason{};
+  ReasonCode reason{};
   std::string message;  // Begins with the path.
   bool modified =
       false;  // Otherwise the file is as it was installed, and has expired, for example.
@@ -31,6 +31,6 @@ struct BadFile {
 std::optional<BadFile> find_bad_file(protocol::TrustDomain domain, const InstalledIdentity& found);
 
 /// Returns how the operator obtains a valid certificate instead of one that has this defect.
-std::string renewal_advice(const protocol::IdentitySpec& identity, Reason defect);
+std::string renewal_advice(const protocol::IdentitySpec& identity, ReasonCode defect);
 
 }  // namespace skep::agent::tls

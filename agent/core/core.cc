@@ -14,6 +14,7 @@
 #include "agent/health/log_tail.h"
 #include "common/check.h"
 #include "common/log.h"
+#include "common/reasons/agent.h"
 #include "protocol/encoding/codec.h"
 #include "protocol/encoding/state_file.h"
 

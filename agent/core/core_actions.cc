@@ -250,7 +250,7 @@ void Core::State::execute(std::vector<Effect> effects, Purpose purpose) {
   actions.emplace_back(ExecuteEffects{.id = id, .effects = std::move(effects), .lane = lane});
 }
 
-void Core::State::refuse(std::uint64_t sequence, Reason reason, const std::string& message) {
+void Core::State::refuse(std::uint64_t sequence, ReasonCode reason, const std::string& message) {
   log::warn("message_refused",
             {{"sequence", sequence}, {"reason", to_string(reason)}, {"message", message}});
   if (connected)

@@ -5,6 +5,7 @@
 #include "agent/core/fencing.h"
 #include "agent/health/limits.h"
 #include "common/log.h"
+#include "common/reasons/agent.h"
 #include "protocol/encoding/codec.h"
 #include "protocol/encoding/state_file.h"
 

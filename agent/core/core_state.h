@@ -199,7 +199,7 @@ struct Core::State {
   void send(Kind&& message) {
     actions.emplace_back(Send{std::forward<Kind>(message)});
   }
-  void refuse(std::uint64_t sequence, Reason reason, const std::string& message);
+  void refuse(std::uint64_t sequence, ReasonCode reason, const std::string& message);
 };
 
 }  // namespace skep::agent

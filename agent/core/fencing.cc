@@ -6,6 +6,8 @@
 #include "agent/clients/backup_service.h"
 #include "agent/core/spec_validation.h"
 #include "common/explanation.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/policy.h"
 
 namespace skep::agent {
 namespace {

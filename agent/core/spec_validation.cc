@@ -6,6 +6,7 @@
 
 #include "agent/core/spec_formats.h"
 #include "common/explanation.h"
+#include "common/reasons/agent.h"
 #include "protocol/spec/daemon_keys.h"
 
 namespace skep::agent {

@@ -1,6 +1,6 @@
 #include "agent/effects/results.h"
 
-#include "common/reason.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::agent {
@@ -9,7 +9,7 @@ namespace {
 constexpr std::size_t kMaxErrorTextBytes = 400;
 
 /// Source: MariaDB manual, "MariaDB Error Code Reference".
-Reason sql_error_reason(unsigned number) {
+ReasonCode sql_error_reason(unsigned number) {
   switch (number) {
     case 1040:  // ER_CON_COUNT_ERROR
       return Reason::SqlTooManyConnections;

@@ -7,7 +7,7 @@
 
 #include "agent/clients/own_table.h"
 #include "agent/effects/results.h"
-#include "common/reason.h"
+#include "common/reasons/galera.h"
 #include "common/sql.h"
 #include "common/strings.h"
 #include "common/time.h"

@@ -6,6 +6,9 @@
 #include "agent/reconcilers/erasure/scope.h"
 #include "agent/reconcilers/host/packages/cluster_store.h"
 #include "agent/reconcilers/host/packages/docker_packages.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/host.h"
+#include "common/reasons/storage.h"
 #include "protocol/spec/capacity.h"
 
 namespace skep::agent::inspect {

@@ -10,6 +10,8 @@
 #include "agent/reconcilers/host/users/reconciler.h"
 #include "agent/reconcilers/shared/routes.h"
 #include "common/ipv4.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 #include "protocol/spec/ports.h"
 

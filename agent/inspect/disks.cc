@@ -7,6 +7,7 @@
 #include "agent/reconcilers/storage/driver/decide.h"
 #include "agent/reconcilers/storage/mount/decide.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "protocol/spec/capacity.h"
 

@@ -1,5 +1,7 @@
 #include "agent/inspect/host.h"
 
+#include "common/reasons/commands.h"
+
 namespace skep::agent::inspect {
 
 std::vector<EffectResult> Host::execute_all(const std::vector<Effect>& probes) const {

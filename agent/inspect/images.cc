@@ -2,6 +2,8 @@
 
 #include "agent/effects/results.h"
 #include "agent/inspect/checks.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/docker.h"
 
 namespace skep::agent::inspect {
 namespace {

@@ -9,6 +9,8 @@
 #include "agent/reconcilers/host/packages/preview.h"
 #include "agent/reconcilers/host/packages/repository.h"
 #include "agent/reconcilers/host/packages/vault.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 
 namespace skep::agent::inspect {

@@ -4,6 +4,7 @@
 #include "agent/inspect/checks.h"
 #include "agent/reconcilers/host/packages/kernel.h"
 #include "agent/reconcilers/host/time/reconciler.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 #include "protocol/report/operating_system.h"
 

@@ -3,6 +3,7 @@
 #include "agent/clients/database.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::agent::preconditions {

@@ -1,6 +1,8 @@
 // A running service has its certificate in memory. It reads the files again at its next start, and
 // so do both ends of an SST.
 
+#include "common/reasons/certificates.h"
+
 #include "agent/clients/tls_identity.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"

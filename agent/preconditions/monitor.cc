@@ -187,7 +187,7 @@ void Monitor::attempt_repair(const Precondition& precondition, Tick now, Request
 }
 
 void Monitor::on_repair(const EffectResult& result, Tick now) {
-  const Reason reason = repairs_.front().first;
+  const ReasonCode reason = repairs_.front().first;
   repairs_.pop_front();
   Unmet& unmet = unmet_.at(reason);
   const auto output = as<Rows>(result) ? std::string() : tool_output(result);
@@ -204,7 +204,7 @@ void Monitor::resolve(const Precondition& precondition, Tick now) {
   unmet_.erase(precondition.reason);
 }
 
-void Monitor::record_repair(Reason reason, const Problem& problem, Tick now) {
+void Monitor::record_repair(ReasonCode reason, const Problem& problem, Tick now) {
   log::info("precondition_repaired", {{"reason", to_string(reason)}, {"message", problem.message}});
   std::erase_if(status_.repaired, [&](const auto& earlier) { return earlier.reason == reason; });
   status_.repaired.push_back({repair_id(now), reason, problem.message});

@@ -66,7 +66,7 @@ class Monitor {
   void on_repair(const EffectResult& result, Tick now);
   void attempt_repair(const Precondition& precondition, Tick now, Requests& requests);
   void resolve(const Precondition& precondition, Tick now);
-  void record_repair(Reason reason, const Problem& problem, Tick now);
+  void record_repair(ReasonCode reason, const Problem& problem, Tick now);
   void update_status(const Node& node, Tick now);
 
   bool enabled_ = false;
@@ -79,8 +79,8 @@ class Monitor {
   Tick slow_probes_due_{};
   UnitStatus docker_;
   std::vector<std::pair<const Precondition*, std::size_t>> probed_;  // With its number of effects.
-  std::deque<std::pair<Reason, Repair>> repairs_;                    // Still to do in this round.
-  std::map<Reason, Unmet> unmet_;
+  std::deque<std::pair<ReasonCode, Repair>> repairs_;                // Still to do in this round.
+  std::map<ReasonCode, Unmet> unmet_;
   std::optional<DockerRestart> docker_restart_;
   std::vector<Tick> docker_restarts_;  // When they were requested, within the last hour.
   protocol::PreconditionStatus status_;

@@ -2,13 +2,19 @@
 
 #include "agent/clients/service_users.h"
 #include "agent/preconditions/checks.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/clients.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/host.h"
+#include "common/reasons/preconditions.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 
 namespace skep::agent::preconditions {
 
 // packaging/docs/health.md has the same list for operators.
 std::span<const Precondition> table() {
-  using enum Reason;
+  using namespace Reason;
   using enum protocol::Prevents;
   using enum When;
   // clang-format off

@@ -64,7 +64,7 @@ enum class When : std::uint8_t {
 };
 
 struct Precondition {
-  Reason reason;
+  ReasonCode reason;
   protocol::Prevents prevents;
   When when;
   /// How long the problem must last to count. A shorter one is part of a change in progress.

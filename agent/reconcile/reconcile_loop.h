@@ -106,7 +106,7 @@ class ReconcileLoop {
     bool independent = false;
     protocol::ReconcilerState state = protocol::ReconcilerState::Pending;
     std::string message;
-    Reason reason = Reason::None;
+    ReasonCode reason = Reason::None;
     Explanation explanation;
     std::vector<std::string> changes;
     std::uint32_t observations = 0;
@@ -122,7 +122,7 @@ class ReconcileLoop {
     bool triggered = false;   // An event has arrived since the last pass started.
     Backoff backoff{};
     /// The reason and the progress values of the last Wait that the reconciler returned.
-    Reason wait_reason = Reason::None;
+    ReasonCode wait_reason = Reason::None;
     std::vector<std::string> wait_progress;
     /// When the current wait began. A new reason, new progress or a change to the node resets it.
     Tick waiting_since{};
@@ -136,7 +136,7 @@ class ReconcileLoop {
     /// Schedules a pass because the input of the reconciler has changed.
     void invalidate(Tick now);
     /// Sets the reported reason and texts. The texts are truncated to fit in a report.
-    void set_status(Reason new_reason, std::string_view text, Explanation details = {});
+    void set_status(ReasonCode new_reason, std::string_view text, Explanation details = {});
   };
 
   /// Returns whether the reconciler belongs to a stage that the node may not enter yet.

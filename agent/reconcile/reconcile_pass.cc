@@ -10,6 +10,7 @@
 #include "agent/effects/limits.h"
 #include "agent/reconcile/reconcile_loop.h"
 #include "common/log.h"
+#include "common/reasons/agent.h"
 #include "common/strings.h"
 
 namespace skep::agent {
@@ -42,7 +43,7 @@ std::string format_seconds(Duration duration) {
 
 }  // namespace
 
-void ReconcileLoop::Slot::set_status(Reason new_reason, std::string_view text,
+void ReconcileLoop::Slot::set_status(ReasonCode new_reason, std::string_view text,
                                      Explanation details) {
   reason = new_reason;
   message = truncated(text, kMaxReportTextBytes);

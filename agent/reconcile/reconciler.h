@@ -21,7 +21,7 @@
 
 #include "agent/effects/effect.h"
 #include "common/explanation.h"
-#include "common/reason.h"
+#include "common/reasons/agent.h"
 #include "common/result.h"
 #include "protocol/messages.h"
 
@@ -52,7 +52,7 @@ struct Change {
   /// errors during a pull inside a 200 response.
   std::string failure_marker;
   /// Reported if the change fails, unless the effect's error has a reason of its own.
-  Reason failure_reason = Reason::ChangeFailed;
+  ReasonCode failure_reason = Reason::ChangeFailed;
   Explanation failure_explanation;
   /// Further effects of this change. Each runs only if the previous one succeeded.
   std::vector<Effect> followed_by;
@@ -70,14 +70,14 @@ struct TimeoutAction {
   bool exponential = false;
 };
 
-/// A Reason without a default value, so that an aggregate that omits it does not compile.
+/// A ReasonCode without a default value, so that an aggregate that omits it does not compile.
 class RequiredReason {
  public:
-  RequiredReason(Reason reason) : reason_(reason) {}  // NOLINT(google-explicit-constructor)
-  operator Reason() const { return reason_; }         // NOLINT(google-explicit-constructor)
+  RequiredReason(ReasonCode reason) : reason_(reason) {}  // NOLINT(google-explicit-constructor)
+  operator ReasonCode() const { return reason_; }         // NOLINT(google-explicit-constructor)
 
  private:
-  Reason reason_;
+  ReasonCode reason_;
 };
 
 /// The reconciler can do nothing until another process or node makes progress.

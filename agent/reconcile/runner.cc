@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "agent/effects/results.h"
+#include "common/reasons/agent.h"
 #include "common/strings.h"
 
 namespace skep::agent {
@@ -120,7 +121,7 @@ bool Runner::restores_service() const {
   return is_changing() && change_->restores_service;
 }
 
-void Runner::withhold(Reason reason, const std::string& message, Duration recheck_after) {
+void Runner::withhold(ReasonCode reason, const std::string& message, Duration recheck_after) {
   finish(Outcome(Wait{.reason = reason, .message = message, .recheck_after = recheck_after}));
 }
 
@@ -240,7 +241,7 @@ void Runner::on_change_result(const EffectResult& result) {
   observe();
 }
 
-void Runner::fail(Error error, Reason default_reason) {
+void Runner::fail(Error error, ReasonCode default_reason) {
   if (error.reason == Reason::None) error.reason = default_reason;
   finish(std::move(error));
 }

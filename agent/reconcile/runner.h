@@ -18,7 +18,7 @@ namespace skep::agent {
 
 /// The wait with which a reconciler's recent passes ended, and how long it has lasted.
 struct WaitHistory {
-  Reason reason = Reason::None;       // None if the last pass did not end with a wait.
+  ReasonCode reason = Reason::None;   // None if the last pass did not end with a wait.
   std::vector<std::string> progress;  // The observed values whose change restarts `elapsed`.
   Duration elapsed{0};
   std::uint32_t timeouts = 0;  // Timeout actions taken since the reconciler was last ready.
@@ -52,7 +52,7 @@ class Runner {
   bool restores_service() const;
   std::string_view affects() const { return is_changing() ? change_->affects : ""; }
   /// Ends the pass with a Wait instead of making the pending change.
-  void withhold(Reason reason, const std::string& message, Duration recheck_after);
+  void withhold(ReasonCode reason, const std::string& message, Duration recheck_after);
 
   /// Returns the result of the pass, or nullopt while it is running. An error always has a reason.
   const std::optional<Result<Outcome>>& outcome() const { return outcome_; }
@@ -90,7 +90,7 @@ class Runner {
   void decide();
   void verify();
   void on_change_result(const EffectResult& result);
-  void fail(Error error, Reason default_reason);
+  void fail(Error error, ReasonCode default_reason);
   void finish(Result<Outcome> result);
 
   const Reconciler& reconciler_;

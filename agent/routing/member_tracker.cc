@@ -3,7 +3,8 @@
 #include <cstddef>
 #include <utility>
 
-#include "common/reason.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::agent::routing {

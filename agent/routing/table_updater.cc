@@ -6,7 +6,7 @@
 #include "agent/effects/limits.h"
 #include "agent/routing/writer_choice.h"
 #include "common/log.h"
-#include "common/reason.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::agent::routing {
@@ -121,7 +121,7 @@ void TableUpdater::repair(const protocol::NodeSpec& spec, const Snapshot& snapsh
   if (failure && elapsed >= kReportErrorAfter)
     error_ = truncated(failure->message, kMaxReportTextBytes);
 
-  const Reason reason = failure ? failure->reason : Reason::None;
+  const ReasonCode reason = failure ? failure->reason : Reason::None;
   const bool missing =
       damage_ || reason == Reason::SqlAccessDenied || reason == Reason::SqlTableMissing;
   const bool waited = snapshot.record.version == 0 || elapsed >= kRepairDelay;

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/log.h"
-#include "common/reason.h"
+#include "common/reasons/agent.h"
 #include "common/time.h"
 #include "protocol/encoding/codec.h"
 

@@ -4,6 +4,7 @@
 
 #include "agent/clients/backup_service.h"
 #include "agent/effects/results.h"
+#include "common/reasons/backup.h"
 
 namespace skep::agent::tasks {
 namespace {

@@ -4,6 +4,7 @@
 
 #include "agent/effects/results.h"
 #include "agent/reconcilers/docker/images/decide.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::tasks {

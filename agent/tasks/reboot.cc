@@ -1,6 +1,7 @@
 #include "agent/tasks/reboot.h"
 
 #include "agent/effects/results.h"
+#include "common/reasons/operations.h"
 
 namespace skep::agent::tasks {
 namespace {

@@ -6,6 +6,7 @@
 #include "agent/effects/results.h"
 #include "common/check.h"
 #include "common/log.h"
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 
 namespace skep::agent::tasks {

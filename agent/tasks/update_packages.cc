@@ -3,6 +3,8 @@
 #include "agent/effects/results.h"
 #include "agent/reconcilers/host/packages/commands.h"
 #include "agent/reconcilers/host/packages/failure.h"
+#include "common/reasons/host.h"
+#include "common/reasons/operations.h"
 
 namespace skep::agent::tasks {
 namespace {

@@ -5,6 +5,7 @@
 #include "agent/clients/database.h"
 #include "agent/effects/results.h"
 #include "common/job_account.h"
+#include "common/reasons/operations.h"
 
 namespace skep::agent::tasks {
 namespace {

@@ -6,6 +6,7 @@
 #include "agent/clients/option_file.h"
 #include "agent/effects/results.h"
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "common/sql.h"
 #include "common/strings.h"
 #include "protocol/mariadb/server_settings.h"

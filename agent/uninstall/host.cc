@@ -4,6 +4,8 @@
 
 #include "agent/reconcile/runner.h"
 #include "common/mountinfo.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 
 namespace skep::agent::uninstall {

@@ -1,5 +1,7 @@
 // Releases the data disk, and keeps or erases it.
 
+#include "common/reasons/storage.h"
+
 #include <algorithm>
 
 #include "agent/reconcilers/shared/marked_block.h"
@@ -39,7 +41,7 @@ bool holds_only_our_data(Host& host, const Claim& claim, const Disk& disk) {
   return group && ((unfinished && is_blank(*group)) || contains(*group, group_tag(claim)));
 }
 
-Error refuse_erasure(Reason reason, const std::string& problem, Strings evidence,
+Error refuse_erasure(ReasonCode reason, const std::string& problem, Strings evidence,
                      const std::string& fix) {
   return refusal(reason, "cannot erase the data disk: " + problem,
                  {.cause = "Skep erases only an unused disk that holds this cluster's volumes.",

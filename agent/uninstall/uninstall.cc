@@ -3,6 +3,7 @@
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "agent/uninstall/steps.h"
 #include "common/explanation.h"
+#include "common/reasons/agent.h"
 #include "protocol/encoding/codec.h"
 #include "protocol/encoding/state_file.h"
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
 #include "common/strings.h"
 #include "coordinator/checks/network.h"
 

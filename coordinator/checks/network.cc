@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 
 namespace skep::coordinator::checks {

@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "common/files.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/ledger/cluster_state.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/policy/maintenance/removal.h"

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/console/certificate.h"
 #include "coordinator/cli/console/documents.h"

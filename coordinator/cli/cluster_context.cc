@@ -12,7 +12,7 @@
 
 #include "common/explanation.h"
 #include "common/files.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/inputs/service_inputs.h"

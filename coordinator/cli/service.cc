@@ -13,6 +13,8 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/log.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
 #include "common/sha256.h"
 #include "coordinator/api/http/metrics.h"
 #include "coordinator/cli/applied_config.h"

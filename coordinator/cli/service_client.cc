@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "common/json.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/sha256.h"
 #include "common/time.h"
 #include "coordinator/api/control/limits.h"

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "common/files.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "coordinator/model/ledger/cluster_state.h"
 
 namespace skep::coordinator {

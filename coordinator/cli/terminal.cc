@@ -15,6 +15,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "common/time.h"
 
@@ -121,7 +122,7 @@ int fail(const Invocation& invocation, const std::string& cluster, const Error& 
   return report_error(invocation, cluster, exit_for(error.code), error, fix);
 }
 
-int refuse(const Invocation& invocation, const std::string& cluster, Reason reason,
+int refuse(const Invocation& invocation, const std::string& cluster, ReasonCode reason,
            const std::string& message, const std::vector<std::string>& fix) {
   return fail(invocation, cluster, refusal(reason, message), fix);
 }

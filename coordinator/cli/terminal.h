@@ -48,7 +48,7 @@ int fail(const Invocation& invocation, const std::string& cluster, Exit exit,
          const std::string& message, const std::vector<std::string>& fix = {});
 
 /// Prints why the command will not proceed, and returns Exit::Refused.
-int refuse(const Invocation& invocation, const std::string& cluster, Reason reason,
+int refuse(const Invocation& invocation, const std::string& cluster, ReasonCode reason,
            const std::string& message, const std::vector<std::string>& fix = {});
 
 /// Refuses with Reason::ConfirmationRequired. `option` is the argument that replaces the prompt.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/reasons/operations.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/security/accounts.h"
 

@@ -7,6 +7,8 @@
 
 #include "common/explanation.h"
 #include "common/limits.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/policy.h"
 #include "common/time.h"
 #include "coordinator/core/call_scheduler.h"
 #include "coordinator/model/limits.h"

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "common/explanation.h"
+#include "common/reasons/health.h"
+#include "common/reasons/policy.h"
 #include "common/time.h"
 #include "coordinator/core/node_progress.h"
 #include "coordinator/model/limits.h"

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/reasons/policy.h"
 #include "common/time.h"
 #include "coordinator/core/image_delivery.h"
 #include "coordinator/core/signing.h"
@@ -164,7 +165,7 @@ void Core::record_run_summary(bool succeeded) {
   }
   // A successful command acknowledges latched conditions. Any that still apply are raised again.
   if ((run_.request().brings_up() || run_.request().kind == RunKind::Down) && succeeded) {
-    for (const Reason reason : kLatchedReasons) {
+    for (const ReasonCode reason : kLatchedReasons) {
       const auto key = fact::kLatchedCondition.of(to_string(reason));
       if (run_.state().has(key)) put.facts.unset(key);
     }

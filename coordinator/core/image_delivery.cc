@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/docker.h"
 #include "coordinator/core/call_scheduler.h"
 #include "coordinator/policy/bringup/gate_join.h"
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/agent.h"
 #include "common/strings.h"
 #include "coordinator/checks/targets.h"
 #include "coordinator/core/ssh_access.h"

@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "common/explanation.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/policy.h"
 #include "coordinator/core/signing.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/report.h"

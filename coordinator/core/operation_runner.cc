@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "coordinator/core/completion.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/definitions.h"

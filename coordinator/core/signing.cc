@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/policy/security/certificate_profile.h"

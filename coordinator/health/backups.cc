@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/reasons/backup.h"
+
 namespace skep::coordinator {
 namespace {
 

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "common/machine_name.h"
+#include "common/reasons/health.h"
 #include "common/strings.h"
 #include "coordinator/model/nodes/serving.h"
 
@@ -22,7 +23,7 @@ constexpr std::size_t kMaxDifferenceLines = 12;
 
 struct CatalogPart {
   CatalogDigest Catalog::*digest;
-  Reason reason;
+  ReasonCode reason;
   const char* noun;
   bool across_series;  // The release series describe the same schema differently.
   const char* cause;

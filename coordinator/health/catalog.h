@@ -22,7 +22,7 @@ class CatalogChecker {
 
  private:
   /// A known difference lasts until the digests are equal, even while DDL prevents a comparison.
-  std::set<std::pair<NodeId, Reason>> differing_;
+  std::set<std::pair<NodeId, ReasonCode>> differing_;
 };
 
 }  // namespace skep::coordinator

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "common/reasons/health.h"
 #include "common/time.h"
 #include "coordinator/health/limits.h"
 #include "coordinator/model/limits.h"

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/machine_name.h"
+#include "common/reasons/health.h"
 #include "coordinator/health/database.h"
 
 namespace skep::coordinator {

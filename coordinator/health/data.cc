@@ -5,6 +5,8 @@
 #include <map>
 
 #include "common/machine_name.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "protocol/report/set_aside.h"
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "common/reasons/health.h"
 #include "common/strings.h"
 
 namespace skep::coordinator {

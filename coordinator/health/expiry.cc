@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/health.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/security/certificate_profile.h"
 #include "coordinator/policy/security/client_tls.h"
@@ -82,7 +83,7 @@ void check_authorities(const PolicyInput& input, const Keyring& keyring, Conditi
   for (const TrustDomain domain : kTrustDomains) {
     const Material& authority = keyring.active(input.state.facts, authority_of(domain));
     if (authority.public_part.empty() || !uses_authority(input.config, domain)) continue;
-    const auto add = [&](Reason reason, const std::string& problem, const std::string& command,
+    const auto add = [&](ReasonCode reason, const std::string& problem, const std::string& command,
                          bool critical) {
       const std::string message = problem + ". Run `" + command + "`";
       (critical ? conditions.critical(reason, message) : conditions.warn(reason, message)).subject =

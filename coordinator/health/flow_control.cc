@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/machine_name.h"
+#include "common/reasons/health.h"
 #include "common/strings.h"
 #include "coordinator/health/cpu_starvation.h"
 #include "coordinator/health/database.h"

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "common/reasons/backup.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
 #include "coordinator/health/data.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/health/flow_control.h"
@@ -109,7 +112,7 @@ void HealthMonitor::forget(const NodeId& node) {
 }
 
 void HealthMonitor::restore_latched(const ClusterState& state, Tick now) {
-  for (const Reason reason : kLatchedReasons) {
+  for (const ReasonCode reason : kLatchedReasons) {
     const std::string& message = state.get(fact::kLatchedCondition.of(to_string(reason)));
     if (message.empty()) continue;
     tracked_.try_emplace(

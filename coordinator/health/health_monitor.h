@@ -10,6 +10,7 @@
 #include <tuple>
 #include <vector>
 
+#include "common/reasons/health.h"
 #include "coordinator/health/catalog.h"
 #include "coordinator/health/consistency.h"
 #include "coordinator/health/quorum.h"
@@ -50,7 +51,7 @@ class HealthMonitor {
     Tick since;
     bool critical = false;  // As of the last evaluation. Stays set if the condition is latched.
   };
-  using Key = std::tuple<NodeId, Reason, std::string>;  // Node, reason, subject.
+  using Key = std::tuple<NodeId, ReasonCode, std::string>;  // Node, reason, subject.
 
   /// Resumes tracking the latched conditions that are stored in `state`.
   void restore_latched(const ClusterState& state, Tick now);

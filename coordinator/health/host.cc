@@ -7,6 +7,10 @@
 #include <cstdint>
 
 #include "common/explanation.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/health.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/health.h"
 #include "coordinator/model/nodes/managers.h"
 
 namespace skep::coordinator {

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
 #include "common/time.h"
 #include "coordinator/health/database.h"
 #include "coordinator/health/limits.h"

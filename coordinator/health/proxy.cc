@@ -3,6 +3,8 @@
 #include <string>
 #include <utility>
 
+#include "common/reasons/clients.h"
+
 namespace skep::coordinator {
 namespace {
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "common/reasons/health.h"
 #include "common/time.h"
 #include "coordinator/health/limits.h"
 #include "coordinator/model/nodes/servers.h"
@@ -55,9 +56,9 @@ VoterCount count_voters(const Fleet& fleet, const ExpectedMembers& expected,
 
 /// The conditions that one Raft group can raise.
 struct RaftReasons {
-  Reason quorum_lost;
-  Reason voters_missing;
-  Reason no_leader;
+  ReasonCode quorum_lost;
+  ReasonCode voters_missing;
+  ReasonCode no_leader;
 };
 constexpr RaftReasons kConsulReasons{Reason::ConsulQuorumLost, Reason::ConsulVotersMissing,
                                      Reason::ConsulNoLeader};

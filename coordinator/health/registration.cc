@@ -1,5 +1,7 @@
 #include "coordinator/health/registration.h"
 
+#include "common/reasons/clients.h"
+
 namespace skep::coordinator {
 
 void check_registration(const NodeState& node, Conditions& conditions) {

@@ -7,6 +7,7 @@
 #include <ranges>
 #include <string>
 
+#include "common/reasons/health.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/policy/maintenance/pause.h"
 

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "common/reasons/operations.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/policy/security/revocation.h"

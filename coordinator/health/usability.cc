@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "common/reasons/clients.h"
+#include "common/reasons/galera.h"
 #include "coordinator/model/nodes/routing.h"
 
 namespace skep::coordinator {
@@ -37,7 +39,7 @@ Explanation blocked_path_advice(const NodeId& node) {
 }
 
 struct UsabilityFault {
-  Reason reason;
+  ReasonCode reason;
   std::string summary;
   Explanation explanation;
 };

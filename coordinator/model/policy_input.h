@@ -31,18 +31,18 @@ struct PolicyInput {
 struct Gate {
   bool open = false;
   bool refused = false;
-  Reason reason = Reason::None;  // Set whenever the gate is closed.
-  std::string message;           // May be printed after "NODE: ".
-  NodeId node;                   // The node that needs the operator, if there is exactly one.
+  ReasonCode reason = Reason::None;  // Set whenever the gate is closed.
+  std::string message;               // May be printed after "NODE: ".
+  NodeId node;                       // The node that needs the operator, if there is exactly one.
   /// Set if the best available data lacks transactions that were once seen committed
   /// (Reason::BelowHighWaterMark). It is the value of --lose-after that accepts their loss.
   std::optional<std::int64_t> lose_after;
 
   static Gate pass() { return {.open = true}; }
-  static Gate wait(Reason reason, std::string message) {
+  static Gate wait(ReasonCode reason, std::string message) {
     return {.reason = reason, .message = std::move(message)};
   }
-  static Gate refuse(Reason reason, std::string message, NodeId node = {}) {
+  static Gate refuse(ReasonCode reason, std::string message, NodeId node = {}) {
     return {
         .refused = true, .reason = reason, .message = std::move(message), .node = std::move(node)};
   }

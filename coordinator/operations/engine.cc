@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/steps/support.h"
 

@@ -8,6 +8,9 @@
 #include "common/explanation.h"
 #include "common/ipv4.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/policy.h"
+#include "common/reasons/providers.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/retirement.h"
@@ -54,7 +57,7 @@ Result<void> check_replaceable(const PolicyInput& input, const ReplaceParams& pa
   const NodeState* node = input.fleet.find(name);
   if (node == nullptr) return unknown_node_error(name);
   const ProviderCapabilities& provider = input.config.capabilities;
-  const auto refuse = [&](Reason reason, const std::string& why, const std::string& fix) {
+  const auto refuse = [&](ReasonCode reason, const std::string& why, const std::string& fix) {
     return refusal(reason, "cannot replace " + name.value + ": " + why, {.fix = {fix}});
   };
   if (find_in_roster(input.config.nodes, name)->listing == Listing::Deleted)

@@ -6,6 +6,8 @@
 #include <tuple>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/operations/definitions.h"

@@ -3,6 +3,7 @@
 #include "coordinator/policy/recovery/resync.h"
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
 

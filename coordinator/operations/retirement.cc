@@ -7,6 +7,9 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
+#include "common/reasons/providers.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/model/nodes/servers.h"

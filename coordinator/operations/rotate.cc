@@ -1,6 +1,8 @@
 // `skep rotate`: replaces credentials that the cluster itself uses. See policy/security/rotation.h.
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/retirement.h"

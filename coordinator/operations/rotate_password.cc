@@ -1,6 +1,7 @@
 // `skep credentials USER --rotate`: gives a user a new generated password.
 
 #include "common/explanation.h"
+#include "common/reasons/health.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/security/accounts.h"

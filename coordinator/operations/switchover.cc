@@ -1,6 +1,7 @@
 // `skep switchover`: makes another member the writer.
 
 #include "common/explanation.h"
+#include "common/reasons/clients.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"

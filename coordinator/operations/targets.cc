@@ -4,6 +4,9 @@
 #include <span>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/permit.h"

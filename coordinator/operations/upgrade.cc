@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/spec/server_settings.h"

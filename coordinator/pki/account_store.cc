@@ -12,6 +12,7 @@
 
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/reasons/operations.h"
 #include "common/sha256.h"
 #include "common/strings.h"
 #include "coordinator/pki/random_secret.h"

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 
 namespace skep::coordinator {

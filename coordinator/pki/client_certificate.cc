@@ -6,6 +6,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json.h"
+#include "common/reasons/certificates.h"
 #include "coordinator/pki/account_store.h"
 
 namespace skep::coordinator {

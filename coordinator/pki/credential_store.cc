@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/files.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "coordinator/pki/authority.h"
 #include "coordinator/pki/random_secret.h"

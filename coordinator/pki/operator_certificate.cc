@@ -1,6 +1,7 @@
 #include "coordinator/pki/operator_certificate.h"
 
 #include "common/files.h"
+#include "common/reasons/certificates.h"
 #include "coordinator/config/security.h"
 #include "coordinator/pki/authority.h"
 #include "coordinator/pki/credential_store.h"

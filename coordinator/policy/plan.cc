@@ -7,6 +7,9 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/servers.h"

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
+#include "common/reasons/host.h"
 #include "coordinator/checks/evaluate.h"
 
 namespace skep::coordinator {
@@ -10,8 +13,8 @@ namespace {
 
 /// A machine that has just booted may still be setting up its addresses, clock and sources.
 bool is_lasting_failure(const protocol::CheckResult& result) {
-  constexpr Reason kTransient[] = {Reason::HostUnreachable, Reason::PrivateAddressMissing,
-                                   Reason::ClockSkew, Reason::PackageMirrorUnreachable};
+  constexpr ReasonCode kTransient[] = {Reason::HostUnreachable, Reason::PrivateAddressMissing,
+                                       Reason::ClockSkew, Reason::PackageMirrorUnreachable};
   return result.status == protocol::CheckStatus::Fail &&
          std::ranges::count(kTransient, result.reason) == 0;
 }

@@ -11,7 +11,7 @@
 
 #include "common/log.h"
 #include "common/random.h"
-#include "common/reason.h"
+#include "common/reasons/agent.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/pki/account_store.h"

@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
 #include "common/spawn.h"
 #include "common/strings.h"
 #include "coordinator/ssh/argv.h"

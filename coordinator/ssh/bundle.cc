@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/descriptor.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "common/units.h"
 

@@ -6,7 +6,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "common/reason.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "protocol/encoding/state_file.h"
 

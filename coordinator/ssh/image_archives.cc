@@ -5,6 +5,7 @@
 
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/reasons/docker.h"
 #include "common/sha256.h"
 #include "common/strings.h"
 #include "coordinator/config/installed_files.h"

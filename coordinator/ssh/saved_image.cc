@@ -8,6 +8,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json.h"
+#include "common/reasons/docker.h"
 #include "common/sha256.h"
 #include "coordinator/ssh/image_archives.h"
 
@@ -32,7 +33,7 @@ std::string_view tar_member(std::string_view tar, std::string_view name) {
   return "";
 }
 
-Error unusable_saved_image(Reason reason, const std::string& message) {
+Error unusable_saved_image(ReasonCode reason, const std::string& message) {
   return refusal(reason, "classic.manager_image: " + message,
                  {.cause = "The swarm managers need this image, but MariaDB does not.",
                   .fix = {"docker save -o FILE swarm:1.2.9  # on a computer that has the image",

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/json_codec.h"
-#include "common/reason.h"
+#include "common/reasons/state.h"
 #include "coordinator/store/ledger_fields.h"
 #include "protocol/encoding/enum_names.h"
 

@@ -1,5 +1,7 @@
 #include "protocol/backup/status.h"
 
+#include "common/reasons/backup.h"
+
 namespace skep::protocol {
 
 Error backup_service_down(const NodeId& node) {

@@ -34,7 +34,7 @@ struct BackupProblem {
   BackupActivity activity = BackupActivity::Service;
   Utc since{};                 // The first of the consecutive failures. Zero if not known.
   std::uint32_t failures = 0;  // Their number. A single one is normal when a member restarts.
-  Reason reason{};
+  ReasonCode reason{};
   std::string message{};
   Explanation explanation{};
   bool operator==(const BackupProblem&) const = default;

@@ -8,7 +8,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "common/reason.h"
+#include "common/reasons/state.h"
 #include "protocol/encoding/fields.h"
 #include "protocol/encoding/msgpack_io.h"
 #include "protocol/limits.h"
@@ -170,9 +170,9 @@ template <typename T>
 bool read_string(Reader& in, const Value& from, T& to) {
   std::string_view text;
   if (!in.string(from, text)) return false;
-  if constexpr (std::is_same_v<T, Reason>) {
+  if constexpr (std::is_same_v<T, ReasonCode>) {
     // A newer peer may have more reason codes. The rest of its report is still valid.
-    to = parse_reason(text).value_or(Reason{});
+    to = parse_reason(text).value_or(ReasonCode{});
   } else if constexpr (std::is_enum_v<T>) {
     const auto parsed = parse_enum<T>(text);
     if (!parsed) return in.fail("unknown enumerator");

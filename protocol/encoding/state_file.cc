@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "common/reason.h"
+#include "common/reasons/state.h"
 #include "protocol/encoding/fields.h"
 #include "protocol/version.h"
 

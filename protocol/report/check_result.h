@@ -53,7 +53,7 @@ struct CheckResult {
   Check check = Check::Config;
   CheckStatus status = CheckStatus::Pass;
   std::string message;
-  Reason reason{};  // Set unless the check has passed.
+  ReasonCode reason{};  // Set unless the check has passed.
   Explanation explanation{};
   NodeId node{};  // Empty if the result concerns the whole cluster.
 
@@ -62,10 +62,10 @@ struct CheckResult {
   static CheckResult pass(Check what, std::string text) {
     return {what, CheckStatus::Pass, std::move(text)};
   }
-  static CheckResult warn(Check what, Reason code, std::string text, Explanation details) {
+  static CheckResult warn(Check what, ReasonCode code, std::string text, Explanation details) {
     return {what, CheckStatus::Warn, std::move(text), code, std::move(details)};
   }
-  static CheckResult fail(Check what, Reason code, std::string text, Explanation details) {
+  static CheckResult fail(Check what, ReasonCode code, std::string text, Explanation details) {
     return {what, CheckStatus::Fail, std::move(text), code, std::move(details)};
   }
   static CheckResult fail(Check what, const Error& error) {

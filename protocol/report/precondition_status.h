@@ -21,7 +21,7 @@ constexpr EnumNames<4> enum_names(Prevents) {
 }
 
 struct UnmetPrecondition {
-  Reason reason{};
+  ReasonCode reason{};
   std::string message;
   Explanation explanation{};
   Prevents prevents = Prevents::Nothing;
@@ -31,7 +31,7 @@ struct UnmetPrecondition {
 
 struct RepairedPrecondition {
   std::uint64_t id = 0;  // Distinguishes repeated repairs for the same reason.
-  Reason reason{};
+  ReasonCode reason{};
   std::string message;  // What was wrong.
   bool operator==(const RepairedPrecondition&) const = default;
 };

@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 
 namespace skep::protocol {
 

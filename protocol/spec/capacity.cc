@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-#include "common/reason.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/policy.h"
 #include "protocol/mariadb/server_sizes.h"
 
 namespace skep::protocol {

@@ -53,7 +53,7 @@ struct NodeSpec {
   NodeId node;
   Stage target_stage = Stage::Enrolled;  // The agent reconciles up to this stage and waits.
   std::string wait_message;  // For display: why the node may not go beyond `target_stage`.
-  Reason wait_reason{};      // The reason code for `wait_message`.
+  ReasonCode wait_reason{};  // The reason code for `wait_message`.
   bool down = false;         // Tear the node down (`skep down`).
   /// With `down`: also remove the packages that Skep installed.
   bool purge = false;

@@ -56,7 +56,7 @@ struct TaskStatus {
   std::uint64_t id = 0;
   TaskState state = TaskState::Running;
   std::string message{};  // For display: the current activity, the result or the error.
-  Reason reason{};        // Set if the task has failed.
+  ReasonCode reason{};    // Set if the task has failed.
   Explanation explanation{};
   AccountsResult accounts{};             // Set if ApplyAccounts or RunInitScripts has succeeded.
   std::optional<BackupJobResult> job{};  // Set if BackupJob has succeeded.

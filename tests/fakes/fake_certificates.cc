@@ -1,5 +1,6 @@
 #include "tests/fakes/fake_certificates.h"
 
+#include "common/reasons/certificates.h"
 #include "common/strings.h"
 
 namespace skep::fakes {

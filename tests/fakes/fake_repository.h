@@ -17,6 +17,7 @@
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/repository.h"
 #include "common/descriptor.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 

@@ -6,7 +6,8 @@
 
 #include "agent/effects/results.h"
 #include "agent/routing/tables.h"
-#include "common/reason.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 #include "tests/fakes/fake_certificates.h"
 

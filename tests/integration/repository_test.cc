@@ -10,6 +10,7 @@
 #include "agent/backup/repository/restic_repository.h"
 #include "common/explanation.h"
 #include "common/processes.h"
+#include "common/reasons/agent.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::backup {

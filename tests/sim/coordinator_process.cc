@@ -7,6 +7,10 @@
 #include <vector>
 
 #include "common/check.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/swarm_kind.h"
@@ -414,7 +418,7 @@ void CoordinatorProcess::record(const protocol::Message& message) {
       assign->spec.target_stage == protocol::Stage::Serving && !assign->spec.galera.stopped;
   if (open) return;
   const std::string& wait_message = assign->spec.wait_message;
-  const Reason reason = assign->spec.wait_reason;
+  const ReasonCode reason = assign->spec.wait_reason;
   ++env_.stats.closed_gates[std::string(to_string(reason))];
   env_.recorder.waits.push_back({assign->spec.node, "a gate is closed", wait_message, reason});
   ++env_.recorder.changes;

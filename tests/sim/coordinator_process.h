@@ -59,7 +59,7 @@ class CoordinatorProcess {
   /// The result of the last command. Empty if it crashed or is still running.
   const std::optional<coordinator::View>& final_view() const { return final_view_; }
   bool has_succeeded() const { return final_view_ && !final_view_->error; }
-  Reason failure_reason() const {
+  ReasonCode failure_reason() const {
     return final_view_ && final_view_->error ? final_view_->error->reason : Reason::None;
   }
   /// Requires is_running().

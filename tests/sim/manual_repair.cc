@@ -1,11 +1,15 @@
 #include "tests/sim/manual_repair.h"
 
+#include "common/reasons/galera.h"
+#include "common/reasons/host.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "tests/sim/random_config.h"
 
 namespace skep::sim {
 namespace {
 
-void repair_machine(World& world, SimMachine& machine, Reason reason) {
+void repair_machine(World& world, SimMachine& machine, ReasonCode reason) {
   const GaleraModel& galera = world.datacenter.cluster.galera;
   const Position position = galera.data(machine.node()).innodb_position();
   const bool never_used =
@@ -33,7 +37,7 @@ void repair_machine(World& world, SimMachine& machine, Reason reason) {
   }
 }
 
-void fix_quirk_of(World& world, const NodeId& node, Reason reason) {
+void fix_quirk_of(World& world, const NodeId& node, ReasonCode reason) {
   if (!world.datacenter.existing().contains(node)) return;
   SimMachine& machine = world.datacenter.machine(node);
   if (!machine.needs_operator()) return;
@@ -60,7 +64,7 @@ NodeId blamed_node(const World& world, const coordinator::View& view) {
 }
 
 void repair_by_hand(World& world, const coordinator::View& view) {
-  const Reason reason = view.error->reason;
+  const ReasonCode reason = view.error->reason;
   if (reason == Reason::SettingsRejected || reason == Reason::SettingsRolledBack)
     world.config.correct_server_settings();
   if (view.error->code != Code::Refused) return;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/check.h"
+#include "common/reasons/operations.h"
 #include "tests/sim/changes.h"
 #include "tests/sim/command_line.h"
 #include "tests/sim/end_state.h"

@@ -4,6 +4,9 @@
 #include <array>
 #include <utility>
 
+#include "common/reasons/backup.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "tests/sim/changes.h"
 #include "tests/sim/manual_repair.h"

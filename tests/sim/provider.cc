@@ -1,5 +1,6 @@
 #include "tests/sim/provider.h"
 
+#include "common/reasons/providers.h"
 #include "protocol/encoding/state_file.h"
 #include "tests/fakes/fake_archives.h"
 #include "tests/sim/random_config.h"

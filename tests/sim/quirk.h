@@ -24,7 +24,7 @@ struct Quirk {
   std::string_view name;
   void (*apply)(const QuirkTarget&);
   /// The operator calls `fix` once Skep reports one of these. Empty if Skep must cope by itself.
-  std::vector<Reason> reasons;
+  std::vector<ReasonCode> reasons;
   void (*fix)(const QuirkTarget&);
   /// Whether to repeat the fix on every report, because the ledger that recorded it may be lost.
   bool repeat_fix = false;

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "agent/reconcilers/storage/partition/decide.h"
+#include "common/reasons/storage.h"
 #include "tests/sim/quirk.h"
 
 namespace skep::sim {

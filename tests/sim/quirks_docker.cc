@@ -4,6 +4,10 @@
 #include <array>
 #include <string>
 
+#include "common/reasons/agent.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/host.h"
 #include "tests/sim/quirk.h"
 
 namespace skep::sim {

@@ -4,6 +4,9 @@
 #include <string>
 
 #include "agent/reconcilers/host/resolv/facts.h"
+#include "common/reasons/host.h"
+#include "common/reasons/policy.h"
+#include "common/reasons/storage.h"
 #include "tests/sim/quirk.h"
 
 namespace skep::sim {

@@ -35,7 +35,7 @@ struct Recorder {
     NodeId node;
     std::string what;
     std::string message;
-    Reason reason = Reason::None;
+    ReasonCode reason = Reason::None;
   };
 
   /// A secret in a place where other users can read it.

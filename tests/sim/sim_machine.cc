@@ -172,7 +172,7 @@ SimMachine::SimMachine(Environment& env, Cluster& cluster, const Params& params)
 
 SimMachine::~SimMachine() = default;
 
-void SimMachine::fix_quirk(Reason reason) {
+void SimMachine::fix_quirk(ReasonCode reason) {
   if (!needs_operator()) return;
   if (std::ranges::count(quirk_->reasons, reason) == 0) return;
   if (env_.trace.enabled()) {

@@ -105,7 +105,7 @@ class SimMachine : public Machine {
   void kill_frozen_member();
 
   /// The operator removes the host's quirk if `reason` points to it.
-  void fix_quirk(Reason reason);
+  void fix_quirk(ReasonCode reason);
   /// Whether the machine has a quirk that only the operator can fix.
   bool needs_operator() const { return quirk_ != nullptr && !quirk_->reasons.empty(); }
 

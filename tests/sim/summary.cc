@@ -3,7 +3,8 @@
 #include <array>
 #include <cstdio>
 
-#include "common/reason.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "tests/sim/changes.h"
 #include "tests/sim/invariants/checker.h"
@@ -62,7 +63,7 @@ std::vector<std::string> coverage_gaps(const Statistics& stats, const CommandLin
     if (!contains(options.faults.disabled, fault)) require(stats.faults, "fault", fault);
   }
   for (const Quirk& quirk : initial_quirks()) require(stats.quirks, "host quirk", quirk.name);
-  for (const Reason gate : kRequiredGates) require(stats.closed_gates, "gate", to_string(gate));
+  for (const ReasonCode gate : kRequiredGates) require(stats.closed_gates, "gate", to_string(gate));
   for (const Change& change : all_changes()) {
     if (change.kind.empty() ||
         (change.fault && contains(options.faults.disabled, std::string(fault_name(*change.fault)))))

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "common/reasons/galera.h"
+#include "common/reasons/policy.h"
+
 namespace skep::sim {
 namespace {
 

@@ -14,7 +14,7 @@
 
 namespace skep::support {
 
-inline std::string outcome_prefix(std::string_view state, Reason reason) {
+inline std::string outcome_prefix(std::string_view state, ReasonCode reason) {
   return std::string(state) + " (" + std::string(to_string(reason)) + "): ";
 }
 
@@ -33,18 +33,19 @@ inline std::string outcome_of(const Result<agent::Runner::Outcome>& outcome) {
 }
 
 /// Matches an outcome with this state and reason whose text contains `detail`.
-inline testing::Matcher<std::string> HasOutcome(std::string_view state, Reason reason,
+inline testing::Matcher<std::string> HasOutcome(std::string_view state, ReasonCode reason,
                                                 const std::string& detail) {
   return testing::AllOf(testing::StartsWith(outcome_prefix(state, reason)),
                         testing::HasSubstr(detail));
 }
-inline testing::Matcher<std::string> WaitsWith(Reason reason, const std::string& detail = "") {
+inline testing::Matcher<std::string> WaitsWith(ReasonCode reason, const std::string& detail = "") {
   return HasOutcome("waiting", reason, detail);
 }
-inline testing::Matcher<std::string> RefusesWith(Reason reason, const std::string& detail = "") {
+inline testing::Matcher<std::string> RefusesWith(ReasonCode reason,
+                                                 const std::string& detail = "") {
   return HasOutcome("refused", reason, detail);
 }
-inline testing::Matcher<std::string> FailsWith(Reason reason, const std::string& detail = "") {
+inline testing::Matcher<std::string> FailsWith(ReasonCode reason, const std::string& detail = "") {
   return HasOutcome("failed", reason, detail);
 }
 

@@ -2,6 +2,10 @@
 
 #include <cstdio>
 
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
+#include "common/reasons/storage.h"
 #include "coordinator/cli/render/changes/replace.h"
 
 namespace skep::coordinator::sample {

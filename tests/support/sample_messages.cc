@@ -1,6 +1,7 @@
 #include "tests/support/sample_messages.h"
 
-#include "common/reason.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/policy.h"
 
 namespace skep::protocol {
 namespace {

@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "agent/backup/plan/ranges.h"
-#include "common/reason.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

@@ -3,7 +3,7 @@
 #include "agent/backup/binlog/writer.h"
 #include "agent/backup/plan/ranges.h"
 #include "agent/backup/repository/pipe_io.h"
-#include "common/reason.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

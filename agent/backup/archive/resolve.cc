@@ -6,7 +6,7 @@
 #include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/splice.h"
 #include "agent/backup/plan/target.h"
-#include "common/reason.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

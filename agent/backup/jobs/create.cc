@@ -14,7 +14,7 @@
 #include "agent/clients/server_state.h"
 #include "common/files.h"
 #include "common/log.h"
-#include "common/reason.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {

@@ -10,6 +10,7 @@
 #include "common/explanation.h"
 #include "common/job_account.h"
 #include "common/load_grants.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/scratch/tool.h"
-#include "common/reason.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {

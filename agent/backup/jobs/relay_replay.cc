@@ -8,7 +8,7 @@
 #include "agent/backup/archive/replay.h"
 #include "agent/backup/binlog/event_reader.h"
 #include "agent/backup/repository/pipe_io.h"
-#include "common/reason.h"
+#include "common/reasons/backup.h"
 #include "common/spawn.h"
 #include "common/strings.h"
 

@@ -7,6 +7,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/processes.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

@@ -12,6 +12,7 @@
 #include "agent/clients/server_state.h"
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "protocol/mariadb/binlog_settings.h"
 

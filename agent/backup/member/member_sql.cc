@@ -2,7 +2,7 @@
 
 #include "agent/runtime/executor/sql.h"
 #include "common/log.h"
-#include "common/reason.h"
+#include "common/reasons/galera.h"
 
 namespace skep::backup {
 

@@ -8,6 +8,7 @@
 #include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/plan/snapshot_tags.h"
 #include "common/json.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {

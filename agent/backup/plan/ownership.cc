@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

@@ -4,6 +4,7 @@
 
 #include "common/explanation.h"
 #include "common/log.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {

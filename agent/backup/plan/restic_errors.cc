@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {
@@ -25,8 +26,8 @@ bool mentions_missing_file(std::string_view text) {
   return mentions_any(text, {"does not exist", "no such file"});
 }
 
-Reason classify_restic_text(std::string_view text) {
-  using enum Reason;
+ReasonCode classify_restic_text(std::string_view text) {
+  using namespace Reason;
   if (mentions_any(text, {"restic-temp-pack"})) return RepositoryFailed;  // The node's own disk.
   if (mentions_any(text, {"(507)", "no space left", "quota exceeded", "minimum free drive",
                           "cap exceeded"})) {
@@ -58,7 +59,7 @@ struct RepositoryProblem {
   std::vector<std::string> fix;
 };
 
-RepositoryProblem describe_repository_problem(Reason reason) {
+RepositoryProblem describe_repository_problem(ReasonCode reason) {
   switch (reason) {
     case Reason::RepositoryNotFound:
       return {Code::Refused,
@@ -120,7 +121,7 @@ RepositoryProblem describe_repository_problem(Reason reason) {
 
 }  // namespace
 
-Error repository_error(Reason reason, std::vector<std::string> evidence) {
+Error repository_error(ReasonCode reason, std::vector<std::string> evidence) {
   const RepositoryProblem problem = describe_repository_problem(reason);
   return {problem.code, problem.message, reason, {problem.cause, std::move(evidence), problem.fix}};
 }
@@ -139,7 +140,7 @@ void ResticErrors::add(std::string_view line, Tick now) {
   if (const std::size_t retry = text.find(" returned error, retrying"); retry != text.npos) {
     text.erase(retry, text.find(':', retry) - retry);
     failing_since_ = failing_since_.value_or(now);
-    const Reason reason = classify_restic_text(text);
+    const ReasonCode reason = classify_restic_text(text);
     give_up_ = (reason != Reason::RepositoryUnreachable && reason != Reason::RepositoryFailed) ||
                (contains(text, "<config") && now - started_ >= kOpenRetryLimit) ||
                now - *failing_since_ >= kTransferRetryLimit;
@@ -166,7 +167,7 @@ void ResticErrors::add_stall() {
 Result<void> ResticErrors::outcome(int exit_status) const {
   if (exit_status == 0 && !skipped_ && !give_up_) return {};
   const std::string text = join(lines_, "\n");
-  Reason reason = classify_restic_text(text);
+  ReasonCode reason = classify_restic_text(text);
   if (exit_status == kExitNoRepository || contains(text, "bucket does not exist")) {
     reason = Reason::RepositoryNotFound;
   }

@@ -17,7 +17,7 @@
 namespace skep::backup {
 
 /// Returns the error for one of the Repository* reasons that restic can cause.
-Error repository_error(Reason reason, std::vector<std::string> evidence);
+Error repository_error(ReasonCode reason, std::vector<std::string> evidence);
 
 /// Follows the standard error of one run of `restic --json`.
 class ResticErrors {

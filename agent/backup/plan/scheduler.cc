@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "common/reasons/backup.h"
+
 namespace skep::backup {
 namespace {
 

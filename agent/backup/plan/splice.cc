@@ -4,6 +4,7 @@
 
 #include "agent/backup/plan/ranges.h"
 #include "common/explanation.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 

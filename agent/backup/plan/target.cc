@@ -7,6 +7,7 @@
 
 #include "agent/backup/plan/ranges.h"
 #include "common/explanation.h"
+#include "common/reasons/backup.h"
 #include "protocol/mariadb/binlog_settings.h"
 #include "protocol/mariadb/gtid.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <initializer_list>
 
-#include "common/reason.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {

@@ -5,6 +5,7 @@
 #include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/tool_errors.h"
 #include "common/explanation.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {

@@ -13,6 +13,7 @@
 #include "agent/backup/repository/restic_calls.h"
 #include "common/descriptor.h"
 #include "common/json.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {

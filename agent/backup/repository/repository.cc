@@ -1,7 +1,7 @@
 #include "agent/backup/repository/repository.h"
 
 #include "agent/backup/repository/pipe_io.h"
-#include "common/reason.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 

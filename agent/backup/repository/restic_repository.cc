@@ -16,6 +16,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json.h"
+#include "common/reasons/backup.h"
 #include "common/spawn.h"
 #include "common/strings.h"
 

@@ -9,6 +9,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json_codec.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

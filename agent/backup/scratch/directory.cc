@@ -13,6 +13,7 @@
 #include "common/files.h"
 #include "common/log.h"
 #include "common/processes.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 
 namespace skep::backup {

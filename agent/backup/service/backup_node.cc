@@ -5,6 +5,7 @@
 #include "agent/backup/plan/listing.h"
 #include "agent/backup/plan/retention.h"
 #include "agent/backup/plan/summary.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

@@ -2,6 +2,7 @@
 
 #include "agent/backup/jobs/run_job.h"
 #include "common/log.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {
@@ -17,8 +18,8 @@ constexpr Duration kArchiveRecoveryTime{60'000};
 constexpr Duration kRepositoryProbeInterval{15'000};
 
 /// Returns whether another node might succeed where this one has failed.
-bool depends_on_node(Reason reason) {
-  using enum Reason;
+bool depends_on_node(ReasonCode reason) {
+  using namespace Reason;
   return reason == RepositoryUnreachable || reason == RepositoryNotMounted ||
          reason == RepositoryUntrusted || reason == RepositoryAccessDenied ||
          reason == RepositoryFailed;

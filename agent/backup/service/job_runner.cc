@@ -9,6 +9,7 @@
 #include "common/explanation.h"
 #include "common/log.h"
 #include "common/processes.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 
 namespace skep::backup {

@@ -8,6 +8,7 @@
 
 #include "agent/backup/plan/scheduler.h"
 #include "agent/backup/service/json_file.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

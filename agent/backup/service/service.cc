@@ -8,6 +8,7 @@
 #include "agent/backup/service/json_file.h"
 #include "agent/backup/service/workers.h"
 #include "common/log.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {

@@ -9,6 +9,7 @@
 #include "agent/backup/repository/state_spool.h"
 #include "agent/backup/scratch/directory.h"
 #include "agent/backup/service/candidacy.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace {
@@ -93,7 +94,7 @@ void Workers::upload_state(const BackupSettings& settings, Problems& problems) {
   problems.record(BackupActivity::State, uploaded, clock_.now());
   if (uploaded) state_uploaded_ = true;
   // Creating and claiming the repository is up to the backup node, which reports its own failures.
-  const Reason reason = uploaded ? Reason::None : uploaded.error().reason;
+  const ReasonCode reason = uploaded ? Reason::None : uploaded.error().reason;
   const std::lock_guard lock(mutex_);
   state_problems_ = problems.list();
   if (reason == Reason::None || reason == Reason::RepositoryNotFound) state_problems_.clear();

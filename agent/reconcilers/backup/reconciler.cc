@@ -1,6 +1,7 @@
 #include "agent/reconcilers/backup/reconciler.h"
 
 #include "agent/effects/results.h"
+#include "common/reasons/backup.h"
 
 namespace skep::agent::backup_service {
 namespace {

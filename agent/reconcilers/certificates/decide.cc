@@ -1,5 +1,7 @@
 #include "agent/reconcilers/certificates/decide.h"
 
+#include "common/reasons/certificates.h"
+
 namespace skep::agent::certificates {
 namespace {
 

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::consul {

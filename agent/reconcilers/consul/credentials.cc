@@ -4,6 +4,7 @@
 
 #include "agent/reconcilers/consul/acl.h"
 #include "agent/reconcilers/consul/keyring.h"
+#include "common/reasons/docker.h"
 
 namespace skep::agent::consul {
 namespace {

@@ -8,6 +8,7 @@
 #include "agent/reconcilers/consul/keyring.h"
 #include "agent/reconcilers/consul/membership.h"
 #include "agent/reconcilers/consul/versions.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::consul {

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "agent/clients/service_users.h"
+#include "common/reasons/docker.h"
 #include "common/sha256.h"
 #include "common/strings.h"
 

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::consul {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/reconcilers/consul/configuration.h"
+#include "common/reasons/docker.h"
 
 namespace skep::agent::consul {
 namespace {

@@ -7,6 +7,7 @@
 #include "agent/effects/results.h"
 #include "agent/reconcilers/erasure/scope.h"
 #include "agent/reconcilers/erasure/shutdown.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::erasure {

@@ -5,6 +5,8 @@
 #include "agent/effects/results.h"
 #include "common/explanation.h"
 #include "common/mountinfo.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 
 namespace skep::agent::erasure {

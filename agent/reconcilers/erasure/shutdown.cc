@@ -5,6 +5,7 @@
 #include "agent/clients/database.h"
 #include "agent/clients/docker.h"
 #include "agent/effects/results.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::erasure {

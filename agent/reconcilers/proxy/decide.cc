@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/reconcilers/proxy/services.h"
+#include "common/reasons/clients.h"
 
 namespace skep::agent::proxy {
 namespace {

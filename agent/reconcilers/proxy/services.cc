@@ -9,6 +9,7 @@
 
 #include "agent/clients/haproxy.h"
 #include "common/ipv4.h"
+#include "common/reasons/clients.h"
 
 namespace skep::agent::proxy {
 namespace {

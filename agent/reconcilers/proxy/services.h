@@ -28,7 +28,7 @@ struct Service {
   /// Its docker::kConfigLabel changes whenever the service needs a restart.
   docker::ContainerSpec container;
   ReplaceFile config;
-  Reason failure_reason{};
+  ReasonCode failure_reason{};
 };
 
 /// The result does not depend on the other nodes.

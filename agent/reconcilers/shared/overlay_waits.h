@@ -6,6 +6,7 @@
 
 #include "agent/clients/docker.h"
 #include "agent/reconcile/reconciler.h"
+#include "common/reasons/docker.h"
 
 namespace skep::agent {
 

@@ -10,6 +10,7 @@
 
 #include "common/descriptor.h"
 #include "common/files.h"
+#include "common/reasons/certificates.h"
 
 namespace skep::agent::executor {
 namespace {

@@ -9,6 +9,7 @@
 
 #include "agent/clients/service_users.h"
 #include "common/explanation.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 
 namespace skep::agent::executor {

@@ -8,7 +8,8 @@
 
 #include "agent/runtime/executor/sql_packets.h"
 #include "agent/runtime/executor/tls_socket.h"
-#include "common/reason.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::executor {
 namespace {

@@ -13,6 +13,7 @@
 #include "agent/runtime/executor/abandoned_sql.h"
 #include "agent/runtime/executor/pinned_path.h"
 #include "common/job_account.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::executor {
 namespace {

@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "agent/effects/results.h"
-#include "common/reason.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::executor::packets {
 namespace {

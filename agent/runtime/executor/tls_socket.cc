@@ -10,7 +10,7 @@
 #include <cstring>
 
 #include "common/ipv4.h"
-#include "common/reason.h"
+#include "common/reasons/certificates.h"
 
 namespace skep::agent::executor {
 namespace {
@@ -128,7 +128,7 @@ Result<void> TlsSocket::wait_to_retry(long status, short plain_events) {
   // An alert comes from a server that is reachable, but cannot use its certificate with us.
   const bool refused = SSL_is_init_finished(tls_.get()) == 0 &&
                        ERR_GET_REASON(ERR_peek_error()) >= SSL_AD_REASON_OFFSET;
-  const Reason reason = refused ? Reason::CertificateUntrusted : Reason::None;
+  const ReasonCode reason = refused ? Reason::CertificateUntrusted : Reason::None;
   const Error failure = openssl::last_error("TLS failed");
   const long verdict = SSL_get_verify_result(tls_.get());
   if (verdict == X509_V_OK) return Error{Code::Unavailable, failure.message, reason};

@@ -5,6 +5,7 @@
 #include "agent/effects/results.h"
 #include "agent/tasks/accounts/changes.h"
 #include "agent/tasks/accounts/session.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::agent::tasks::accounts {

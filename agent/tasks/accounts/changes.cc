@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "common/sql.h"
 #include "common/strings.h"
 

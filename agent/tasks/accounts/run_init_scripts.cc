@@ -10,6 +10,8 @@
 #include "agent/effects/results.h"
 #include "agent/tasks/accounts/session.h"
 #include "common/explanation.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/operations.h"
 #include "common/sql.h"
 #include "common/strings.h"
 

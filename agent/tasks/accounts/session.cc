@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "agent/clients/database.h"
-#include "common/reason.h"
+#include "common/reasons/operations.h"
 
 namespace skep::agent::tasks::accounts {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "common/json.h"
 #include "common/json_codec.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/time.h"
 #include "coordinator/api/control/limits.h"
 #include "protocol/encoding/fields.h"

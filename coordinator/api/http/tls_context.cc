@@ -3,12 +3,13 @@
 #include <openssl/ssl.h>
 
 #include "common/openssl.h"
-#include "common/reason.h"
+#include "common/reasons/certificates.h"
 
 namespace skep::coordinator {
 
 Result<TlsContext> make_tls_context(const Secret& pem) {
-  const auto invalid = [](const std::string& what, Reason reason = Reason::CertificateUnreadable) {
+  const auto invalid = [](const std::string& what,
+                          ReasonCode reason = Reason::CertificateUnreadable) {
     return Error{Code::Invalid, openssl::last_error(what).message, reason};
   };
   TlsContext context(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);

@@ -11,7 +11,8 @@
 
 #include "common/machine_name.h"
 #include "common/random.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/state.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/inputs/backup_setup.h"

@@ -5,6 +5,7 @@
 #include <future>
 #include <nlohmann/json.hpp>
 
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cluster_reader.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/reason.h"
+#include "common/reasons/storage.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/operation_client.h"

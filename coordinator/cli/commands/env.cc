@@ -6,6 +6,7 @@
 
 #include "common/explanation.h"
 #include "common/json.h"
+#include "common/reasons/health.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/nodes/remote.h"

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"

@@ -7,7 +7,7 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/spawn.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/reasons/operations.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"

@@ -7,7 +7,7 @@
 
 #include "common/explanation.h"
 #include "common/files.h"
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"

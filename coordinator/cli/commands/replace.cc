@@ -7,6 +7,8 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/providers.h"
 #include "common/strings.h"
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/cluster_reader.h"

@@ -6,6 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
+#include "common/reasons/backup.h"
+#include "common/reasons/operations.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/restore/database.h"

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "common/reasons/operations.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"

@@ -6,7 +6,7 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_context.h"

@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/change.h"

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/explanation.h"
+#include "common/reasons/clients.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"

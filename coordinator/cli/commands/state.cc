@@ -1,12 +1,14 @@
 // skep state export, import and restore: move the ledger, secrets and CA to another machine.
 
+#include "common/reasons/state.h"
+
 #include <filesystem>
 #include <functional>
 #include <nlohmann/json.hpp>
 
 #include "common/files.h"
 #include "common/random.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/inputs/passphrase.h"

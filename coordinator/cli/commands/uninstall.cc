@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"

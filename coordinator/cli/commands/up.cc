@@ -8,6 +8,9 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cancellation.h"
@@ -150,7 +153,7 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
     const auto result = run_change(invocation, context, request);
     if (const int* status = std::get_if<int>(&result)) return *status;
     const View& view = std::get<ChangeResult>(result).view;
-    const Reason reason = view.error ? view.error->reason : Reason::None;
+    const ReasonCode reason = view.error ? view.error->reason : Reason::None;
     if (reason == Reason::RemovalNotConfirmed && !removals_confirmed) {
       if (const auto status = confirm_removals(invocation, options, view, request)) return *status;
       if (const auto status =

@@ -1,6 +1,7 @@
 #include "coordinator/cli/console/certificate.h"
 
 #include "common/files.h"
+#include "common/reasons/certificates.h"
 #include "common/strings.h"
 #include "common/x509.h"
 #include "coordinator/api/http/tls_context.h"
@@ -13,7 +14,7 @@ namespace {
 
 constexpr const char* kConsoleCertificateCopy = "/secrets/console_certificate";
 
-Error console_certificate_error(const std::string& message, Reason reason) {
+Error console_certificate_error(const std::string& message, ReasonCode reason) {
   return {Code::Invalid,
           "console: " + message,
           reason,

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/log.h"
+#include "common/reasons/health.h"
 #include "coordinator/api/console/console_server.h"
 #include "coordinator/api/console/token.h"
 #include "coordinator/cli/commands/limits.h"

@@ -4,6 +4,7 @@
 
 #include "common/files.h"
 #include "common/processes.h"
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"

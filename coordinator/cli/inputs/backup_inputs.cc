@@ -11,6 +11,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/repository_access.h"

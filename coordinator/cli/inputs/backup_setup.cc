@@ -4,6 +4,7 @@
 
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/inputs/backup_inputs.h"

@@ -4,6 +4,7 @@
 
 #include "common/files.h"
 #include "common/ipv4.h"
+#include "common/reasons/certificates.h"
 #include "common/strings.h"
 #include "coordinator/cli/console/certificate.h"
 #include "coordinator/cli/state_directory.h"
@@ -18,7 +19,7 @@ struct CertificateInput {
   std::string key;  // Under client.tls.
   std::string path;
 
-  Error defect(Reason reason, const std::string& predicate) const {
+  Error defect(ReasonCode reason, const std::string& predicate) const {
     return {Code::Invalid,
             "client.tls." + key + ": " + path + " " + predicate,
             reason,

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "common/explanation.h"
+#include "common/reasons/state.h"
 #include "common/strings.h"
 #include "coordinator/cli/terminal.h"
 

@@ -6,6 +6,7 @@
 
 #include "common/files.h"
 #include "common/json_codec.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 #include "coordinator/cli/inputs/backup_inputs.h"
 #include "coordinator/cli/nodes/backup_program.h"

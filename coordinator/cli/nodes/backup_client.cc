@@ -8,6 +8,7 @@
 
 #include "common/json_codec.h"
 #include "common/random.h"
+#include "common/reasons/backup.h"
 #include "common/sha256.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cluster_reader.h"

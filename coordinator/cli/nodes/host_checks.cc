@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/machine_name.h"
+#include "common/reasons/policy.h"
 #include "coordinator/checks/evaluate.h"
 #include "coordinator/checks/targets.h"
 #include "coordinator/cli/inputs/image_inputs.h"

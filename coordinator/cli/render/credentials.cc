@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/security/client_tls.h"

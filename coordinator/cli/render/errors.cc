@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/model/view/json_output.h"
 

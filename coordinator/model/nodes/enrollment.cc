@@ -1,6 +1,7 @@
 #include "coordinator/model/nodes/enrollment.h"
 
 #include "common/explanation.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/ledger/credential.h"
 
 namespace skep::coordinator {

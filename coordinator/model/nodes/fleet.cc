@@ -5,6 +5,10 @@
 #include <tuple>
 #include <utility>
 
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
+#include "common/reasons/policy.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/report.h"
@@ -373,7 +377,7 @@ const protocol::Report* crash_loop_report(const NodeState& node) {
   return looping ? &galera->report : nullptr;
 }
 
-Reason connection_reason(const NodeState& node) {
+ReasonCode connection_reason(const NodeState& node) {
   const bool call_failed = node.calls.failures > 0;
   switch (node.phase) {
     case Phase::Unknown:

@@ -267,7 +267,7 @@ const protocol::Report* crash_loop_report(const NodeState& node);
 
 /// Returns why the node's agent is not connected. The result is meaningful only if the agent is
 /// offline or the last call in `node.calls` has failed.
-Reason connection_reason(const NodeState& node);
+ReasonCode connection_reason(const NodeState& node);
 
 /// Returns whether a reconciler cannot continue until an image archive has been delivered.
 bool awaits_image(const NodeState& node);

@@ -1,6 +1,8 @@
 #include "coordinator/model/nodes/report.h"
 
 #include "common/explanation.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/policy.h"
 
 namespace skep::coordinator {
 

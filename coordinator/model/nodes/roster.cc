@@ -5,6 +5,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/policy.h"
 
 namespace skep::coordinator {
 namespace {

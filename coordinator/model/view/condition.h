@@ -21,7 +21,7 @@ inline constexpr std::size_t kMaxConditionMessage = 400;
 
 struct Condition {
   NodeId node;  // Empty if the condition is about the whole cluster.
-  Reason reason = Reason::None;
+  ReasonCode reason = Reason::None;
   std::string subject;  // Tells apart conditions with the same node and reason; usually empty.
   std::string message;
   /// How long the condition must last to reach each severity. nullopt means never.
@@ -39,19 +39,19 @@ class Conditions {
   void set_node(NodeId node) { node_ = std::move(node); }
 
   /// Adds a condition that is displayed but never becomes a warning.
-  void info(Reason reason, std::string message) {
+  void info(ReasonCode reason, std::string message) {
     // The message may quote untrusted text from a node.
     message.resize(std::min(message.size(), kMaxConditionMessage));
     conditions_.push_back({.node = node_, .reason = reason, .message = std::move(message)});
   }
   /// Adds a condition that becomes a warning once it has lasted `after`.
-  Condition& warn(Reason reason, std::string message, Duration after = Duration{0}) {
+  Condition& warn(ReasonCode reason, std::string message, Duration after = Duration{0}) {
     info(reason, std::move(message));
     conditions_.back().warning_after = after;
     return conditions_.back();
   }
   /// Adds a condition that is critical once it has lasted `after`, and optionally a warning first.
-  Condition& critical(Reason reason, std::string message, Duration after = Duration{0},
+  Condition& critical(ReasonCode reason, std::string message, Duration after = Duration{0},
                       std::optional<Duration> warning_after = std::nullopt) {
     info(reason, std::move(message));
     conditions_.back().warning_after = warning_after;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "common/reasons/clients.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::coordinator {

@@ -24,7 +24,7 @@ std::string_view to_string(Severity severity);
 struct ActiveCondition {
   NodeId node;  // Empty if the condition is about the whole cluster.
   Severity severity = Severity::Info;
-  Reason reason = Reason::None;
+  ReasonCode reason = Reason::None;
   std::string subject;  // Tells apart conditions with the same node and reason; usually empty.
   std::string message;
   Duration duration{0};  // How long it has lasted without interruption.
@@ -35,7 +35,7 @@ struct ActiveCondition {
 /// those of the most severe condition, if there is one.
 struct Verdict {
   Severity severity = Severity::Ok;
-  Reason reason = Reason::None;
+  ReasonCode reason = Reason::None;
   std::string message;
   Duration duration{0};
   Duration age{0};                          // The age of the oldest observation used.

@@ -33,7 +33,7 @@ struct ReconcilerView {
   protocol::Stage stage = protocol::Stage::Enrolled;
   protocol::ReconcilerState state = protocol::ReconcilerState::Pending;
   std::string message;
-  Reason reason = Reason::None;  // Why it is waiting, has failed or has refused.
+  ReasonCode reason = Reason::None;  // Why it is waiting, has failed or has refused.
   Explanation explanation;
   std::vector<std::string> changes;
   Duration age{0};
@@ -90,11 +90,11 @@ struct PositionView {
 
 /// Why a node is in its current state: the content of `skep why` and of alerts about the node.
 struct Why {
-  Reason reason = Reason::None;  // None if the node is serving and has no problem.
-  std::string summary;           // The problem in one line; empty if `reason` is None.
-  Duration duration{0};          // How long it has lasted, as far as this run knows.
-  Explanation explanation;       // A fix may end in a shell comment: "COMMAND  # PURPOSE".
-  std::string impact;            // What it means for the cluster.
+  ReasonCode reason = Reason::None;  // None if the node is serving and has no problem.
+  std::string summary;               // The problem in one line; empty if `reason` is None.
+  Duration duration{0};              // How long it has lasted, as far as this run knows.
+  Explanation explanation;           // A fix may end in a shell comment: "COMMAND  # PURPOSE".
+  std::string impact;                // What it means for the cluster.
 };
 
 /// The progress of a state transfer (SST) that a node is receiving.
@@ -113,7 +113,7 @@ struct NodeView {
   NodeCondition condition = NodeCondition::None;
   std::string condition_message;
   std::string activity;               // What the node is doing or waiting for.
-  std::optional<Reason> gate;         // Set if `activity` describes a closed gate.
+  std::optional<ReasonCode> gate;     // Set if `activity` describes a closed gate.
   std::string reconciler;             // Set if `activity` describes this reconciler's work.
   Duration since{0};                  // How long the activity has lasted.
   std::optional<Duration> last_seen;  // Time since the agent's last message, if any.

@@ -6,6 +6,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/roster_changes.h"

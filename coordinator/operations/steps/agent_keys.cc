@@ -4,6 +4,7 @@
 // obtaining them. No interruption can lock a node out either: any run that may write enrolls the
 // nodes that have fact::kEnrollmentDue.
 
+#include "common/reasons/commands.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/policy/maintenance/pause.h"

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/operations/steps/support.h"

@@ -1,6 +1,8 @@
 // The steps that replace the data of a stopped member.
 
 #include "common/explanation.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/operations.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/data_differences.h"

@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/operations/retirement.h"

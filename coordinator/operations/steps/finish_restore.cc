@@ -2,6 +2,8 @@
 // members join, so these steps mostly watch. They never fail, as there is nothing to go back to.
 
 #include "common/explanation.h"
+#include "common/reasons/backup.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/steps/support.h"

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"

@@ -7,6 +7,9 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/backup.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/operations.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/steps/support.h"

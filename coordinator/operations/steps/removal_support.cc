@@ -5,6 +5,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
 #include "coordinator/operations/steps/support.h"
 
 namespace skep::coordinator::operations {

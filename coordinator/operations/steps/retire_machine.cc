@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/operations/retirement.h"

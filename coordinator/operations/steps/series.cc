@@ -1,5 +1,6 @@
 // The steps that move one member to a later release series of MariaDB.
 
+#include "common/reasons/operations.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/spec/server_settings.h"

@@ -1,5 +1,6 @@
 // The steps that roll out MariaDB's settings and roll them back.
 
+#include "common/reasons/operations.h"
 #include "coordinator/model/nodes/report.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/steps/support.h"

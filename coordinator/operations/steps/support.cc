@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/report.h"
 #include "coordinator/model/nodes/roster.h"

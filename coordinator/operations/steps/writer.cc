@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/clients.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/operations/step.h"
 

@@ -8,14 +8,16 @@
 
 #include "common/check.h"
 #include "common/machine_name.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/policy.h"
 
 namespace skep::coordinator {
 namespace {
 
-BootstrapDecision defer_bootstrap(Reason reason, std::string message) {
+BootstrapDecision defer_bootstrap(ReasonCode reason, std::string message) {
   return {.gate = Gate::wait(reason, std::move(message))};
 }
-BootstrapDecision refuse_bootstrap(Reason reason, std::string message, NodeId node = {}) {
+BootstrapDecision refuse_bootstrap(ReasonCode reason, std::string message, NodeId node = {}) {
   return {.gate = Gate::refuse(reason, std::move(message), std::move(node))};
 }
 

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "common/reasons/clients.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/maintenance/pause.h"

@@ -6,6 +6,9 @@
 #include <utility>
 
 #include "common/machine_name.h"
+#include "common/reasons/backup.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"

@@ -1,5 +1,6 @@
 #include "coordinator/policy/bringup/gate_network.h"
 
+#include "common/reasons/docker.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 
 namespace skep::coordinator {

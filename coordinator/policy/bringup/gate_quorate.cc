@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/servers.h"
 
 namespace skep::coordinator {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/report.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"

@@ -5,6 +5,11 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "coordinator/model/nodes/report.h"
 #include "coordinator/model/nodes/routing.h"
@@ -53,7 +58,7 @@ const ReconcilerStatus* summarize(const NodeState& node, NodeView& view, Tick no
   why.summary = view.condition == NodeCondition::None ? view.activity : view.condition_message;
   why.duration = view.since;
   if (node.refused) {
-    const Reason reason = node.refused->reason;
+    const ReasonCode reason = node.refused->reason;
     why.reason = reason == Reason::None ? Reason::OperatorRequired : reason;
   } else if (view.condition == NodeCondition::Stopped) {
     why.reason = Reason::ClusterStopped;
@@ -70,7 +75,7 @@ const ReconcilerStatus* summarize(const NodeState& node, NodeView& view, Tick no
     why.reason = *view.gate;
   } else if (const ReconcilerStatus* blocked = blocking_reconciler(node)) {
     // A reconciler that failed earlier and is now pending reports no reason.
-    const Reason reason = blocked->problem().reason;
+    const ReasonCode reason = blocked->problem().reason;
     why.reason = reason == Reason::None ? Reason::Reconciling : reason;
     why.summary = describe_report(blocked->problem());
     why.duration = now - blocked->failing_since.value_or(blocked->state_since);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/docker.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/report.h"

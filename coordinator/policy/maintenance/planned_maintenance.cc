@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/reasons/galera.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "protocol/reconciler_names.h"

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/preconditions.h"
 #include "coordinator/model/nodes/roster.h"
 
 namespace skep::coordinator {
@@ -13,7 +16,7 @@ using protocol::UnmetPrecondition;
 
 bool prevents_restart(const UnmetPrecondition& unmet, RestartKind kind) {
   // The operation may be the remedy: a rollout pulls its image, and a resync replaces all files.
-  const Reason reason = unmet.reason;
+  const ReasonCode reason = unmet.reason;
   if (kind == RestartKind::Changed && reason == Reason::ImageMissing) return false;
   const bool in_data = reason == Reason::AgentLockedOut || reason == Reason::BinaryLogDeleted ||
                        reason == Reason::DataFileDeleted;

@@ -5,7 +5,8 @@
 #include <algorithm>
 
 #include "common/machine_name.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/galera.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/policy/swarm/swarm.h"
 #include "protocol/reconciler_names.h"

@@ -12,7 +12,7 @@
 namespace skep::coordinator {
 
 struct RemovalRefusal {
-  Reason reason{};
+  ReasonCode reason{};
   std::string message;
   std::vector<std::string> fix;
   std::optional<std::int64_t> lose_after = {};  // The --lose-after that would lift the refusal.

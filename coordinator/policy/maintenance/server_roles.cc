@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/machine_name.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/policy/bringup/gate_join.h"

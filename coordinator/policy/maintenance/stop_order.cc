@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/reasons/policy.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/serving.h"
@@ -65,7 +66,7 @@ std::string describe_awaited_node(const PolicyInput& input, const NodeId& node) 
                 : "");
 }
 
-Gate wait_for_node(const PolicyInput& input, Reason reason, const std::string& message,
+Gate wait_for_node(const PolicyInput& input, ReasonCode reason, const std::string& message,
                    const NodeId& node) {
   std::string text = message + ": " + describe_awaited_node(input, node);
   // If the node was removed, another one takes over its task.

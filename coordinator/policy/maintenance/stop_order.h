@@ -21,7 +21,7 @@ struct StopOrder {
   StopStep step = StopStep::AwaitReports;
   const NodeState* stopping = nullptr;  // Set for StopMembers.
   std::string message;
-  Reason reason = Reason::None;
+  ReasonCode reason = Reason::None;
 };
 
 /// Returns the current step. Members stop one at a time: joiners first, then in reverse node order.
@@ -43,7 +43,7 @@ std::string describe_awaited_node(const PolicyInput& input, const NodeId& node);
 
 /// Returns a gate that waits for `node`, with its state appended to `message`. Refuses with
 /// Reason::NodeNotInConfig if the node is unlisted, because that wait would never end.
-Gate wait_for_node(const PolicyInput& input, Reason reason, const std::string& message,
+Gate wait_for_node(const PolicyInput& input, ReasonCode reason, const std::string& message,
                    const NodeId& node);
 
 /// Returns whether no agent key is recorded for the node, as is the case before it is installed.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "common/reason.h"
+#include "common/reasons/health.h"
 
 namespace skep::coordinator {
 

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "common/machine_name.h"
+#include "common/reasons/health.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "common/explanation.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/policy/maintenance/pause.h"

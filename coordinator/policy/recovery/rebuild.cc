@@ -4,6 +4,10 @@
 #include <string>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/policy/bringup/gate_join.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/stop_order.h"
@@ -13,7 +17,7 @@
 namespace skep::coordinator {
 namespace {
 
-Error refuse_rebuild(Reason reason, const std::string& problem, Explanation explanation) {
+Error refuse_rebuild(ReasonCode reason, const std::string& problem, Explanation explanation) {
   return refusal(reason, "cannot rebuild: " + problem + ". Nothing was changed",
                  std::move(explanation));
 }

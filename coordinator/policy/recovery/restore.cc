@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/health.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"

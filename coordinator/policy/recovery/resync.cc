@@ -6,6 +6,10 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/preconditions.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/bringup/gate_join.h"
 #include "coordinator/policy/maintenance/permit.h"
@@ -33,7 +37,7 @@ bool is_known_to_differ(const NodeView& node) {
          });
 }
 
-Error unique_rows_refusal(const NodeId& node, Reason difference) {
+Error unique_rows_refusal(const NodeId& node, ReasonCode difference) {
   const std::string name = configured_name(node).value;
   Explanation explanation{
       .fix = {"skep why " + name, "skep resync " + name + "  # sets its data aside first"}};

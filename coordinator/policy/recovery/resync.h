@@ -11,7 +11,7 @@ namespace skep::coordinator {
 bool is_known_to_differ(const NodeView& node);
 
 /// Explains why the machine of a member that differs is not destroyed.
-Error unique_rows_refusal(const NodeId& node, Reason difference);
+Error unique_rows_refusal(const NodeId& node, ReasonCode difference);
 
 /// Fails with unique_rows_refusal() if one of `nodes` is reachable and has a condition that says
 /// that it differs. `view` must have verdicts.

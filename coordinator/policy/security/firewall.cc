@@ -1,5 +1,8 @@
 #include "coordinator/policy/security/firewall.h"
 
+#include "common/reasons/agent.h"
+#include "common/reasons/host.h"
+
 namespace skep::coordinator {
 
 protocol::FirewallSpec build_firewall_spec(const Config& config,

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "common/reasons/operations.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/nodes/enrollment.h"
 #include "coordinator/model/nodes/report.h"

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "coordinator/model/nodes/report.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/bringup/gate_join.h"

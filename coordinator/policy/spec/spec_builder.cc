@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/enrollment.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/routing.h"

@@ -3,6 +3,8 @@
 #include <array>
 
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/policy/bringup/creation.h"
 #include "coordinator/policy/swarm/managers.h"
 #include "coordinator/policy/swarm/store_tokens.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/docker.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/swarm_kind.h"
 #include "coordinator/policy/maintenance/server_roles.h"

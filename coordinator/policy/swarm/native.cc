@@ -4,6 +4,7 @@
 #include <array>
 #include <tuple>
 
+#include "common/reasons/docker.h"
 #include "coordinator/policy/bringup/creation.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"
 #include "coordinator/policy/bringup/gate_join.h"

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
 #include "coordinator/model/swarm_kind.h"
 #include "coordinator/policy/swarm/classic.h"
 #include "coordinator/policy/swarm/native.h"

@@ -10,7 +10,7 @@
 
 #include "common/descriptor.h"
 #include "common/explanation.h"
-#include "common/reason.h"
+#include "common/reasons/storage.h"
 #include "coordinator/providers/local/tool.h"
 
 namespace skep::coordinator::local {

@@ -11,7 +11,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/machine_name.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/providers/local/backup_server.h"
 #include "coordinator/providers/local/console.h"

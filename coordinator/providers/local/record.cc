@@ -5,7 +5,7 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json_codec.h"
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 #include "protocol/encoding/fields.h"
 
 namespace skep::coordinator::local {

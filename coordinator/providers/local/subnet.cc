@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
-#include "common/reason.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 #include "coordinator/providers/local/names.h"
 

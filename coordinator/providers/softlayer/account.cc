@@ -5,6 +5,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/providers.h"
 #include "coordinator/providers/softlayer/order.h"
 
 namespace skep::coordinator::softlayer {

@@ -4,6 +4,7 @@
 
 #include "common/explanation.h"
 #include "common/json.h"
+#include "common/reasons/providers.h"
 #include "common/sha256.h"
 #include "coordinator/providers/softlayer/request.h"
 

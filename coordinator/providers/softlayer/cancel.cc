@@ -5,7 +5,7 @@
 
 #include "common/explanation.h"
 #include "common/json.h"
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 #include "common/strings.h"
 #include "coordinator/providers/softlayer/order.h"
 

@@ -12,7 +12,7 @@
 #include "common/files.h"
 #include "common/json.h"
 #include "common/processes.h"
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 #include "common/strings.h"
 #include "coordinator/providers/softlayer/limits.h"
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/reasons/providers.h"
+
 namespace skep::coordinator::softlayer {
 namespace {
 
@@ -16,7 +18,7 @@ std::string describe_all(const std::vector<Guest>& guests) {
   return text;
 }
 
-Decision blocked(Reason reason, std::string message, Explanation explanation) {
+Decision blocked(ReasonCode reason, std::string message, Explanation explanation) {
   return {.step = OrderStep::Blocked,
           .message = std::move(message),
           .reason = reason,

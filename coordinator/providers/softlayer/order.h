@@ -60,7 +60,7 @@ struct Decision {
   OrderStep step = OrderStep::Refresh;
   Guest guest;
   std::string message;
-  Reason reason = Reason::None;  // Set for OrderStep::Blocked.
+  ReasonCode reason = Reason::None;  // Set for OrderStep::Blocked.
   Explanation explanation;
 };
 

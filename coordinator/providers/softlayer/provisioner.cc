@@ -7,7 +7,7 @@
 #include "common/explanation.h"
 #include "common/json.h"
 #include "common/log.h"
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 
 namespace skep::coordinator::softlayer {
 namespace {

@@ -33,7 +33,7 @@ struct OrderStatus {
   OrderStep step = OrderStep::Refresh;
   Guest guest;  // Set for Wait, Ready and PowerOn, if known.
   std::string message;
-  Reason reason = Reason::None;  // Set for OrderStep::Blocked.
+  ReasonCode reason = Reason::None;  // Set for OrderStep::Blocked.
   Explanation explanation;
   bool may_run = false;  // Set by statuses(): the guest is not known to be powered off.
 };

@@ -7,7 +7,7 @@
 
 #include "common/explanation.h"
 #include "common/json.h"
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 #include "coordinator/providers/softlayer/limits.h"
 
 namespace skep::coordinator::softlayer {

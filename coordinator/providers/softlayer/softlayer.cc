@@ -9,7 +9,7 @@
 #include "common/files.h"
 #include "common/json.h"
 #include "common/machine_name.h"
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 #include "common/strings.h"
 #include "coordinator/providers/softlayer/approval.h"
 #include "coordinator/providers/softlayer/catalog.h"

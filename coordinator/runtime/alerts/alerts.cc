@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/json.h"
+#include "common/reasons/health.h"
 #include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {

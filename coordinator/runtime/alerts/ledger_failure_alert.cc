@@ -5,6 +5,7 @@
 
 #include "common/files.h"
 #include "common/json.h"
+#include "common/reasons/health.h"
 
 namespace skep::coordinator {
 namespace {

@@ -4,13 +4,15 @@
 #include <set>
 #include <utility>
 
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
 #include "coordinator/model/view/availability.h"
 #include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
 
-bool is_raft_condition(Reason reason) {
+bool is_raft_condition(ReasonCode reason) {
   return reason == Reason::ConsulQuorumLost || reason == Reason::ConsulVotersMissing ||
          reason == Reason::ConsulNoLeader || reason == Reason::ConsulLeaderFlapping ||
          reason == Reason::SwarmQuorumLost || reason == Reason::SwarmManagersMissing ||
@@ -62,7 +64,7 @@ void add_backup_problems(const View& view, std::vector<Problem>& problems) {
 }  // namespace
 
 bool is_health_condition(const Problem& problem) {
-  const Reason reason = problem.reason;
+  const ReasonCode reason = problem.reason;
   return reason != Reason::NotMonitored && reason != Reason::ClusterNotServing &&
          reason != Reason::NodeLost && reason != Reason::NodeRefused &&
          reason != Reason::NodeNotServing && reason != Reason::OperationBlocked;
@@ -106,9 +108,9 @@ std::vector<Problem> find_problems(const View& view) {
   }
   for (const NodeView& node : view.nodes) {
     if (serves_clients(node) || node.condition == NodeCondition::Paused) continue;
-    const Reason reason = node.condition == NodeCondition::Lost      ? Reason::NodeLost
-                          : node.condition == NodeCondition::Refused ? Reason::NodeRefused
-                                                                     : Reason::NodeNotServing;
+    const ReasonCode reason = node.condition == NodeCondition::Lost      ? Reason::NodeLost
+                              : node.condition == NodeCondition::Refused ? Reason::NodeRefused
+                                                                         : Reason::NodeNotServing;
     problems.push_back({.node = node.name,
                         .reason = reason,
                         .node_reason = node.why.reason,

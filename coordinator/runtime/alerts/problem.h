@@ -13,11 +13,11 @@ namespace skep::coordinator {
 /// A problem that can raise an alert. `node`, `reason` and `subject` identify it while it lasts.
 struct Problem {
   NodeId node;  // Empty for the whole cluster.
-  Reason reason = Reason::None;
+  ReasonCode reason = Reason::None;
   std::string subject;  // Tells apart problems with the same reason, for example by volume name.
   /// For NodeLost, NodeRefused and NodeNotServing: the detailed cause. It does not identify the
   /// problem, because a node goes through many causes during one incident.
-  Reason node_reason = Reason::None;
+  ReasonCode node_reason = Reason::None;
   bool critical = false;
   std::string message;
   bool suppressed = false;  // Keeps an existing alert open, but does not raise a new one.

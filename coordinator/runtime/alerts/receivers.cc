@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "common/reasons/health.h"
 #include "coordinator/runtime/alerts/alertmanager.h"
 #include "coordinator/runtime/alerts/slack.h"
 

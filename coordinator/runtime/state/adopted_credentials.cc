@@ -5,6 +5,7 @@
 
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/reasons/state.h"
 #include "common/x509.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/ledger/cluster_state.h"

@@ -6,6 +6,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/state.h"
 #include "common/strings.h"
 #include "coordinator/runtime/state/claims.h"
 #include "protocol/mariadb/server_settings.h"

@@ -8,6 +8,7 @@
 
 #include "common/check.h"
 #include "common/explanation.h"
+#include "common/reasons/state.h"
 #include "common/units.h"
 
 namespace skep::coordinator {

@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "common/machine_name.h"
-#include "common/reason.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/providers.h"
 #include "common/strings.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/ledger/cluster_state.h"

@@ -7,6 +7,8 @@
 #include "common/base64.h"
 #include "common/check.h"
 #include "common/explanation.h"
+#include "common/reasons/backup.h"
+#include "common/reasons/state.h"
 #include "common/sha256.h"
 
 namespace skep::coordinator {

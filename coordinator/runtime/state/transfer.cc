@@ -6,7 +6,7 @@
 #include <system_error>
 
 #include "common/files.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "coordinator/model/ledger/ledger.h"
 #include "coordinator/runtime/state/state_file.h"
 

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "common/reasons/agent.h"
+#include "common/reasons/galera.h"
 #include "tests/fakes/fake_certificates.h"
 
 namespace skep::fakes {

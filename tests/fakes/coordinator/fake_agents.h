@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "common/reasons/storage.h"
 #include "common/time.h"
 #include "protocol/messages.h"
 
@@ -133,7 +134,7 @@ class FakeAgent {
     protocol::Stage stage = protocol::Stage::Enrolled;
     protocol::ReconcilerState state = protocol::ReconcilerState::Pending;
     std::string message;
-    Reason reason{};
+    ReasonCode reason{};
     Explanation explanation;
     protocol::Findings findings;
     protocol::JoinTokens secrets;

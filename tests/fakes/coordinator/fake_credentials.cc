@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "common/reasons/commands.h"
 #include "tests/fakes/fake_certificates.h"
 
 namespace skep::coordinator {

@@ -1,6 +1,6 @@
 #include "tests/fakes/coordinator/fake_installer.h"
 
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 
 namespace skep::fakes {
 

@@ -10,6 +10,8 @@
 #include "agent/effects/limits.h"
 #include "agent/health/limits.h"
 #include "agent/reconcile/reconcile_loop.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "tests/sim/invariants/checker.h"
 
@@ -33,7 +35,7 @@ constexpr Duration kMaxProbeDelay = 5 * agent::kQuickLaneTimeout;
 /// A monitored subsystem, the reasons that report it as unhealthy, and how far they may lag.
 struct Subsystem {
   std::string_view what;
-  std::array<Reason, 3> reasons;
+  std::array<ReasonCode, 3> reasons;
   Duration max_delay;
 };
 constexpr Subsystem kEngine{"Docker",

@@ -1,6 +1,7 @@
 // All Primary Components, all commits and the ledger have the same state UUID. While that holds, no
 // command reports a split brain.
 
+#include "common/reasons/galera.h"
 #include "tests/sim/invariants/checker.h"
 #include "tests/sim/random_config.h"
 

@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 
+#include "common/reasons/providers.h"
 #include "coordinator/providers/softlayer/cancel.h"
 #include "coordinator/providers/softlayer/keys.h"
 #include "coordinator/providers/softlayer/provisioner.h"
@@ -369,7 +370,7 @@ class Simulation {
       const bool unknown = std::ranges::any_of(orders, [&](const Purchase& entry) {
         return entry.node == node.name && entry.state == PurchaseState::Unknown;
       });
-      const Reason reason = last_[node.name].reason;
+      const ReasonCode reason = last_[node.name].reason;
       if (unknown && reason != Reason::OrderOutcomeUnknown && reason != Reason::DuplicateMachine) {
         fail(node.name.value + " has an order with an unknown outcome, but reports " +
              std::string(to_string(reason)));
@@ -445,7 +446,7 @@ class Simulation {
   struct LastStatus {
     OrderStep step = OrderStep::Refresh;
     std::string message;
-    Reason reason = Reason::None;
+    ReasonCode reason = Reason::None;
   };
 
   SeededRandom random_;

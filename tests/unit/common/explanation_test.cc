@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/reasons/storage.h"
+
 namespace skep {
 namespace explanation_test {
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/json_codec.h"
+#include "common/reasons/providers.h"
 
 namespace skep::json_test {
 

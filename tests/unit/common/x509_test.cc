@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/certificates.h"
 #include "tests/support/test_certificates.h"
 
 namespace skep::x509 {

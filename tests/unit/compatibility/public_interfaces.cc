@@ -131,9 +131,7 @@ Listing list_output() {
 
 Listing list_codes() {
   Listing listing;
-#define REASON(name) listing["reason"].insert(#name);
-#include "common/reasons.def"
-#undef REASON
+  for (const ReasonCode code : all_reasons()) listing["reason"].emplace(to_string(code));
   using enum coordinator::Exit;
   listing["exit"] = {NUMBERED(Success), NUMBERED(InternalError), NUMBERED(Usage),
                      NUMBERED(Refused), NUMBERED(Failed),        NUMBERED(Interrupted),

@@ -40,7 +40,7 @@ std::string list_type(Listing& listing, const std::string& path, const T& value 
     return "time";
   } else if constexpr (std::same_as<T, Bytes>) {
     return "bytes";
-  } else if constexpr (std::same_as<T, Reason>) {
+  } else if constexpr (std::same_as<T, ReasonCode>) {
     return "reason";
   } else if constexpr (std::same_as<T, Code>) {
     return "code";

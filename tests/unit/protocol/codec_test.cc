@@ -6,7 +6,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "common/reason.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/state.h"
 #include "protocol/encoding/fields.h"
 #include "protocol/limits.h"
 #include "protocol/version.h"

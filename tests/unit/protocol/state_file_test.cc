@@ -8,7 +8,7 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "common/reason.h"
+#include "common/reasons/state.h"
 
 namespace skep::protocol {
 namespace state_file_test {

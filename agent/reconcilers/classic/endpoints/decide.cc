@@ -6,6 +6,7 @@
 #include "agent/clients/docker.h"
 #include "agent/reconcilers/classic/endpoints/allocations.h"
 #include "common/ipv4.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::endpoints {

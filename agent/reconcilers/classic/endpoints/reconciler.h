@@ -5,6 +5,7 @@
 
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
+#include "common/reasons/docker.h"
 
 namespace skep::agent::endpoints {
 

@@ -7,6 +7,7 @@
 #include "agent/clients/probe_container.h"
 #include "common/ipv4.h"
 #include "common/machine_name.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::forwarding {

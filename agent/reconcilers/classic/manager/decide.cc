@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "agent/clients/tls_files.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/health.h"
 #include "protocol/spec/manager.h"
 
 namespace skep::agent::manager {

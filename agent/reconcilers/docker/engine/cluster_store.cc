@@ -1,5 +1,6 @@
 #include "agent/reconcilers/docker/engine/cluster_store.h"
 
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::engine {

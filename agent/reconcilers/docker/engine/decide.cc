@@ -7,6 +7,8 @@
 #include "agent/reconcilers/docker/engine/drop_in.h"
 #include "agent/reconcilers/docker/engine/rollback.h"
 #include "agent/reconcilers/shared/start_attempts.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 
 namespace skep::agent::engine {

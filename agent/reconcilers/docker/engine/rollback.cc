@@ -1,6 +1,7 @@
 #include "agent/reconcilers/docker/engine/rollback.h"
 
 #include "agent/effects/results.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::engine {

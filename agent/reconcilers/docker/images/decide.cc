@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/clients/docker.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::images {
@@ -13,7 +14,7 @@ constexpr Duration kPullTimeout = 30min;
 constexpr Duration kArchiveRecheckInterval = 500ms;
 
 /// Returns a change that posts to `path` and follows Docker's stream of progress messages.
-Change transfer(std::string description, std::string path, Reason reason, const NodeId& node) {
+Change transfer(std::string description, std::string path, ReasonCode reason, const NodeId& node) {
   return {.description = std::move(description),
           .effect = CallDocker{.method = "POST",
                                .path = std::move(path),

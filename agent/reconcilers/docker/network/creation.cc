@@ -6,6 +6,7 @@
 #include "agent/reconcilers/docker/network/decide.h"
 #include "agent/reconcilers/shared/overlay_waits.h"
 #include "common/ipv4.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::network {

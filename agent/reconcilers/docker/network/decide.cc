@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/reconcilers/shared/overlay_waits.h"
+#include "common/reasons/docker.h"
 
 namespace skep::agent::network {
 namespace {

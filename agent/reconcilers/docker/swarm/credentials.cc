@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::swarm {

@@ -10,6 +10,7 @@
 #include "agent/reconcilers/docker/swarm/pending.h"
 #include "agent/reconcilers/docker/swarm/requests.h"
 #include "agent/reconcilers/shared/start_attempts.h"
+#include "common/reasons/docker.h"
 #include "common/time.h"
 
 namespace skep::agent::swarm {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/reconcilers/docker/swarm/requests.h"
+#include "common/reasons/docker.h"
 
 namespace skep::agent::swarm {
 namespace {

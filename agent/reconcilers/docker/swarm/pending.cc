@@ -7,6 +7,7 @@
 
 #include "agent/reconcilers/docker/swarm/requests.h"
 #include "agent/reconcilers/shared/start_attempts.h"
+#include "common/reasons/docker.h"
 
 namespace skep::agent::swarm {
 namespace {

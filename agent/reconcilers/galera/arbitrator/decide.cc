@@ -7,6 +7,8 @@
 #include "agent/clients/database.h"
 #include "agent/clients/garbd.h"
 #include "agent/reconcilers/shared/overlay_waits.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::arbitrator {
 namespace {

@@ -5,6 +5,7 @@
 #include "agent/clients/consul.h"
 #include "agent/clients/option_file.h"
 #include "agent/reconcilers/galera/member/inconsistency.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::galera {
 namespace {

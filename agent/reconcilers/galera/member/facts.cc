@@ -11,6 +11,7 @@
 #include "agent/reconcilers/galera/member/log_summary.h"
 #include "agent/reconcilers/galera/member/peer_port.h"
 #include "agent/reconcilers/galera/member/view_peers.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::agent::galera {

@@ -8,6 +8,7 @@
 #include "agent/datadir/set_aside.h"
 #include "agent/reconcilers/galera/member/saved_view.h"
 #include "common/machine_name.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::agent::galera {

@@ -6,6 +6,7 @@
 #include "agent/clients/haproxy.h"
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/log_summary.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -28,13 +29,13 @@ bool is_about_to_bootstrap(const Facts& facts) {
   return uptime && *uptime < kTokenPickupSeconds;
 }
 
-Wait recheck_soon(Reason reason, std::string message) {
+Wait recheck_soon(ReasonCode reason, std::string message) {
   return {.reason = reason, .message = std::move(message), .recheck_after = kRecheckInterval};
 }
 
 /// Polls slowly, because an exit, a view change or the "Synchronized with group" log line triggers
 /// a pass. No further event follows that line, so polling then speeds up.
-Wait await_join(const Facts& facts, Reason reason, std::string message) {
+Wait await_join(const Facts& facts, ReasonCode reason, std::string message) {
   const bool logged_synced = std::ranges::any_of(facts.log, database::is_synced_line);
   return {.reason = reason,
           .message = std::move(message),

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "agent/datadir/start_exit.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::galera {
 namespace {

@@ -6,6 +6,8 @@
 #include "agent/effects/results.h"
 #include "agent/reconcilers/galera/member/log_summary.h"
 #include "agent/reconcilers/galera/member/saved_view.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/host.h"
 
 namespace skep::agent::galera {
 namespace {

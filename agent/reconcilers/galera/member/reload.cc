@@ -6,6 +6,7 @@
 #include "agent/clients/tls_files.h"
 #include "agent/effects/limits.h"
 #include "agent/effects/results.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::galera {
 namespace {

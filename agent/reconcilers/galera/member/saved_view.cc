@@ -6,6 +6,8 @@
 
 #include "agent/reconcilers/galera/member/last_exit.h"
 #include "agent/reconcilers/galera/member/view_peers.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 
 namespace skep::agent::galera {

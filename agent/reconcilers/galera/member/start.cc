@@ -7,6 +7,8 @@
 #include "agent/reconcilers/galera/member/last_exit.h"
 #include "agent/reconcilers/galera/member/saved_view.h"
 #include "agent/reconcilers/shared/overlay_waits.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/host.h"
 
 namespace skep::agent::galera {
 namespace {

@@ -2,6 +2,7 @@
 
 #include "agent/clients/option_file.h"
 #include "agent/datadir/start_exit.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent::position {
 namespace {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/host.h"
 #include "protocol/spec/ports.h"
 
 namespace skep::agent::connectivity {

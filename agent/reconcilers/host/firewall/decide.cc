@@ -4,6 +4,7 @@
 
 #include "agent/reconcilers/host/firewall/firewalld.h"
 #include "agent/reconcilers/host/firewall/nftables.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 
 namespace skep::agent::firewall {

@@ -5,6 +5,7 @@
 #include "agent/effects/results.h"
 #include "agent/reconcilers/host/firewall/decide.h"
 #include "agent/reconcilers/host/firewall/firewalld.h"
+#include "common/reasons/host.h"
 
 namespace skep::agent::firewall {
 namespace {
@@ -48,7 +49,7 @@ Result<Decision> FirewallReconciler::next_step(std::span<const EffectResult> res
 }
 
 Result<Decision> FirewallReconciler::decide(std::span<const EffectResult> results) const {
-  const auto explain = [&](Reason& reason, Explanation& explanation) {
+  const auto explain = [&](ReasonCode& reason, Explanation& explanation) {
     reason = Reason::FirewallFailed;
     if (restricts()) explanation.fix.emplace_back(kManageItYourself);
   };

@@ -4,6 +4,7 @@
 
 #include "agent/reconcilers/host/packages/transaction.h"
 #include "common/explanation.h"
+#include "common/reasons/docker.h"
 #include "protocol/report/operating_system.h"
 
 namespace skep::agent::packages {

@@ -11,6 +11,8 @@
 #include "agent/reconcilers/host/packages/records.h"
 #include "agent/reconcilers/host/packages/repository.h"
 #include "agent/reconcilers/host/packages/vault.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 
 namespace skep::agent::packages {

@@ -3,6 +3,8 @@
 #include "agent/reconcilers/host/packages/version.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/explanation.h"
+#include "common/reasons/host.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 #include "protocol/report/operating_system.h"
 

@@ -6,6 +6,7 @@
 #include "agent/reconcilers/host/packages/holds.h"
 #include "agent/reconcilers/host/packages/vault.h"
 #include "agent/reconcilers/shared/disk_claim.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 
 namespace skep::agent::packages {

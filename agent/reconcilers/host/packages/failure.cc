@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/reasons/host.h"
 #include "common/strings.h"
 
 namespace skep::agent::packages {

@@ -1,6 +1,7 @@
 #include "agent/reconcilers/host/packages/kernel.h"
 
 #include "agent/reconcilers/host/packages/version.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 #include "protocol/report/operating_system.h"
 

@@ -10,6 +10,7 @@
 #include "agent/reconcilers/host/packages/records.h"
 #include "agent/reconcilers/host/packages/repository.h"
 #include "agent/reconcilers/host/packages/version.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 
 namespace skep::agent::packages {

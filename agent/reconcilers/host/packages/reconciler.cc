@@ -4,6 +4,7 @@
 
 #include "agent/effects/results.h"
 #include "agent/reconcilers/host/packages/docker_packages.h"
+#include "common/reasons/host.h"
 
 namespace skep::agent::packages {
 

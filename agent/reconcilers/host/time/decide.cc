@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "common/reasons/host.h"
 #include "common/time.h"
 
 namespace skep::agent::time {

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "common/reasons/host.h"
+
 namespace skep::agent::users {
 namespace {
 

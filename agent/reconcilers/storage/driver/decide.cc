@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "agent/reconcilers/storage/driver/pool.h"
+#include "common/reasons/storage.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::agent::driver {
@@ -10,7 +11,7 @@ namespace {
 
 using protocol::StorageDriver;
 
-Error keep_driver(Reason reason, const Claim& claim, StorageDriver wanted, std::string cause,
+Error keep_driver(ReasonCode reason, const Claim& claim, StorageDriver wanted, std::string cause,
                   std::string fix) {
   const std::string current(protocol::to_string(driver_in_use(claim)));
   return refusal(

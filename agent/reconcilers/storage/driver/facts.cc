@@ -2,6 +2,7 @@
 
 #include "agent/clients/docker.h"
 #include "agent/effects/results.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 
 namespace skep::agent::driver {

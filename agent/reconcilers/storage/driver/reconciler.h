@@ -5,6 +5,7 @@
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/storage/driver/decide.h"
+#include "common/reasons/storage.h"
 
 namespace skep::agent::driver {
 

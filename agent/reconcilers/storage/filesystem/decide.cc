@@ -1,5 +1,6 @@
 #include "agent/reconcilers/storage/filesystem/decide.h"
 
+#include "common/reasons/storage.h"
 #include "common/time.h"
 
 namespace skep::agent::filesystem {
@@ -42,7 +43,8 @@ Result<Decision> decide_volume(const Claim& claim, const PlannedVolume& volume,
     return record_step(claim, volume.step, Progress::Done);
   }
   const std::string group = claim.layout == protocol::Layout::Lvm ? kVolumeGroup : "";
-  const auto refused = [&](Reason reason, const std::string& problem, const std::string& cause) {
+  const auto refused = [&](ReasonCode reason, const std::string& problem,
+                           const std::string& cause) {
     return refusal(reason, volume.device + problem,
                    {.cause = cause + " Skep has not overwritten it.",
                     .evidence = {describe(disk)},

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/reasons/storage.h"
+
 namespace skep::agent::growth {
 namespace {
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/clients/thin_pool.h"
+#include "common/reasons/storage.h"
 #include "protocol/spec/capacity.h"
 
 namespace skep::agent::lvm {
@@ -41,7 +42,7 @@ bool is_half_created(const Disk& disk) {
 Result<Decision> make_physical(const Facts& facts, const Claim& claim) {
   const Disk& disk = facts.partition.disk;
   const Progress progress = claim.step(kPhysicalStep);
-  const auto refused = [&](Reason reason, const std::string& problem) {
+  const auto refused = [&](ReasonCode reason, const std::string& problem) {
     return refusal(
         reason, facts.device + problem,
         {.cause = "Another program has written to the partition. Skep has not overwritten it.",

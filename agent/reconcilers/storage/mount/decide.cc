@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/reconcilers/shared/marked_block.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 
 namespace skep::agent::mount {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 
 namespace skep::agent::partition {
@@ -42,7 +43,7 @@ std::vector<std::string> fix_hints(const Facts& facts, const Desired& desired) {
   return hints;
 }
 
-Error refused(const Facts& facts, const Desired& desired, Reason reason, std::string message,
+Error refused(const Facts& facts, const Desired& desired, ReasonCode reason, std::string message,
               std::string cause) {
   Explanation explanation{.cause = std::move(cause), .fix = fix_hints(facts, desired)};
   for (const Disk& disk : facts.disks) {

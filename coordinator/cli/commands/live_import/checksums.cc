@@ -8,6 +8,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/verify_data/scan.h"
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
 #include "coordinator/cli/commands/live_import/follow.h"
 #include "coordinator/cli/commands/live_import/login.h"
 #include "coordinator/cli/commands/live_import/report.h"

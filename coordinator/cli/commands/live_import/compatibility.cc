@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/changes/import.h"
 #include "protocol/mariadb/server_settings.h"

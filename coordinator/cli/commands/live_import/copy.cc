@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/import/loader.h"
 #include "coordinator/cli/commands/import/sessions.h"

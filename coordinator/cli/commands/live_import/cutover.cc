@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
 #include "coordinator/cli/commands/live_import/follow.h"
 #include "coordinator/cli/commands/live_import/sequences.h"
 #include "coordinator/cli/commands/live_import/server_facts.h"

@@ -7,6 +7,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/live_import/sequences.h"
 #include "coordinator/cli/commands/live_import/server_facts.h"

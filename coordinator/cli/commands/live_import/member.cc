@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "common/processes.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 
 namespace skep::coordinator::live_import {

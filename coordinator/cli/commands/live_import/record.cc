@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "common/json.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/import/sessions.h"
 #include "coordinator/dump/target.h"

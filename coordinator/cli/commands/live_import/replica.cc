@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/machine_name.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 
 namespace skep::coordinator::live_import {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/explanation.h"
+#include "common/reasons/backup.h"
 #include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::restoring {

@@ -4,6 +4,7 @@
 
 #include "common/explanation.h"
 #include "common/json_codec.h"
+#include "common/reasons/backup.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/cli/time_argument.h"
 #include "protocol/mariadb/gtid.h"

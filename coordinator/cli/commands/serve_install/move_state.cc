@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 
 #include "common/files.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "coordinator/cli/commands/serve_install/filesystem.h"
 #include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/state_directory.h"

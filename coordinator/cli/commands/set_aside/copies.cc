@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "common/machine_name.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/nodes/remote.h"

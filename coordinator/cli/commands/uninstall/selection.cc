@@ -4,6 +4,8 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/uninstall/hosts.h"
 #include "coordinator/cli/nodes/remote.h"

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "common/processes.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/api/control/change_lock.h"
 #include "coordinator/cli/terminal.h"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/health.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/render/text.h"
 

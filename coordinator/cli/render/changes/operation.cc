@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/status/transfer.h"
 #include "coordinator/model/view/json_output.h"

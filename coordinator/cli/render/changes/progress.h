@@ -40,7 +40,7 @@ class ProgressTracker {
     Duration started{0};
     Duration last_logged{0};
     bool announced = false;  // The start of this step has been logged.
-    std::set<Reason> logged_problems;
+    std::set<ReasonCode> logged_problems;
     std::string logged_activity;
   };
 

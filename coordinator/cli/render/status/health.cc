@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/json.h"
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/model/view/availability.h"
 #include "coordinator/model/view/json_output.h"

@@ -5,6 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/status/health.h"
 #include "coordinator/cli/render/status/remedies.h"

@@ -4,11 +4,16 @@
 #include <string>
 #include <string_view>
 
+#include "common/reasons/backup.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
+
 namespace skep::coordinator {
 namespace {
 
 struct UsualRemedy {
-  Reason reason;
+  ReasonCode reason;
   const char* cause;
   const char* command;  // Never one that can lose data: the runbook has those, with their checks.
 };
@@ -99,7 +104,7 @@ constexpr UsualRemedy kUsualRemedies[]{
 
 }  // namespace
 
-void add_usual_remedy(Reason reason, const NodeId& node, Explanation& explanation) {
+void add_usual_remedy(ReasonCode reason, const NodeId& node, Explanation& explanation) {
   const UsualRemedy* remedy = std::ranges::find(kUsualRemedies, reason, &UsualRemedy::reason);
   const bool known = remedy != std::end(kUsualRemedies);
   if (known && explanation.cause.empty()) explanation.cause = remedy->cause;

@@ -10,6 +10,6 @@ namespace skep::coordinator {
 
 /// Fills in the cause and the fix of `explanation` where they are empty. Commands name `node`.
 /// Does nothing for Reason::None.
-void add_usual_remedy(Reason reason, const NodeId& node, Explanation& explanation);
+void add_usual_remedy(ReasonCode reason, const NodeId& node, Explanation& explanation);
 
 }  // namespace skep::coordinator

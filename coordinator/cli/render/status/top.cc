@@ -10,6 +10,7 @@
 #include <numeric>
 
 #include "common/machine_name.h"
+#include "common/reasons/health.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/status/health.h"
 #include "coordinator/cli/render/status/node_json.h"

@@ -9,7 +9,8 @@
 #include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/plan/verification.h"
 #include "agent/backup/repository/pipe_io.h"
-#include "common/reason.h"
+#include "common/reasons/backup.h"
+#include "common/reasons/policy.h"
 #include "common/spawn.h"
 #include "common/strings.h"
 

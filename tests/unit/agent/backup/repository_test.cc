@@ -5,6 +5,7 @@
 #include "agent/backup/plan/restic_setup.h"
 #include "agent/backup/repository/state_spool.h"
 #include "common/json.h"
+#include "common/reasons/backup.h"
 #include "common/strings.h"
 #include "tests/fakes/fake_repository.h"
 #include "tests/support/temp_directory.h"
@@ -13,7 +14,7 @@ namespace skep::backup::repository_test {
 
 using namespace std::chrono_literals;
 
-Reason reason_of(const auto& result) {
+ReasonCode reason_of(const auto& result) {
   return result ? Reason::None : result.error().reason;
 }
 

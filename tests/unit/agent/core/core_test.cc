@@ -6,6 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "agent/reconcile/reconcile_loop.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/storage.h"
 #include "protocol/encoding/codec.h"
 #include "protocol/encoding/state_file.h"
 #include "tests/unit/agent/core/scripted_node.h"

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/reasons/policy.h"
+
 namespace skep::agent {
 namespace fencing_test {
 

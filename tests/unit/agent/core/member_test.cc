@@ -9,6 +9,7 @@
 #include "agent/core/core.h"
 #include "agent/effects/results.h"
 #include "agent/health/sentinel.h"
+#include "common/reasons/agent.h"
 #include "common/strings.h"
 #include "protocol/encoding/codec.h"
 #include "protocol/encoding/state_file.h"

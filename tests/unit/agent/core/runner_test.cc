@@ -4,6 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "agent/effects/results.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
 
 namespace skep::agent {
 namespace runner_test {

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "agent/effects/results.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/storage.h"
 #include "tests/fakes/fake_preconditions.h"
 
 namespace skep::agent {

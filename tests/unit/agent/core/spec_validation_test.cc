@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/core/fencing.h"
+#include "common/reasons/agent.h"
 
 namespace skep::agent {
 namespace spec_validation_test {

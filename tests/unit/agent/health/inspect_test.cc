@@ -4,6 +4,10 @@
 #include <map>
 
 #include "agent/inspect/checks.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/host.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 #include "tests/support/host_fixture.h"
 
@@ -26,8 +30,8 @@ class InspectTest : public support::HostFixture {
             }};
   }
 
-  static std::vector<Reason> reasons(const CheckResults& results) {
-    std::vector<Reason> found;
+  static std::vector<ReasonCode> reasons(const CheckResults& results) {
+    std::vector<ReasonCode> found;
     for (const CheckResult& result : results) {
       if (result.reason != Reason::None) found.push_back(result.reason);
     }

@@ -1,10 +1,17 @@
 // Runs the precondition monitor against a healthy node on which single probes are overridden.
 
+#include "common/reasons/preconditions.h"
+
 #include <gmock/gmock.h>
 
 #include "agent/clients/tls_identity.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/monitor.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/clients.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/host.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/fakes/fake_preconditions.h"
@@ -65,7 +72,7 @@ class PreconditionsTest : public testing::Test {
   }
 
   /// Returns the reasons of the unmet preconditions after `time`.
-  std::vector<Reason> run(Duration time) {
+  std::vector<ReasonCode> run(Duration time) {
     const Node node{context.spec, context.host, member};
     const Tick end = now + time;
     while (monitor.due() && *monitor.due() <= end) {
@@ -77,7 +84,7 @@ class PreconditionsTest : public testing::Test {
       monitor.on_results(node, results, now);
     }
     now = end;
-    std::vector<Reason> reasons;
+    std::vector<ReasonCode> reasons;
     for (const auto& unmet : monitor.status().unmet) reasons.push_back(unmet.reason);
     return reasons;
   }
@@ -94,8 +101,8 @@ class PreconditionsTest : public testing::Test {
 };
 
 TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
-  using enum Reason;
-  const std::tuple<Reason, std::string, EffectResult, std::string> cases[]{
+  using namespace Reason;
+  const std::tuple<ReasonCode, std::string, EffectResult, std::string> cases[]{
       {BadCertificateFile, "tls /etc/skep/tls/engine", InstalledIdentity{.revision = "other"}, ""},
       {AgentLockedOut, "User = 'root'", Rows{}, "INSERT IGNORE INTO mysql.global_priv"},
       {SstAccountBroken, "User = 'mysql'", one_row({"is locked"}), "TO mysql@localhost"},

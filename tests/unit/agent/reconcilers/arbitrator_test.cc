@@ -4,6 +4,8 @@
 #include "agent/reconcilers/galera/arbitrator/decide.h"
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/saved_view.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
 #include "tests/fakes/cluster_host.h"
 
 namespace skep::agent::arbitrator {
@@ -36,7 +38,7 @@ TEST_F(GarbdTest, StartsWithoutItsOldViewOnceAMemberServes) {
   facts.has_view_file = false;
   EXPECT_EQ(path(change()), "/containers/db-sw3/start");
   facts.members_serve = false;
-  EXPECT_EQ(Reason(wait().reason), Reason::AwaitingPrimary);
+  EXPECT_EQ(ReasonCode(wait().reason), Reason::AwaitingPrimary);
 }
 
 TEST_F(GarbdTest, RestartsForAnImageButNotForPeersOrSettings) {
@@ -70,13 +72,13 @@ TEST_F(GarbdTest, IsKilledOnlyIfNoMemberHasServedInItsView) {
   facts.view = {8, "view", 2};
   EXPECT_EQ(path(wait().on_timeout.value().change), docker::remove_container("db-sw3").path);
   facts.consul_available = false;
-  EXPECT_EQ(Reason(wait().reason), Reason::AwaitingConsulLeader);
+  EXPECT_EQ(ReasonCode(wait().reason), Reason::AwaitingConsulLeader);
   EXPECT_FALSE(wait().on_timeout);
 }
 
 TEST_F(GarbdTest, ReportsItsEviction) {
   facts.published->number = 8;
-  EXPECT_EQ(Reason(wait().reason), Reason::ArbitratorNotVoting);
+  EXPECT_EQ(ReasonCode(wait().reason), Reason::ArbitratorNotVoting);
 }
 
 TEST_F(GarbdTest, DataMembersRestoreNoView) {

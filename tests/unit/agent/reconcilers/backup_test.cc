@@ -1,3 +1,5 @@
+#include "common/reasons/backup.h"
+
 #include "agent/health/backup_probe.h"
 #include "agent/reconcilers/backup/reconciler.h"
 #include "agent/tasks/backup_job.h"

@@ -1,3 +1,5 @@
+#include "common/reasons/certificates.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -5,6 +5,7 @@
 #include "agent/reconcilers/classic/endpoints/allocations.h"
 #include "agent/reconcilers/classic/endpoints/reconciler.h"
 #include "agent/reconcilers/docker/network/reconciler.h"
+#include "common/reasons/docker.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "agent/reconcilers/host/connectivity/reconciler.h"
+#include "common/reasons/host.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"

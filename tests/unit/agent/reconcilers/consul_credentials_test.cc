@@ -4,6 +4,7 @@
 #include <array>
 
 #include "agent/reconcilers/consul/reconciler.h"
+#include "common/reasons/docker.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"

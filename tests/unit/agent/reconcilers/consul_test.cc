@@ -3,6 +3,7 @@
 
 #include "agent/reconcilers/consul/configuration.h"
 #include "agent/reconcilers/consul/reconciler.h"
+#include "common/reasons/docker.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"

@@ -8,6 +8,8 @@
 #include "agent/reconcilers/docker/engine/rollback.h"
 #include "agent/reconcilers/docker/swarm/address_pool.h"
 #include "agent/reconcilers/shared/disk_claim.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/storage.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"

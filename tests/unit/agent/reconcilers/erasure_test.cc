@@ -3,6 +3,7 @@
 #include "agent/reconcilers/erasure/reconciler.h"
 #include "agent/reconcilers/erasure/scope.h"
 #include "agent/reconcilers/erasure/shutdown.h"
+#include "common/reasons/docker.h"
 #include "tests/fakes/fake_host.h"
 #include "tests/support/power_cuts.h"
 

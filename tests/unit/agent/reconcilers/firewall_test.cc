@@ -2,6 +2,7 @@
 #include "agent/preconditions/checks.h"
 #include "agent/reconcilers/host/firewall/detect.h"
 #include "agent/reconcilers/host/firewall/reconciler.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 #include "tests/support/host_fixture.h"
 

@@ -5,6 +5,7 @@
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "agent/reconcilers/docker/images/reconciler.h"
 #include "agent/reconcilers/docker/images/settings.h"
+#include "common/reasons/docker.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/fakes/fake_archives.h"
 #include "tests/support/power_cuts.h"
@@ -136,7 +137,7 @@ TEST_F(BundledImageTest, IsLoadedAgainAfterItWasPruned) {
 
 TEST_F(BundledImageTest, CorruptArchiveIsRequestedAgainInsteadOfLoaded) {
   host.files[archive.path()] += "x";
-  EXPECT_EQ(Reason(std::get<Wait>(run().value()).reason), Reason::AwaitingImage);
+  EXPECT_EQ(ReasonCode(std::get<Wait>(run().value()).reason), Reason::AwaitingImage);
   EXPECT_TRUE(asks_for_delivery());
   EXPECT_THAT(host.docker.changes, testing::IsEmpty());
 }
@@ -187,7 +188,7 @@ TEST_F(SettingsTest, WaitsForAnArchiveBeforeRequestingPermit) {
   context.spec.consul.image = context.spec.engine.images[0] = "skep/consul:2";
   context.spec.image_sources.archives = {fakes::archive_of("skep/consul:2")};
   const auto done = support::run_pass(SettingsReconciler(context), host);
-  EXPECT_EQ(Reason(std::get<Wait>(done.value()).reason), Reason::AwaitingImage);
+  EXPECT_EQ(ReasonCode(std::get<Wait>(done.value()).reason), Reason::AwaitingImage);
 }
 
 TEST_F(SettingsTest, FailedPullLeavesAppliedSpecWorking) {

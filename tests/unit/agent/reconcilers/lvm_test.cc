@@ -1,5 +1,6 @@
 #include "agent/reconcilers/storage/lvm/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
+#include "common/reasons/storage.h"
 #include "tests/support/host_fixture.h"
 #include "tests/support/pass_outcome.h"
 

@@ -3,6 +3,8 @@
 #include "agent/clients/tls_files.h"
 #include "agent/reconcilers/classic/manager/reconciler.h"
 #include "agent/reconcilers/docker/images/manager_image.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/health.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/fakes/fake_certificates.h"
 #include "tests/support/pass_outcome.h"

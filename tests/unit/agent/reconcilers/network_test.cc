@@ -3,6 +3,8 @@
 
 #include "agent/reconcilers/docker/network/decide.h"
 #include "agent/reconcilers/docker/network/reconciler.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/docker.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"

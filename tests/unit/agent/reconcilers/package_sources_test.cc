@@ -3,6 +3,7 @@
 #include "agent/effects/results.h"
 #include "agent/reconcilers/host/packages/kernel.h"
 #include "agent/reconcilers/host/packages/software.h"
+#include "common/reasons/host.h"
 #include "common/strings.h"
 #include "tests/support/host_fixture.h"
 #include "tests/support/pass_outcome.h"

@@ -1,6 +1,7 @@
 #include "agent/reconcilers/host/packages/preview.h"
 #include "agent/reconcilers/host/packages/reconciler.h"
 #include "agent/reconcilers/host/packages/repository.h"
+#include "common/reasons/host.h"
 #include "tests/support/host_fixture.h"
 #include "tests/support/pass_outcome.h"
 

@@ -4,6 +4,7 @@
 #include "agent/clients/option_file.h"
 #include "agent/datadir/start_exit.h"
 #include "agent/reconcilers/galera/position/reconciler.h"
+#include "common/reasons/galera.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"

@@ -2,6 +2,7 @@
 
 #include "agent/reconcilers/proxy/reconciler.h"
 #include "agent/reconcilers/proxy/services.h"
+#include "common/reasons/clients.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
 #include "tests/support/power_cuts.h"

@@ -1,6 +1,7 @@
 #include "agent/reconcilers/host/packages/purge.h"
 
 #include "agent/reconcilers/host/packages/reconciler.h"
+#include "common/reasons/docker.h"
 #include "common/strings.h"
 #include "tests/support/host_fixture.h"
 

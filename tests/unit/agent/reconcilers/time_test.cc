@@ -1,4 +1,5 @@
 #include "agent/reconcilers/host/time/reconciler.h"
+#include "common/reasons/host.h"
 #include "tests/support/host_fixture.h"
 #include "tests/support/pass_outcome.h"
 

@@ -9,6 +9,8 @@
 #include "agent/reconcilers/storage/mount/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
 #include "agent/uninstall/steps.h"
+#include "common/reasons/agent.h"
+#include "common/reasons/storage.h"
 #include "protocol/encoding/codec.h"
 #include "protocol/encoding/state_file.h"
 #include "tests/support/host_fixture.h"
@@ -86,7 +88,7 @@ class UninstallTest : public support::HostFixture {
     return uninstall_host(connection, options);
   }
 
-  Reason refusal_of_wipe() {
+  ReasonCode refusal_of_wipe() {
     const auto result = uninstall(/*wipe_data=*/true);
     EXPECT_FALSE(disk->content.signatures.empty());
     return result ? Reason::None : result.error().reason;

@@ -1,4 +1,5 @@
 #include "agent/reconcilers/host/users/reconciler.h"
+#include "common/reasons/host.h"
 #include "tests/support/host_fixture.h"
 
 namespace skep::agent::users {

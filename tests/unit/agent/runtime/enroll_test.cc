@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/files.h"
-#include "common/reason.h"
+#include "common/reasons/state.h"
 #include "protocol/encoding/state_file.h"
 #include "tests/support/temp_directory.h"
 

@@ -9,6 +9,7 @@
 #include "agent/runtime/executor/files.h"
 #include "agent/runtime/executor/sql.h"
 #include "common/files.h"
+#include "common/reasons/host.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::agent::executor {
@@ -16,7 +17,7 @@ namespace pinned_path_test {
 
 namespace fs = std::filesystem;
 
-Reason reason_of(const auto& result) {
+ReasonCode reason_of(const auto& result) {
   return result ? Reason::None : result.error().reason;
 }
 

@@ -9,7 +9,7 @@
 #include "agent/runtime/executor/sql_packets.h"
 #include "agent/runtime/worker.h"
 #include "common/descriptor.h"
-#include "common/reason.h"
+#include "common/reasons/certificates.h"
 
 namespace skep::agent::executor {
 namespace {

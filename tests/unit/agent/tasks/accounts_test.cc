@@ -2,6 +2,7 @@
 
 #include "agent/tasks/task.h"
 #include "common/explanation.h"
+#include "common/reasons/operations.h"
 #include "tests/fakes/fake_accounts.h"
 
 namespace skep::agent::tasks::accounts {

@@ -7,6 +7,8 @@
 #include "agent/clients/database.h"
 #include "agent/effects/results.h"
 #include "agent/tasks/task.h"
+#include "common/reasons/docker.h"
+#include "common/reasons/operations.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/fakes/fake_archives.h"
 #include "tests/fakes/fake_server_tools.h"

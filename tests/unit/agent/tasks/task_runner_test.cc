@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/reasons/operations.h"
 #include "tests/fakes/fake_host.h"
 
 namespace skep::agent::tasks {

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "common/reasons/certificates.h"
 #include "coordinator/api/console/token.h"
 #include "tests/support/loopback_client.h"
 #include "tests/support/test_certificates.h"

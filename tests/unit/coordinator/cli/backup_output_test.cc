@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "common/reasons/backup.h"
 #include "coordinator/cli/render/backup/events.h"
 #include "coordinator/cli/render/backup/job.h"
 #include "coordinator/cli/render/backup/list.h"

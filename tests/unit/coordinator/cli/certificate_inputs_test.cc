@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "common/files.h"
+#include "common/reasons/certificates.h"
 #include "coordinator/pki/authority.h"
 #include "coordinator/pki/client_certificate.h"
 #include "tests/support/temp_directory.h"
@@ -24,7 +25,7 @@ class CertificateInputsTest : public testing::Test {
   static void write(const std::string& path, const std::string& text) {
     EXPECT_TRUE(replace_file(path, text));
   }
-  void expect_rejected(Reason reason, const std::string& path) const {
+  void expect_rejected(ReasonCode reason, const std::string& path) const {
     const auto read = read_certificate_inputs(tls, now);
     ASSERT_FALSE(read);
     EXPECT_EQ(read.error().reason, reason);

@@ -7,6 +7,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/reasons/backup.h"
+#include "common/reasons/health.h"
 #include "coordinator/cli/console/certificate.h"
 #include "coordinator/cli/render/status/problems.h"
 #include "coordinator/providers/registry.h"

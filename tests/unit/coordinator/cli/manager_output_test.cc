@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "common/reasons/docker.h"
 #include "coordinator/cli/commands/verify/managers.h"
 #include "coordinator/cli/render/changes/summary.h"
 #include "coordinator/cli/render/status/swarm.h"

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "common/files.h"
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/change.h"

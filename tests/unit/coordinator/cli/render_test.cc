@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/reasons/health.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/changes/guests.h"
 #include "coordinator/cli/render/changes/plan.h"

@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "common/reasons/backup.h"
 #include "coordinator/cli/commands/restore/params.h"
 #include "coordinator/cli/commands/restore/target.h"
 

@@ -10,6 +10,10 @@
 #include <valijson/validator.hpp>
 
 #include "common/json.h"
+#include "common/reasons/clients.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 #include "coordinator/cli/console/documents.h"
 #include "coordinator/cli/render/backup/events.h"

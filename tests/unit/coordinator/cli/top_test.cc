@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/reasons/health.h"
 #include "common/strings.h"
 #include "tests/support/sample_cluster.h"
 

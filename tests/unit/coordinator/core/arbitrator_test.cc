@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/view/status_summary.h"
 #include "tests/fakes/coordinator/bring_up.h"

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/operations.h"
 #include "coordinator/model/view/status_summary.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -16,7 +17,7 @@ class ClassicSwarmTest : public testing::Test {
     ASSERT_TRUE(is_fully_serving(harness.up()));
   }
   /// Returns the reason for which the operation failed, or nullopt if it succeeded.
-  std::optional<Reason> operate(OperationParams params) {
+  std::optional<ReasonCode> operate(OperationParams params) {
     const View view = harness.run({.kind = RunKind::Operate, .operation = std::move(params)});
     if (view.error) return view.error->reason;
     EXPECT_EQ(view.operations.back().state, OperationState::Succeeded);

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include "common/reasons/policy.h"
+#include "common/reasons/storage.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/fleet.h"
 #include "tests/fakes/coordinator/bring_up.h"

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/docker.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -38,7 +39,7 @@ class ImageDeliveryTest : public testing::Test {
   void finish(Result<std::vector<std::string>> result = std::vector<std::string>{}) {
     on_images_delivered(run, {target.name, std::move(result)});
   }
-  void report_missing_archive(Reason reason) {
+  void report_missing_archive(ReasonCode reason) {
     const protocol::Report report{.reconciler = ReconcilerName(protocol::reconciler::kImages),
                                   .reason = reason,
                                   .findings = {.images = {.lacks_archive = true}}};

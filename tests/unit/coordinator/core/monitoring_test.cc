@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "common/reasons/health.h"
+#include "common/reasons/policy.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

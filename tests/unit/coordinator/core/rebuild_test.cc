@@ -2,6 +2,9 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/keyring.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -12,7 +15,7 @@ class RebuildTest : public testing::Test {
  protected:
   RebuildTest() { uuid = harness.up().state_uuid; }
 
-  void expect_refused(Reason reason) {
+  void expect_refused(ReasonCode reason) {
     const View view = harness.run(request);
     ASSERT_TRUE(view.error);
     EXPECT_EQ(view.error->reason, reason);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/policy.h"
 #include "coordinator/core/core.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/fleet.h"

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/policy/security/certificates.h"
 #include "tests/fakes/coordinator/bring_up.h"

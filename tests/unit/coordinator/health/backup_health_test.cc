@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "common/reasons/backup.h"
 #include "coordinator/health/backups.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -7,7 +8,7 @@ namespace skep::coordinator {
 namespace backup_health_test {
 
 using namespace std::chrono_literals;
-using Reasons = std::vector<Reason>;
+using Reasons = std::vector<ReasonCode>;
 
 class BackupHealthTest : public testing::Test {
  protected:

@@ -6,6 +6,9 @@
 
 #include <algorithm>
 
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/health/consistency.h"
 #include "coordinator/health/limits.h"
@@ -828,7 +831,7 @@ class CatalogTest : public HealthMonitorTest {
     }
   }
   protocol::Catalog& catalog(int number) { return *health(number).catalog; }
-  Reason worst() {
+  ReasonCode worst() {
     report_all();
     return cluster().reason;
   }

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "common/reasons/health.h"
 #include "coordinator/health/managers.h"
 #include "coordinator/model/nodes/managers.h"
 #include "tests/fakes/coordinator/bring_up.h"
@@ -8,7 +9,7 @@ namespace skep::coordinator {
 namespace manager_health_test {
 
 using protocol::ManagerRole;
-using Reasons = std::vector<Reason>;
+using Reasons = std::vector<ReasonCode>;
 
 class ManagerHealthTest : public testing::Test {
  protected:

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "common/reasons/storage.h"
 #include "coordinator/core/call_scheduler.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/report.h"

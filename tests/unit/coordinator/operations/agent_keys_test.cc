@@ -1,3 +1,4 @@
+#include "common/reasons/commands.h"
 #include "tests/fakes/coordinator/fake_credentials.h"
 #include "tests/unit/coordinator/operations/membership_fixture.h"
 

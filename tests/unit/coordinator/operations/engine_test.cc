@@ -4,6 +4,12 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/agent.h"
+#include "common/reasons/certificates.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
+#include "common/reasons/preconditions.h"
+#include "common/reasons/storage.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -48,7 +54,9 @@ class EngineTest : public testing::Test {
     for (const int number : {1, 2, 3}) count += harness.agent(number).database.primary ? 1 : 0;
     return count;
   }
-  static Reason reason(const View& view) { return view.error ? view.error->reason : Reason::None; }
+  static ReasonCode reason(const View& view) {
+    return view.error ? view.error->reason : Reason::None;
+  }
 
   BringUp harness;
   int commands = 0;

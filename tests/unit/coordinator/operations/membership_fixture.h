@@ -64,7 +64,7 @@ class MembershipTest : public testing::Test {
   }
 
   static std::string error_of(const View& view) { return view.error ? view.error->message : ""; }
-  static Reason reason_of(const View& view) {
+  static ReasonCode reason_of(const View& view) {
     return view.error ? view.error->reason : Reason::None;
   }
 

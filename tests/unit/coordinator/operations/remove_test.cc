@@ -1,3 +1,4 @@
+#include "common/reasons/commands.h"
 #include "tests/unit/coordinator/operations/membership_fixture.h"
 
 namespace skep::coordinator {

@@ -1,3 +1,8 @@
+#include "common/reasons/commands.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
+#include "common/reasons/providers.h"
+#include "common/reasons/storage.h"
 #include "coordinator/operations/step.h"
 #include "tests/unit/coordinator/operations/membership_fixture.h"
 

@@ -1,5 +1,7 @@
 #include <gmock/gmock.h>
 
+#include "common/reasons/agent.h"
+#include "common/reasons/policy.h"
 #include "tests/unit/coordinator/operations/membership_fixture.h"
 
 namespace skep::coordinator {

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/galera.h"
+#include "common/reasons/health.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/operations.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -23,12 +24,12 @@ class RolloutTest : public testing::Test {
     harness.up();
   }
 
-  Reason run(const Request& request) {
+  ReasonCode run(const Request& request) {
     const View view = harness.run(request);
     return view.error ? view.error->reason : Reason::None;
   }
-  Reason up() { return run({.kind = RunKind::Up}); }
-  Reason upgrade() {
+  ReasonCode up() { return run({.kind = RunKind::Up}); }
+  ReasonCode upgrade() {
     galera.series = "11.8";
     return run({.kind = RunKind::Up, .backup_confirmed = true});
   }

@@ -1,3 +1,6 @@
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/policy/security/revocation.h"
 #include "coordinator/policy/security/rotation.h"
@@ -19,7 +22,7 @@ class RotateTest : public MembershipTest {
     const CredentialState state = credential_state(harness.ledger().facts(), kind);
     return std::to_string(state.version) + " " + std::string(protocol::to_string(state.phase));
   }
-  std::string reminder(Reason reason = Reason::RotationUnfinished) {
+  std::string reminder(ReasonCode reason = Reason::RotationUnfinished) {
     const View view = harness.observe();
     const auto found = std::ranges::find(view.verdict.conditions, reason, &ActiveCondition::reason);
     return found == view.verdict.conditions.end() ? "" : found->message;

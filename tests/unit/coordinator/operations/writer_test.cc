@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/clients.h"
 #include "coordinator/policy/maintenance/drain.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -20,7 +21,7 @@ class WriterTest : public testing::Test {
     writers = {node(1)};
   }
 
-  Reason operate(OperationParams params) {
+  ReasonCode operate(OperationParams params) {
     const View view =
         harness.run({.kind = RunKind::Operate, .operation = std::move(params)}, 20min);
     return view.error ? view.error->reason : Reason::None;

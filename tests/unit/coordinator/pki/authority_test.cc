@@ -4,6 +4,7 @@
 
 #include "common/files.h"
 #include "common/processes.h"
+#include "common/reasons/commands.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/host.h"
+
 namespace skep::coordinator {
 namespace firewall_test {
 

@@ -5,6 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "common/reasons/galera.h"
+#include "common/reasons/policy.h"
+
 namespace skep::coordinator {
 namespace gate_bootstrap_test {
 

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/commands.h"
+#include "common/reasons/galera.h"
 #include "coordinator/policy/explain/view_builder.h"
 #include "tests/fakes/coordinator/bring_up.h"
 #include "tests/support/sample_cluster.h"
@@ -117,7 +119,7 @@ TEST(RemovalSafetyTest, RefusesWhileAReachableNodeHasInconsistentData) {
   EXPECT_THAT(blocking_reason(view), IsEmpty());
   ReconcilerView& galera = sw2.reconcilers.emplace_back();
   galera.name = "galera";
-  for (const Reason reason : {Reason::NoSpaceToSetAside, Reason::InconsistentDataHeld}) {
+  for (const ReasonCode reason : {Reason::NoSpaceToSetAside, Reason::InconsistentDataHeld}) {
     galera.reason = reason;
     EXPECT_EQ(check_removal(view, kSw2, false).value().reason, reason);
   }

@@ -2,6 +2,10 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/agent.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/policy.h"
+#include "common/reasons/storage.h"
 #include "coordinator/model/nodes/fleet.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/operations/engine.h"

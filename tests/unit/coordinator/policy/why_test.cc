@@ -2,13 +2,15 @@
 
 #include <gtest/gtest.h>
 
+#include "common/reasons/health.h"
+#include "common/reasons/storage.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
 namespace why_test {
 
 /// Returns the explanation of a node with `reason` that also has an almost full volume.
-Why with_full_volume(Reason reason, Severity severity) {
+Why with_full_volume(ReasonCode reason, Severity severity) {
   const ActiveCondition condition{.severity = severity,
                                   .reason = Reason::VolumeAlmostFull,
                                   .message = "volume is full",

@@ -8,7 +8,7 @@
 
 #include "common/files.h"
 #include "common/json.h"
-#include "common/reason.h"
+#include "common/reasons/providers.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator::local {

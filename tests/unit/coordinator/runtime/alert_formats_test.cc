@@ -5,6 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/reasons/health.h"
+#include "common/reasons/policy.h"
 #include "coordinator/runtime/alerts/alertmanager.h"
 #include "coordinator/runtime/alerts/slack.h"
 

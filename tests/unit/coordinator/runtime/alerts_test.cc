@@ -6,6 +6,10 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/reasons/clients.h"
+#include "common/reasons/health.h"
+#include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "common/reason.h"
+#include "common/reasons/state.h"
 
 namespace skep::coordinator {
 namespace encryption_test {

@@ -2,6 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "common/explanation.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/host.h"
 #include "coordinator/checks/evaluate.h"
 #include "coordinator/checks/targets.h"
 #include "coordinator/cli/render/check.h"

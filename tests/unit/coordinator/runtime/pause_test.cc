@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/health.h"
 #include "coordinator/cli/render/changes/summary.h"
 #include "coordinator/cli/render/status/status.h"
 #include "tests/fakes/coordinator/bring_up.h"
@@ -31,7 +32,7 @@ class PauseTest : public testing::Test {
     EXPECT_NE(view.error->reason, Reason::None) << view.error->message;
     return view.error->message;
   }
-  static Severity severity(const View& view, Reason reason) {
+  static Severity severity(const View& view, ReasonCode reason) {
     const auto at = std::ranges::find(view.verdict.conditions, reason, &ActiveCondition::reason);
     return at == view.verdict.conditions.end() ? Severity::Ok : at->severity;
   }

@@ -5,7 +5,9 @@
 
 #include "common/base64.h"
 #include "common/random.h"
-#include "common/reason.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/providers.h"
+#include "common/reasons/state.h"
 #include "coordinator/cli/render/changes/adopt.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/pki/authority.h"

@@ -1,3 +1,5 @@
+#include "common/reasons/state.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <stdlib.h>
@@ -9,7 +11,6 @@
 
 #include "common/files.h"
 #include "common/random.h"
-#include "common/reason.h"
 #include "coordinator/runtime/state/transfer.h"
 #include "coordinator/store/identity.h"
 

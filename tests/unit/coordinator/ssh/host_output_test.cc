@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "common/explanation.h"
-#include "common/reason.h"
+#include "common/reasons/state.h"
 
 namespace skep::coordinator::install {
 namespace host_output_test {

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/files.h"
+#include "common/reasons/docker.h"
 #include "common/sha256.h"
 #include "tests/support/temp_directory.h"
 

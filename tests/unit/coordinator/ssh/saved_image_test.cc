@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/reasons/docker.h"
+
 namespace skep::coordinator::install {
 namespace saved_image_test {
 

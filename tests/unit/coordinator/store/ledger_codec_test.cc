@@ -2,7 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "common/reason.h"
+#include "common/reasons/health.h"
+#include "common/reasons/state.h"
 
 namespace skep::coordinator {
 namespace ledger_codec_test {

@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 
 #include "common/files.h"
-#include "common/reason.h"
+#include "common/reasons/state.h"
 #include "coordinator/cli/render/errors.h"
 #include "tests/support/temp_directory.h"
 

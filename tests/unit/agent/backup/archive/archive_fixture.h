@@ -55,7 +55,7 @@ class Archive : public ::testing::Test {
   Catalog catalog() { return *repository.catalog(); }
 
   /// Appends `bytes`, runs one step, and returns the reason of its failure.
-  Reason archive(const std::string& bytes = "") {
+  ReasonCode archive(const std::string& bytes = "") {
     append(bytes);
     if (!archiver) archiver.emplace(repository, directory.path(), timeline);
     now = {now.tick + kArchiveInterval, now.utc + kArchiveInterval};

@@ -1,4 +1,5 @@
 #include "agent/backup/archive/merge.h"
+#include "common/reasons/backup.h"
 #include "tests/unit/agent/backup/archive/archive_fixture.h"
 
 namespace skep::backup::binlog::sample {

@@ -1,6 +1,7 @@
 // What a client without privileges can do to the binlog. See binlog.md for the real sequences.
 
 #include "agent/backup/archive/wraparound_guard.h"
+#include "common/reasons/backup.h"
 #include "tests/unit/agent/backup/archive/archive_fixture.h"
 
 namespace skep::backup::binlog::sample {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/reasons/backup.h"
 #include "tests/fakes/fake_repository.h"
 #include "tests/support/temp_directory.h"
 

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "common/files.h"
+#include "common/reasons/backup.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::backup {

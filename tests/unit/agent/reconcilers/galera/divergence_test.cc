@@ -1,5 +1,6 @@
 // Members whose data differs from the cluster's.
 
+#include "common/reasons/galera.h"
 #include "tests/unit/agent/reconcilers/galera/fixture.h"
 
 namespace skep::agent::galera {

@@ -1,5 +1,7 @@
 // Restoring the last Primary Component after an outage.
 
+#include "common/reasons/docker.h"
+#include "common/reasons/galera.h"
 #include "tests/unit/agent/reconcilers/galera/fixture.h"
 
 namespace skep::agent::galera {

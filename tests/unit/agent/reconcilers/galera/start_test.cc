@@ -1,5 +1,6 @@
 // Bootstrapping, joining, reconfiguring and stopping a member.
 
+#include "common/reasons/galera.h"
 #include "tests/unit/agent/reconcilers/galera/fixture.h"
 
 namespace skep::agent::galera {

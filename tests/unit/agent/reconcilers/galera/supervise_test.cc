@@ -1,5 +1,8 @@
 // Members that hang, crash, or lose their container.
 
+#include "common/reasons/agent.h"
+#include "common/reasons/galera.h"
+#include "common/reasons/host.h"
 #include "tests/unit/agent/reconcilers/galera/fixture.h"
 
 namespace skep::agent::galera {

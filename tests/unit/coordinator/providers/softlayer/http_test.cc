@@ -14,6 +14,7 @@
 #include "common/files.h"
 #include "common/log.h"
 #include "common/processes.h"
+#include "common/reasons/providers.h"
 #include "coordinator/providers/softlayer/approval.h"
 #include "coordinator/providers/softlayer/curl_client.h"
 #include "coordinator/providers/softlayer/softlayer.h"

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "common/explanation.h"
+#include "common/reasons/providers.h"
 
 namespace skep::coordinator::softlayer {
 namespace order_test {

@@ -1,0 +1,54 @@
+// Reason codes of operations.
+
+#pragma once
+
+#include "common/reason.h"
+
+namespace skep::Reason::inline operations_codes {
+
+constexpr int kList = 11;
+
+// clang-format off
+// Operations.
+REASON(OperationInProgress)  // Another operation has to finish or be aborted first.
+REASON(OperationAborted)  // The operator aborted the operation.
+REASON(OperationIrreversible)  // The operation can no longer be aborted.
+REASON(OperationBlocked)  // An operation cannot continue until an obstacle is removed.
+REASON(OperationSuspended)  // An operation is unfinished, and no coordinator is running it.
+REASON(NodeInMaintenance)  // An operation is working on the node.
+REASON(NoOperation)  // There is no such operation, or none is in progress.
+REASON(AwaitingCredentials)  // A node has not confirmed the current phase of a rotation.
+REASON(RotationUnfinished)  // A rotation was begun, and the old credentials may still work.
+REASON(NothingToRotate)  // Skep does not manage the credential, or its rotation has not begun.
+REASON(TokensNotRevoked)  // The Consul tokens that a removed machine knew still work.
+REASON(NodeCannotBeSpared)  // Taking the node out of service would endanger the cluster.
+REASON(RebootFailed)  // The machine did not shut down when asked to reboot.
+REASON(PackageUpdateFailed)  // The package manager could not update the node.
+REASON(TaskFailed)  // A task failed, and no more specific reason applies.
+REASON(TaskTimedOut)  // A node did not report the result of a task in time.
+
+// Settings and upgrades.
+REASON(SettingsRejected)  // MariaDB does not accept a new setting.
+REASON(SettingsRolledBack)  // A member did not start with the new settings.
+REASON(RolloutIncomplete)  // A node has missed a rollout, which has to be repeated.
+REASON(WrongImageSeries)  // The image has another release series than galera.version.
+REASON(DowngradeRefused)  // skep.yaml names an older release series than the data has.
+REASON(BackupNotConfirmed)  // A major upgrade needs the operator's confirmation of a backup.
+REASON(UpgradeUnsafe)  // A member has failed the preflight of a major upgrade.
+REASON(UncleanShutdown)  // A member did not shut down cleanly before its upgrade.
+REASON(TableUpgradeFailed)  // mariadb-upgrade has failed.
+REASON(NoResyncDonor)  // A resync has no donor that is ready and known to have the right data.
+REASON(NoDonorOfSeries)  // An upgraded member cannot start, and only older members are serving.
+
+// Databases, users and init scripts.
+REASON(AccountsNotApplied)  // A statement for a declared database or user has failed.
+REASON(AccountIsDefiner)  // Stored objects need an account whose host was removed.
+REASON(AccountInputUnavailable)  // A supplied password or an init script cannot be read.
+REASON(InitScriptFailed)  // An init script has ended with an error.
+REASON(InitScriptUnfinished)  // An init script was started earlier and has not succeeded.
+REASON(UnknownUser)  // The applied skep.yaml declares no such user.
+REASON(PasswordUnknown)  // No member has confirmed the user's stored password.
+REASON(PasswordNotGenerated)  // Skep cannot rotate a password that the operator supplies.
+// clang-format on
+
+}  // namespace skep::Reason::inline operations_codes
