@@ -6,7 +6,7 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-option(CMAKE_UNITY_BUILD "Compile each source folder as one translation unit" ON)
+option(CMAKE_UNITY_BUILD "Compile groups of source files as one translation unit" ON)
 
 find_program(CCACHE ccache)
 if(CCACHE)

@@ -2,35 +2,44 @@
 
 # skep_sources(TARGET PATTERN... [EXCLUDE FILE...])
 #
-# Adds the source files that match the glob patterns to TARGET. The files of one directory form one
-# unity translation unit, so file-local names must be unique within a directory.
+# Adds the source files that match the glob patterns to TARGET, as one translation unit. File-local
+# names must therefore be unique among them, within a namespace.
+#
+# Each unit instantiates and compiles the same templates again, which takes about 10 s. A unit should
+# have 3,000 to 8,000 lines: smaller ones slow down a full build, and larger ones an incremental one.
 function(skep_sources target)
   cmake_parse_arguments(ARG "" "" "EXCLUDE" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${ARG_UNPARSED_ARGUMENTS})
   list(REMOVE_ITEM sources ${ARG_EXCLUDE})
   target_sources(${target} PRIVATE ${sources})
+  list(GET ARG_UNPARSED_ARGUMENTS 0 first_pattern)
+  string(REGEX REPLACE "[^a-z0-9]+" "_" unit "${target}/${first_pattern}")
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
-  foreach(source ${sources})
-    file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${source})
-    cmake_path(GET path PARENT_PATH directory)
-    string(MAKE_C_IDENTIFIER ${directory} group)
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
-  endforeach()
+  set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${unit})
 endfunction()
 
-# skep_library(NAME PATTERN... [EXCLUDE FILE...])
+# skep_library(NAME [HOT] PATTERN... [EXCLUDE FILE...])
 #
-# Defines a static library with the project's compile options. See skep_sources() for the arguments.
+# Defines a static library with the project's compile options and the precompiled headers that
+# SKEP_HEADERS names. See skep_sources() for the patterns, and for adding further units.
+#
+# Most code waits for people, disks and networks, and is optimized only lightly. HOT is for code that
+# handles bulk data or every message, or that the simulator runs. It takes twice as long to compile.
 function(skep_library name)
+  cmake_parse_arguments(ARG "HOT" "" "" ${ARGN})
   add_library(${name} STATIC)
-  skep_sources(${name} ${ARGN})
+  skep_sources(${name} ${ARG_UNPARSED_ARGUMENTS})
   target_link_libraries(${name} PUBLIC skep_options)
-  target_precompile_headers(${name} REUSE_FROM standard_headers)
+  target_precompile_headers(${name} REUSE_FROM ${SKEP_HEADERS})
+  if(NOT ARG_HOT)
+    target_compile_options(${name} PRIVATE ${SKEP_QUICK_COMPILE})
+  endif()
 endfunction()
 
 # skep_precompiled_headers(NAME [HEADER...])
 #
-# Defines a target for REUSE_FROM that precompiles the common standard headers and the given ones.
+# Precompiles the common standard headers and the given ones, and uses them for the libraries that
+# follow in this directory.
 function(skep_precompiled_headers name)
   file(CONFIGURE OUTPUT ${name}.cc CONTENT "")
   add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
@@ -39,6 +48,7 @@ function(skep_precompiled_headers name)
     <algorithm> <array> <charconv> <chrono> <cstdint> <deque> <filesystem> <functional> <map>
     <memory> <optional> <set> <span> <string> <string_view> <thread> <utility> <variant> <vector>
     <fmt/format.h> <nlohmann/json.hpp> <tl/expected.hpp> ${ARGN})
+  set(SKEP_HEADERS ${name} PARENT_SCOPE)
 endfunction()
 
 # Links TARGET to run from /opt/skep with the loader and libraries that packaging/bundle puts

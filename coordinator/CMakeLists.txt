@@ -2,17 +2,21 @@
 skep_library(skep_server_options options/*.cc)
 target_link_libraries(skep_server_options PUBLIC skep_messages)
 
+skep_library(skep_dump HOT dump/*.cc)
+target_link_libraries(skep_dump PUBLIC skep_common)
+
+skep_precompiled_headers(coordinator_headers
+  <coordinator/model/policy_input.h> <coordinator/model/view/view.h> <protocol/messages.h>)
+
 # Pure code: every cluster-wide decision. The simulator links this library.
-skep_library(skep_coordinator_core core/*.cc health/*.cc model/*.cc model/*/*.cc
-  operations/*.cc operations/*/*.cc policy/*.cc policy/*/*.cc checks/*.cc)
+skep_library(skep_coordinator_core HOT model/*.cc model/*/*.cc health/*.cc)
+skep_sources(skep_coordinator_core policy/*.cc policy/*/*.cc)
+skep_sources(skep_coordinator_core core/*.cc checks/*.cc operations/*.cc operations/*/*.cc)
 target_link_libraries(skep_coordinator_core PUBLIC skep_messages skep_server_options)
 
 skep_library(skep_store store/*.cc)
 target_link_libraries(skep_store PUBLIC skep_coordinator_core PRIVATE skep_common SQLite::SQLite3)
 
-# The remaining code waits for people, disks and networks. A lower optimization level makes no
-# noticeable difference there and shortens the build.
-add_compile_options(${SKEP_QUICK_COMPILE})
 add_compile_definitions(SKEP_VERSION="${PROJECT_VERSION}")
 
 skep_library(skep_config config/*.cc)
@@ -22,9 +26,6 @@ configure_file(${PROJECT_SOURCE_DIR}/packaging/schema/skep.yaml.json
   ${PROJECT_BINARY_DIR}/share/skep/schema/skep.yaml.json COPYONLY)
 
 add_subdirectory(web)
-
-skep_library(skep_dump dump/*.cc)
-target_link_libraries(skep_dump PUBLIC skep_common)
 
 # Pure code: terminal and JSON output.
 skep_library(skep_render cli/render/*.cc cli/render/*/*.cc)
@@ -55,8 +56,9 @@ target_link_libraries(skep_coordinator_runtime
   PUBLIC skep_providers skep_store
   PRIVATE CURL::libcurl OpenSSL::SSL PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
 
-skep_library(skep_cli cli/*.cc cli/commands/*.cc cli/commands/*/*.cc cli/inputs/*.cc
-  cli/console/*.cc cli/nodes/*.cc cli/parser/*.cc EXCLUDE cli/main.cc)
+skep_library(skep_cli cli/*.cc cli/inputs/*.cc cli/console/*.cc cli/nodes/*.cc cli/parser/*.cc
+  EXCLUDE cli/main.cc)
+skep_sources(skep_cli cli/commands/*.cc cli/commands/*/*.cc)
 target_link_libraries(skep_cli PUBLIC skep_coordinator_runtime skep_dump skep_render
   PRIVATE skep_web CLI11::CLI11)
 

@@ -4,6 +4,7 @@ target_compile_options(test_options INTERFACE $<$<CONFIG:Release>:-O0> -U_FORTIF
 target_link_libraries(test_options INTERFACE skep_options GTest::gmock_main)
 skep_precompiled_headers(test_headers <gmock/gmock.h> <gtest/gtest.h>)
 target_link_libraries(test_headers PRIVATE test_options)
+set(SKEP_HEADERS standard_headers)  # The libraries below are optimized like the product.
 
 # A header rather than a definition, so that ccache can share all other files between clones.
 file(CONFIGURE OUTPUT generated/source_root.h
@@ -29,7 +30,6 @@ endfunction()
 
 skep_library(skep_samples support/sample_*.cc)
 target_link_libraries(skep_samples PUBLIC skep_coordinator_core skep_render)
-target_compile_options(skep_samples PRIVATE ${SKEP_QUICK_COMPILE})
 
 foreach(folder fakes sim unit fuzz lint e2e)
   add_subdirectory(${folder})
