@@ -18,8 +18,8 @@ target_link_libraries(skep_agent_commands PUBLIC skep_agent_core)
 # The event loop, and the executors and watchers that connect it to the host.
 skep_library(skep_agent_runtime runtime/*.cc runtime/*/*.cc)
 target_link_libraries(skep_agent_runtime
-  PUBLIC skep_agent_commands skep_protocol
-  PRIVATE CURL::libcurl OpenSSL::SSL PkgConfig::BLKID PkgConfig::MARIADB SDBusCpp::sdbus-c++)
+  PUBLIC skep_agent_commands skep_curl skep_protocol
+  PRIVATE OpenSSL::SSL PkgConfig::BLKID PkgConfig::MARIADB SDBusCpp::sdbus-c++)
 
 add_library(skep_agent_main OBJECT cmd/skep_agent.cc)
 target_link_libraries(skep_agent_main PUBLIC skep_agent_runtime)

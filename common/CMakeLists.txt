@@ -3,11 +3,14 @@ set(system_sources
   system_clock.cc system_random.cc x509.cc)
 
 # Pure code: no clock, disk, socket or thread. tests/lint/pure enforces this.
-skep_library(skep_common_pure HOT *.cc EXCLUDE ${system_sources})
+skep_library(skep_common_pure HOT *.cc EXCLUDE curl.cc ${system_sources})
 target_link_libraries(skep_common_pure PRIVATE OpenSSL::Crypto)
 
 skep_library(skep_common ${system_sources})
 target_link_libraries(skep_common PUBLIC skep_common_pure PRIVATE OpenSSL::Crypto spdlog::spdlog)
+
+skep_library(skep_curl curl.cc)
+target_link_libraries(skep_curl PUBLIC skep_common_pure CURL::libcurl)
 
 # The table of reason codes is generated from their lists.
 foreach(list agent host storage certificates docker galera clients preconditions health

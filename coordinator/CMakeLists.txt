@@ -34,7 +34,7 @@ target_link_libraries(skep_render PUBLIC skep_coordinator_core)
 skep_library(skep_providers providers/*.cc providers/*/*.cc ssh/*.cc)
 target_link_libraries(skep_providers
   PUBLIC skep_config skep_coordinator_core
-  PRIVATE CURL::libcurl OpenSSL::Crypto PkgConfig::HTTPLIB)
+  PRIVATE skep_curl OpenSSL::Crypto PkgConfig::HTTPLIB)
 
 # `skep serve --install` writes these systemd files, so they are embedded in the program.
 function(read_systemd_file name variable)
@@ -54,7 +54,7 @@ skep_library(skep_coordinator_runtime api/*.cc api/*/*.cc pki/*.cc runtime/*.cc 
 target_sources(skep_coordinator_runtime PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/packaged.cc)
 target_link_libraries(skep_coordinator_runtime
   PUBLIC skep_providers skep_store
-  PRIVATE CURL::libcurl OpenSSL::SSL PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
+  PRIVATE skep_curl OpenSSL::SSL PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
 
 skep_library(skep_cli cli/*.cc cli/inputs/*.cc cli/console/*.cc cli/nodes/*.cc cli/parser/*.cc
   EXCLUDE cli/main.cc)

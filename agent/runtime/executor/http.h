@@ -3,10 +3,10 @@
 #pragma once
 
 #include <atomic>
-#include <memory>
 #include <string>
 
 #include "agent/effects/effect.h"
+#include "common/curl.h"
 #include "common/time.h"
 
 namespace skep::agent::executor {
@@ -33,22 +33,20 @@ struct HttpCall {
 class Http {
  public:
   /// Setting `cancel` aborts the current request. It must outlive this object.
-  explicit Http(const std::atomic<bool>& cancel);
-  Http(const Http&) = delete;
-  Http& operator=(const Http&) = delete;
-  ~Http();
+  explicit Http(const std::atomic<bool>& cancel) : cancel_(cancel) {}
 
   /// Returns the response, whatever its status. Fails with Code::TimedOut on either timeout,
   /// Code::Invalid if the body exceeds 8 MiB, and Code::Unavailable for any other failure.
   Result<HttpResult> call(const HttpCall& call);
 
   /// Returns a header of the last response, or "" if it is absent.
-  std::string header(const std::string& name) const;
+  std::string header(const std::string& name) const {
+    return curl_.response_header(name).value_or("");
+  }
 
  private:
-  struct Handle;
   const std::atomic<bool>& cancel_;
-  std::unique_ptr<Handle> handle_;
+  Curl curl_;
 };
 
 }  // namespace skep::agent::executor

@@ -1,26 +1,20 @@
 #include "agent/runtime/watchers/streams.h"
 
-#include <curl/curl.h>
-
 #include <algorithm>
 #include <map>
 
 #include "agent/runtime/executor/http.h"
 #include "common/check.h"
+#include "common/curl.h"
 
 namespace skep::agent {
 namespace {
 
 struct Stream {
-  CURL* curl = nullptr;
+  Curl curl;
   std::string bytes;
   bool ended = false;
 };
-
-std::size_t append_bytes(char* bytes, std::size_t item_size, std::size_t count, void* to) {
-  static_cast<Stream*>(to)->bytes.append(bytes, item_size * count);
-  return item_size * count;
-}
 
 short to_poll_events(int what) {
   int events = 0;
@@ -77,15 +71,12 @@ struct DockerStreams::Multi {
     while (const CURLMsg* message = curl_multi_info_read(curl, &left)) {
       if (message->msg != CURLMSG_DONE) continue;
       for (auto& [id, stream] : streams) {
-        if (stream.curl == message->easy_handle) stream.ended = true;
+        if (stream.curl.handle() == message->easy_handle) stream.ended = true;
       }
     }
   }
 
-  void close(Stream& stream) {
-    curl_multi_remove_handle(curl, stream.curl);
-    curl_easy_cleanup(stream.curl);
-  }
+  void close(Stream& stream) { curl_multi_remove_handle(curl, stream.curl.handle()); }
 };
 
 DockerStreams::DockerStreams(std::string socket) : multi_(std::make_unique<Multi>()) {
@@ -106,19 +97,14 @@ DockerStreams::~DockerStreams() {
 StreamId DockerStreams::open(const std::string& path) {
   const StreamId id = ++multi_->last_id;
   Stream& stream = multi_->streams[id];
-  stream.curl = curl_easy_init();
-  CHECK(stream.curl != nullptr, "cannot create a curl handle");
-  const std::string url = "http://docker" + path;
-  curl_easy_setopt(stream.curl, CURLOPT_URL, url.c_str());
-  curl_easy_setopt(stream.curl, CURLOPT_PROXY, "");
-  curl_easy_setopt(stream.curl, CURLOPT_UNIX_SOCKET_PATH, multi_->socket.c_str());
-  curl_easy_setopt(stream.curl, CURLOPT_NOSIGNAL, 1L);
-  curl_easy_setopt(stream.curl, CURLOPT_CONNECTTIMEOUT_MS,
-                   static_cast<long>(executor::kHttpConnectTimeout.count()));
-  curl_easy_setopt(stream.curl, CURLOPT_BUFFERSIZE, 16384L);
-  curl_easy_setopt(stream.curl, CURLOPT_WRITEFUNCTION, append_bytes);
-  curl_easy_setopt(stream.curl, CURLOPT_WRITEDATA, &stream);
-  if (curl_multi_add_handle(multi_->curl, stream.curl) != CURLM_OK) stream.ended = true;
+  stream.curl.prepare("http://docker" + path, "http", [&stream](std::string_view bytes) {
+    stream.bytes += bytes;
+    return true;
+  });
+  stream.curl.set(CURLOPT_PROXY, "");
+  stream.curl.set(CURLOPT_UNIX_SOCKET_PATH, multi_->socket);
+  stream.curl.set(CURLOPT_CONNECTTIMEOUT_MS, executor::kHttpConnectTimeout);
+  if (curl_multi_add_handle(multi_->curl, stream.curl.handle()) != CURLM_OK) stream.ended = true;
   return id;
 }
 
@@ -157,9 +143,7 @@ std::vector<StreamChunk> DockerStreams::take() {
       ++it;
       continue;
     }
-    long status = 0;
-    curl_easy_getinfo(stream.curl, CURLINFO_RESPONSE_CODE, &status);
-    out.push_back({it->first, static_cast<int>(status), std::move(stream.bytes), stream.ended});
+    out.push_back({it->first, stream.curl.status(), std::move(stream.bytes), stream.ended});
     stream.bytes.clear();
     if (!stream.ended) {
       ++it;

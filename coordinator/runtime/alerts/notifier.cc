@@ -1,28 +1,13 @@
 #include "coordinator/runtime/alerts/notifier.h"
 
-#include <curl/curl.h>
-
 #include <utility>
 
 #include "common/ca_bundle.h"
+#include "common/curl.h"
 #include "common/processes.h"
 
 namespace skep::coordinator {
 namespace {
-
-std::size_t discard_response(const char* /*bytes*/, std::size_t size, std::size_t count,
-                             void* /*into*/) {
-  return size * count;
-}
-
-int abort_if_stopping(void* stopping, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-  return static_cast<const std::atomic<bool>*>(stopping)->load() ? 1 : 0;
-}
-
-struct CurlDeleter {
-  void operator()(CURL* handle) const { curl_easy_cleanup(handle); }
-  void operator()(curl_slist* list) const { curl_slist_free_all(list); }
-};
 
 class WebhookNotifier : public Notifier {
  public:
@@ -66,30 +51,19 @@ class CommandNotifier : public Notifier {
 
 Result<void> call_url(const std::string& url, const std::string& json,
                       const std::atomic<bool>& stopping) {
-  const std::unique_ptr<CURL, CurlDeleter> handle(curl_easy_init());
-  if (!handle) return Error{Code::Internal, "cannot initialize libcurl"};
-  CURL* const curl = handle.get();
-  const std::unique_ptr<curl_slist, CurlDeleter> headers(
-      curl_slist_append(nullptr, "Content-Type: application/json"));
-  curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
-  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-  curl_easy_setopt(curl, CURLOPT_CAINFO, ca_bundle_path().c_str());
-  curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(kWebhookTimeout.count()));
+  Curl curl;
+  curl.prepare(url, "http,https", [](std::string_view /*ignored*/) { return true; });
+  curl.set(CURLOPT_CAINFO, ca_bundle_path());
+  curl.set(CURLOPT_TIMEOUT_MS, kWebhookTimeout);
+  curl.cancel_on(stopping);
   if (!json.empty()) {
-    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, static_cast<long>(json.size()));
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDS, json.c_str());
+    curl.add_header("Content-Type: application/json");
+    curl.post(json);
   }
-  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, &discard_response);
-  curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-  curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, &abort_if_stopping);
-  curl_easy_setopt(curl, CURLOPT_XFERINFODATA, const_cast<std::atomic<bool>*>(&stopping));
-  if (const CURLcode result = curl_easy_perform(curl); result != CURLE_OK) {
-    return Error{Code::Unavailable, curl_easy_strerror(result)};
-  }
-  long status = 0;
-  curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+  // The URL can be a secret, so the detailed description is not used.
+  if (const CURLcode code = curl.perform(); code != CURLE_OK)
+    return Error{Code::Unavailable, curl_easy_strerror(code)};
+  const int status = curl.status();
   if (status / 100 == 2) return {};
   // The receiver is overloaded, or a proxy cannot reach it.
   const bool transient = status == 429 || (status >= 502 && status <= 504);
