@@ -37,7 +37,7 @@ target_link_libraries(skep-agent-here PRIVATE skep_agent_main)
 
 # Backups. The program shares only its SQL client with the agent.
 skep_library(skep_backup_core HOT backup/plan/*.cc backup/binlog/*.cc)
-target_link_libraries(skep_backup_core PUBLIC skep_messages)
+target_link_libraries(skep_backup_core PUBLIC skep_messages ZLIB::ZLIB)
 skep_library(skep_backup
   backup/archive/*.cc backup/commands/*.cc backup/jobs/*.cc backup/scratch/*.cc backup/member/*.cc
   backup/repository/*.cc backup/service/*.cc clients/own_table.cc effects/results.cc

@@ -19,6 +19,7 @@ int count_transactions(std::string_view bytes) {
 TEST(Binlog, ChecksumIsThatOfZlib) {
   EXPECT_EQ(crc32("123456789"), 0xcbf43926U);
   EXPECT_EQ(crc32("6789", crc32("12345")), 0xcbf43926U);
+  EXPECT_EQ(crc32({}, 7), 7U);
 }
 
 TEST(Binlog, PartialTailIsNeitherATransactionNorAnError) {
