@@ -3,7 +3,8 @@ project(skep VERSION 1.0.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")
+# Skep waits for people, disks and networks. -O2 would take half as long again to compile.
+set(CMAKE_CXX_FLAGS_RELEASE "-O1 -DNDEBUG")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 option(CMAKE_UNITY_BUILD "Compile groups of source files as one translation unit" ON)
@@ -65,16 +66,6 @@ endif()
 target_include_directories(skep_options INTERFACE ${PROJECT_SOURCE_DIR})
 target_link_libraries(skep_options INTERFACE
   tl::expected fmt::fmt nlohmann_json::nlohmann_json Threads::Threads)
-
-# Options for code whose compile time matters more than its speed.
-set(SKEP_QUICK_COMPILE $<$<CONFIG:Release>:-Og>)
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-  # -O2 implies these options, and the precompiled headers cannot be used if they differ.
-  foreach(option -munroll-only-small-loops -mvzeroupper -mstv)
-    list(APPEND SKEP_QUICK_COMPILE $<$<CONFIG:Release>:${option}>)
-  endforeach()
-  list(APPEND SKEP_QUICK_COMPILE -Wno-error=invalid-pch)
-endif()
 
 set(SKEP_SANITIZE "" CACHE STRING "Sanitizers to build with: address,undefined or thread")
 if(SKEP_SANITIZE)

@@ -1,8 +1,9 @@
 # Pure code: every decision that the agent makes.
-skep_library(skep_agent_core HOT
+skep_library(skep_agent_core
   clients/*.cc core/*.cc datadir/*.cc effects/*.cc failover/*.cc reconcile/*.cc)
 skep_sources(skep_agent_core
   health/*.cc catalog/*.cc preconditions/*.cc registration/*.cc routing/*.cc workload/*.cc)
+skep_sources(skep_agent_core inspect/*.cc uninstall/*.cc)
 skep_sources(skep_agent_core reconcilers/host/*/*.cc reconcilers/storage/*.cc reconcilers/storage/*/*.cc
   reconcilers/erasure/*.cc reconcilers/shared/*.cc)
 skep_sources(skep_agent_core reconcilers/docker/*/*.cc reconcilers/certificates/*.cc
@@ -11,20 +12,15 @@ skep_sources(skep_agent_core reconcilers/galera/*/*.cc reconcilers/backup/*.cc r
   tasks/*.cc tasks/*/*.cc)
 target_link_libraries(skep_agent_core PUBLIC skep_messages PRIVATE skep_common simdjson::simdjson)
 
-# Pure code: `skep-agent inspect` and `uninstall`.
-skep_library(skep_agent_commands inspect/*.cc uninstall/*.cc)
-target_link_libraries(skep_agent_commands PUBLIC skep_agent_core)
-
 # The event loop, and the executors and watchers that connect it to the host.
 skep_library(skep_agent_runtime runtime/*.cc runtime/*/*.cc)
 target_link_libraries(skep_agent_runtime
-  PUBLIC skep_agent_commands skep_curl skep_protocol
+  PUBLIC skep_agent_core skep_curl skep_protocol
   PRIVATE OpenSSL::SSL PkgConfig::BLKID PkgConfig::MARIADB SDBusCpp::sdbus-c++)
 
 add_library(skep_agent_main OBJECT cmd/skep_agent.cc)
 target_link_libraries(skep_agent_main PUBLIC skep_agent_runtime)
 target_precompile_headers(skep_agent_main REUSE_FROM standard_headers)
-target_compile_options(skep_agent_main PRIVATE ${SKEP_QUICK_COMPILE})
 target_compile_definitions(skep_agent_main PRIVATE SKEP_VERSION="${PROJECT_VERSION}")
 
 add_executable(skep-agent)
@@ -36,7 +32,7 @@ add_executable(skep-agent-here)
 target_link_libraries(skep-agent-here PRIVATE skep_agent_main)
 
 # Backups. The program shares only its SQL client with the agent.
-skep_library(skep_backup_core HOT backup/plan/*.cc backup/binlog/*.cc)
+skep_library(skep_backup_core backup/plan/*.cc backup/binlog/*.cc)
 target_link_libraries(skep_backup_core PUBLIC skep_messages ZLIB::ZLIB)
 skep_library(skep_backup
   backup/archive/*.cc backup/commands/*.cc backup/jobs/*.cc backup/scratch/*.cc backup/member/*.cc

@@ -3,7 +3,7 @@ set(system_sources
   system_clock.cc system_random.cc x509.cc)
 
 # Pure code: no clock, disk, socket or thread. tests/lint/pure enforces this.
-skep_library(skep_common_pure HOT *.cc EXCLUDE curl.cc ${system_sources})
+skep_library(skep_common_pure *.cc EXCLUDE curl.cc ${system_sources})
 target_link_libraries(skep_common_pure PRIVATE OpenSSL::Crypto)
 
 skep_library(skep_common ${system_sources})

@@ -18,22 +18,15 @@ function(skep_sources target)
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${unit})
 endfunction()
 
-# skep_library(NAME [HOT] PATTERN... [EXCLUDE FILE...])
+# skep_library(NAME PATTERN... [EXCLUDE FILE...])
 #
 # Defines a static library with the project's compile options and the precompiled headers that
 # SKEP_HEADERS names. See skep_sources() for the patterns, and for adding further units.
-#
-# Most code waits for people, disks and networks, and is optimized only lightly. HOT is for code that
-# handles bulk data or every message, or that the simulator runs. It takes twice as long to compile.
 function(skep_library name)
-  cmake_parse_arguments(ARG "HOT" "" "" ${ARGN})
   add_library(${name} STATIC)
-  skep_sources(${name} ${ARG_UNPARSED_ARGUMENTS})
+  skep_sources(${name} ${ARGN})
   target_link_libraries(${name} PUBLIC skep_options)
   target_precompile_headers(${name} REUSE_FROM ${SKEP_HEADERS})
-  if(NOT ARG_HOT)
-    target_compile_options(${name} PRIVATE ${SKEP_QUICK_COMPILE})
-  endif()
 endfunction()
 
 # skep_precompiled_headers(NAME [HEADER...])

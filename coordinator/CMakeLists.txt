@@ -2,14 +2,14 @@
 skep_library(skep_server_options options/*.cc)
 target_link_libraries(skep_server_options PUBLIC skep_messages)
 
-skep_library(skep_dump HOT dump/*.cc)
+skep_library(skep_dump dump/*.cc)
 target_link_libraries(skep_dump PUBLIC skep_common)
 
 skep_precompiled_headers(coordinator_headers
   <coordinator/model/policy_input.h> <coordinator/model/view/view.h> <protocol/messages.h>)
 
 # Pure code: every cluster-wide decision. The simulator links this library.
-skep_library(skep_coordinator_core HOT model/*.cc model/*/*.cc health/*.cc)
+skep_library(skep_coordinator_core model/*.cc model/*/*.cc health/*.cc)
 skep_sources(skep_coordinator_core policy/*.cc policy/*/*.cc)
 skep_sources(skep_coordinator_core core/*.cc checks/*.cc operations/*.cc operations/*/*.cc)
 target_link_libraries(skep_coordinator_core PUBLIC skep_messages skep_server_options)

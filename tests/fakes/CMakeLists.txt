@@ -1,6 +1,5 @@
-# Optimized, because the simulator spends much of its time in these fakes.
-skep_library(skep_host_fakes HOT *.cc)
-target_link_libraries(skep_host_fakes PUBLIC skep_agent_commands)
+skep_library(skep_host_fakes *.cc)
+target_link_libraries(skep_host_fakes PUBLIC skep_agent_core)
 
 skep_library(skep_coordinator_fakes coordinator/*.cc)
 target_link_libraries(skep_coordinator_fakes PUBLIC skep_coordinator_core PRIVATE skep_host_fakes)

@@ -3,11 +3,11 @@ skep_library(skep_sim_storage storage/*.cc)
 target_link_libraries(skep_sim_storage PUBLIC skep_store PRIVATE SQLite::SQLite3)
 
 # Models of hosts, Docker, Consul and Galera.
-skep_library(skep_sim_models HOT models/*.cc)
+skep_library(skep_sim_models models/*.cc)
 target_link_libraries(skep_sim_models PUBLIC skep_host_fakes)
 
 # The cluster simulator: the product's agent and coordinator cores in a simulated environment.
-skep_library(skep_sim HOT *.cc invariants/*.cc EXCLUDE main.cc)
+skep_library(skep_sim *.cc invariants/*.cc EXCLUDE main.cc)
 target_link_libraries(skep_sim PUBLIC skep_sim_models skep_sim_storage skep_coordinator_fakes)
 add_executable(sim main.cc)
 target_link_libraries(sim PRIVATE skep_sim)
