@@ -12,15 +12,17 @@
 
 namespace skep::coordinator::local {
 
-/// Returns the destinations in the output of `ip -4 route show table all`, except default routes.
+/// Returns the destinations in the output of `ip -4 route show table all`, except default routes
+/// and the prefixes shorter than /8 that VPNs use in their place.
 std::vector<Subnet> parse_routes(std::string_view routes);
 
-/// Returns a /24 in 10.0.0.0/8 that overlaps none of `taken`. The order of candidates depends only
-/// on `cluster`. Fails with Code::Unavailable after 512 candidates.
+/// Returns a private /24 that overlaps none of `taken`, in 10.0.0.0/8 if possible. If there is
+/// none, it may lie inside a route that is wider than /16. The order of candidates depends only on
+/// `cluster`. Fails with Code::Unavailable.
 Result<Subnet> choose_subnet(const ClusterId& cluster, const std::vector<Subnet>& taken);
 
 /// Parses the local.subnet setting. Fails with Code::Invalid unless it is a /16 to /24, and with
-/// Reason::SubnetOverlap if it overlaps one of `taken`.
+/// Reason::SubnetOverlap if it overlaps one of `taken` that is no wider than /16.
 Result<Subnet> check_subnet(std::string_view desired, const std::vector<Subnet>& taken);
 
 /// Returns the address at offset `host` in `subnet`, such as "10.77.3.11".

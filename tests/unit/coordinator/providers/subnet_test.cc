@@ -17,6 +17,8 @@ constexpr const char* kRoutes =
     "local 127.0.0.0/8 dev lo table local proto kernel scope host src 127.0.0.1\n"
     "local 192.168.1.7 dev eth0 table local proto kernel scope host src 192.168.1.7\n"
     "broadcast 192.168.1.255 dev eth0 table local proto kernel scope link src 192.168.1.7\n"
+    "0.0.0.0/1 via 10.9.9.9 dev tun0\n"
+    "128.0.0.0/1 via 10.9.9.9 dev tun0\n"
     "0.0.0.0/0 via 10.9.9.9 dev tun0\n";
 
 std::vector<std::string> to_strings(const std::vector<Subnet>& subnets) {
@@ -61,12 +63,41 @@ TEST(Subnet, SkipsTakenCandidates) {
   }
 }
 
-TEST(Subnet, FailsIfEntirePoolIsRouted) {
-  const auto chosen = choose_subnet(kVega, parse_routes("10.0.0.0/8 dev vpn0\n"));
+std::string choice_with(std::string_view routes) {
+  const auto chosen = choose_subnet(kVega, parse_routes(routes));
+  return chosen ? to_string(*chosen) : chosen.error().message;
+}
 
-  ASSERT_FALSE(chosen);
-  EXPECT_EQ(chosen.error().code, Code::Unavailable);
-  EXPECT_THAT(chosen.error().message, testing::HasSubstr("local.subnet"));
+TEST(Subnet, IgnoresHalvesOfDefaultRoute) {
+  EXPECT_EQ(choice_with("0.0.0.0/1 dev tun0\n128.0.0.0/1 dev tun0\n"), choice_with(""));
+}
+
+TEST(Subnet, PrefersRangeThatNoVpnRoutes) {
+  EXPECT_THAT(choice_with("10.0.0.0/8 dev tun0\n"), testing::StartsWith("172.16."));
+  EXPECT_THAT(choice_with("10.0.0.0/8 dev tun0\n172.16.0.0/12 dev tun0\n"),
+              testing::StartsWith("192.168."));
+}
+
+TEST(Subnet, ChoosesInsideWideRouteIfAllRangesAreRouted) {
+  const std::string routes =
+      "10.0.0.0/8 dev tun0\n172.16.0.0/12 dev tun0\n192.168.0.0/16 dev tun0\n";
+  const std::string first = choice_with(routes);
+  const std::string second = choice_with(routes + first + " dev sk-1a2b3c4d\n");
+
+  EXPECT_THAT(first, testing::StartsWith("10."));
+  EXPECT_THAT(second, testing::StartsWith("10."));
+  EXPECT_NE(first, second);
+}
+
+TEST(Subnet, FailsIfEveryNetworkIsInUse) {
+  std::string routes = "172.16.0.0/16 dev eth0\n192.168.0.0/16 dev eth0\n";
+  for (int i = 0; i < 256; ++i) routes += "10." + std::to_string(i) + ".0.0/16 dev eth0\n";
+
+  EXPECT_THAT(choice_with(routes), testing::HasSubstr("set local.subnet"));
+}
+
+TEST(Subnet, AllowsConfiguredSubnetInsideWideRoute) {
+  EXPECT_TRUE(check_subnet("10.30.0.0/24", parse_routes("10.0.0.0/8 dev tun0\n")));
 }
 
 TEST(Subnet, RefusesConfiguredSubnetThatIsInUse) {
