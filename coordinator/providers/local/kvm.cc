@@ -9,6 +9,7 @@
 #include "common/processes.h"
 #include "common/time.h"
 #include "coordinator/providers/local/argv.h"
+#include "coordinator/providers/local/system.h"
 
 namespace skep::coordinator::local {
 namespace {
@@ -18,7 +19,7 @@ constexpr Duration kKvmTrialTimeout{10'000};
 
 bool try_boot(const std::string& cache) {
   std::atomic<bool> booted = false;
-  Command trial{.argv = kvm_trial_argv(cache + "/node/vm/vmlinuz", cache + "/node/vm/initrd")};
+  Command trial{.argv = kvm_trial_argv(vm_image(cache) + "/vmlinuz", vm_image(cache) + "/initrd")};
   trial.timeout = kKvmTrialTimeout;
   trial.cancel = &booted;
   trial.on_line = [&booted](std::string_view line) {
@@ -33,6 +34,7 @@ bool try_boot(const std::string& cache) {
 
 bool kvm_works(const std::string& cache) {
   if (::access("/dev/kvm", R_OK | W_OK) != 0) return false;
+  if (::access(vm_image(cache).c_str(), R_OK) != 0) return false;
   utsname kernel{};
   ::uname(&kernel);
   const std::string path = cache + "/kvm-" + kernel.release;

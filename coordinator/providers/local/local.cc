@@ -153,7 +153,7 @@ Result<void> LocalProvider::set_up_network(EnvironmentRecord& environment) const
 
 Result<ProviderEnvironment> LocalProvider::prepare() {
   auto result = require_root();
-  if (result) result = local::check_system(options_.cache_directory, settings_.system);
+  if (result) result = local::check_prerequisites(options_.cache_directory, settings_);
   if (result) result = make_directory(paths_.local());
   if (result) result = make_directory(paths_.keys(), 0700);
   if (!result) return std::move(result).error();
@@ -254,14 +254,9 @@ Result<Inventory> LocalProvider::discover() {
 }
 
 Result<std::vector<Prerequisite>> LocalProvider::check() {
-  const auto cache = local::check_system(options_.cache_directory, settings_.system);
-  std::vector<Prerequisite> results{
-      {"cache", cache ? options_.cache_directory : cache.error().message, cache.has_value()}};
-  for (const char* tool : {"ssh", "ssh-keygen", "ip"}) {
-    const bool found = local::tool_succeeds({"sh", "-c", std::string("command -v ") + tool});
-    results.push_back({tool, found ? "found" : "not installed; run packaging/dependencies", found});
-  }
-  return results;
+  const auto ready = local::check_prerequisites(options_.cache_directory, settings_);
+  return std::vector<Prerequisite>{
+      {"cache", ready ? options_.cache_directory : ready.error().message, ready.has_value()}};
 }
 
 ProviderEnvironment LocalProvider::saved_environment() const {
@@ -328,8 +323,9 @@ Result<void> LocalProvider::destroy_all() {
     if (result = remove(*environment, node); !result) return result;
   }
   const local::ResourceNames names = local::resource_names(environment->cluster);
+  ASSIGN_OR_RETURN(const Subnet subnet, parse_subnet(environment->subnet));
   result = local::stop_services(*environment);
-  if (result) result = local::remove_network(names);
+  if (result) result = local::remove_network(names, subnet);
   if (result) result = local::remove_tree(names.socket_directory, "");
   // This fails harmlessly if other clusters have sockets there.
   std::error_code not_empty;

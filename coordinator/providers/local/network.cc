@@ -8,10 +8,12 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 
 #include "common/descriptor.h"
+#include "common/strings.h"
 #include "coordinator/providers/local/tool.h"
 
 namespace skep::coordinator::local {
@@ -46,6 +48,50 @@ class CommandSequence {
   Result<void> result_;
 };
 
+/// Returns the command that adds or deletes a rule which puts the main routing table first.
+std::vector<std::string> routing_rule(const std::string& action, const Subnet& subnet) {
+  return {"ip", "rule", action, "to", to_string(subnet), "lookup", "main"};
+}
+
+/// A VPN with a routing table of its own, such as Tailscale, can claim the subnet.
+bool is_routed_to(const std::string& interface, const Subnet& subnet) {
+  const auto route = run_tool({"ip", "route", "get", address_in(subnet, 2)});
+  return route && contains(*route, " dev " + interface + " ");
+}
+
+constexpr std::array<const char*, 2> kChains{"INPUT", "OUTPUT"};
+
+/// Returns the command that inserts (-I), checks (-C) or deletes (-D) a rule which accepts the
+/// interface's traffic.
+std::vector<std::string> firewall_rule(const std::string& action, const std::string& chain,
+                                       const std::string& interface) {
+  return {"iptables", "-w", action,  chain, chain == "INPUT" ? "-i" : "-o",
+          interface,  "-j", "ACCEPT"};
+}
+
+bool has_firewall_rules(const std::string& chain) {
+  const auto rules = run_tool({"iptables", "-w", "-S", chain});
+  return rules && *rules != "-P " + chain + " ACCEPT\n";
+}
+
+/// Lets the machines through firewalld, and through ufw or any other user of iptables. Like the
+/// interface, this lasts until the next boot.
+void open_firewall(CommandSequence& steps, const std::string& interface) {
+  steps.run_unless(!tool_succeeds({"firewall-cmd", "--state"}),
+                   {"firewall-cmd", "--zone=trusted", "--change-interface=" + interface});
+  for (const char* chain : kChains) {
+    steps.run_unless(
+        !has_firewall_rules(chain) || tool_succeeds(firewall_rule("-C", chain, interface)),
+        firewall_rule("-I", chain, interface));
+  }
+}
+
+/// These commands fail where there is nothing to undo.
+void close_firewall(const std::string& interface) {
+  (void)run_tool({"firewall-cmd", "--zone=trusted", "--remove-interface=" + interface});
+  for (const char* chain : kChains) (void)run_tool(firewall_rule("-D", chain, interface));
+}
+
 }  // namespace
 
 Result<std::vector<Subnet>> host_networks() {
@@ -71,10 +117,16 @@ Result<void> ensure_network(const ResourceNames& names, const Subnet& subnet) {
   steps.run({"ip", "link", "set", interface, "up"});
   // Retry ARP every 100 ms instead of every second, to reach a booting machine sooner.
   steps.run({"sysctl", "-q", "-w", "net.ipv4.neigh." + interface + ".retrans_time_ms=100"});
+  steps.run_unless(is_routed_to(interface, subnet), routing_rule("add", subnet));
+  open_firewall(steps, interface);
   return std::move(steps).result();
 }
 
-Result<void> remove_network(const ResourceNames& names) {
+Result<void> remove_network(const ResourceNames& names, const Subnet& subnet) {
+  close_firewall(names.host_interface);
+  // A VPN that starts later puts its rule first again, so there can be several of ours.
+  while (tool_succeeds(routing_rule("delete", subnet))) {
+  }
   CommandSequence steps;
   steps.run_unless(!tool_succeeds({"ip", "link", "show", names.host_interface}),
                    {"ip", "link", "delete", names.host_interface});

@@ -18,11 +18,12 @@ namespace skep::coordinator::local {
 /// Returns the networks in which this computer has an address or to which it has a route.
 Result<std::vector<Subnet>> host_networks();
 
-/// Creates the namespace, bridge and veth pair. The host gets `subnet`'s first address. Idempotent.
+/// Creates the namespace, bridge and veth pair. The host gets `subnet`'s first address. Where
+/// the host's firewall or a VPN would cut the machines off, adds rules for them. Idempotent.
 Result<void> ensure_network(const ResourceNames& names, const Subnet& subnet);
 
 /// Removes what ensure_network() created. Idempotent.
-Result<void> remove_network(const ResourceNames& names);
+Result<void> remove_network(const ResourceNames& names, const Subnet& subnet);
 
 /// Moves the calling process into the network namespace.
 Result<void> enter_network(const ResourceNames& names);

@@ -3,6 +3,8 @@
 #include <unistd.h>
 
 #include "common/processes.h"
+#include "common/reason.h"
+#include "coordinator/config/installed_files.h"
 #include "coordinator/providers/local/argv.h"
 #include "coordinator/providers/local/backup_server.h"
 #include "coordinator/providers/local/console.h"
@@ -53,15 +55,35 @@ Result<void> start_service(const HostService& service, const std::vector<std::st
                                       " is not accepting connections: " + log_tail(log)};
 }
 
+Error not_prepared(const std::string& missing, const LocalConfig& config) {
+  std::string command =
+      "sudo " + (installed::is_packaged() ? installed::root() + "/" : "") + "packaging/playground";
+  if (config.machines == MachineKind::Vm) {
+    command += " --system vm";
+  } else if (config.system != kDefaultSystem && !is_custom_system(config.system)) {
+    command += " --system " + config.system;
+  }
+  return Error{Code::NotFound, missing + " is missing; run `" + command + "`",
+               Reason::PrerequisiteMissing};
+}
+
 }  // namespace
 
-Result<void> check_system(const std::string& cache, const std::string& system) {
-  const std::string remedy = is_custom_system(system)
-                                 ? "local.system must be a root file system with systemd and sshd"
-                                 : "run packaging/images/build --system " + system;
-  for (const std::string& path : required_paths(cache, system)) {
-    if (::access(path.c_str(), R_OK) != 0)
-      return Error{Code::NotFound, path + " is missing; " + remedy};
+Result<void> check_prerequisites(const std::string& cache, const LocalConfig& config) {
+  const bool vm = config.machines == MachineKind::Vm;
+  std::vector<std::string> paths = required_paths(cache, config.system);
+  if (vm) paths.push_back(vm_image(cache));
+  for (const std::string& path : paths) {
+    if (::access(path.c_str(), R_OK) == 0) continue;
+    if (!is_custom_system(config.system)) return not_prepared(path, config);
+    return Error{
+        Code::NotFound,
+        path + " is missing; local.system must be a root file system with systemd and sshd"};
+  }
+  for (const char* tool :
+       {"ssh", "ssh-keygen", "ip", vm ? "qemu-system-x86_64" : "systemd-nspawn"}) {
+    if (!tool_succeeds({"sh", "-c", std::string("command -v ") + tool}))
+      return not_prepared(tool, config);
   }
   return {};
 }

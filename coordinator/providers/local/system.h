@@ -25,6 +25,10 @@ bool is_custom_system(std::string_view system);
 /// Returns the directory that holds the root file system. packaging/images/build fills `cache`.
 std::string root_file_system(const std::string& cache, const std::string& system);
 
+/// Returns the directory with the kernel, initrd and disk of virtual machines. It is built only on
+/// request.
+std::string vm_image(const std::string& cache);
+
 /// Returns the public key of a built system's package mirror.
 std::string mirror_key_path(const std::string& cache, const std::string& system);
 

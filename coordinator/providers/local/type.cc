@@ -20,7 +20,7 @@ provider: local
 nodes: [sw1, sw2, sw3]
 
 # local:
-#   machines: automatic            # vm or container; automatic uses VMs if KVM works
+#   machines: automatic            # vm or container; automatic needs a VM image and KVM for vm
 #   system: debian12               # or debian11, debian13, el, or the path of a root file system
 #   memory: 1536MiB                # for each VM
 #   cores: 2                       # for each VM

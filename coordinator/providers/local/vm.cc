@@ -15,6 +15,7 @@
 #include "coordinator/providers/local/names.h"
 #include "coordinator/providers/local/network.h"
 #include "coordinator/providers/local/process.h"
+#include "coordinator/providers/local/system.h"
 #include "coordinator/providers/local/terminal.h"
 #include "coordinator/providers/local/tool.h"
 
@@ -32,8 +33,8 @@ class VmDriver : public MachineDriver {
     const std::string directory = context_.paths.machine(node);
     RETURN_IF_ERROR(make_directory(directory));
     std::error_code error;
-    const auto base = std::filesystem::canonical(context_.cache + "/node/vm", error);
-    if (error) return Error{Code::NotFound, context_.cache + "/node/vm: " + error.message()};
+    const auto base = std::filesystem::canonical(vm_image(context_.cache), error);
+    if (error) return Error{Code::NotFound, vm_image(context_.cache) + ": " + error.message()};
     ASSIGN_OR_RETURN(auto identity, make_identity(context_, node));
     const VmNetwork network{.nat_mac = mac(node, 0),
                             .private_mac = mac(node, 1),
