@@ -71,7 +71,7 @@ std::vector<CheckTarget> targets_before_install(const PolicyInput& input,
                                                 const ProviderEnvironment& environment,
                                                 const NodeState& node) {
   const NodeConfig& entry = *find_in_roster(input.config.nodes, node.name);
-  if (input.request.skip_checks || !is_new_host(input.state, entry)) return {};
+  if (input.request.skip_checks() || !is_new_host(input.state, entry)) return {};
   const NodeState* partner = choose_partner(input, node);
   if (partner == nullptr) return make_targets(input, environment, {*node.machine});
   auto targets = make_targets(input, environment, {*node.machine, *partner->machine});

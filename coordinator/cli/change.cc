@@ -37,7 +37,7 @@ namespace {
 }
 
 std::string resume_command(const Invocation& invocation, const Request& request) {
-  if (request.kind != RunKind::Operate) return retry_command(invocation);
+  if (request.kind() != RunKind::Operate) return retry_command(invocation);
   return retry_command({.command = "operation resume", .config = invocation.config});
 }
 
@@ -68,22 +68,24 @@ int report_locked(const Invocation& invocation, const std::string& cluster,
 }  // namespace
 
 bool replaces_machines(const Request& request) {
-  return request.operation && std::holds_alternative<ReplaceParams>(*request.operation);
+  return request.operation<ReplaceParams>() != nullptr;
 }
 
 bool applies_config(const Request& request, const View& view) {
-  return view.recovering || (request.kind == RunKind::Up && !view.error && !view.rebuild.pending);
+  return view.recovering || (request.kind() == RunKind::Up && !view.error && !view.rebuild.pending);
 }
 
 Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
                              const Request& request, const RunHooks& hooks) {
   Result<void> prepared;
-  if (request.brings_up()) prepared = check_config_change(context, ledger, request.rebuild);
+  if (request.brings_up())
+    prepared = check_config_change(context, ledger, request.options<UpRequest>().rebuild);
   if (replaces_machines(request)) prepared = save_machine_settings(context);
   if (prepared) prepared = check_needed_archives(context, ledger, request);
   if (!prepared) return std::move(prepared).error();
   ClusterContext effective = context;
-  if (request.maintains() || request.data_report) effective.config = operating_config(context);
+  if (request.maintains() || request.options<RecordRequest>().data_report)
+    effective.config = operating_config(context);
   ASSIGN_OR_RETURN(effective.config.image_sources, load_image_sources(effective));
 
   std::optional<Result<void>> saved;
@@ -94,7 +96,7 @@ Result<View> execute_request(const ClusterContext& context, CoordinatorLock& loc
   };
   const auto should_stop = [&] {
     // A recovery is too urgent to stop for a failure to save. That is reported at the end.
-    const bool save_failed = saved && !*saved && request.kind == RunKind::Up;
+    const bool save_failed = saved && !*saved && request.kind() == RunKind::Up;
     return hooks.should_stop() || lock.hand_over_requested() || save_failed;
   };
   auto view =
@@ -162,7 +164,7 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
   RETURN_IF_ERROR(check_no_suspended_restore(*ledger, request));
   lock.publish(*ledger);
   catch_interrupts();
-  ProgressDisplay progress(invocation, request.kind);
+  ProgressDisplay progress(invocation, request.kind());
   ParentMonitor parent;
   const auto on_view = [&](const View& view) { progress.show(sanitize_view(view)); };
   const auto should_stop = [&] {
@@ -183,9 +185,9 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
 std::variant<ChangeResult, int> run_change(const Invocation& invocation,
                                            const ClusterContext& context, const Request& request) {
   const std::string& cluster = context.config.cluster;
-  const std::vector<std::string> fix{request.kind == RunKind::Operate ? "skep operation show"
-                                                                      : retry_command(invocation)};
-  if (request.kind == RunKind::Up) {
+  const std::vector<std::string> fix{
+      request.kind() == RunKind::Operate ? "skep operation show" : retry_command(invocation)};
+  if (request.kind() == RunKind::Up) {
     copy_manager_archive(context);
     if (auto copied = copy_account_inputs(context); !copied)
       return fail(invocation, cluster, copied.error());
@@ -198,7 +200,7 @@ std::variant<ChangeResult, int> run_change(const Invocation& invocation,
     if (auto ensured = ensure_recovery_key(context); !ensured)
       return fail(invocation, cluster, ensured.error());
   }
-  if (request.kind == RunKind::Up || replaces_machines(request)) {
+  if (request.kind() == RunKind::Up || replaces_machines(request)) {
     if (auto copied = copy_registry_passwords(context); !copied)
       return fail(invocation, cluster, copied.error());
     if (auto copied = refresh_provider_files(context); !copied)
@@ -210,7 +212,7 @@ std::variant<ChangeResult, int> run_change(const Invocation& invocation,
   if (!submission) return fail(invocation, cluster, submission.error(), fix);
   if (submission->holder) return report_locked(invocation, cluster, *submission->holder);
   if (submission->request_number != 0) {
-    auto followed = follow_request(invocation, context, submission->request_number, request.kind);
+    auto followed = follow_request(invocation, context, submission->request_number, request.kind());
     if (!followed) return fail(invocation, cluster, followed.error(), fix);
     return std::move(*followed);
   }

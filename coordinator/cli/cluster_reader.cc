@@ -121,11 +121,11 @@ Result<View> request_view(const ClusterContext& context) {
 Result<View> read_view(const ClusterContext& context) {
   const Duration timeout =
       context.config.capabilities.on_this_computer ? kObserveTimeout : kRelayedObserveTimeout;
-  return read_view_with_retries(context, Request{.kind = RunKind::Observe, .timeout = timeout});
+  return read_view_with_retries(context, ObserveRequest{.timeout = timeout});
 }
 
 Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_view) {
-  const Request request{.kind = RunKind::Observe, .timeout = kObserveTimeout, .watch = true};
+  const Request request = ObserveRequest{.timeout = kObserveTimeout, .watch = true};
   while (!interrupted()) {
     // Returns after one view if another process runs the coordinator, else when watching ends.
     ASSIGN_OR_RETURN(auto view, read_view_with_retries(context, request, on_view));
@@ -142,7 +142,7 @@ Result<void> follow_coordinator(const ClusterContext& context, const Follower& f
     if (view.capabilities.on_this_computer || !is_incomplete(view)) follower(view, read_last);
   };
   if (auto lock = CoordinatorLock::acquire_for_reading(context.state_dir)) {
-    const Request request{.kind = RunKind::Observe, .watch = true};
+    const Request request = ObserveRequest{.watch = true};
     ASSIGN_OR_RETURN(const auto last, read_view_in_process(context, *lock, request, {}, forward));
     if (last && last->error && !interrupted()) return *last->error;
   } else {

@@ -44,7 +44,7 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
   ASSIGN_OR_RETURN(const auto provider, make_provider(context, ledger.get(fact::kClusterId)));
   SshInstaller installer(context.state_dir, installed::agent_bundle());
   // A read-only run installs nothing, so it accepts agents of any version.
-  const bool read_only = request.kind == RunKind::Observe;
+  const bool read_only = request.kind() == RunKind::Observe;
   const Dependencies dependencies{.provider = *provider,
                                   .installer = installer,
                                   .ledger = ledger,

@@ -10,15 +10,16 @@
 
 namespace skep::coordinator {
 
-int run_operation(const Invocation& invocation, const ClusterContext& context, Request request) {
+int run_operation(const Invocation& invocation, const ClusterContext& context,
+                  OperateRequest request) {
   const auto result = follow_operation(invocation, context, std::move(request));
   if (const int* status = std::get_if<int>(&result)) return *status;
   return print_operation_result(invocation, std::get<ChangeResult>(result));
 }
 
 std::variant<ChangeResult, int> follow_operation(const Invocation& invocation,
-                                                 const ClusterContext& context, Request request) {
-  request.kind = RunKind::Operate;
+                                                 const ClusterContext& context,
+                                                 OperateRequest request) {
   request.token = std::to_string(SystemRandom().next());
   if (request.abort_operation) {
     if (auto taken = take_over_operation(context, *request.abort_operation); !taken)

@@ -12,15 +12,17 @@ namespace skep::coordinator {
 
 /// Starts `request.operation`, or resumes the unfinished operation if it has the same parameters.
 /// Without an operation, resumes the current one or aborts `request.abort_operation`. The request's
-/// kind and token are set here. The caller must have asked for any confirmation.
+/// token is set here. The caller must have asked for any confirmation.
 ///
 /// Shows progress on stderr, prints the result (packaging/schema/operation.json with -o json), and
 /// returns the exit status. The caller must not hold the coordinator lock.
-int run_operation(const Invocation& invocation, const ClusterContext& context, Request request);
+int run_operation(const Invocation& invocation, const ClusterContext& context,
+                  OperateRequest request);
 
 /// The first half of run_operation(). An int is the exit status after an error has been printed.
 std::variant<ChangeResult, int> follow_operation(const Invocation& invocation,
-                                                 const ClusterContext& context, Request request);
+                                                 const ClusterContext& context,
+                                                 OperateRequest request);
 
 /// The second half. `before` is an earlier status, for the addresses of replaced machines.
 int print_operation_result(const Invocation& invocation, const ChangeResult& result,

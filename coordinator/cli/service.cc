@@ -209,7 +209,7 @@ void Service::send_alerts() {
   const Now now = SystemClock().now();
   periodic_->report_alerts(alerts_.firing(), now);
   const bool disrupting = is_disrupting();
-  if (disrupting && (!was_serving_ || tracker_.current()->params.request.kind == RunKind::Down))
+  if (disrupting && (!was_serving_ || tracker_.current()->params.request.kind() == RunKind::Down))
     return;
   if (disrupting && view_ && view_->rebuild.unfinished) return;
   // Evaluate this before clearing the error: `view_` is still from before the failure.
@@ -264,7 +264,7 @@ Result<View> Service::run_once(const ClusterContext& context, const Request& req
     } else if (is_view_settled(view)) {
       console_.update(context, view, [this](std::size_t last) { return ledger_.events({}, last); });
     }
-    if (request.kind != RunKind::Watch) tracker_.set_view(view);
+    if (request.kind() != RunKind::Watch) tracker_.set_view(view);
     send_alerts();
     if (!is_watch_failing()) periodic_->report_alive(SystemClock().now().tick);
     notify_.ready(view.cluster + " " + describe_cluster(view));
@@ -281,7 +281,7 @@ void Service::watch() {
   configure_outputs(applied_config(context_).watch);
   console_.configure(applied_config(context_).console);
   watch_started_ = SystemClock().now().tick;
-  const auto view = run_once(context_, Request{.kind = RunKind::Watch}, has_request);
+  const auto view = run_once(context_, WatchRequest{}, has_request);
   if (interrupted() || has_request()) {
     watch_error_.clear();
     return;
@@ -320,7 +320,7 @@ Result<View> Service::load_and_run(const SubmittedRequest& submitted) {
   const auto should_stop = [&] {
     // Monitoring continues the operation of a client that was killed, and another can follow it.
     return tracker_.interrupted() ||
-           (request.kind == RunKind::Operate && following_ && has_exited(submitted.holder.pid));
+           (request.kind() == RunKind::Operate && following_ && has_exited(submitted.holder.pid));
   };
   if (request.maintains() && !replaces_machines(request))
     return run_once(context_, request, should_stop);
@@ -330,7 +330,7 @@ Result<View> Service::load_and_run(const SubmittedRequest& submitted) {
   if (std::holds_alternative<int>(loaded))
     return Error{Code::Invalid, context_.file + " is invalid; run `skep check`"};
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  if (request.kind == RunKind::Up) {
+  if (request.kind() == RunKind::Up) {
     if (auto missing = find_missing_key(context, ledger_)) return std::move(*missing);
   }
   return run_once(context, request, should_stop);

@@ -40,7 +40,8 @@ bool is_transient(const Error& error) {
 
 Result<Submission> submit_to_service(const ClusterContext& context, const Request& request) {
   ChangeRequest change{.request = request};
-  if ((request.kind == RunKind::Up && request.resume.empty()) || replaces_machines(request))
+  if ((request.kind() == RunKind::Up && request.options<UpRequest>().resume.empty()) ||
+      replaces_machines(request))
     change.config_sha256 = sha256(context.text);
   if (!context.config.option_file.empty()) change.server_options = context.config.galera.settings;
   auto response = call_coordinator(context.state_dir, change, kControlTimeout);

@@ -303,7 +303,8 @@ bool AgentSessions::detect_silent_agents() {
     }
     phase_changed = phase_changed || node.phase != before;
   }
-  const bool monitoring = run_.request().maintains() || run_.request().watch;
+  const bool monitoring =
+      run_.request().maintains() || run_.request().options<ObserveRequest>().watch;
   if (monitoring && run_.uses_relay() && run_.listening()) reconnect_relays();
   return phase_changed;
 }

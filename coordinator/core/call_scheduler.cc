@@ -59,7 +59,8 @@ bool may_bring_up(const PolicyInput& input, const DueCall& call) {
   const ClusterState& state = input.state;
   const NodeConfig& machine = *find_in_roster(input.config.nodes, call.node);
   // A node that a recovery excludes must stay off.
-  if (std::ranges::count(input.request.missing, call.node) > 0) return false;
+  if (std::ranges::count(input.request.options<RecoverRequest>().missing, call.node) > 0)
+    return false;
   if (is_discarding_cluster(input) || host_owner(state, machine) != call.node) return false;
   const bool staying = machine.listing != Listing::Deleted && !is_retiring(state, call.node);
   if (staying && machine.listing == Listing::Current) return true;

@@ -67,7 +67,7 @@ bool is_observed(const ClusterState& state, const NodeState& node) {
 /// that the recovery lists as missing, and so can never finish.
 bool teardown_blocked_by_excluded(const PolicyInput& input) {
   if (!is_tearing_down(input)) return false;
-  const std::vector<NodeId>& missing = input.request.missing;
+  const std::vector<NodeId>& missing = input.request.options<RecoverRequest>().missing;
   bool waits = false;
   for (const NodeState& node : input.fleet.nodes) {
     if (is_unenrolled(input.state, node.name) || is_torn_down(node)) continue;
@@ -80,8 +80,7 @@ bool teardown_blocked_by_excluded(const PolicyInput& input) {
 
 /// Returns whether the request is for a restore that has not been submitted yet.
 bool is_restore_requested(const PolicyInput& input) {
-  const auto& params = input.request.operation;
-  return params && std::holds_alternative<RestoreParams>(*params) &&
+  return input.request.operation<RestoreParams>() != nullptr &&
          unfinished_restore(input.state) == nullptr;
 }
 
@@ -97,7 +96,7 @@ std::optional<RunOutcome> CompletionChecker::check(bool operating,
   if (operation_error) return after_specs_arrive(failed_run(*operation_error));
   if (is_rebuild_pending(run_.policy_input())) return check_pending_rebuild();
   if (operating) return check_operating();
-  switch (run_.request().kind) {
+  switch (run_.request().kind()) {
     case RunKind::Observe:
       return check_observe();
     case RunKind::Record:
@@ -122,9 +121,10 @@ std::optional<RunOutcome> CompletionChecker::check(bool operating,
 }
 
 std::optional<RunOutcome> CompletionChecker::check_observe() const {
-  if (run_.request().watch) return std::nullopt;
-  const Duration timeout =
-      run_.request().timeout.count() > 0 ? run_.request().timeout : kObserveTimeout;
+  if (run_.request().options<ObserveRequest>().watch) return std::nullopt;
+  const Duration requested = std::max(run_.request().options<ObserveRequest>().timeout,
+                                      run_.request().options<RecordRequest>().timeout);
+  const Duration timeout = requested.count() > 0 ? requested : kObserveTimeout;
   const bool all = is_fleet_observed(run_.policy_input());
   const Duration elapsed = run_.now().tick - run_.started_at().tick;
   const auto may_still_report = [&](const NodeState& node) {
@@ -183,7 +183,7 @@ std::optional<RunOutcome> CompletionChecker::check_operating() {
   if (!running && (run_.request().brings_up() || open_recovery(state) != nullptr)) {
     auto outcome = check_up();
     // With --until, the cluster does not get far enough for the operation to continue.
-    const bool stops_early = run_.request().until < protocol::Stage::Serving;
+    const bool stops_early = run_.request().options<UpRequest>().until < protocol::Stage::Serving;
     return outcome && (outcome->error || stops_early) ? outcome : std::nullopt;
   }
   auto error = run_.listening() ? check_history(run_.policy_input()) : std::nullopt;
@@ -253,11 +253,12 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() {
   std::optional<Error> gated;
   NodeId gated_node;
   for (const NodeState& node : run_.fleet().nodes) {
-    if (std::ranges::find(run_.request().missing, node.name) != run_.request().missing.end())
+    if (std::ranges::find(run_.request().options<RecoverRequest>().missing, node.name) !=
+        run_.request().options<RecoverRequest>().missing.end())
       continue;
     if (is_detached(run_.state(), node.name)) continue;
-    const bool resumed =
-        std::ranges::find(run_.request().resume, node.name) != run_.request().resume.end();
+    const bool resumed = std::ranges::find(run_.request().options<UpRequest>().resume, node.name) !=
+                         run_.request().options<UpRequest>().resume.end();
     if (is_paused(run_.state(), node.name) && !resumed) continue;
     // This node has finished an interrupted teardown, but others have not.
     if (is_tearing_down(run_.policy_input()) && is_torn_down(node)) {
@@ -298,7 +299,8 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() {
 
 std::optional<RunOutcome> CompletionChecker::check_recover() {
   const Intent* open = open_recovery(run_.state());
-  const bool matches_request = open != nullptr && excluded_nodes(*open) == run_.request().missing;
+  const bool matches_request =
+      open != nullptr && excluded_nodes(*open) == run_.request().options<RecoverRequest>().missing;
   recovery_started_ =
       recovery_started_ || matches_request || is_recovery_complete(run_.policy_input());
   if (teardown_blocked_by_excluded(run_.policy_input()) &&
@@ -312,7 +314,8 @@ std::optional<RunOutcome> CompletionChecker::check_recover() {
   const bool any_booting = std::ranges::any_of(run_.fleet().nodes, [&](const NodeState& node) {
     const bool booting = node.phase == Phase::Booting || node.phase == Phase::Reachable;
     const bool named =
-        std::ranges::find(run_.request().missing, node.name) != run_.request().missing.end();
+        std::ranges::find(run_.request().options<RecoverRequest>().missing, node.name) !=
+        run_.request().options<RecoverRequest>().missing.end();
     return !named && booting && !stuck_error(node, run_.now().tick);
   });
   const bool keep_waiting =
@@ -346,8 +349,8 @@ std::optional<RunOutcome> CompletionChecker::check_pause() const {
   }
   std::string silent;
   for (const NodeState& node : run_.fleet().nodes) {
-    const bool named =
-        std::ranges::find(run_.request().pause, node.name) != run_.request().pause.end();
+    const bool named = std::ranges::find(run_.request().options<PauseRequest>().nodes, node.name) !=
+                       run_.request().options<PauseRequest>().nodes.end();
     const bool acknowledged =
         node.sent && node.sent->paused && node.acked_generation >= node.assign.generation;
     if (named && !acknowledged) silent += (silent.empty() ? "" : ", ") + node.name.value;

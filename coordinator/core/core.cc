@@ -23,9 +23,9 @@ constexpr Duration kEvaluationInterval{1'000};
 /// How often health is evaluated, unless the state of a node or member changes earlier.
 constexpr Duration kHealthInterval{1'000};
 
-void record_request(RunState& run) {
-  if (!run.request().uninstalled.empty()) return run.save(record_uninstall(run.policy_input()));
-  const auto& report = run.request().data_report;
+void record_request(RunState& run, const RecordRequest& record) {
+  if (!record.uninstalled.empty()) return run.save(record_uninstall(run.policy_input()));
+  const auto& report = record.data_report;
   run.save(
       Put{report ? record_data_report(run.state(), *report) : record_acknowledgement(run.state())});
 }
@@ -60,7 +60,8 @@ bool Core::dispatch(const Event& event) {
     Core& core;
     MachineManager& machines;
     void operator()(const Started&) const {
-      if (core.run_.request().kind == RunKind::Record) record_request(core.run_);
+      if (const auto* record = std::get_if<RecordRequest>(&core.run_.request()))
+        record_request(core.run_, *record);
       core.finish_on_error(core.operations_.check_request());
       if (!core.finished()) core.finish_on_error(machines.on_started());
     }
@@ -164,14 +165,14 @@ void Core::record_run_summary(bool succeeded) {
     put.facts.set(fact::kLastStage.of(node.name), displayed_stage(run_.policy_input(), node));
   }
   // A successful command acknowledges latched conditions. Any that still apply are raised again.
-  if ((run_.request().brings_up() || run_.request().kind == RunKind::Down) && succeeded) {
+  if ((run_.request().brings_up() || run_.request().kind() == RunKind::Down) && succeeded) {
     for (const ReasonCode reason : kLatchedReasons) {
       const auto key = fact::kLatchedCondition.of(to_string(reason));
       if (run_.state().has(key)) put.facts.unset(key);
     }
   }
   // The next bring-up estimates its remaining time from these durations.
-  if (run_.request().kind == RunKind::Up && succeeded && changes() > 0) {
+  if (run_.request().kind() == RunKind::Up && succeeded && changes() > 0) {
     const Utc finished_at = run_.started_at().utc + (run_.now().tick - run_.started_at().tick);
     for (const auto& [step, duration] :
          longest_durations(build_spans(run_.events(), run_.started_at().utc, finished_at))) {

@@ -26,7 +26,7 @@ constexpr const char* kRelayedAddress = "127.0.0.1";
 
 /// Returns the approval that this command, or the command that started the operation, was given.
 std::string approval_for(const PolicyInput& input, const NodeId& machine) {
-  const OrderApproval& requested = input.request.approved_orders;
+  const OrderApproval& requested = input.request.approved_orders();
   if (requested.contains(machine)) return requested.at(machine);
   const Operation* operation = current_operation(input.state);
   if (operation == nullptr || !operation->approved_orders.contains(machine)) return "";
@@ -271,7 +271,8 @@ void MachineManager::on_installed(const AgentInstalled& event) {
 
 void MachineManager::start_due_calls(const std::optional<operations::MachineEffect>& effect) {
   if (described_roster_ != run_.roster_revision()) described_at_.reset();
-  const bool monitoring = run_.request().maintains() || run_.request().watch;
+  const bool monitoring =
+      run_.request().maintains() || run_.request().options<ObserveRequest>().watch;
   if (is_describe_due(run_.fleet(), describing_, described_at_, run_.now().tick, monitoring) &&
       (run_.listening() || !run_.request().brings_up())) {
     describing_ = true;

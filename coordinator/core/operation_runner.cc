@@ -67,7 +67,7 @@ OperationView to_view(const Operation& operation, Utc now) {
 }  // namespace
 
 Result<void> OperationRunner::check_request() const {
-  if (run_.request().kind != RunKind::Up) return {};
+  if (run_.request().kind() != RunKind::Up) return {};
   if (is_rebuild_pending(run_.policy_input())) {
     if (auto conflict = find_rebuild_conflict(run_.policy_input())) return *std::move(conflict);
   }
@@ -86,7 +86,7 @@ Result<void> OperationRunner::evaluate() {
     if (!observed_) return {};
     RETURN_IF_ERROR(accept_request());
   }
-  if (run_.request().kind == RunKind::Up) {
+  if (run_.request().kind() == RunKind::Up) {
     RETURN_IF_ERROR(continue_up());
   }
   advance();
@@ -94,23 +94,22 @@ Result<void> OperationRunner::evaluate() {
 }
 
 Result<void> OperationRunner::accept_request() {
-  const Request& request = run_.request();
-  if (request.kind != RunKind::Operate) return {};
-  if (request.abort_operation) return accept_abort();
+  const auto* operate = std::get_if<OperateRequest>(&run_.request());
+  if (operate == nullptr) return {};
+  if (operate->abort_operation) return accept_abort(*operate->abort_operation);
   // A service that restarts repeats its request, whose operation may have finished already.
   const Operation* accepted =
-      find_operation(run_.state(), &Operation::request_token, request.token);
-  if (accepted != nullptr && !request.token.empty()) {
+      find_operation(run_.state(), &Operation::request_token, operate->token);
+  if (accepted != nullptr && !operate->token.empty()) {
     followed_ = accepted->id;
     return {};
   }
-  if (request.operation) return submit(*request.operation);
+  if (operate->operation) return submit(*operate->operation);
   const Operation* current = current_operation(run_.state());
   return current == nullptr ? no_operation_error() : submit(current->params);
 }
 
-Result<void> OperationRunner::accept_abort() {
-  const OperationId id = *run_.request().abort_operation;
+Result<void> OperationRunner::accept_abort(OperationId id) {
   const Operation* current = current_operation(run_.state());
   const Operation* named = find_operation(run_.state(), &Operation::id, id);
   if (named != nullptr && named->state == OperationState::Aborted) {
@@ -185,10 +184,11 @@ Result<void> OperationRunner::check_followed() const {
       error.explanation.fix.emplace_back("skep operation abort  # or stop the operation");
     return error;
   }
-  if (!is_final(operation->state) || !operation->failure || run_.request().abort_operation)
+  if (!is_final(operation->state) || !operation->failure ||
+      run_.request().options<OperateRequest>().abort_operation)
     return {};
   if (operation->state == OperationState::Aborted) {
-    if (!run_.request().operation) return {};
+    if (!run_.request().options<OperateRequest>().operation) return {};
     return refusal(Reason::OperationAborted, subject + " was aborted");
   }
   Error error = *operation->failure;
@@ -207,9 +207,9 @@ void OperationRunner::record(Decision decision) {
 
 bool OperationRunner::is_busy() const {
   const Operation* current = current_operation(run_.state());
-  if (run_.request().kind == RunKind::Operate)
+  if (run_.request().kind() == RunKind::Operate)
     return !observed_ || (current != nullptr && current->id == followed_);
-  if (run_.request().kind != RunKind::Up) return false;
+  if (run_.request().kind() != RunKind::Up) return false;
   if (current != nullptr) return true;
   const auto implied = implied_operation(run_.policy_input());
   return implied && *implied;

@@ -34,7 +34,7 @@ class OperationRunner {
 
  private:
   Result<void> accept_request();
-  Result<void> accept_abort();
+  Result<void> accept_abort(OperationId id);
   Result<void> continue_up();
   Result<void> submit(const OperationParams& params);
   void advance();

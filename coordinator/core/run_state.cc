@@ -145,7 +145,7 @@ void RunState::log_event(const NodeId& node, const std::string& reconciler, Even
                     .duration = duration};
   if (may_write()) emit(LogEvent{event});
   // Monitoring has no timeline. Other runs use the monotonic clock, as the wall clock may jump.
-  if (events_.size() >= kMaxRunEvents || request_.kind == RunKind::Watch) return;
+  if (events_.size() >= kMaxRunEvents || request_.kind() == RunKind::Watch) return;
   event.at = started_at_.utc + (now_.tick - started_at_.tick);
   events_.push_back(std::move(event));
 }

@@ -29,7 +29,7 @@ class RunState {
   /// Returns the input of policy functions. The result refers to this object.
   PolicyInput policy_input() const;
   /// Returns false for a read-only run, which must not change the ledger or any node.
-  bool may_write() const { return request_.kind != RunKind::Observe; }
+  bool may_write() const { return request_.kind() != RunKind::Observe; }
 
   const Now& started_at() const { return started_at_; }
   /// Returns the time of the events that are being handled.

@@ -55,7 +55,7 @@ bool is_started(const ClusterState& state) {
 
 void SpecPublisher::publish() {
   if (!run_.listening() || !may_publish()) return;
-  if (run_.request().kind != RunKind::Record) record_decisions();
+  if (run_.request().kind() != RunKind::Record) record_decisions();
   renew_due_authorities(run_);
   if (!run_.awaits_material()) send_specs();
 }
@@ -67,18 +67,18 @@ bool SpecPublisher::may_publish() const {
     // A restore needs no bootstrapped cluster, but only a command may start a stopped one for it.
     if (unfinished_restore(run_.state()) != nullptr) {
       return !run_.state().has(fact::kDown) ||
-             (is_down_complete(run_.state()) && run_.request().kind == RunKind::Operate);
+             (is_down_complete(run_.state()) && run_.request().kind() == RunKind::Operate);
     }
     return is_started(run_.state());
   }
   // Agents must learn at once whose rows to protect. Resuming an operation tells them as well.
-  if (run_.request().kind == RunKind::Record) {
-    return run_.request().data_report && is_started(run_.state()) &&
+  if (run_.request().kind() == RunKind::Record) {
+    return run_.request().options<RecordRequest>().data_report && is_started(run_.state()) &&
            current_operation(run_.state()) == nullptr;
   }
   // This teardown will be refused, so nothing of it may be recorded or sent.
   const bool starts_teardown =
-      run_.request().kind == RunKind::Down && !is_down_in_progress(run_.state());
+      run_.request().kind() == RunKind::Down && !is_down_in_progress(run_.state());
   if (starts_teardown && !paused_node_names(run_.policy_input()).empty()) return false;
   if (is_rebuild_pending(run_.policy_input()) && find_rebuild_obstacle(run_.policy_input()))
     return false;
@@ -89,10 +89,10 @@ void SpecPublisher::record_decisions() {
   for (int step = 0; step < kMaxPlanSteps; ++step) {
     const PolicyInput input = run_.policy_input();
     const bool tearing_down = is_tearing_down(input);
-    if (run_.request().kind == RunKind::Down && !tearing_down) break;
-    auto decision = run_.request().kind == RunKind::Pause ? plan_pause(input)
-                    : tearing_down                        ? plan_down(input, run_.started_at().tick)
-                                                          : next_decision(input);
+    if (run_.request().kind() == RunKind::Down && !tearing_down) break;
+    auto decision = run_.request().kind() == RunKind::Pause ? plan_pause(input)
+                    : tearing_down ? plan_down(input, run_.started_at().tick)
+                                   : next_decision(input);
     if (!decision) break;
     run_.save(std::move(decision->entries));
     run_.log_event(decision->node, "", decision->event, decision->message);
@@ -125,7 +125,7 @@ void SpecPublisher::send_specs() {
   };
   std::vector<PendingSpec> due;
   const bool down = is_tearing_down(run_.policy_input());
-  const bool teardown_finished = run_.request().kind == RunKind::Down && !down;
+  const bool teardown_finished = run_.request().kind() == RunKind::Down && !down;
   // The stop order depends on which members are running, so wait for their reports.
   if (down &&
       stop_order(run_.policy_input(), run_.started_at().tick).step == StopStep::AwaitReports)
@@ -138,9 +138,9 @@ void SpecPublisher::send_specs() {
       node.refused.reset();
       run_.log_event(node.name, "", EventKind::NodeOnline, "the agent has now accepted its spec");
     }
-    const bool named =
-        std::ranges::find(run_.request().pause, node.name) != run_.request().pause.end();
-    if (run_.request().kind == RunKind::Pause && !named) continue;
+    const bool named = std::ranges::find(run_.request().options<PauseRequest>().nodes, node.name) !=
+                       run_.request().options<PauseRequest>().nodes.end();
+    if (run_.request().kind() == RunKind::Pause && !named) continue;
     if (sign_due_certificates(run_, node)) continue;
     const auto desired = [&] {
       return down ? coordinator::build_teardown_spec(run_.policy_input(), common_spec(), node,

@@ -63,7 +63,7 @@ void check_docker_in_maintenance(const NodeState& node, Conditions& conditions) 
 
 /// A command would fail with this error. The service keeps running and raises it as a condition.
 void check_outage(const PolicyInput& input, Conditions& conditions) {
-  if (input.request.kind != RunKind::Watch) return;
+  if (input.request.kind() != RunKind::Watch) return;
   if (auto error = check_outage(input))
     conditions.critical(error->reason, std::move(error->message));
 }

@@ -5,34 +5,33 @@ namespace skep::coordinator {
 namespace {
 
 /// Returns whether the request wipes or purges, and the completed `skep down` did not.
-bool needs_further_teardown(const Request& request, const ClusterState& state) {
-  const bool wipes = request.wipe_data && state.get(fact::kWipedEpoch) != state.get(fact::kEpoch);
-  return wipes ||
-         (request.purge && state.get(fact::kPurgedIncarnation) != current_incarnation(state));
+bool needs_further_teardown(const DownRequest& down, const ClusterState& state) {
+  const bool wipes = down.wipe_data && state.get(fact::kWipedEpoch) != state.get(fact::kEpoch);
+  return wipes || (down.purge && state.get(fact::kPurgedIncarnation) != current_incarnation(state));
 }
 
 }  // namespace
 
 bool is_rebuild_pending(const PolicyInput& input) {
-  return input.request.rebuild && input.request.token != input.state.get(fact::kRebuildToken);
+  return input.request.options<UpRequest>().rebuild &&
+         input.request.token() != input.state.get(fact::kRebuildToken);
 }
 
 bool is_tearing_down(const PolicyInput& input) {
   if (is_rebuild_pending(input)) return true;
-  if (input.request.kind == RunKind::Down) {
-    return !is_down_complete(input.state) || needs_further_teardown(input.request, input.state);
+  if (const auto* down = std::get_if<DownRequest>(&input.request)) {
+    return !is_down_complete(input.state) || needs_further_teardown(*down, input.state);
   }
   return input.request.brings_up() && is_down_in_progress(input.state);
 }
 
 bool is_discarding_cluster(const PolicyInput& input) {
-  const auto discards = [](const OperationParams& params) {
-    const auto* removal = std::get_if<RemoveParams>(&params);
+  const auto discards = [](const RemoveParams* removal) {
     return removal != nullptr && removal->whole_cluster;
   };
   const Operation* current = current_operation(input.state);
-  return (input.request.operation && discards(*input.request.operation)) ||
-         (current != nullptr && discards(current->params));
+  return discards(input.request.operation<RemoveParams>()) ||
+         (current != nullptr && discards(std::get_if<RemoveParams>(&current->params)));
 }
 
 }  // namespace skep::coordinator

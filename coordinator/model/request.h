@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <variant>
 #include <vector>
 
 #include "common/ids.h"
@@ -14,52 +16,120 @@
 
 namespace skep::coordinator {
 
-/// Observe only reads the cluster's status. Watch monitors and maintains it, as `skep serve` does
-/// between commands. Operate starts, resumes or aborts an operation, and waits for its result.
-/// Record stores the result of `verify --data`, `acknowledge` or `uninstall`.
-/// The others are the commands of the same name. See coordinator/README.md.
+/// Only reads the cluster's status.
+struct ObserveRequest {
+  Duration timeout{0};  // How long to wait for agents. 0 selects the default.
+  bool watch = false;   // Continue until stopped.
+  bool operator==(const ObserveRequest&) const = default;
+};
+
+/// Makes the cluster match skep.yaml: `skep up`, `skep resume` and `skep rebuild`.
+struct UpRequest {
+  /// The stage at which nodes stop. Ignored once the cluster is bootstrapped.
+  protocol::Stage until = protocol::Stage::Serving;
+  std::optional<std::int64_t> lose_after{};  // See Request::lose_after().
+  std::vector<NodeId> resume{};              // Paused nodes to resume.
+  bool rebuild = false;  // First stop the cluster and erase Docker and Consul. Needs `token`.
+  std::string token{};   // See Request::token().
+  OrderApproval approved_orders{};
+  /// The machines that are no longer in skep.yaml and that the operator agreed to destroy.
+  std::vector<NodeId> confirmed_removals{};
+  bool backup_confirmed = false;  // The operator has a backup, as a major upgrade requires.
+  bool skip_checks = false;
+  bool operator==(const UpRequest&) const = default;
+};
+
+struct DownRequest {
+  bool purge = false;      // Also remove the packages that Skep installed.
+  bool wipe_data = false;  // Also delete the databases.
+  bool operator==(const DownRequest&) const = default;
+};
+
+struct RecoverRequest {
+  std::optional<std::int64_t> lose_after{};
+  std::vector<NodeId> missing{};     // The nodes to exclude.
+  std::vector<NodeId> assume_off{};  // The nodes that the operator confirms are off.
+  bool operator==(const RecoverRequest&) const = default;
+};
+
+struct PauseRequest {
+  std::vector<NodeId> nodes{};
+  bool operator==(const PauseRequest&) const = default;
+};
+
+/// Monitors and maintains the cluster, as `skep serve` does between commands.
+struct WatchRequest {
+  bool operator==(const WatchRequest&) const = default;
+};
+
+/// Starts or aborts an operation, or else resumes the current one, and waits for the result.
+struct OperateRequest {
+  std::optional<OperationParams> operation{};
+  std::optional<OperationId> abort_operation{};
+  std::string token{};
+  OrderApproval approved_orders{};
+  bool skip_checks = false;
+  bool operator==(const OperateRequest&) const = default;
+};
+
+/// Stores the result of `verify --data` or `uninstall`, or else acknowledges recorded conditions.
+struct RecordRequest {
+  Duration timeout{0};  // As in ObserveRequest.
+  std::optional<DataReport> data_report{};
+  bool wiped = false;                 // The uninstalled nodes were also erased.
+  std::vector<NodeId> uninstalled{};  // The nodes that Skep was removed from.
+  bool operator==(const RecordRequest&) const = default;
+};
+
+/// Names the alternatives of Request, in their order. coordinator/README.md describes each.
 enum class RunKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch, Operate, Record };
 
-/// The comment of each option starts with the kinds of run to which it applies.
-struct Request {
-  RunKind kind = RunKind::Observe;
-  bool purge = false;      // Down: also remove the packages that Skep installed.
-  bool wipe_data = false;  // Down: also delete the databases.
-  Duration timeout{0};     // Observe, Record: how long to wait for agents.
-  bool watch = false;      // Observe: continue until stopped.
-  /// Up: the stage at which nodes stop. Ignored once the cluster is bootstrapped.
-  protocol::Stage until = protocol::Stage::Serving;
-  /// Up, Recover: accept losing the transactions after this seqno, if no member has them.
-  std::optional<std::int64_t> lose_after = {};
-  std::vector<NodeId> missing;     // Recover: the nodes to exclude.
-  std::vector<NodeId> assume_off;  // Recover: nodes that the operator confirms are off.
-  std::vector<NodeId> pause;       // Pause: the nodes to pause.
-  std::vector<NodeId> resume;      // Up: the nodes to resume.
-  /// Operate: the operation to start. Without this or `abort_operation`, the current one resumes.
-  std::optional<OperationParams> operation = {};
-  std::optional<OperationId> abort_operation = {};  // Operate: the operation to abort.
-  bool rebuild = false;  // Up: first stop the cluster and erase Docker and Consul. Needs `token`.
-  /// Up, Operate: unique for each command, so that a repeated request starts nothing a second time.
-  std::string token = {};
-  OrderApproval approved_orders = {};  // Up, Operate: the machines that may be bought.
-  /// Up: the machines that are no longer in skep.yaml and that the operator agreed to destroy.
-  std::vector<NodeId> confirmed_removals = {};
-  bool backup_confirmed = false;  // Up: the operator has a backup, as a major upgrade requires.
-  bool skip_checks = false;       // Up, Operate: do not check new hosts before installing.
-  /// Record: the report to store. Without one, the recorded conditions are acknowledged.
-  std::optional<DataReport> data_report = {};
-  /// Record: instead, the nodes that Skep was removed from. `wipe_data` if they were erased.
-  std::vector<NodeId> uninstalled = {};
+struct Request : std::variant<ObserveRequest, UpRequest, DownRequest, RecoverRequest, PauseRequest,
+                              WatchRequest, OperateRequest, RecordRequest> {
+  using variant::variant;
+
+  RunKind kind() const { return static_cast<RunKind>(index()); }
+
+  /// Returns the options of a T. In any other kind of run they have their defaults, which ask for
+  /// nothing: `options<RecoverRequest>().missing` is empty during `skep up`.
+  template <typename T>
+  const T& options() const {
+    static const T kDefaults{};
+    const T* held = std::get_if<T>(this);
+    return held != nullptr ? *held : kDefaults;
+  }
+
+  /// The operator accepts losing the transactions after this seqno, if no member has them.
+  std::optional<std::int64_t> lose_after() const {
+    return kind() == RunKind::Up ? options<UpRequest>().lose_after
+                                 : options<RecoverRequest>().lose_after;
+  }
+  /// Is unique for each command, so that a repeated request starts nothing a second time.
+  const std::string& token() const {
+    return kind() == RunKind::Up ? options<UpRequest>().token : options<OperateRequest>().token;
+  }
+  /// The machines that may be bought.
+  const OrderApproval& approved_orders() const {
+    return kind() == RunKind::Up ? options<UpRequest>().approved_orders
+                                 : options<OperateRequest>().approved_orders;
+  }
+  /// New hosts are not checked before the agent is installed.
+  bool skip_checks() const {
+    return options<UpRequest>().skip_checks || options<OperateRequest>().skip_checks;
+  }
+  /// Returns the operation to start if it has parameters of this type, and otherwise null.
+  template <typename Params>
+  const Params* operation() const {
+    const auto& params = options<OperateRequest>().operation;
+    return params ? std::get_if<Params>(&*params) : nullptr;
+  }
 
   /// Returns whether the run provisions nodes and waits for them to come up.
-  bool brings_up() const { return kind == RunKind::Up || kind == RunKind::Recover; }
-
+  bool brings_up() const { return kind() == RunKind::Up || kind() == RunKind::Recover; }
   /// Returns whether the run looks after a running cluster, but does not bring up a stopped one.
-  bool maintains() const { return kind == RunKind::Watch || kind == RunKind::Operate; }
+  bool maintains() const { return kind() == RunKind::Watch || kind() == RunKind::Operate; }
   /// Returns whether unfinished operations make progress during the run.
-  bool runs_operations() const { return kind == RunKind::Up || maintains(); }
-
-  bool operator==(const Request&) const = default;
+  bool runs_operations() const { return kind() == RunKind::Up || maintains(); }
 };
 
 }  // namespace skep::coordinator

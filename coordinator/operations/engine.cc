@@ -226,10 +226,12 @@ Result<Decision> submit(const PolicyInput& input, const OperationParams& params)
   const Request& request = input.request;
   const Operation* current = current_operation(input.state);
   // Repeating the command of an operation that is being undone asks for a new operation.
-  if (current != nullptr && current->params == params && !(current->failure && request.operation)) {
+  if (current != nullptr && current->params == params &&
+      !(current->failure && request.options<OperateRequest>().operation)) {
     Operation resumed = *current;
-    resumed.request_token = request.token;
-    for (const auto& [node, order] : request.approved_orders) resumed.approved_orders[node] = order;
+    resumed.request_token = request.token();
+    for (const auto& [node, order] : request.approved_orders())
+      resumed.approved_orders[node] = order;
     Decision decision = Transition(input, std::move(resumed)).resume();
     // Withdrawing a task that has failed makes its step issue a new one.
     const NodeId& node = current->steps[current->current].node;
@@ -249,8 +251,8 @@ Result<Decision> submit(const PolicyInput& input, const OperationParams& params)
   Decision decision = Transition(input, {.id = id,
                                          .params = params,
                                          .title = std::move(planned.title),
-                                         .request_token = request.token,
-                                         .approved_orders = request.approved_orders,
+                                         .request_token = request.token(),
+                                         .approved_orders = request.approved_orders(),
                                          .steps = std::move(planned.steps),
                                          .started_at = input.now.utc,
                                          .step_started_at = input.now.utc})
@@ -291,8 +293,8 @@ Progress advance(const PolicyInput& input, Duration elapsed) {
       check_other_nodes(step_input).coming_up != nullptr) {
     return OutcomeHandler{input, operation, step}(Wait{blocked->error.message});
   }
-  const bool rechecking =
-      operation.obstacle && input.request.kind == RunKind::Watch && elapsed < kObstacleRecheckTime;
+  const bool rechecking = operation.obstacle && input.request.kind() == RunKind::Watch &&
+                          elapsed < kObstacleRecheckTime;
   if (rechecking && std::holds_alternative<Wait>(outcome)) return {};
   return std::visit(OutcomeHandler{input, operation, step}, std::move(outcome));
 }

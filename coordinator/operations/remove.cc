@@ -22,7 +22,7 @@ bool is_removal_confirmed(const PolicyInput& input, const NodeId& machine) {
     return params != nullptr && !operation.failure &&
            std::ranges::count(params->nodes, machine) > 0;
   };
-  return std::ranges::count(input.request.confirmed_removals, machine) > 0 ||
+  return std::ranges::count(input.request.options<UpRequest>().confirmed_removals, machine) > 0 ||
          std::ranges::any_of(input.state.get(fact::kOperations), removes_it);
 }
 
@@ -44,7 +44,7 @@ Result<void> check_not_renamed(const PolicyInput& input, const NodeConfig& delet
 bool must_go_before_start(const PolicyInput& input, const NodeState& node) {
   const bool lost = is_unused_machine(input.state, node.name) || node.machine_exists == false ||
                     stuck_error(node, input.now.tick);
-  return lost && !find_removal_risk(input, node, input.request.lose_after);
+  return lost && !find_removal_risk(input, node, input.request.lose_after());
 }
 
 Result<Plan> plan_discard(const PolicyInput& input, const RemoveParams& params) {
@@ -105,7 +105,7 @@ Result<Plan> plan(const PolicyInput& input, const RemoveParams& params) {
   Plan result{.title = "Remove " + join_names(params.nodes), .is_repair = is_repair(input, nodes)};
   // The engine refuses this plan, and its message is more useful than any below.
   if (current_operation(input.state) != nullptr && !result.is_repair) return result;
-  if (input.request.kind != RunKind::Up) {
+  if (input.request.kind() != RunKind::Up) {
     RETURN_IF_ERROR(check_removable_now(input, params, nodes));
   }
   RETURN_IF_ERROR(check_consul_can_restart(input, params));
@@ -126,7 +126,7 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
 }
 
 Result<std::optional<OperationParams>> implied_removal(const PolicyInput& input) {
-  RemoveParams params{.lose_after = input.request.lose_after};
+  RemoveParams params{.lose_after = input.request.lose_after()};
   for (const NodeConfig& machine : input.config.nodes) {
     if (machine.listing != Listing::Deleted) continue;
     RETURN_IF_ERROR(check_not_renamed(input, machine));

@@ -69,7 +69,7 @@ Result<void> check_replaceable(const PolicyInput& input, const ReplaceParams& pa
                   "skep replace " + name.value + " --with ADDRESS");
   }
   const NodeId ordered = is_active_member(input, *node) ? successor_name(name) : name;
-  if (provider.billed && !input.request.approved_orders.contains(ordered)) {
+  if (provider.billed && !input.request.approved_orders().contains(ordered)) {
     return refuse(Reason::OrderNotApproved, "the price of " + ordered.value + " was not approved",
                   "skep replace " + name.value);
   }

@@ -30,7 +30,8 @@ Result<void> check_series_change(const PolicyInput& input, const std::string& to
         return upgrade != nullptr && upgrade->to.series == to;
       });
   // With a repository, the upgrade takes the backup itself.
-  if (to == from || started || input.config.backup.enabled || input.request.backup_confirmed)
+  if (to == from || started || input.config.backup.enabled ||
+      input.request.options<UpRequest>().backup_confirmed)
     return {};
   return refusal(Reason::BackupNotConfirmed,
                  fmt::format("upgrading MariaDB from {} to {} requires a backup", from, to),

@@ -22,7 +22,8 @@ Result<Plan> plan(const PolicyInput& input, const UpgradeParams& params) {
     if (has_data(name)) append_steps(result.steps, name, {CheckUpgrade});
   }
   const bool started = data_series(input) == params.to.series;
-  if (input.config.backup.enabled && !input.request.backup_confirmed && !started)
+  if (input.config.backup.enabled && !input.request.options<UpRequest>().backup_confirmed &&
+      !started)
     append_steps(result.steps, nodes.front(), {BackUp});
   for (const NodeId& name : nodes) {
     if (node_settings(input.state, name) != params.to)

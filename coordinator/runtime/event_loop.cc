@@ -312,7 +312,7 @@ Result<void> update_client_ca(const Config& config, const Dependencies& dependen
 Result<View> run_coordinator(const Config& config, const Request& request,
                              const Dependencies& dependencies, const RunHooks& hooks) {
   if (dependencies.directory.empty()) return Error{Code::Internal, "no state directory was given"};
-  const bool read_only = request.kind == RunKind::Observe;
+  const bool read_only = request.kind() == RunKind::Observe;
   ASSIGN_OR_RETURN(auto keyring, load_keyring(dependencies, read_only));
   Config complete = config;
   SystemRandom random;

@@ -19,11 +19,10 @@ const std::array<ControlRequest, 9> kRequests{
     ViewRequest{},
     YieldRequest{},
     EventsRequest{NodeId("sw1"), 200},
-    ChangeRequest{{.kind = RunKind::Up, .until = protocol::Stage::Quorate}},
-    ChangeRequest{{.kind = RunKind::Up, .lose_after = 23}},
-    ChangeRequest{{.kind = RunKind::Down, .purge = true, .wipe_data = true}},
-    ChangeRequest{
-        {.kind = RunKind::Recover, .missing = {NodeId("sw3")}, .assume_off = {NodeId("sw3")}}},
+    ChangeRequest{UpRequest{.until = protocol::Stage::Quorate}},
+    ChangeRequest{UpRequest{.lose_after = 23}},
+    ChangeRequest{DownRequest{.purge = true, .wipe_data = true}},
+    ChangeRequest{RecoverRequest{.missing = {NodeId("sw3")}, .assume_off = {NodeId("sw3")}}},
     ProgressRequest{12},
     InterruptRequest{12}};
 

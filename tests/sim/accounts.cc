@@ -26,7 +26,8 @@ void add_application(Config& config, const std::string& name) {
 void load_passwords(Config& config, const Facts& facts, const Request& request) {
   std::vector<OperationParams> pending;
   for (const Operation& each : facts.get(fact::kOperations)) pending.push_back(each.params);
-  if (request.operation) pending.push_back(*request.operation);
+  if (const auto* rotation = request.operation<RotatePasswordParams>())
+    pending.emplace_back(*rotation);
   for (protocol::UserSpec& user : config.accounts.spec.users) {
     std::uint64_t version = facts.get(fact::kPasswordVersion.of(user.name));
     for (const OperationParams& params : pending) {

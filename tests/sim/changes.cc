@@ -22,7 +22,7 @@ constexpr std::size_t kMaxScaledNodes = 7;
 constexpr std::size_t kMaxApplications = 3;
 
 Request up() {
-  return {.kind = RunKind::Up};
+  return UpRequest{};
 }
 
 std::vector<NodeId> current_machines(const World& world) {
@@ -57,7 +57,7 @@ Command replace_machines(World& world, const std::vector<NodeId>& machines) {
     // The new machine may lack the disk that skep.yaml names.
     world.config.set_disk(machine, "");
   }
-  Request request = operate(world, params);
+  OperateRequest request = operate(world, params);
   request.approved_orders = approval;
   return request;
 }
@@ -220,8 +220,7 @@ Command finish_client_ca(World& world) {
 /// Ends in swarm mode, whatever the cluster had.
 Command rebuild(World& world) {
   world.config.intended.swarm = protocol::SwarmKind::Native;
-  return Request{
-      .kind = RunKind::Up, .rebuild = true, .token = std::to_string(world.env.rng.next())};
+  return UpRequest{.rebuild = true, .token = std::to_string(world.env.rng.next())};
 }
 
 constexpr auto kSucceeds = OperationState::Succeeded;
@@ -295,10 +294,9 @@ const Change* find_change(std::string_view name) {
   return found == std::end(kChanges) ? nullptr : found;
 }
 
-Request operate(World& world, std::optional<OperationParams> params) {
-  return {.kind = RunKind::Operate,
-          .operation = std::move(params),
-          .token = std::to_string(world.env.rng.next())};
+OperateRequest operate(World& world, std::optional<OperationParams> params) {
+  return OperateRequest{.operation = std::move(params),
+                        .token = std::to_string(world.env.rng.next())};
 }
 
 std::string operation_result(std::string_view kind, OperationState state) {

@@ -50,7 +50,8 @@ std::span<const Change> all_changes();
 const Change* find_change(std::string_view name);
 
 /// Returns a request that starts an operation, or that resumes the current one without `params`.
-coordinator::Request operate(World& world, std::optional<coordinator::OperationParams> params = {});
+coordinator::OperateRequest operate(World& world,
+                                    std::optional<coordinator::OperationParams> params = {});
 
 /// Returns a key of Statistics::operations.
 std::string operation_result(std::string_view kind, coordinator::OperationState state);

@@ -32,11 +32,12 @@ constexpr const char* kSimulatedCluster = "00000000000c1a57";
 constexpr std::size_t kMaxActionsPerStep = 256;
 
 std::string_view command_name(const Request& request) {
-  if (request.operation) return operation_kind(*request.operation);
-  if (request.abort_operation) return "operation abort";
+  const auto& operate = request.options<OperateRequest>();
+  if (operate.operation) return operation_kind(*operate.operation);
+  if (operate.abort_operation) return "operation abort";
   constexpr std::array kNames{"status",           "up",         "down", "recover", "pause", "serve",
                               "operation resume", "acknowledge"};
-  return kNames[static_cast<std::size_t>(request.kind)];
+  return kNames[static_cast<std::size_t>(request.kind())];
 }
 
 void initialize_ledger(LedgerStorage& storage, const std::string& cluster,
@@ -106,9 +107,9 @@ void CoordinatorProcess::run(Request request) {
   ++run_id_;
   inbox_.clear();
   final_view_.reset();
-  run_kind_ = request.kind;
-  wipes_data_ = request.wipe_data;
-  lose_after_ = request.lose_after;
+  run_kind_ = request.kind();
+  wipes_data_ = request.options<DownRequest>().wipe_data;
+  lose_after_ = request.lose_after();
   started_at_ = env_.queue.now();
   if (env_.trace.enabled()) {
     env_.trace.log(kTraceSource, std::string(command_name(request)) + " starts, run " +
@@ -123,7 +124,7 @@ void CoordinatorProcess::run(Request request) {
   loaded_config_ = run_kind_ == RunKind::Watch ? applied_config_ : config_.read();
   load_passwords(loaded_config_, ledger_->facts(), request);
   provider_.offers_new_machines = ledger_->get(fact::kClusterId).value == kSimulatedCluster;
-  if (request.brings_up()) answer_prompts(request);
+  if (auto* up = std::get_if<UpRequest>(&request)) answer_prompts(*up);
   build_ = env_.version;
   load_archives();
   core_ = std::make_unique<coordinator::Core>(loaded_config_, request, read_cluster_state(*ledger_),
@@ -143,7 +144,7 @@ void CoordinatorProcess::load_archives() {
     loaded_config_.image_sources.archives.push_back(fakes::archive_of(image, build_));
 }
 
-void CoordinatorProcess::answer_prompts(Request& request) const {
+void CoordinatorProcess::answer_prompts(UpRequest& request) const {
   request.backup_confirmed = !config_.read().backup.enabled;
   for (const NodeId& machine : roster()) {
     request.approved_orders[machine] = kApprovedPrice;
@@ -174,7 +175,7 @@ std::vector<NodeId> CoordinatorProcess::roster(const Config& config) const {
 
 void CoordinatorProcess::run_opposite_command() {
   interrupt();
-  run({.kind = run_kind_ == RunKind::Up ? RunKind::Down : RunKind::Up});
+  run(run_kind_ == RunKind::Up ? Request(DownRequest{}) : UpRequest{});
 }
 
 void CoordinatorProcess::restore_backup() {

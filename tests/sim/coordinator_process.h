@@ -100,7 +100,7 @@ class CoordinatorProcess {
  private:
   struct Executor;
 
-  void answer_prompts(coordinator::Request& request) const;
+  void answer_prompts(coordinator::UpRequest& request) const;
   void dispatch(std::span<const coordinator::Event> events);
   void dispatch(const coordinator::Event& event) { dispatch(std::span(&event, 1)); }
   /// Batches the messages that arrive before the loop's next turn.

@@ -66,9 +66,10 @@ class OperationTest {
     if (result != OperationState::Succeeded) world_.config.intended = original;
     // Without the disk, the cluster could never come up.
     if (aborted_ && change_.kind == GiveDiskParams::kName)
-      command(operate(world_, request->operation));
+      command(operate(world_, request->options<OperateRequest>().operation));
     if (aborted_ && change_.kind == RotateParams::kName)
-      require(command(operate(world_, request->operation)), "the second rotation failed");
+      require(command(operate(world_, request->options<OperateRequest>().operation)),
+              "the second rotation failed");
     check_next_up();
     return operation_result(options_.operation, result);
   }
@@ -95,7 +96,7 @@ class OperationTest {
     const bool needs_disk = change_.kind == GiveDiskParams::kName;
     const NodeId node = needs_disk ? world_.config.data_nodes().front() : NodeId();
     world_.add_machines({.node_with_used_disk = node});
-    require(command({.kind = RunKind::Up}) != needs_disk, "the first `up` has the wrong result");
+    require(command(UpRequest{}) != needs_disk, "the first `up` has the wrong result");
     if (needs_disk) world_.datacenter.machine(node).host().offer_disk(kSpareDevice);
     if (const Change* first = find_change(change_.follows))
       require(command(*first->prepare(world_)), "the preceding change failed");
@@ -141,7 +142,7 @@ class OperationTest {
       if (change_.result == OperationState::Failed && skep_.ledger().has(fact::kLastOperation))
         return;
       const bool uses_up = skep_.ledger().has(fact::kRebuilding) && world_.env.rng.percent(50);
-      command(uses_up ? Request{.kind = RunKind::Up} : request);
+      command(uses_up ? Request(UpRequest{}) : request);
       return check_exit();
     }
     if (options_.interruption == Interruption::AbortAfter && abort(unfinished->id)) return;
@@ -150,7 +151,7 @@ class OperationTest {
 
   /// Returns false if the operation can only go forward.
   bool abort(OperationId id) {
-    Request request = operate(world_);
+    OperateRequest request = operate(world_);
     request.abort_operation = id;
     aborted_ = command(request);
     require(aborted_ || skep_.failure_reason() == Reason::OperationIrreversible,
@@ -160,10 +161,9 @@ class OperationTest {
 
   /// Picks one of the ways to continue: the same command, a resume, `up` and the service.
   void continue_operation(const Request& original) {
-    const Request ways[] = {
-        original, operate(world_), {.kind = RunKind::Up}, {.kind = RunKind::Watch}};
+    const Request ways[] = {original, operate(world_), UpRequest{}, WatchRequest{}};
     const Request& request = ways[world_.env.rng.below(std::size(ways))];
-    if (request.kind != RunKind::Watch) {
+    if (request.kind() != RunKind::Watch) {
       command(request);
       return check_exit();
     }
@@ -213,7 +213,7 @@ class OperationTest {
     const OperationId last = skep_.ledger().get(fact::kLastOperation);
     world_.env.unavailable.clear();
     world_.datacenter.switch_all_on();
-    require(command({.kind = RunKind::Up}) && world_.is_serving(), "the next `up` failed");
+    require(command(UpRequest{}) && world_.is_serving(), "the next `up` failed");
     require(skep_.ledger().get(fact::kLastOperation) == last, "the next `up` needed an operation");
     if (!world_.has_failed()) require_none(describe_config_mismatch(world_));
   }

@@ -14,7 +14,7 @@
 namespace skep::sim {
 
 using namespace std::chrono_literals;
-using coordinator::RunKind;
+using namespace coordinator;
 using protocol::Stage;
 
 namespace {
@@ -77,7 +77,7 @@ void Operator::take_turn() {
   const bool resumes = !env_.faults_active() || env_.rng.one_in(kResumeOneIn);
   if (auto nodes = paused_nodes(); !nodes.empty() && resumes) {
     started_at_ = env_.queue.now();
-    return coordinator_.run({.kind = RunKind::Up, .resume = std::move(nodes)});
+    return coordinator_.run(UpRequest{.resume = std::move(nodes)});
   }
   if (wants_down_ && coordinator_.final_view() && !last_succeeded()) datacenter_.switch_all_on();
   if (wants_down_ && last_succeeded() && coordinator_.run_kind() == RunKind::Down) {
@@ -115,7 +115,7 @@ void Operator::take_turn_during_faults() {
   if (env_.inject(Fault::NodePaused)) return pause();
   const bool outage = !world_.has_primary() && env_.profile.rate(Fault::RecoveryAsked) > 0;
   if (env_.inject(Fault::RecoveryAsked) || (outage && env_.rng.percent(50))) return recover();
-  if (env_.rng.one_in(kStatusOneIn)) return coordinator_.run({.kind = RunKind::Observe});
+  if (env_.rng.one_in(kStatusOneIn)) return coordinator_.run(ObserveRequest{});
   if (!last_succeeded() || env_.rng.one_in(8)) run(RunKind::Up);
 }
 
@@ -170,11 +170,10 @@ void Operator::apply_suggested_fix(const coordinator::View& view) {
 void Operator::run(RunKind kind, bool wipe_data) {
   started_at_ = env_.queue.now();
   has_wiped_ = has_wiped_ || wipe_data;
-  coordinator::Request request{.kind = kind,
-                               .purge = kind == RunKind::Down && env_.rng.percent(kPurgePercent),
-                               .wipe_data = wipe_data};
-  if (kind == RunKind::Up) request.lose_after = std::exchange(lose_after_, std::nullopt);
-  if (kind == RunKind::Up && env_.faults_active() && env_.rng.one_in(kPartialUpOneIn)) {
+  if (kind == RunKind::Down)
+    return coordinator_.run(DownRequest{env_.rng.percent(kPurgePercent), wipe_data});
+  UpRequest request{.lose_after = std::exchange(lose_after_, std::nullopt)};
+  if (env_.faults_active() && env_.rng.one_in(kPartialUpOneIn)) {
     constexpr std::array kStages{Stage::Prepared, Stage::Quorate, Stage::Swarmed, Stage::Networked};
     request.until = kStages[env_.rng.below(kStages.size())];
   }
@@ -192,14 +191,14 @@ void Operator::lose_newest_rows() {
 void Operator::pause() {
   started_at_ = env_.queue.now();
   const NodeId node = env_.rng.pick(coordinator_.roster(world_.config.read()));
-  coordinator_.run({.kind = RunKind::Pause, .pause = {node}});
+  coordinator_.run(PauseRequest{.nodes = {node}});
 }
 
 /// Runs `skep recover`, possibly excluding nodes that are off, silent or even healthy. A false
 /// claim that a machine is off is made only if the provider can check it.
 void Operator::recover() {
   started_at_ = env_.queue.now();
-  coordinator::Request request{.kind = RunKind::Recover};
+  RecoverRequest request;
   if (env_.rng.percent(30)) {
     // These stay off until their isolation ends.
     env_.unavailable.insert(cut_off_.begin(), cut_off_.end());
@@ -264,7 +263,7 @@ bool Operator::make_change() {
 }
 
 void Operator::abort_operation() {
-  coordinator::Request request = operate(world_);
+  OperateRequest request = operate(world_);
   request.abort_operation = coordinator_.current_operation()->id;
   coordinator_.interrupt();
   coordinator_.run(request);

@@ -59,7 +59,7 @@ void UnattendedPeriod::start() {
   must_self_heal_ = healthy && env_.rng.percent(80);
   until_ = std::min(env_.profile.faults_end, env_.queue.now() + env_.rng.between(5s, 90s));
   if (must_self_heal_) until_ = env_.profile.faults_end;
-  coordinator_.run({.kind = RunKind::Watch});
+  coordinator_.run(coordinator::WatchRequest{});
 }
 
 bool UnattendedPeriod::poll(bool has_quirks) {
@@ -67,7 +67,7 @@ bool UnattendedPeriod::poll(bool has_quirks) {
   if (coordinator_.run_kind() != RunKind::Watch) until_.reset();
   if (!until_) return false;
   must_self_heal_ = must_self_heal_ && !has_quirks && coordinator_.has_current_ledger();
-  coordinator_.run({.kind = RunKind::Watch});
+  coordinator_.run(coordinator::WatchRequest{});
   if (!is_over()) return true;
   until_.reset();
   coordinator_.interrupt();

@@ -14,63 +14,97 @@
 
 namespace skep::coordinator {
 
-/// The members that a client may set. `kind` is separate, because only some kinds are allowed.
-template <protocol::Is<Request> M, typename F>
-void fields(M& m, F&& f) {
+// The members that a client may set. A service that was stopped has its last request in the ledger
+// in this form, so the keys must stay.
+
+void fields(protocol::Is<UpRequest> auto& m, auto&& f) {
   f("until", m.until);
-  f("purge", m.purge);
-  f("wipe_data", m.wipe_data);
   f("lose_after", m.lose_after);
-  f("missing", m.missing);
-  f("confirmed_off", m.assume_off);
-  f("pause", m.pause);
   f("resume", m.resume);
-  f("operation", m.operation);
-  f("abort_operation", m.abort_operation);
   f("rebuild", m.rebuild);
   f("token", m.token);
   f("approved_orders", m.approved_orders);
   f("confirmed_removals", m.confirmed_removals);
   f("backup_confirmed", m.backup_confirmed);
   f("skip_checks", m.skip_checks);
+}
+
+void fields(protocol::Is<DownRequest> auto& m, auto&& f) {
+  f("purge", m.purge);
+  f("wipe_data", m.wipe_data);
+}
+
+void fields(protocol::Is<RecoverRequest> auto& m, auto&& f) {
+  f("lose_after", m.lose_after);
+  f("missing", m.missing);
+  f("confirmed_off", m.assume_off);
+}
+
+void fields(protocol::Is<PauseRequest> auto& m, auto&& f) {
+  f("pause", m.nodes);
+}
+
+void fields(protocol::Is<OperateRequest> auto& m, auto&& f) {
+  f("operation", m.operation);
+  f("abort_operation", m.abort_operation);
+  f("token", m.token);
+  f("approved_orders", m.approved_orders);
+  f("skip_checks", m.skip_checks);
+}
+
+void fields(protocol::Is<RecordRequest> auto& m, auto&& f) {
   f("data_report", m.data_report);
 }
 
 namespace {
 
-struct RunKindName {
+struct RequestCodec {
   RunKind kind;
   std::string_view name;
+  Json (*encode)(const Request&);
+  Result<Request> (*decode)(const Json&);
 };
+
+template <typename T>
+constexpr RequestCodec codec_for(RunKind kind, std::string_view name) {
+  return {kind, name, [](const Request& request) { return encode_json(request.options<T>()); },
+          [](const Json& document) -> Result<Request> {
+            ASSIGN_OR_RETURN(auto options, decode_json<T>(document));
+            return Request(std::move(options));
+          }};
+}
+
 /// The kinds of run that a client may request.
-constexpr std::array kRunKindNames{
-    RunKindName{RunKind::Up, "up"},           RunKindName{RunKind::Down, "down"},
-    RunKindName{RunKind::Recover, "recover"}, RunKindName{RunKind::Pause, "pause"},
-    RunKindName{RunKind::Operate, "operate"}, RunKindName{RunKind::Record, "record"}};
+constexpr std::array kRequestCodecs{
+    codec_for<UpRequest>(RunKind::Up, "up"),
+    codec_for<DownRequest>(RunKind::Down, "down"),
+    codec_for<RecoverRequest>(RunKind::Recover, "recover"),
+    codec_for<PauseRequest>(RunKind::Pause, "pause"),
+    codec_for<OperateRequest>(RunKind::Operate, "operate"),
+    codec_for<RecordRequest>(RunKind::Record, "record"),
+};
 
 Json change_to_json(const ChangeRequest& change) {
-  const auto* entry = std::ranges::find(kRunKindNames, change.request.kind, &RunKindName::kind);
-  Json document = encode_json(change.request);
-  document["kind"] = entry == kRunKindNames.end() ? std::string_view{} : entry->name;
-  document["config_sha256"] = change.config_sha256;
+  Json document{{"kind", ""}, {"until", "serving"}, {"config_sha256", change.config_sha256}};
+  const auto* codec = std::ranges::find(kRequestCodecs, change.request.kind(), &RequestCodec::kind);
+  if (codec != kRequestCodecs.end()) {
+    document["kind"] = codec->name;
+    document.update(codec->encode(change.request));
+  }
   if (change.server_options) document["server_options"] = join(*change.server_options, "\n");
   return document;
 }
 
 Result<ChangeRequest> change_from_json(const Json& document) {
-  const auto* entry =
-      std::ranges::find(kRunKindNames, json_string(document, "kind"), &RunKindName::name);
-  if (entry == kRunKindNames.end() || !document.contains("until")) {
+  const auto* codec =
+      std::ranges::find(kRequestCodecs, json_string(document, "kind"), &RequestCodec::name);
+  if (codec == kRequestCodecs.end() || !document.contains("until"))
     return Error{Code::Invalid, "the request must name a known kind and a target stage"};
-  }
-  ASSIGN_OR_RETURN(auto request, decode_json<Request>(document));
-  request.kind = entry->kind;
-  std::optional<std::vector<std::string>> server_options;
+  ChangeRequest change{.config_sha256 = json_string(document, "config_sha256")};
+  ASSIGN_OR_RETURN(change.request, codec->decode(document));
   if (document.contains("server_options"))
-    server_options = split_lines(json_string(document, "server_options"));
-  return ChangeRequest{.request = std::move(request),
-                       .config_sha256 = json_string(document, "config_sha256"),
-                       .server_options = std::move(server_options)};
+    change.server_options = split_lines(json_string(document, "server_options"));
+  return change;
 }
 
 Result<std::uint64_t> parse_request_number(const Json& document) {

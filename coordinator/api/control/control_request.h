@@ -33,7 +33,7 @@ struct EventsRequest {
 };
 /// Asks the service (`skep serve`) to execute a command on the client's behalf.
 struct ChangeRequest {
-  Request request;  // The kind must be Up, Down, Recover, Pause or Operate.
+  Request request;  // Any kind but Observe and Watch.
   /// The SHA-256 of skep.yaml as the client read it, or empty to skip the comparison.
   std::string config_sha256;
   /// All of MariaDB's options, if some come from galera.config_file, which only the client reads.

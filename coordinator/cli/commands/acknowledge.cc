@@ -37,7 +37,7 @@ int run_command(const Invocation& invocation, const AcknowledgeOptions& options)
   auto text = describe_recorded_conditions(context, options.node);
   if (!text) return fail(invocation, cluster, text.error());
   if (!text->empty()) {
-    const auto result = run_change(invocation, context, {.kind = RunKind::Record});
+    const auto result = run_change(invocation, context, RecordRequest{});
     if (const int* status = std::get_if<int>(&result)) return *status;
   }
 

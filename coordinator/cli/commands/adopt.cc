@@ -145,7 +145,7 @@ RotationScope adoption_scope(const Facts& facts) {
 /// failure, returns the exit status.
 std::optional<int> rotate_adopted_credentials(const Invocation& invocation,
                                               const ClusterContext& context, const View& view) {
-  Request request;
+  OperateRequest request;
   {
     const auto ledger = open_ledger(context);
     if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
@@ -190,7 +190,7 @@ void print_adoption(const Invocation& invocation, const ClusterContext& context,
 int finish_adoption(const Invocation& invocation, const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
   const std::vector<std::string> retry{"skep adopt"};
-  const auto result = run_change(invocation, context, Request{.kind = RunKind::Up});
+  const auto result = run_change(invocation, context, UpRequest{});
   if (const int* status = std::get_if<int>(&result)) return *status;
   const View& view = std::get<ChangeResult>(result).view;
   const int exit_code = exit_status(view, is_fully_serving(view));

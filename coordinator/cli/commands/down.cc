@@ -34,8 +34,7 @@ int run_command(const Invocation& invocation, const DownOptions& options) {
                          cluster)) {
     return refuse_unconfirmed(invocation, cluster, "--yes");
   }
-  const Request request{
-      .kind = RunKind::Down, .purge = options.purge, .wipe_data = options.wipe_data.has_value()};
+  const DownRequest request{.purge = options.purge, .wipe_data = options.wipe_data.has_value()};
   const auto result = run_change(invocation, context, request);
   if (const int* status = std::get_if<int>(&result)) return *status;
   const ChangeResult& changed = std::get<ChangeResult>(result);

@@ -34,7 +34,7 @@ int refuse_without_operation(const Invocation& invocation, const View& view,
 }
 
 int follow_current_operation(const Invocation& invocation, const ClusterContext& context,
-                             const View& before, const Request& request) {
+                             const View& before, const OperateRequest& request) {
   const auto result = follow_operation(invocation, context, request);
   if (const int* status = std::get_if<int>(&result)) return *status;
   return print_operation_result(invocation, std::get<ChangeResult>(result), before);

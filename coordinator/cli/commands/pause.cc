@@ -30,8 +30,7 @@ int run_command(const Invocation& invocation, const PauseOptions& options) {
   const auto nodes = select_nodes(invocation, context, options.nodes);
   if (!nodes)
     return fail(invocation, cluster, nodes.error(), {"skep pause NODE", "skep pause --all"});
-  const auto result =
-      run_change(invocation, context, Request{.kind = RunKind::Pause, .pause = *nodes});
+  const auto result = run_change(invocation, context, PauseRequest{.nodes = *nodes});
   if (const int* status = std::get_if<int>(&result)) return *status;
   const View& view = std::get<ChangeResult>(result).view;
   if (view.error) return fail(invocation, cluster, *view.error, {"skep status"});

@@ -104,9 +104,8 @@ int run_command(const Invocation& invocation, const RebuildOptions& options) {
   print_stderr(rebuild_plan_text(plan, cluster, progress_style(invocation)) + "\n");
   if (const auto status = confirm_rebuild(invocation, options, plan, cluster)) return *status;
 
-  const Request request{.kind = RunKind::Up,
-                        .rebuild = !plan.resumes,
-                        .token = std::to_string(SystemRandom().next())};
+  const Request request =
+      UpRequest{.rebuild = !plan.resumes, .token = std::to_string(SystemRandom().next())};
   const auto result = run_change(invocation, context, request);
   if (const int* status = std::get_if<int>(&result)) return *status;
   const auto& changed = std::get<ChangeResult>(result);

@@ -63,10 +63,8 @@ int run_command(const Invocation& invocation, const RecoverOptions& options) {
   if (!confirm_recovery(invocation, options, cluster)) {
     return refuse_unconfirmed(invocation, cluster, "--yes");
   }
-  const Request request{.kind = RunKind::Recover,
-                        .lose_after = options.lose_after,
-                        .missing = missing,
-                        .assume_off = *assume_off};
+  const Request request = RecoverRequest{
+      .lose_after = options.lose_after, .missing = missing, .assume_off = *assume_off};
   const auto result = run_change(invocation, context, request);
   if (const int* status = std::get_if<int>(&result)) return *status;
   const ChangeResult& changed = std::get<ChangeResult>(result);

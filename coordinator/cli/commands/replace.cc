@@ -92,7 +92,7 @@ Result<void> check_replaceable(const View& view, const ReplaceParams& params) {
 /// Asks once for the price of the machines `names`, as the current skep.yaml describes them.
 std::optional<int> approve_new_machines(const Invocation& invocation, const ClusterContext& context,
                                         const std::vector<NodeId>& names, bool preapproved,
-                                        Request& request) {
+                                        OperateRequest& request) {
   std::vector<NodeConfig> machines;
   for (const NodeId& name : names) {
     auto machine = context.node(configured_name(name).value);
@@ -112,7 +112,7 @@ std::optional<int> approve_new_machines(const Invocation& invocation, const Clus
 /// Fills in `request`, or returns the exit status if the replacement must not start.
 std::optional<int> confirm_replace(const Invocation& invocation, const ReplaceOptions& options,
                                    const ClusterContext& context, const View& view,
-                                   Request& request) {
+                                   OperateRequest& request) {
   const auto& params = std::get<ReplaceParams>(*request.operation);
   if (const OperationView* unfinished = find_unfinished_replace(view, params)) {
     // If the service finishes it meanwhile, its parameters would start an unconfirmed second one.
@@ -149,10 +149,9 @@ int bring_up_replacement(const Invocation& invocation, const ReplaceOptions& opt
   up.command = "up";
   up.retry_arguments = retry_arguments(UpOptions{.lose_after = options.lose_after});
   const auto result = run_change(up, context,
-                                 {.kind = RunKind::Up,
-                                  .lose_after = options.lose_after,
-                                  .approved_orders = approved,
-                                  .skip_checks = options.skip_checks});
+                                 UpRequest{.lose_after = options.lose_after,
+                                           .approved_orders = approved,
+                                           .skip_checks = options.skip_checks});
   if (const int* status = std::get_if<int>(&result)) return *status;
   return print_up_result(up, std::get<ChangeResult>(result));
 }
@@ -168,7 +167,7 @@ int run_command(const Invocation& invocation, const ReplaceOptions& options) {
   const auto observed = read_complete_view(context);
   if (!observed) return fail(invocation, context.config.cluster, observed.error());
   const View before = sanitize_view(*observed);
-  Request request{.operation = *params, .skip_checks = options.skip_checks};
+  OperateRequest request{.operation = *params, .skip_checks = options.skip_checks};
   if (const auto status = confirm_replace(invocation, options, context, before, request))
     return *status;
 

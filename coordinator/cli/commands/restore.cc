@@ -180,7 +180,7 @@ struct ClusterRestore {
                                      .order = options.order,
                                      .skip_checks = options.skip_checks});
     if (const int* status = std::get_if<int>(&request)) return *status;
-    const auto result = run_change(invocation, context, std::get<Request>(request));
+    const auto result = run_change(invocation, context, std::get<UpRequest>(request));
     if (const int* status = std::get_if<int>(&result)) return *status;
     const auto& changed = std::get<ChangeResult>(result);
     if (exit_status(changed.view, true) == 0) return std::nullopt;

@@ -14,8 +14,7 @@ int run_command(const Invocation& invocation, const ResumeOptions& options) {
   const auto nodes = select_nodes(invocation, context, options.nodes);
   if (!nodes)
     return fail(invocation, cluster, nodes.error(), {"skep resume NODE", "skep resume --all"});
-  const auto result =
-      run_change(invocation, context, Request{.kind = RunKind::Up, .resume = *nodes});
+  const auto result = run_change(invocation, context, UpRequest{.resume = *nodes});
   if (const int* status = std::get_if<int>(&result)) return *status;
   return print_up_result(invocation, std::get<ChangeResult>(result));
 }

@@ -52,7 +52,7 @@ std::optional<int> confirm(const Invocation& invocation, const UninstallOptions&
 /// Stops the members in order, as `skep down` does. Returns the exit status if that was refused or
 /// interrupted. A node that `skep down` cannot reach or finish is left to the uninstaller.
 std::optional<int> stop_cluster(const Invocation& invocation, const ClusterContext& context) {
-  const auto result = run_change(invocation, context, {.kind = RunKind::Down});
+  const auto result = run_change(invocation, context, DownRequest{});
   // The remaining work has no progress to save, so Ctrl-C can end the command at once.
   for (const int number : {SIGINT, SIGTERM}) std::signal(number, SIG_DFL);
   if (const int* status = std::get_if<int>(&result)) return *status;
@@ -67,7 +67,7 @@ std::optional<int> stop_cluster(const Invocation& invocation, const ClusterConte
 
 Result<void> record(const ClusterContext& context, CoordinatorLock& lock,
                     const std::vector<UninstalledHost>& hosts, bool wiped) {
-  Request request{.kind = RunKind::Record, .wipe_data = wiped};
+  RecordRequest request{.wiped = wiped};
   for (const UninstalledHost& host : hosts) {
     if (host.result) request.uninstalled.push_back(host.name);
   }

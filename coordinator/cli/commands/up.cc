@@ -32,10 +32,10 @@
 namespace skep::coordinator {
 namespace {
 
-/// Sets Request::confirmed_removals, or returns the exit status. --yes is not enough, because this
-/// destroys data.
+/// Sets UpRequest::confirmed_removals, or returns the exit status. --yes is not enough, because
+/// this destroys data.
 std::optional<int> confirm_removals(const Invocation& invocation, const UpOptions& options,
-                                    const View& view, Request& request) {
+                                    const View& view, UpRequest& request) {
   std::vector<std::string> names;
   for (const NodeView& node : view.nodes) {
     if (node.listing != Listing::Deleted) continue;
@@ -66,9 +66,9 @@ std::optional<int> check_billing_account(const Invocation& invocation,
   return refuse_if_wrong_account(invocation, context, *view, machines);
 }
 
-/// Sets Request::backup_confirmed, or returns the exit status.
+/// Sets UpRequest::backup_confirmed, or returns the exit status.
 std::optional<int> confirm_backup(const Invocation& invocation, const View& view,
-                                  Request& request) {
+                                  UpRequest& request) {
   Error error = *view.error;
   error.explanation.fix.clear();
   request.backup_confirmed =
@@ -114,8 +114,8 @@ std::optional<int> check_in_advance(const Invocation& invocation, const ClusterC
 
 }  // namespace
 
-std::variant<Request, int> prepare_up(const Invocation& invocation, const ClusterContext& context,
-                                      const UpOptions& options) {
+std::variant<UpRequest, int> prepare_up(const Invocation& invocation, const ClusterContext& context,
+                                        const UpOptions& options) {
   if (const auto valid = check_certificate_inputs(context); !valid)
     return fail(invocation, context.config.cluster, valid.error());
   // The coordinator checks the machines that it creates, and hosts whose keys this user cannot
@@ -126,12 +126,11 @@ std::variant<Request, int> prepare_up(const Invocation& invocation, const Cluste
   const bool hosts_checked = checks_here && !context.config.capabilities.manages_machines;
   auto approved = approve_missing_machines(invocation, context, options.order);
   if (const int* status = std::get_if<int>(&approved)) return *status;
-  return Request{.kind = RunKind::Up,
-                 .until = options.until,
-                 .lose_after = options.lose_after,
-                 .approved_orders = std::move(std::get<OrderApproval>(approved)),
-                 .backup_confirmed = options.have_backup,
-                 .skip_checks = options.skip_checks || hosts_checked};
+  return UpRequest{.until = options.until,
+                   .lose_after = options.lose_after,
+                   .approved_orders = std::move(std::get<OrderApproval>(approved)),
+                   .backup_confirmed = options.have_backup,
+                   .skip_checks = options.skip_checks || hosts_checked};
 }
 
 int run_command(const Invocation& invocation, const UpOptions& options) {
@@ -145,7 +144,7 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
   }
   auto prepared = prepare_up(invocation, context, options);
   if (const int* status = std::get_if<int>(&prepared)) return *status;
-  Request& request = std::get<Request>(prepared);
+  UpRequest& request = std::get<UpRequest>(prepared);
   const bool edited = can_read_applied_config(context) && !is_applied(context);
 
   // The coordinator knows which confirmations it needs, and asks before it changes anything.

@@ -58,7 +58,7 @@ Result<void> check_images(const ClusterContext& context) {
 
 Result<void> check_needed_archives(const ClusterContext& context, const Ledger& ledger,
                                    const Request& request) {
-  if (request.kind != RunKind::Up && !replaces_machines(request)) return {};
+  if (request.kind() != RunKind::Up && !replaces_machines(request)) return {};
   const std::string directory = installed::images_directory();
   const auto current =
       images_with_server(applied_config(context), ledger.get(fact::kServerSettings).image);

@@ -114,7 +114,7 @@ std::optional<Outcome> await_serving(const StepInput& input) {
 std::optional<Outcome> await_restart_after_down(const StepInput& input) {
   if (!input.state.has(fact::kDown)) return std::nullopt;
   const bool starts = input.request.brings_up() ||
-                      (input.request.kind == RunKind::Operate && is_down_complete(input.state));
+                      (input.request.kind() == RunKind::Operate && is_down_complete(input.state));
   if (starts) return Wait{"starting the nodes"};
   return Blocked{require_running_cluster(input).error()};
 }

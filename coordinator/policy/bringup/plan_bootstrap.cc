@@ -242,7 +242,7 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input) {
             .message = primary->name.value + " is Primary again, so no bootstrap is needed"};
   }
   BootstrapHistory history = bootstrap_history(state);
-  history.lose_after = input.request.lose_after;
+  history.lose_after = input.request.lose_after();
   history.unlisted_nodes = unlisted_node_names(input);
   if (const Intent* open = open_recovery(state)) {
     history.command = "skep recover";

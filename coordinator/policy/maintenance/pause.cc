@@ -54,7 +54,8 @@ std::string describe_blocking_pause(const PolicyInput& input, const std::string&
 std::optional<Decision> plan_pause(const PolicyInput& input) {
   if (!describe_pause_refusal(input).empty()) return std::nullopt;
   Put put;
-  const auto paused = update_paused(input, input.request.pause, false, input.now.utc, put);
+  const auto paused =
+      update_paused(input, input.request.options<PauseRequest>().nodes, false, input.now.utc, put);
   if (paused.empty()) return std::nullopt;
   return Decision{.entries = {put},
                   .node = paused.front(),
@@ -64,7 +65,8 @@ std::optional<Decision> plan_pause(const PolicyInput& input) {
 
 std::optional<Decision> plan_resume(const PolicyInput& input) {
   Put put;
-  const auto resumed = update_paused(input, input.request.resume, true, kUnset, put);
+  const auto resumed =
+      update_paused(input, input.request.options<UpRequest>().resume, true, kUnset, put);
   if (resumed.empty()) return std::nullopt;
   return Decision{.entries = {put},
                   .node = resumed.front(),

@@ -33,8 +33,8 @@ std::optional<Decision> begin_down(const PolicyInput& input) {
   const auto set_option = [&](bool requested, Fact<bool> option) {
     if (requested != state.get(option)) put.facts.set(option, requested);
   };
-  set_option(input.request.wipe_data, fact::kDownWipesData);
-  set_option(input.request.purge, fact::kDownPurges);
+  set_option(input.request.options<DownRequest>().wipe_data, fact::kDownWipesData);
+  set_option(input.request.options<DownRequest>().purge, fact::kDownPurges);
   if (is_rebuild_pending(input)) {
     put.facts.append(begin_erasure(input));
     return Decision{.entries = {put},
@@ -128,7 +128,7 @@ std::optional<Decision> plan_down(const PolicyInput& input, Tick started) {
 }
 
 Put record_uninstall(const PolicyInput& input) {
-  const std::vector<NodeId>& nodes = input.request.uninstalled;
+  const std::vector<NodeId>& nodes = input.request.options<RecordRequest>().uninstalled;
   Put put;
   for (const NodeId& node : nodes) put.facts.set(fact::kUninstalled.of(node), true);
   const bool everywhere = std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
@@ -139,7 +139,7 @@ Put record_uninstall(const PolicyInput& input) {
   put.facts.set(fact::kDown, DownState::Done);
   put.facts.append(end_erasure(input));
   put.facts.set(fact::kPurgedIncarnation, current_incarnation(input.state));
-  if (!input.request.wipe_data) return put;
+  if (!input.request.options<RecordRequest>().wiped) return put;
   put.facts.append(forget_wiped_data(input));
   put.facts.unset(fact::kQuorumRecovery);  // The Raft state is gone too.
   return put;

@@ -41,7 +41,7 @@ std::vector<NodeId> former_members(const PolicyInput& input) {
 /// checks the last views: they may be smaller than the ledger's list, or an adopted ledger may not
 /// know all members.
 std::string describe_missing_majority(const PolicyInput& input) {
-  const std::vector<NodeId>& missing = input.request.missing;
+  const std::vector<NodeId>& missing = input.request.options<RecoverRequest>().missing;
   const std::vector<NodeId> all = former_members(input);
   const auto named = static_cast<std::size_t>(
       std::ranges::count_if(all, [&](const NodeId& entry) { return is_listed(missing, entry); }));
@@ -98,7 +98,7 @@ Gate gate_powered_off(const PolicyInput& input, const NodeState& node) {
                     majority.empty() ? "it bootstrapped and no other member has joined"
                                      : "the missing nodes were " + majority));
   }
-  if (is_listed(input.request.assume_off, node.name)) return Gate::pass();
+  if (is_listed(input.request.options<RecoverRequest>().assume_off, node.name)) return Gate::pass();
   const char* why = knows_power_state ? "the provider does not report it as off. Power it off, or"
                                       : "it may still be Primary. Power it off permanently, and";
   return Gate::refuse(Reason::MissingNodeNotFenced,
@@ -110,14 +110,14 @@ Gate gate_powered_off(const PolicyInput& input, const NodeState& node) {
 bool excludes_all_data(const PolicyInput& input) {
   return std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
     return node.arbitrator || is_detached(input.state, node.name) ||
-           is_listed(input.request.missing, node.name);
+           is_listed(input.request.options<RecoverRequest>().missing, node.name);
   });
 }
 
 /// Opens when every node that is not missing is online and has sent two samples.
 Gate gate_others_online(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
-    if (is_listed(input.request.missing, node.name)) continue;
+    if (is_listed(input.request.options<RecoverRequest>().missing, node.name)) continue;
     if (is_detached(input.state, node.name)) continue;
     if (node.phase == Phase::Online && node.health && node.samples >= 2) continue;
     return Gate::wait(Reason::NodeUnreachable,
@@ -131,7 +131,7 @@ Gate gate_others_online(const PolicyInput& input) {
 std::string describe_conflicting_recovery(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* open = open_recovery(state);
-  const std::vector<NodeId>& missing = input.request.missing;
+  const std::vector<NodeId>& missing = input.request.options<RecoverRequest>().missing;
   if (open == nullptr || excluded_nodes(*open) == missing) return "";
   const Intent* bootstrap = bootstrap_intent(state, state.get(fact::kEpoch));
   const bool bootstrapping = bootstrap != nullptr && bootstrap->state == IntentState::Open &&
@@ -202,7 +202,7 @@ Gate gate_recovery(const PolicyInput& input) {
     return Gate::refuse(Reason::NodePaused, std::move(message));
   }
   if (Gate gate = gate_others_online(input); !gate.open) return gate;
-  for (const NodeId& name : input.request.missing) {
+  for (const NodeId& name : input.request.options<RecoverRequest>().missing) {
     const NodeState* node = input.fleet.find(name);
     if (node == nullptr)
       return Gate::refuse(Reason::NodeNotInConfig, name.value + " is not in " + input.config.path);
@@ -213,7 +213,8 @@ Gate gate_recovery(const PolicyInput& input) {
                         "cannot exclude every node that has data. Use --missing only for nodes "
                         "that are permanently lost");
   }
-  if (std::string message = describe_quorum_recovery_refusal(input, input.request.missing);
+  if (std::string message =
+          describe_quorum_recovery_refusal(input, input.request.options<RecoverRequest>().missing);
       !message.empty()) {
     return Gate::refuse(Reason::AllServersMissing, std::move(message));
   }

@@ -69,8 +69,8 @@ Decision restart_recovery(const PolicyInput& input, const std::vector<NodeId>& m
 std::optional<Decision> begin_recovery(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* open = open_recovery(state);
-  if (input.request.kind == RunKind::Recover) {
-    const std::vector<NodeId>& missing = input.request.missing;
+  if (input.request.kind() == RunKind::Recover) {
+    const std::vector<NodeId>& missing = input.request.options<RecoverRequest>().missing;
     if ((open != nullptr && excluded_nodes(*open) == missing) || !gate_recovery(input).open) {
       return std::nullopt;
     }

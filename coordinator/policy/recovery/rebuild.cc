@@ -82,7 +82,7 @@ FactUpdates begin_erasure(const PolicyInput& input) {
   return {{fact::kErasure, newest + 1},
           {fact::kGeneration, newest},
           {fact::kRebuilding, true},
-          {fact::kRebuildToken, input.request.token}};
+          {fact::kRebuildToken, input.request.token()}};
 }
 
 FactUpdates facts_after_erasure(const Config& config, const Facts& facts) {

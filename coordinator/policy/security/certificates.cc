@@ -61,7 +61,7 @@ bool may_renew_engine(const PolicyInput& input, const NodeState& node, bool need
     const Step& step = operation->steps[operation->current];
     return step.kind == StepKind::RestartDocker && step.node == node.name;
   }
-  if (input.request.kind != RunKind::Up && input.request.kind != RunKind::Watch) return false;
+  if (input.request.kind() != RunKind::Up && input.request.kind() != RunKind::Watch) return false;
   return open_recovery(state) == nullptr &&
          std::ranges::all_of(input.fleet.nodes, [&](const NodeState& other) {
            return other.phase == Phase::Online &&

@@ -304,7 +304,8 @@ StageLimit stage_limit(const PolicyInput& input, const NodeState& node) {
 }
 
 Stage target_stage(const PolicyInput& input) {
-  return is_gate_open(input.state, fact::kBootstrapGate) ? Stage::Serving : input.request.until;
+  return is_gate_open(input.state, fact::kBootstrapGate) ? Stage::Serving
+                                                         : input.request.options<UpRequest>().until;
 }
 
 NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const NodeState& node) {

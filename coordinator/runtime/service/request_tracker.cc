@@ -13,23 +13,28 @@
 namespace skep::coordinator {
 namespace {
 
-std::string command_name(const Request& request) {
-  if (request.abort_operation) return "skep operation abort";
-  if (request.operation) {
-    if (std::holds_alternative<RemoveParams>(*request.operation)) return "skep cancel";
-    if (std::holds_alternative<GiveDiskParams>(*request.operation)) return "skep disk give";
-    if (std::holds_alternative<RotatePasswordParams>(*request.operation)) return "skep credentials";
-    return "skep " + std::string(operation_kind(*request.operation));
+struct CommandName {
+  std::string operator()(const UpRequest& up) const {
+    return up.rebuild ? "rebuild" : up.resume.empty() ? "up" : "resume";
   }
-  if (request.kind == RunKind::Operate) return "skep operation resume";
-  if (request.kind == RunKind::Recover) return "skep recover";
-  if (request.kind == RunKind::Pause) return "skep pause";
-  if (request.kind == RunKind::Record)
-    return request.data_report ? "skep verify --data" : "skep acknowledge";
-  if (request.rebuild) return "skep rebuild";
-  if (!request.resume.empty()) return "skep resume";
-  return request.kind == RunKind::Down ? "skep down" : "skep up";
-}
+  std::string operator()(const DownRequest&) const { return "down"; }
+  std::string operator()(const RecoverRequest&) const { return "recover"; }
+  std::string operator()(const PauseRequest&) const { return "pause"; }
+  std::string operator()(const OperateRequest& operate) const {
+    if (operate.abort_operation) return "operation abort";
+    const std::optional<OperationParams>& params = operate.operation;
+    if (!params) return "operation resume";
+    if (std::holds_alternative<RemoveParams>(*params)) return "cancel";
+    if (std::holds_alternative<GiveDiskParams>(*params)) return "disk give";
+    if (std::holds_alternative<RotatePasswordParams>(*params)) return "credentials";
+    return std::string(operation_kind(*params));
+  }
+  std::string operator()(const RecordRequest& record) const {
+    return record.data_report ? "verify --data" : "acknowledge";
+  }
+  std::string operator()(const ObserveRequest&) const { return "status"; }
+  std::string operator()(const WatchRequest&) const { return "serve"; }
+};
 
 }  // namespace
 
@@ -46,7 +51,7 @@ RequestTracker::RequestTracker(const Facts& facts) {
 Result<FactUpdates> RequestTracker::prepare(const ChangeRequest& params, const LockHolder& holder) {
   if (current_) return Error{Code::Unavailable, "another request is in progress"};
   prepared_ = SubmittedRequest{.number = last_number_ + 1, .params = params, .holder = holder};
-  prepared_->holder.command = command_name(params.request);
+  prepared_->holder.command = "skep " + std::visit(CommandName{}, params.request);
   return FactUpdates{
       {fact::kRequestNumber, prepared_->number},
       {fact::kSubmittedRequest, JsonObject{encode_change_request(params)}},
@@ -97,7 +102,7 @@ Result<std::string> abandon_request(Ledger& ledger) {
   RequestTracker tracker(ledger.facts());
   if (tracker.current() == nullptr) return std::string{};
   // Dropping the request does not end an operation, so there is nothing to report for one.
-  const bool operates = tracker.current()->params.request.kind == RunKind::Operate;
+  const bool operates = tracker.current()->params.request.kind() == RunKind::Operate;
   std::string command = operates ? "" : tracker.current()->holder.command;
   RETURN_IF_ERROR(ledger.put(tracker.finish({})));
   return command;

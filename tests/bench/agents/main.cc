@@ -215,8 +215,8 @@ class CoordinatorServer : public Server {
  public:
   CoordinatorServer(const protocol::CurveKeys& keys, const std::vector<protocol::CurveKeys>& agents)
       : router_(std::move(*protocol::bind_router("tcp://127.0.0.1:*", keys))),
-        core_(config(agents.size()), {.kind = coordinator::RunKind::Observe, .watch = true}, {}, {},
-              "", SystemClock().now()) {
+        core_(config(agents.size()), coordinator::ObserveRequest{.watch = true}, {}, {}, "",
+              SystemClock().now()) {
     for (std::size_t i = 0; i < agents.size(); ++i) {
       router_->admit(NodeId(agent_name(i)), agents[i].public_key);
     }

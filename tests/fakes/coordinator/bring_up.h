@@ -27,11 +27,11 @@ class BringUp {
 
   /// Runs a command until it finishes or `limit` has passed, and returns its last view.
   View run(Request request, Duration limit = Duration(1'200'000));
-  View up() { return run({.kind = RunKind::Up}); }
-  View down() { return run({.kind = RunKind::Down}); }
+  View up() { return run(UpRequest{}); }
+  View down() { return run(DownRequest{}); }
   /// Returns the view of the run in progress.
   View current_view() const { return core_->view(now_); }
-  View observe() { return run({.kind = RunKind::Observe}); }
+  View observe() { return run(ObserveRequest{}); }
 
   /// Steps the wall clock without affecting the monotonic clock.
   void shift_wall_clock(Duration by) { now_.utc += by; }

@@ -39,7 +39,7 @@ Target control_request() {
   using namespace coordinator;
   const std::vector<ControlRequest> requests{
       ViewRequest{}, EventsRequest{NodeId("sw1"), 200}, ProgressRequest{12},
-      ChangeRequest{{.kind = RunKind::Recover, .missing = {NodeId("sw3")}}}};
+      ChangeRequest{RecoverRequest{.missing = {NodeId("sw3")}}}};
   std::vector<std::string> seeds;
   for (const ControlRequest& request : requests) seeds.push_back(encode(request));
   return {seeds,

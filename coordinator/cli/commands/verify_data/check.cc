@@ -45,9 +45,8 @@ std::vector<VerifyCheck> submit_report(Invocation invocation, const ClusterConte
     if (ledger && recorded_data_groups(read_cluster_state(**ledger)).empty()) return {};
   }
   invocation.json = false;
-  const auto result =
-      run_change(invocation, context,
-                 {.kind = RunKind::Record, .timeout = kAgentTimeout, .data_report = report});
+  const auto result = run_change(invocation, context,
+                                 RecordRequest{.timeout = kAgentTimeout, .data_report = report});
   const auto* recorded = std::get_if<ChangeResult>(&result);
   if (recorded == nullptr)
     return {{"Data", "the result could not be recorded, so `skep status` is out of date"}};

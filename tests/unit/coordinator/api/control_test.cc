@@ -262,7 +262,7 @@ TEST_F(ControlTest, DropsOversizedRequest) {
 TEST_F(ControlTest, OnlyServiceAcceptsChanges) {
   auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(lock);
-  const auto refused = call(*lock, ChangeRequest{{.kind = RunKind::Up}});
+  const auto refused = call(*lock, ChangeRequest{UpRequest{}});
   ASSERT_TRUE(refused);
   EXPECT_THAT(json_string(*refused, "error"), HasSubstr("no service"));
 
@@ -273,7 +273,7 @@ TEST_F(ControlTest, OnlyServiceAcceptsChanges) {
     caller = peer;
     return Json{{"number", 1}};
   });
-  const ControlRequest down = ChangeRequest{{.kind = RunKind::Down, .purge = true}};
+  const ControlRequest down = ChangeRequest{DownRequest{.purge = true}};
   ASSERT_TRUE(call(*lock, down));
   EXPECT_EQ(received, down);
   EXPECT_EQ(caller.pid, ::getpid());
@@ -289,28 +289,28 @@ TEST_F(ControlTest, IgnoresChangeWhoseClientTimedOut) {
     return Json{{"number", 1}};
   });
   // The socket is not pumped here, as happens between two runs of the service.
-  const auto response =
-      call_coordinator(directory, ChangeRequest{{.kind = RunKind::Down}}, Duration{1});
+  const auto response = call_coordinator(directory, ChangeRequest{DownRequest{}}, Duration{1});
   ASSERT_FALSE(response);
   EXPECT_EQ(response.error().code, Code::TimedOut);
   EXPECT_THAT(response.error().message, HasSubstr("suspended (Ctrl-Z), terminate it"));
   for (int i = 0; i < 3; ++i) lock->pump(tick());
   EXPECT_EQ(handled, 0);
-  EXPECT_TRUE(call(*lock, ChangeRequest{{.kind = RunKind::Down}}));
+  EXPECT_TRUE(call(*lock, ChangeRequest{DownRequest{}}));
   EXPECT_EQ(handled, 1);
 }
 
 TEST_F(ControlTest, ApprovedOrdersRoundTrip) {
-  const ControlRequest up = ChangeRequest{
-      {.kind = RunKind::Up, .approved_orders = {{NodeId("sw1"), "5f1d"}, {NodeId("sw2"), "a0"}}},
-      std::string(64, 'a')};
+  const ControlRequest up =
+      ChangeRequest{UpRequest{.approved_orders = {{NodeId("sw1"), "5f1d"}, {NodeId("sw2"), "a0"}}},
+                    std::string(64, 'a')};
   const auto received = decode_control_request(encode(up));
   ASSERT_TRUE(received);
   EXPECT_EQ(*received, up);
   // Approvals for 50 nodes with the longest names fit in one request.
-  ChangeRequest many{{.kind = RunKind::Up}, {}};
+  ChangeRequest many{UpRequest{}, {}};
   for (int i = 0; i < 50; ++i) {
-    many.request.approved_orders[NodeId(std::string(61, 'n') + std::to_string(10 + i))] =
+    std::get<UpRequest>(many.request)
+        .approved_orders[NodeId(std::string(61, 'n') + std::to_string(10 + i))] =
         std::string(32, 'f');
   }
   EXPECT_LT(encode(many).size(), kMaxControlRequestSize.count / 2);
@@ -329,10 +329,10 @@ TEST_F(ControlTest, RejectsMalformedApproval) {
 
 TEST_F(ControlTest, OperationRequestsRoundTrip) {
   const NodeId node("sw2");
-  for (const Request& request : std::vector<Request>{
-           {.kind = RunKind::Operate, .operation = RestartParams{{node}, true}, .token = "7"},
-           {.kind = RunKind::Operate, .abort_operation = 14},
-           {.kind = RunKind::Up, .confirmed_removals = {node}, .backup_confirmed = true}}) {
+  for (const Request& request :
+       std::vector<Request>{OperateRequest{.operation = RestartParams{{node}, true}, .token = "7"},
+                            OperateRequest{.abort_operation = 14},
+                            UpRequest{.confirmed_removals = {node}, .backup_confirmed = true}}) {
     const ControlRequest sent = ChangeRequest{request};
     const auto received = decode_control_request(encode(sent));
     ASSERT_TRUE(received);

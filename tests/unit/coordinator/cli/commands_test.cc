@@ -208,7 +208,7 @@ TEST(ClusterContextTest, LoadsTheAppliedConfigIfTheCurrentOneIsInvalid) {
 
 // Otherwise the service would revert each recovered member to the previous settings.
 TEST(ClusterContextTest, SavesTheConfigOnlyOnceRecoveryHasStarted) {
-  const Request request{.kind = RunKind::Recover};
+  const Request request = RecoverRequest{};
   View view;
   EXPECT_FALSE(applies_config(request, view));
   view.error = Error{Code::Refused, "sw1 is Primary"};
@@ -396,7 +396,7 @@ TEST(RecoverCommandTest, SavesTheConfigEvenIfKilledHalfway) {
   const pid_t child = ::fork();
   if (child == 0) {
     ::dup2(writer.get(), STDERR_FILENO);
-    run_change(invocation, context, {.kind = RunKind::Recover});
+    run_change(invocation, context, RecoverRequest{});
     std::_Exit(0);
   }
   writer.close();

@@ -15,7 +15,7 @@ using testing::HasSubstr;
 
 class PasswordTest : public testing::Test {
  protected:
-  AccountsConfig load(const Request& request = {.kind = RunKind::Up}) {
+  AccountsConfig load(const Request& request = UpRequest{}) {
     AccountsConfig loaded = accounts;
     EXPECT_TRUE(load_accounts(directory.path(), facts, request, random, loaded));
     return loaded;
@@ -41,8 +41,7 @@ TEST_F(PasswordTest, IsPrintedOnlyWhileItIsKnownToWork) {
   EXPECT_FALSE(load().spec.users[0].keep_existing_password);
   const Secret first = printed().value();
 
-  const auto rotated =
-      load({.kind = RunKind::Operate, .operation = RotatePasswordParams{"app", 1}});
+  const auto rotated = load(OperateRequest{.operation = RotatePasswordParams{"app", 1}});
   EXPECT_EQ(printed(), first);
   facts.apply({{fact::kPasswordVersion.of("app"), 1}});
   EXPECT_FALSE(printed());

@@ -71,7 +71,7 @@ protocol::NodeSpec example_spec(int count = 3) {
   ClusterState state;
   for (int i = 1; i <= count; ++i)
     state.apply(Put{{{fact::kPrivateAddress.of(node(i)), "10.1.0." + std::to_string(i)}}});
-  const Request request{.kind = RunKind::Up};
+  const Request request = UpRequest{};
   const Fleet fleet = make_fleet(config, Tick{});
   const PolicyInput input{config, request, state, fleet, Now{}};
   return build_spec(input, build_common_spec(input, {}), fleet.nodes.back());

@@ -37,9 +37,8 @@ class AccountSyncTest : public testing::Test {
   }
   View rotate(std::uint64_t version) {
     accounts.password_ids["app"] = std::to_string(version);
-    return harness.run({.kind = RunKind::Operate,
-                        .operation = RotatePasswordParams{"app", version},
-                        .token = std::to_string(version)});
+    return harness.run(OperateRequest{.operation = RotatePasswordParams{"app", version},
+                                      .token = std::to_string(version)});
   }
   std::string applied_password() { return harness.ledger().get(fact::kAppliedPassword.of("app")); }
 

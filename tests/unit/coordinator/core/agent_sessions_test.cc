@@ -12,7 +12,7 @@ namespace agent_sessions_test {
 TEST(AgentSessions, AReadOnlyWatchReopensARelayAndThenForgetsItsFailure) {
   ClusterState state;
   state.facts.apply({{fact::kAgentKey.of(node(1)), "key"}});
-  RunState run(three_nodes(), {.kind = RunKind::Observe, .watch = true}, state, {});
+  RunState run(three_nodes(), ObserveRequest{.watch = true}, state, {});
   run.set_listening();
   NodeState& member = *run.fleet().find(node(1));
   member.phase = Phase::Lost;

@@ -59,7 +59,7 @@ TEST_F(ArbitratorTest, EditedRoleIsRefusedAndIgnored) {
 
 TEST_F(ArbitratorTest, RecoveryNeedsADataNode) {
   for (const int number : {2, 3}) harness.power_off(number);
-  const View view = harness.run({.kind = RunKind::Recover, .missing = {node(2), node(3)}});
+  const View view = harness.run(RecoverRequest{.missing = {node(2), node(3)}});
   ASSERT_TRUE(view.error);
   EXPECT_EQ(view.error->reason, Reason::AllNodesMissing);
 }

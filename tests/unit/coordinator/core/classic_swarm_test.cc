@@ -18,7 +18,7 @@ class ClassicSwarmTest : public testing::Test {
   }
   /// Returns the reason for which the operation failed, or nullopt if it succeeded.
   std::optional<ReasonCode> operate(OperationParams params) {
-    const View view = harness.run({.kind = RunKind::Operate, .operation = std::move(params)});
+    const View view = harness.run(OperateRequest{.operation = std::move(params)});
     if (view.error) return view.error->reason;
     EXPECT_EQ(view.operations.back().state, OperationState::Succeeded);
     return std::nullopt;

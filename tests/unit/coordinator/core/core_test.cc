@@ -24,7 +24,7 @@ using testing::SizeIs;
 
 TEST(ClonedNodeTest, RefusesNodeWhoseKeyIsUsedByTwoMachines) {
   Now now{.tick = Tick(Duration(1'000'000)), .utc = Utc(Duration(1'000'000))};
-  Core core(three_nodes(), {.kind = RunKind::Watch}, ClusterState{}, Keyring{}, "1", now);
+  Core core(three_nodes(), WatchRequest{}, ClusterState{}, Keyring{}, "1", now);
   core.handle(MessageReceived{node(2), protocol::Hello{.node = node(2), .boot_id = "one"}}, now);
   for (std::uint64_t beat = 1; beat < 10; ++beat) {
     now.tick += kHeartbeatInterval;
@@ -147,7 +147,7 @@ TEST_F(CoreTest, SlowNodeDelaysOthersOnlyAtAGate) {
 TEST_F(CoreTest, GateNamesTheNodeItWaitsFor) {
   harness.agent(3).set_duration("packages", Duration(600'000));
 
-  const View view = harness.run({.kind = RunKind::Up}, Duration(40'000));
+  const View view = harness.run(UpRequest{}, Duration(40'000));
 
   EXPECT_EQ(view.nodes[0].gate, Reason::AwaitingConsulServers);
   EXPECT_EQ(view.nodes[0].why.reason, Reason::AwaitingConsulServers);
@@ -263,7 +263,7 @@ TEST_F(CoreTest, TornDownNodeIsShownAsEnrolled) {
 }
 
 TEST_F(CoreTest, DownSucceedsBeforeFirstUp) {
-  const View view = harness.run({.kind = RunKind::Down}, Duration(60'000));
+  const View view = harness.run(DownRequest{}, Duration(60'000));
 
   EXPECT_EQ(failure(view), "");
   EXPECT_TRUE(view.down);
@@ -272,7 +272,7 @@ TEST_F(CoreTest, DownSucceedsBeforeFirstUp) {
 }
 
 TEST_F(CoreTest, PurgeAndWipeFinishImmediatelyBeforeFirstUp) {
-  const View view = harness.run({.kind = RunKind::Down, .purge = true, .wipe_data = true});
+  const View view = harness.run(DownRequest{.purge = true, .wipe_data = true});
 
   EXPECT_EQ(failure(view), "");
   EXPECT_EQ(view.elapsed, Duration(0));
@@ -280,7 +280,7 @@ TEST_F(CoreTest, PurgeAndWipeFinishImmediatelyBeforeFirstUp) {
 
 TEST_F(CoreTest, UpAfterWipeCreatesNewDatabase) {
   harness.up();
-  EXPECT_EQ(failure(harness.run({.kind = RunKind::Down, .wipe_data = true})), "");
+  EXPECT_EQ(failure(harness.run(DownRequest{.wipe_data = true})), "");
 
   expect_serving(harness.up());
 
@@ -292,24 +292,24 @@ TEST_F(CoreTest, UninstallForgetsTheDataOnlyOnceEveryNodeIsErased) {
   harness.up();
   harness.down();
   const std::vector<NodeId> all{node(1), node(2), node(3)};
-  harness.run({.kind = RunKind::Record, .uninstalled = all});
-  harness.run({.kind = RunKind::Record, .wipe_data = true, .uninstalled = {node(1), node(2)}});
+  harness.run(RecordRequest{.uninstalled = all});
+  harness.run(RecordRequest{.wiped = true, .uninstalled = {node(1), node(2)}});
   EXPECT_TRUE(harness.ledger().has(fact::kUninstalled.of(node(3))));
   EXPECT_TRUE(harness.ledger().has(fact::kStateUuid));
 
-  harness.run({.kind = RunKind::Record, .wipe_data = true, .uninstalled = all});
+  harness.run(RecordRequest{.wiped = true, .uninstalled = all});
   EXPECT_FALSE(harness.ledger().has(fact::kStateUuid));
 }
 
 TEST_F(CoreTest, CanWipeAfterPlainDown) {
   harness.up();
   harness.down();
-  const View wiped = harness.run({.kind = RunKind::Down, .wipe_data = true});
+  const View wiped = harness.run(DownRequest{.wipe_data = true});
   EXPECT_EQ(failure(wiped), "");
   EXPECT_EQ(harness.agent(1).database.data, protocol::DataState::Empty);
   // Repeating the wipe sends no new spec.
   const std::uint64_t generation = harness.agent(1).persistent_state().generation;
-  EXPECT_EQ(failure(harness.run({.kind = RunKind::Down, .wipe_data = true})), "");
+  EXPECT_EQ(failure(harness.run(DownRequest{.wipe_data = true})), "");
   EXPECT_EQ(harness.agent(1).persistent_state().generation, generation);
 
   expect_serving(harness.up());
@@ -327,7 +327,7 @@ TEST_F(CoreTest, UpNamesNodeThatBlocksUnfinishedDown) {
 
 TEST_F(CoreTest, InterruptedWipeIsNotResumedImplicitly) {
   harness.up();
-  harness.run({.kind = RunKind::Down, .wipe_data = true}, Duration(300));
+  harness.run(DownRequest{.wipe_data = true}, Duration(300));
   ASSERT_EQ(harness.ledger().get(fact::kDownWipesData), true);
 
   expect_serving(harness.up());
@@ -337,7 +337,7 @@ TEST_F(CoreTest, InterruptedWipeIsNotResumedImplicitly) {
 
 TEST_F(CoreTest, InterruptedPurgeIsNotResumedImplicitly) {
   harness.up();
-  harness.run({.kind = RunKind::Down, .purge = true}, Duration(300));
+  harness.run(DownRequest{.purge = true}, Duration(300));
   ASSERT_EQ(harness.ledger().get(fact::kDownPurges), true);
 
   EXPECT_EQ(failure(harness.down()), "");
@@ -367,7 +367,7 @@ TEST_F(CoreTest, PermitOfRemovedNodeDoesNotBlockOthers) {
       {.node = node(3), .params = PermitIntent{7, ReconcilerName("engine")}}));
   harness.power_off(3);
   harness.config().nodes.pop_back();
-  ASSERT_EQ(failure(harness.run({.kind = RunKind::Up, .confirmed_removals = {node(3)}})), "");
+  ASSERT_EQ(failure(harness.run(UpRequest{.confirmed_removals = {node(3)}})), "");
   harness.agent(1).request_permit("engine");
   // The fake keeps asking even after it gets the permit.
   EXPECT_THAT(failure(harness.up()), HasSubstr("needs a permit"));
@@ -535,12 +535,12 @@ TEST_F(CoreTest, BootingMachineGetsFullEnrollTimeout) {
 }
 
 TEST_F(CoreTest, TargetStageAppliesOnlyBeforeBootstrap) {
-  const View first = harness.run({.kind = RunKind::Up, .until = protocol::Stage::Prepared});
+  const View first = harness.run(UpRequest{.until = protocol::Stage::Prepared});
 
   EXPECT_FALSE(first.error);
   for (const NodeView& node : first.nodes) EXPECT_EQ(node.stage, protocol::Stage::Prepared);
   expect_serving(harness.up());
-  expect_serving(harness.run({.kind = RunKind::Up, .until = protocol::Stage::Prepared}));
+  expect_serving(harness.run(UpRequest{.until = protocol::Stage::Prepared}));
 }
 
 TEST_F(CoreTest, TimelineIgnoresWallClockJumps) {
@@ -643,9 +643,9 @@ TEST_F(CoreTest, RefusesToRenameAHost) {
   config.nodes[1].private_address = "10.77.0.12";
   expect_serving(harness.up());
   config.nodes[1].name = node(9);
-  EXPECT_THAT(failure(harness.run({.kind = RunKind::Up, .confirmed_removals = {node(2)}})),
+  EXPECT_THAT(failure(harness.run(UpRequest{.confirmed_removals = {node(2)}})),
               HasSubstr("10.77.0.12 is already enrolled as sw2"));
-  harness.run({.kind = RunKind::Watch}, Duration(20'000));
+  harness.run(WatchRequest{}, Duration(20'000));
   EXPECT_EQ(harness.agent(1).spec()->peers.size(), 3U);
 
   config.nodes[1].name = node(2);
@@ -701,7 +701,7 @@ TEST_F(CoreTest, PollsSlowProvisioningWithoutFailing) {
     if (time > Duration(600'000) && shown.empty()) shown = harness.current_view().nodes[1].activity;
   };
 
-  const View view = harness.run({.kind = RunKind::Up}, Duration(2'400'000));
+  const View view = harness.run(UpRequest{}, Duration(2'400'000));
 
   expect_serving(view);
   expect_no_duplicates();
@@ -739,7 +739,7 @@ TEST_F(CoreTest, FullPowerCutNeedsNoBootstrapIfViewIsRestored) {
 }
 
 TEST_F(CoreTest, ResumesInterruptedUp) {
-  harness.run({.kind = RunKind::Up}, Duration(15'000));
+  harness.run(UpRequest{}, Duration(15'000));
 
   expect_serving(harness.up());
   expect_no_duplicates();
@@ -823,7 +823,7 @@ TEST(CoreCrashTest, DownAndUpConvergeAfterCrashAtAnyWrite) {
     if (write <= down_writes) harness.crash_after_write(write);
     // If the interrupted `down` is not repeated, `up` must finish it first.
     if (write <= down_writes && write % 2 == 0) {
-      harness.run({.kind = RunKind::Down}, Duration(4'000));
+      harness.run(DownRequest{}, Duration(4'000));
     } else {
       harness.down();
     }

@@ -8,8 +8,8 @@ namespace skep::coordinator {
 namespace exit_relay_test {
 
 struct Cluster {
-  explicit Cluster(RunKind kind = RunKind::Watch, Config config = three_nodes())
-      : run(std::move(config), {.kind = kind}, {}, {}) {
+  explicit Cluster(Request request = WatchRequest{}, Config config = three_nodes())
+      : run(std::move(config), std::move(request), {}, {}) {
     for (NodeState& member : run.fleet().nodes) {
       member.phase = Phase::Online;
       member.health = protocol::Health{.galera = {.cluster_status = "Primary", .size = 3}};
@@ -58,10 +58,10 @@ TEST(ExitRelay, NeedsEverySurvivor) {
 }
 
 TEST(ExitRelay, DoesNothingIfReadOnlyOrDisabled) {
-  EXPECT_TRUE(Cluster(RunKind::Observe).report(2).empty());
+  EXPECT_TRUE(Cluster(ObserveRequest{}).report(2).empty());
   Config config = three_nodes();
   config.galera.fast_failover = false;
-  EXPECT_TRUE(Cluster(RunKind::Watch, config).report(2).empty());
+  EXPECT_TRUE(Cluster(WatchRequest{}, config).report(2).empty());
 }
 
 }  // namespace exit_relay_test

@@ -46,7 +46,7 @@ class ImageDeliveryTest : public testing::Test {
     update_node(target, report, run.now().tick);
   }
 
-  RunState run{three_nodes(), {.kind = RunKind::Watch}, {}, {}};
+  RunState run{three_nodes(), WatchRequest{}, {}, {}};
   NodeState& target = run.fleet().nodes[0];
 };
 

@@ -23,7 +23,7 @@ TEST(MachineManagerTest, AFailedCallCountsOnlyUntilTheAgentHasConnected) {
        }}};
   for (const auto& [call, fail] : failures) {
     SCOPED_TRACE(call);
-    RunState run(three_nodes(), {.kind = RunKind::Up}, {}, {});
+    RunState run(three_nodes(), UpRequest{}, {}, {});
     MachineManager machines(run);
     NodeState& booting = *run.fleet().find(node(1));
     booting.phase = Phase::Booting;

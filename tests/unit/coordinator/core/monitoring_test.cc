@@ -30,7 +30,7 @@ std::string outage_message(const View& view) {
 
 class MonitoringTest : public testing::Test {
  protected:
-  View monitor(Duration time = kMinute) { return harness.run({.kind = RunKind::Watch}, time); }
+  View monitor(Duration time = kMinute) { return harness.run(WatchRequest{}, time); }
 
   std::size_t intents(std::optional<IntentKind> kind = {}) {
     return harness.ledger().intents(kind).size();
@@ -55,7 +55,7 @@ TEST_F(MonitoringTest, CreatesNothingBeforeFirstUp) {
 }
 
 TEST_F(MonitoringTest, DoesNotResumeInterruptedUp) {
-  harness.run({.kind = RunKind::Up, .until = Stage::Prepared});
+  harness.run(UpRequest{.until = Stage::Prepared});
   const std::size_t started = intents();
   monitor();
   EXPECT_EQ(intents(), started);
@@ -108,7 +108,7 @@ TEST_F(MonitoringTest, LeavesStoppedClusterDown) {
 
 TEST_F(MonitoringTest, DoesNotResumeInterruptedDown) {
   harness.up();
-  harness.run({.kind = RunKind::Down}, Duration(4'000));
+  harness.run(DownRequest{}, Duration(4'000));
   const auto before = harness.ledger().facts();
   monitor();
   EXPECT_EQ(harness.ledger().get(fact::kDown), before.find(fact::kDown));
@@ -165,7 +165,7 @@ TEST_F(MonitoringTest, WaitsForOperatorIfRecoveryIsManual) {
   manual.cluster.views_saved = false;
   for (const int i : {1, 2, 3}) manual.power_off(i);
   for (const int i : {1, 2, 3}) manual.start(i);
-  const View view = manual.run({.kind = RunKind::Watch}, 10 * kMinute);
+  const View view = manual.run(WatchRequest{}, 10 * kMinute);
   EXPECT_FALSE(view.serving);
   EXPECT_TRUE(manual.ledger().intents(IntentKind::Recovery).empty());
   EXPECT_THAT(outage_message(view), testing::HasSubstr("Run `skep recover` to bootstrap"));

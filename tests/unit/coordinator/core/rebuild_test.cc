@@ -32,7 +32,7 @@ class RebuildTest : public testing::Test {
   }
 
   BringUp harness;
-  const Request request{.kind = RunKind::Up, .rebuild = true, .token = "first"};
+  const Request request = UpRequest{.rebuild = true, .token = "first"};
   std::string uuid;
 };
 
@@ -49,12 +49,12 @@ TEST_F(RebuildTest, StartsAStoppedCluster) {
 TEST_F(RebuildTest, UpFinishesItButMonitoringLeavesItAlone) {
   ASSERT_TRUE(harness.ledger().put(
       {{fact::kDown, DownState::InProgress}, {fact::kErasure, 9U}, {fact::kRebuilding, true}}));
-  EXPECT_TRUE(harness.run({.kind = RunKind::Watch}, Duration(30'000)).rebuild.erasing);
+  EXPECT_TRUE(harness.run(WatchRequest{}, Duration(30'000)).rebuild.erasing);
   expect_rebuilt_once(harness.up());
 }
 
 TEST_F(RebuildTest, RefusedWhileANodeIsPaused) {
-  harness.run({.kind = RunKind::Pause, .pause = {node(2)}});
+  harness.run(PauseRequest{.nodes = {node(2)}});
   expect_refused(Reason::NodePaused);
 }
 

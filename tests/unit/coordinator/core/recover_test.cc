@@ -46,9 +46,8 @@ class RecoverTest : public testing::Test {
   }
 
   View recover(std::vector<NodeId> missing = {}, std::vector<NodeId> confirmed_off = {}) {
-    return harness.run({.kind = RunKind::Recover,
-                        .missing = std::move(missing),
-                        .assume_off = std::move(confirmed_off)});
+    return harness.run(
+        RecoverRequest{.missing = std::move(missing), .assume_off = std::move(confirmed_off)});
   }
 
   void expect_rejected(const View& view, const std::string& message) {
@@ -137,7 +136,7 @@ TEST_F(RecoverTest, ExcludedNodeThatIsAheadNeitherJoinsNorBootstraps) {
   EXPECT_FALSE(harness.agent(3).database.primary);
   // The exclusion also survives a teardown.
   harness.down();
-  harness.run({.kind = RunKind::Up}, Duration(400'000));
+  harness.run(UpRequest{}, Duration(400'000));
   EXPECT_NE(harness.ledger().intents(IntentKind::Bootstrap).back().node, node(3));
   EXPECT_FALSE(harness.agent(3).database.primary);
 }
@@ -163,7 +162,7 @@ TEST_F(RecoverTest, WipeClearsExclusions) {
   recover({node(3)});
   EXPECT_TRUE(harness.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
   harness.start(3);
-  harness.run({.kind = RunKind::Down, .wipe_data = true});
+  harness.run(DownRequest{.wipe_data = true});
   EXPECT_FALSE(harness.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
   EXPECT_FALSE(harness.ledger().has(fact::kGroupEpoch));
 }
@@ -221,7 +220,7 @@ TEST_F(RecoverTest, AssumeOffSufficesForMajorityWithHostsProvider) {
   for (const int i : {1, 2, 3}) other.power_off(i);
   for (const int i : {1, 2, 3}) other.start(i);
   for (const int i : {2, 3}) other.agent(i).drop_messages(1'000'000);
-  Request request{.kind = RunKind::Recover, .missing = {node(2), node(3)}};
+  RecoverRequest request{.missing = {node(2), node(3)}};
   EXPECT_THAT(failure(other.run(request)), HasSubstr("it is off with --assume-off sw2"));
   request.assume_off = request.missing;
   EXPECT_EQ(failure(other.run(request)), "");
@@ -230,7 +229,7 @@ TEST_F(RecoverTest, AssumeOffSufficesForMajorityWithHostsProvider) {
 // The node's teardown can never finish, so the recovery would wait forever.
 TEST_F(RecoverTest, DoesNotWaitForNodeLostDuringDown) {
   harness.power_off(3);
-  EXPECT_NE(failure(harness.run({.kind = RunKind::Down})), "");
+  EXPECT_NE(failure(harness.run(DownRequest{})), "");
   EXPECT_THAT(failure(recover({node(3)}, {node(3)})), HasSubstr("is unfinished. Run `skep up`"));
   EXPECT_EQ(failure(harness.up()), "");
 }
@@ -434,8 +433,8 @@ TEST_F(RecoverTest, RefusesIfPrimaryExists) {
 
 // Regression: this hung, because no recovery starts before an incarnation's first bootstrap.
 TEST_F(RecoverTest, RefersCleanlyStoppedClusterToUp) {
-  harness.run({.kind = RunKind::Down});
-  harness.run({.kind = RunKind::Up, .until = Stage::Prepared});
+  harness.run(DownRequest{});
+  harness.run(UpRequest{.until = Stage::Prepared});
   harness.power_off(1);
   EXPECT_THAT(failure(recover({node(1)})),
               HasSubstr("was shut down cleanly and needs no recovery"));
@@ -452,7 +451,7 @@ TEST_F(RecoverTest, UpOnlySuggestsRecoverIfRecoveryIsManual) {
   const View view = other.up();
   EXPECT_THAT(failure(view), HasSubstr("skep recover"));
   EXPECT_TRUE(other.ledger().intents(IntentKind::Recovery).empty());
-  EXPECT_EQ(failure(other.run({.kind = RunKind::Recover})), "");
+  EXPECT_EQ(failure(other.run(RecoverRequest{})), "");
 }
 
 TEST_F(RecoverTest, QuorumRecoveryConvergesAfterCrashAtAnyWrite) {
@@ -464,7 +463,7 @@ TEST_F(RecoverTest, QuorumRecoveryConvergesAfterCrashAtAnyWrite) {
     other.start(1);
     other.advance(Duration(20'000));
     other.crash_after_write(write);
-    const View view = other.run({.kind = RunKind::Recover, .missing = {node(2), node(3)}});
+    const View view = other.run(RecoverRequest{.missing = {node(2), node(3)}});
     EXPECT_EQ(failure(view), "") << "crash at write " << write;
     EXPECT_EQ(other.ledger().get(fact::kSwarmRecoveryResult),
               (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Forced}));
@@ -483,7 +482,7 @@ TEST_F(RecoverTest, ConvergesAfterCrashAtAnyWrite) {
     for (const int i : {1, 2, 3}) other.start(i);
     other.advance(Duration(20'000));
     other.crash_after_write(write);
-    EXPECT_EQ(failure(other.run({.kind = RunKind::Recover})), "") << "crash at write " << write;
+    EXPECT_EQ(failure(other.run(RecoverRequest{})), "") << "crash at write " << write;
     for (const auto& [epoch, bootstraps] : other.cluster.bootstraps) {
       EXPECT_EQ(bootstraps, 1) << "epoch " << epoch << ", crash at write " << write;
     }

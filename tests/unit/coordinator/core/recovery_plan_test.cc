@@ -58,7 +58,7 @@ class RecoveryPlanTest : public testing::Test {
 
   /// Starts a recovery like `skep recover --missing`, and returns the facts that it writes.
   FactUpdates begin_without(std::vector<NodeId> missing) {
-    request = {.kind = RunKind::Recover, .missing = missing, .assume_off = std::move(missing)};
+    request = RecoverRequest{.missing = missing, .assume_off = std::move(missing)};
     fleet.nodes[2].phase = Phase::Absent;
     for (NodeState& member : fleet.nodes) member.samples = 2;
     const auto started = begin_recovery(input());
@@ -105,7 +105,7 @@ class RecoveryPlanTest : public testing::Test {
 
   static constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
   Config config = three_nodes();
-  Request request{.kind = RunKind::Up};
+  Request request = UpRequest{};
   ClusterState state;
   Fleet fleet = make_fleet(config, Tick{});
   Now now{.tick = Tick(kPrimaryRestoreTimeout), .utc = {}};
@@ -186,7 +186,7 @@ TEST_F(RecoveryPlanTest, DoesNotRecoverWhileAMemberMayBeServing) {
   update_node(full, health, now.tick);
   EXPECT_FALSE(begin_recovery(input()));
   EXPECT_FALSE(check_outage(input()));
-  request.kind = RunKind::Recover;
+  request = RecoverRequest{};
   EXPECT_FALSE(gate_recovery(input()).open);
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("1040 Too many connections"));
 }
@@ -195,8 +195,7 @@ TEST_F(RecoveryPlanTest, OpenRecoveryCountsFormerMembers) {
   for (const int i : {1, 2, 3}) state.apply(Put{{{fact::kMember.of(node(i)), 1U}}});
   (void)begin_without({node(3)});
   for (const std::size_t i : {1U, 2U}) fleet.nodes[i].phase = Phase::Lost;
-  request = {
-      .kind = RunKind::Recover, .missing = {node(2), node(3)}, .assume_off = {node(2), node(3)}};
+  request = RecoverRequest{.missing = {node(2), node(3)}, .assume_off = {node(2), node(3)}};
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("2 of 3 members"));
 }
 
@@ -214,11 +213,11 @@ TEST_F(RecoveryPlanTest, RefusesToExcludeMajorityOfLastView) {
   }
   fleet.nodes[0].reconcilers["galera"].report.findings.galera.last_view =
       protocol::SavedView{7, "5e11", 3};
-  request.kind = RunKind::Recover;
+  request = RecoverRequest{};
   const auto started = begin_recovery(input());
   ASSERT_TRUE(started);
 
-  request.missing = request.assume_off = {node(2), node(3)};
+  request = RecoverRequest{.missing = {node(2), node(3)}, .assume_off = {node(2), node(3)}};
   for (const std::size_t i : {1U, 2U}) fleet.nodes[i].phase = Phase::Lost;
   const std::string message = "a majority of the last view, which had 3 members";
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr(message));
@@ -240,7 +239,7 @@ TEST_F(RecoveryPlanTest, BootstrapNodeIsMajorityUntilAnotherJoins) {
                    {fact::kMemberBeforeRecovery.of(NodeId("sw2")), 1U}}});
   for (NodeState& member : fleet.nodes) member.samples = 2;
   fleet.nodes[0].phase = Phase::Lost;
-  request = {.kind = RunKind::Recover, .missing = {node(1)}, .assume_off = {node(1)}};
+  request = RecoverRequest{.missing = {node(1)}, .assume_off = {node(1)}};
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("no other member has joined"));
   fleet.nodes[0].phase = Phase::Absent;
   EXPECT_TRUE(gate_recovery(input()).open) << gate_recovery(input()).message;
@@ -250,7 +249,7 @@ TEST_F(RecoveryPlanTest, RefusesToExcludeMachineInUnknownPowerState) {
   for (NodeState& member : fleet.nodes) member.samples = 2;
   fleet.nodes[2].phase = Phase::Absent;
   fleet.nodes[2].machine = Machine{.node = node(3), .may_run = true};
-  request = {.kind = RunKind::Recover, .missing = {node(3)}};
+  request = RecoverRequest{.missing = {node(3)}};
   EXPECT_FALSE(gate_recovery(input()).open);
   fleet.nodes[2].machine->may_run = false;
   EXPECT_TRUE(gate_recovery(input()).open) << gate_recovery(input()).message;

@@ -65,7 +65,7 @@ TEST_F(SigningTest, ServiceRenewsShortLivedCertificatesWithoutAlarmsOrRestarts) 
   harness.on_step = [&](Duration) {
     ASSERT_NE(harness.current_view().verdict.reason, Reason::CertificateExpiring);
   };
-  harness.run({.kind = RunKind::Watch}, 3min);
+  harness.run(WatchRequest{}, 3min);
   EXPECT_GT(issued(1, Galera).expires_at(), harness.now().utc);
   EXPECT_EQ(issued(1, Engine), engine);
 }
@@ -84,7 +84,7 @@ TEST_F(SigningTest, PostponesDockersRenewalWhileANodeIsDown) {
   up();
   harness.shift_wall_clock(days(600));
   harness.power_off(3);
-  harness.run({.kind = RunKind::Watch}, 20s);
+  harness.run(WatchRequest{}, 20s);
   EXPECT_GT(issued(1, Galera).renews_at(), harness.now().utc);
   EXPECT_LT(issued(1, Engine).renews_at(), harness.now().utc);
   up();
@@ -95,7 +95,7 @@ TEST_F(SigningTest, InvalidRequestKeepsTheOldCertificateAndWarns) {
   up();
   const IssuedCertificate before = issued(2, Galera);
   harness.agent(2).signing_request = [] { return "nonsense"; };
-  const View view = harness.run({.kind = RunKind::Watch}, 70s);
+  const View view = harness.run(WatchRequest{}, 70s);
   EXPECT_EQ(view.nodes[1].verdict.reason, Reason::CertificateRequestInvalid);
   EXPECT_EQ(count(EventKind::CertificateRenewalFailed), 1);
   EXPECT_EQ(issued(2, Galera), before);
@@ -107,7 +107,7 @@ TEST_F(SigningTest, LimitsSignaturesForEverChangingRequests) {
   harness.agent(2).signing_request = [n = 0]() mutable {
     return "request key=" + std::to_string(++n);
   };
-  harness.run({.kind = RunKind::Watch}, 20s);
+  harness.run(WatchRequest{}, 20s);
   EXPECT_LE(count(EventKind::CertificateSigned), before + 4);
 }
 
@@ -123,7 +123,7 @@ TEST_F(SigningTest, TurnsTlsOnOnlyAfterDown) {
 
 TEST(MaterialTest, IsCreatedBeforeAndDeletedAfterTheLedgerWrite) {
   using testing::_, testing::ElementsAre, testing::VariantWith;
-  RunState run(three_nodes(), {.kind = RunKind::Watch}, {}, {}, sample_keyring());
+  RunState run(three_nodes(), WatchRequest{}, {}, {}, sample_keyring());
   run.save(Put{{set_credential_state(Credential::GossipKey, {2, RotationPhase::Distribute})}});
   EXPECT_THAT(run.take_effects(),
               ElementsAre(VariantWith<CreateMaterial>(_), VariantWith<Save>(_)));
@@ -135,7 +135,7 @@ TEST(MaterialTest, IsCreatedBeforeAndDeletedAfterTheLedgerWrite) {
 
 TEST(MaterialTest, RenewsInternalAuthoritiesAndWarnsAboutTheClients) {
   const Now now{.utc = fake_material({}).expires_at - days(100)};
-  RunState run(three_nodes(), {.kind = RunKind::Watch}, {}, now, sample_keyring());
+  RunState run(three_nodes(), WatchRequest{}, {}, now, sample_keyring());
   renew_due_authorities(run);
   for (const Action& effect : run.take_effects()) {
     const auto* renewal = std::get_if<RenewAuthority>(&effect);

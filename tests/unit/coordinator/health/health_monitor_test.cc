@@ -121,7 +121,7 @@ TEST_F(HealthMonitorTest, MaintenanceIsHealthyOnlyWhileItsOperationRuns) {
   Operation operation{.id = 14, .steps = {{StepKind::Reboot, node(2)}}};
   state.apply(Put{{{fact::kOperations, std::vector{operation}},
                    {fact::kMaintenance.of(node(2)), Maintenance::Stopped}}});
-  request.kind = RunKind::Watch;
+  request = WatchRequest{};
   member(2) = {};
   member(1).size = member(3).size = 2;
   health(2).consul_role = protocol::ConsulRole::None;
@@ -140,7 +140,7 @@ TEST_F(HealthMonitorTest, MaintenanceIsHealthyOnlyWhileItsOperationRuns) {
   EXPECT_EQ(node_health(2).reason, Reason::MemberDown) << "repeated failures are not planned";
   fleet.find(node(2))->reconcilers.clear();
 
-  request.kind = RunKind::Observe;
+  request = ObserveRequest{};
   evaluate();
   EXPECT_EQ(cluster().reason, Reason::OperationSuspended);
 
@@ -753,7 +753,7 @@ TEST_F(HealthMonitorTest, RefusedNodeIsCritical) {
 
 TEST_F(HealthMonitorTest, ClusterIsCriticalDuringRecovery) {
   const PolicyInput input{config, request, state, fleet, now};
-  request.kind = RunKind::Recover;
+  request = RecoverRequest{};
   for (int i = 1; i <= 3; ++i) member(i) = {};
   advance(minutes(1));
   const auto started = begin_recovery(input);

@@ -52,7 +52,7 @@ TEST_F(AgentKeysTest, ServiceEnrollsANodeThatAnAbortLeftBehind) {
   EXPECT_EQ(reason_of(rotate()), Reason::HostUnreachable);
   abort_operation();
   harness.installer.fail(node(2), 0);
-  harness.run({.kind = RunKind::Watch}, Duration(10'000));
+  harness.run(WatchRequest{}, Duration(10'000));
   expect_all_enrolled_with(2);
 }
 

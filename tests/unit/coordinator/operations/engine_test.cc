@@ -30,19 +30,15 @@ class EngineTest : public testing::Test {
   }
 
   View operate(OperationParams params, Duration limit = 20min) {
-    return harness.run({.kind = RunKind::Operate,
-                        .operation = std::move(params),
-                        .token = std::to_string(++commands)},
-                       limit);
+    return harness.run(
+        OperateRequest{.operation = std::move(params), .token = std::to_string(++commands)}, limit);
   }
-  View abort(OperationId id) {
-    return harness.run({.kind = RunKind::Operate, .abort_operation = id});
-  }
+  View abort(OperationId id) { return harness.run(OperateRequest{.abort_operation = id}); }
   /// Starts a restart of all nodes, and stops the coordinator while sw1's member is stopped.
   void interrupt_restart() {
     operate(RestartParams{}, 3s);
     for (auto limit = 3s; maintenance(1) != Maintenance::Stopped && limit < 20s; ++limit)
-      harness.run({.kind = RunKind::Watch}, limit);
+      harness.run(WatchRequest{}, limit);
     harness.advance(2s);
     ASSERT_FALSE(harness.agent(1).database.running);
   }
@@ -120,9 +116,8 @@ TEST(SingleNodeRestartTest, BootstrapsWithoutAskingEvenIfTheUpdateFails) {
     BringUp harness(config);
     harness.up();
     harness.agent(1).failing_tasks = {TaskKind::UpdatePackages};
-    const View view = harness.run({.kind = RunKind::Operate,
-                                   .operation = RestartParams{.update_packages = update},
-                                   .token = "1"});
+    const View view = harness.run(
+        OperateRequest{.operation = RestartParams{.update_packages = update}, .token = "1"});
     EXPECT_EQ(view.operations.at(0).state,
               update ? OperationState::Failed : OperationState::Succeeded);
     EXPECT_TRUE(harness.agent(1).database.primary);
@@ -137,11 +132,11 @@ TEST_F(EngineTest, BlocksWhileAnotherNodeIsDownAndTheServiceContinuesLater) {
   EXPECT_THAT(blocked.error->explanation.fix, Contains(StartsWith("skep operation abort")));
   EXPECT_THAT(harness.agent(1).tasks_run, IsEmpty());
   EXPECT_FALSE(harness.agent(3).is_on());
-  const View watched = harness.run({.kind = RunKind::Watch}, 30s);
+  const View watched = harness.run(WatchRequest{}, 30s);
   EXPECT_EQ(watched.operations.at(0).state, OperationState::Blocked);
 
   harness.start(3);
-  const View later = harness.run({.kind = RunKind::Watch}, 2min);
+  const View later = harness.run(WatchRequest{}, 2min);
   EXPECT_EQ(later.operations.at(0).state, OperationState::Succeeded);
 }
 
@@ -150,7 +145,7 @@ TEST_F(EngineTest, PrefersTheObstacleThatNeedsTheOperator) {
   harness.agent(3).database.running = harness.agent(3).database.primary = false;
   harness.agent(3).refuse("galera");
   operate(RestartParams{.nodes = {node(1)}});
-  harness.run({.kind = RunKind::Watch}, 5min);
+  harness.run(WatchRequest{}, 5min);
   EXPECT_EQ(harness.ledger().get(fact::kOperations).at(0).obstacle->reason, Reason::NoUsableDisk);
 }
 
@@ -184,7 +179,7 @@ TEST_F(EngineTest, SuspendedOperationDoesNotReleaseNodeThatTheRepairHasReserved)
 }
 
 TEST_F(EngineTest, RepeatedRequestStartsNoSecondOperation) {
-  const Request request{.kind = RunKind::Operate, .operation = RestartParams{}, .token = "same"};
+  const Request request = OperateRequest{.operation = RestartParams{}, .token = "same"};
   harness.run(request);
   EXPECT_EQ(harness.run(request).operations.size(), 1U);
 }

@@ -48,8 +48,7 @@ class LongJoinTest : public MembershipTest {
   View run(std::optional<OperationParams> operation) {
     const Tick start = harness.now().tick;
     View view = harness.run(
-        {.kind = operation ? RunKind::Operate : RunKind::Up, .operation = std::move(operation)},
-        2h);
+        operation ? Request(OperateRequest{.operation = std::move(operation)}) : UpRequest{}, 2h);
     took = harness.now().tick - start;
     return view;
   }

@@ -18,16 +18,15 @@ class MembershipTest : public testing::Test {
   View scale_to(int count, std::vector<NodeId> confirmed = {}) {
     harness.config().nodes.clear();
     for (int i = 1; i <= count; ++i) harness.config().nodes.push_back({.name = node(i)});
-    return harness.run({.kind = RunKind::Up, .confirmed_removals = std::move(confirmed)});
+    return harness.run(UpRequest{.confirmed_removals = std::move(confirmed)});
   }
   View operate(OperationParams params) {
-    return harness.run({.kind = RunKind::Operate,
-                        .operation = std::move(params),
-                        .token = std::to_string(++commands)});
+    return harness.run(
+        OperateRequest{.operation = std::move(params), .token = std::to_string(++commands)});
   }
   View abort_operation() {
     const OperationId id = harness.ledger().get(fact::kOperations).at(0).id;
-    return harness.run({.kind = RunKind::Operate, .abort_operation = id});
+    return harness.run(OperateRequest{.abort_operation = id});
   }
   /// Cuts the power of a machine that cannot be started again.
   void lose(const NodeId& machine) {

@@ -43,7 +43,7 @@ TEST_F(RemoveTest, TheServerLimitHoldsAfterReplacementsAndRemovals) {
   ASSERT_EQ(error_of(operate(ReplaceParams{.nodes = {node(2), node(5)}})), "");
   EXPECT_EQ(servers(), "sw1 sw2-gen2 sw3");
   harness.config().nodes.erase(harness.config().nodes.begin());
-  ASSERT_EQ(error_of(harness.run({.kind = RunKind::Up, .confirmed_removals = {node(1)}})), "");
+  ASSERT_EQ(error_of(harness.run(UpRequest{.confirmed_removals = {node(1)}})), "");
   EXPECT_EQ(servers(), "sw2-gen2 sw3 sw4");
 }
 
@@ -51,7 +51,7 @@ TEST_F(RemoveTest, PromotesAnotherNodeBeforeAServerLeaves) {
   scale_to(4);
   harness.config().nodes.erase(harness.config().nodes.begin());
   track([&] { return servers(); });
-  ASSERT_EQ(error_of(harness.run({.kind = RunKind::Up, .confirmed_removals = {node(1)}})), "");
+  ASSERT_EQ(error_of(harness.run(UpRequest{.confirmed_removals = {node(1)}})), "");
   EXPECT_THAT(history, ElementsAre("sw1 sw2 sw3", "sw1 sw2 sw3 sw4", "sw2 sw3 sw4"));
 }
 
@@ -83,7 +83,7 @@ TEST_F(RemoveTest, RemovesAMachineThatKeepsANewClusterFromStarting) {
 }
 
 TEST_F(RemoveTest, ProtectsDataAndQuorumsBeforeTheFirstBootstrapIsConfirmed) {
-  harness.run({.kind = RunKind::Up, .until = protocol::Stage::Swarmed});
+  harness.run(UpRequest{.until = protocol::Stage::Swarmed});
   ASSERT_TRUE(harness.ledger().begin({.node = node(1), .params = BootstrapIntent{.epoch = 1}}));
   EXPECT_EQ(reason_of(operate(RemoveParams{{node(1)}})), Reason::RemovalMayLoseData);
   ASSERT_EQ(error_of(operate(RemoveParams{{node(3)}})), "");
@@ -107,7 +107,7 @@ TEST_F(RemoveTest, AnInterruptedRemovalKeepsAVoterUntilConsulHasStarted) {
   harness.config().nodes.back().name = node(3);  // The votes stay until the new node serves.
   for (auto limit = std::chrono::seconds(1); harness.ledger().get(fact::kOperations).empty();
        ++limit)
-    harness.run({.kind = RunKind::Up, .confirmed_removals = {node(2)}}, limit);
+    harness.run(UpRequest{.confirmed_removals = {node(2)}}, limit);
   ASSERT_EQ(servers(), "sw1 sw2");
   harness.down();
   track([&] { return members(); });

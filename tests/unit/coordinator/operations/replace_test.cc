@@ -183,7 +183,7 @@ TEST_F(ReplaceTest, RequiresLoseAfterForTheLastMemberToStop) {
 
   harness.provider.fail(node(1), 0);
   EXPECT_EQ(reason_of(harness.up()), Reason::BelowHighWaterMark);
-  EXPECT_EQ(error_of(harness.run({.kind = RunKind::Up, .lose_after = left})), "");
+  EXPECT_EQ(error_of(harness.run(UpRequest{.lose_after = left})), "");
   EXPECT_EQ(members(), "sw1 sw2 sw3");
 }
 

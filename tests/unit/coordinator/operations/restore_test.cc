@@ -64,7 +64,7 @@ TEST_F(RestoreTest, RestoresASingleNode) {
 }
 
 TEST_F(RestoreTest, ANewClusterNeverHasAnEmptyDatabase) {
-  EXPECT_EQ(error_of(harness.run({.kind = RunKind::Up, .until = protocol::Stage::Networked})), "");
+  EXPECT_EQ(error_of(harness.run(UpRequest{.until = protocol::Stage::Networked})), "");
   params.server = harness.ledger().get(fact::kServerSettings);
   EXPECT_EQ(error_of(operate(params)), "");
   expect_restored();
@@ -143,7 +143,7 @@ TEST_F(RestoreTest, UndoesABlockedUpgrade) {
   harness.config().galera.series = "11.8";
   harness.config().galera.image = "skep/mariadb:11.8";
   harness.agent(1).failing_tasks = {TaskKind::UpgradeTables};
-  EXPECT_THAT(error_of(harness.run({.kind = RunKind::Up, .backup_confirmed = true})),
+  EXPECT_THAT(error_of(harness.run(UpRequest{.backup_confirmed = true})),
               testing::HasSubstr("is blocked"));
   EXPECT_EQ(error_of(operate(params)), "");
   expect_restored();

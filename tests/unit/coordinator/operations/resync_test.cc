@@ -18,14 +18,13 @@ class ResyncTest : public testing::Test {
   }
 
   void record_that_sw2_differs() {
-    harness.run({.kind = RunKind::Record,
-                 .data_report = DataReport{{{node(1), 0}, {node(2), 1}, {node(3), 0}}, "d.t"}});
+    harness.run(RecordRequest{.data_report =
+                                  DataReport{{{node(1), 0}, {node(2), 1}, {node(3), 0}}, "d.t"}});
   }
   View resync(int target, int donor) {
-    return harness.run(
-        {.kind = RunKind::Operate, .operation = ResyncParams{node(target), node(donor)}});
+    return harness.run(OperateRequest{.operation = ResyncParams{node(target), node(donor)}});
   }
-  View observe() { return harness.run({.kind = RunKind::Observe}); }
+  View observe() { return harness.run(ObserveRequest{}); }
   std::string critical_nodes() {
     std::vector<NodeId> names;
     const View view = observe();
@@ -54,7 +53,7 @@ TEST_F(ResyncTest, CopiesFromTheNamedDonorAndClearsTheCondition) {
 TEST_F(ResyncTest, AMemberThatDiffersIsNotRemoved) {
   EXPECT_FALSE(check_no_unique_rows(observe(), {node(2)}));
   EXPECT_TRUE(check_no_unique_rows(observe(), {node(1)}));
-  const View view = harness.run({.kind = RunKind::Operate, .operation = RemoveParams{{node(2)}}});
+  const View view = harness.run(OperateRequest{.operation = RemoveParams{{node(2)}}});
   ASSERT_TRUE(view.error);
   EXPECT_EQ(view.error->reason, Reason::DataDiffers);
 }
@@ -70,8 +69,8 @@ TEST_F(ResyncTest, ProtectsTheRowsOfEveryMemberThatMayHaveTheOnlyCopy) {
   EXPECT_THAT(protected_nodes(), testing::ElementsAre(node(2)));
   EXPECT_FALSE(resync(2, 3).error);
   EXPECT_THAT(protected_nodes(), testing::IsEmpty());
-  harness.run({.kind = RunKind::Record,
-               .data_report = DataReport{{{node(1), 0}, {node(2), 1}, {node(3), 2}}, "d.t"}});
+  harness.run(
+      RecordRequest{.data_report = DataReport{{{node(1), 0}, {node(2), 1}, {node(3), 2}}, "d.t"}});
   EXPECT_THAT(protected_nodes(), testing::SizeIs(3));
 }
 
@@ -101,12 +100,12 @@ TEST_F(ResyncTest, RepairsAWrongMajorityOnlyWithANamedDonor) {
 TEST_F(ResyncTest, TheConditionStaysUntilItIsAcknowledgedOrDisproved) {
   harness.up();
   EXPECT_EQ(critical_nodes(), "sw2");
-  harness.run({.kind = RunKind::Record});
+  harness.run(RecordRequest{});
   EXPECT_EQ(critical_nodes(), "");
   EXPECT_TRUE(is_known_to_differ(observe().nodes[1]));
   record_that_sw2_differs();
   EXPECT_EQ(critical_nodes(), "sw2");
-  harness.run({.kind = RunKind::Record, .data_report = DataReport{}});
+  harness.run(RecordRequest{.data_report = DataReport{}});
   EXPECT_FALSE(is_known_to_differ(observe().nodes[1]));
 }
 

@@ -28,10 +28,10 @@ class RolloutTest : public testing::Test {
     const View view = harness.run(request);
     return view.error ? view.error->reason : Reason::None;
   }
-  ReasonCode up() { return run({.kind = RunKind::Up}); }
+  ReasonCode up() { return run(UpRequest{}); }
   ReasonCode upgrade() {
     galera.series = "11.8";
-    return run({.kind = RunKind::Up, .backup_confirmed = true});
+    return run(UpRequest{.backup_confirmed = true});
   }
   template <typename T>
   std::vector<T> specs(T GaleraSpec::*field) {
@@ -57,7 +57,7 @@ TEST_F(RolloutTest, RejectedSettingReachesNoMemberEvenThroughTheService) {
   galera.settings = {"bad=1"};
   harness.agent(1).failing_tasks = {ValidateSettings};
   EXPECT_NE(up(), Reason::None);
-  const View view = harness.run({.kind = RunKind::Watch}, 1min);
+  const View view = harness.run(WatchRequest{}, 1min);
   EXPECT_THAT(specs(&GaleraSpec::settings), Each(IsEmpty()));
   EXPECT_THAT(view.server_settings->settings, IsEmpty());
 }
@@ -78,8 +78,8 @@ TEST_F(RolloutTest, StoppedClusterTakesSettingsDirectlyButKeepsItsSeries) {
   EXPECT_THAT(harness.up().operations, IsEmpty());
   EXPECT_THAT(specs(&GaleraSpec::settings), Each(galera.settings));
   EXPECT_THAT(specs(&GaleraSpec::series), Each("10.11"));
-  harness.run({.kind = RunKind::Down, .wipe_data = true});
-  harness.run({.kind = RunKind::Up}, 1min);
+  harness.run(DownRequest{.wipe_data = true});
+  harness.run(UpRequest{}, 1min);
   EXPECT_THAT(specs(&GaleraSpec::series), Each("11.8"));
 }
 
@@ -122,12 +122,12 @@ TEST_F(RolloutTest, MixedClusterOnlyGoesForward) {
   EXPECT_NE(upgrade(), Reason::None);
   EXPECT_THAT(specs(&GaleraSpec::series), ElementsAre("11.8", "11.8", "10.11"));
   EXPECT_THAT(harness.agent(1).spec()->galera.donors, ElementsAre(node(2)));
-  EXPECT_EQ(run({.kind = RunKind::Operate, .abort_operation = 1}), Reason::OperationIrreversible);
+  EXPECT_EQ(run(OperateRequest{.abort_operation = 1}), Reason::OperationIrreversible);
 
   harness.agent(3).fails_to_start = [](const GaleraSpec& spec) { return spec.series == "10.11"; };
   harness.power_off(3);
   harness.start(3);
-  harness.run({.kind = RunKind::Watch}, 3min);
+  harness.run(WatchRequest{}, 3min);
   EXPECT_TRUE(harness.agent(3).database.primary);
   harness.agent(2).failing_tasks.clear();
   EXPECT_EQ(up(), Reason::None);
@@ -138,7 +138,7 @@ TEST_F(RolloutTest, FirstMemberReturnsToTheOldSeriesOnlyWithoutItsData) {
   EXPECT_EQ(upgrade(), Reason::NoDonorOfSeries);
   EXPECT_THAT(specs(&GaleraSpec::series), ElementsAre("11.8", "10.11", "10.11"));
   harness.agent(1).database = {};
-  const View view = harness.run({.kind = RunKind::Watch}, 3min);
+  const View view = harness.run(WatchRequest{}, 3min);
   EXPECT_EQ(view.operations.at(0).state, OperationState::Failed);
   EXPECT_THAT(specs(&GaleraSpec::series), Each("10.11"));
 }

@@ -135,7 +135,7 @@ TEST_F(RotateTest, RevocationWaitsForANodeThatIsOff) {
   scale_to(3);
   ASSERT_TRUE(harness.ledger().put({mark_tokens_exposed(read_cluster_state(harness.ledger()))}));
   harness.power_off(3);
-  harness.run({.kind = RunKind::Watch}, Duration(60'000));
+  harness.run(WatchRequest{}, Duration(60'000));
   EXPECT_NE(reminder(Reason::TokensNotRevoked), "");
   EXPECT_EQ(error_of(harness.up()), "");
   EXPECT_EQ(reminder(Reason::TokensNotRevoked), "");

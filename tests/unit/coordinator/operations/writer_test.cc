@@ -22,8 +22,7 @@ class WriterTest : public testing::Test {
   }
 
   ReasonCode operate(OperationParams params) {
-    const View view =
-        harness.run({.kind = RunKind::Operate, .operation = std::move(params)}, 20min);
+    const View view = harness.run(OperateRequest{.operation = std::move(params)}, 20min);
     return view.error ? view.error->reason : Reason::None;
   }
   void request_permit(int number, const std::string& reconciler) {
@@ -68,7 +67,7 @@ TEST_F(WriterTest, APermitWaitsForTheWholeDrainTimeoutIfTheTaskFails) {
   harness.agent(2).failing_tasks = {TaskKind::Drain};
   request_permit(2, "engine");
   const Tick started = harness.now().tick;
-  EXPECT_FALSE(harness.run({.kind = RunKind::Up}, 20min).error);
+  EXPECT_FALSE(harness.run(UpRequest{}, 20min).error);
   EXPECT_GE(harness.now().tick - started, 9min);
 }
 

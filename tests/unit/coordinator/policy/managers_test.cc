@@ -27,7 +27,7 @@ class ManagerPolicyTest : public testing::Test {
   }
 
   Config config = three_nodes();
-  Request request{.kind = RunKind::Up};
+  Request request = UpRequest{};
   ClusterState state;
   Fleet fleet;
 };

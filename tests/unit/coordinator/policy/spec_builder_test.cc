@@ -51,7 +51,7 @@ class PolicyTest : public testing::Test {
   }
 
   Config config = three_nodes();
-  Request request{.kind = RunKind::Up};
+  Request request = UpRequest{};
   ClusterState state;
   Fleet fleet = make_fleet(config, Tick{});
   SpecEnvironment environment;

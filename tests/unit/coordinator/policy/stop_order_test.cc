@@ -28,7 +28,7 @@ class StopOrderTest : public testing::Test {
   }
 
   Config config = three_nodes();
-  Request request{.kind = RunKind::Down};
+  Request request = DownRequest{};
   ClusterState state;
   Fleet fleet = make_fleet(config, Tick{});
 };

@@ -155,7 +155,7 @@ TEST(EventLoopTest, RefusesIncompatibleAgentWithoutRefusalLoop) {
                          return now - started > 60s || (refused && now - *refused > 500ms);
                        }};
 
-  const auto view = run_coordinator(config, {.kind = RunKind::Up},
+  const auto view = run_coordinator(config, UpRequest{},
                                     {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view) << view.error().message;
@@ -170,13 +170,13 @@ TEST(EventLoopTest, RunsUpObserveAndDown) {
   ThreadInstaller installer;
   auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
   ASSERT_TRUE(ledger);
-  const auto command = [&](RunKind kind) {
+  const auto command = [&](const Request& request) {
     int views = 0;
     const auto started = std::chrono::steady_clock::now();
     const RunHooks hooks{
         .on_view = [&](const View&) { ++views; },
         .should_stop = [&] { return std::chrono::steady_clock::now() - started > 60s; }};
-    auto view = run_coordinator(config, {.kind = kind},
+    auto view = run_coordinator(config, request,
                                 {provider, installer, **ledger, directory.path(), ""}, hooks);
     EXPECT_TRUE(view) << view.error().message;
     EXPECT_FALSE(view->error) << view->error->message;
@@ -184,15 +184,15 @@ TEST(EventLoopTest, RunsUpObserveAndDown) {
     return std::move(*view);
   };
 
-  const View up = command(RunKind::Up);
+  const View up = command(UpRequest{});
   EXPECT_EQ(up.nodes[0].stage, protocol::Stage::Serving);
   EXPECT_GT(up.changes, 0U);
 
-  EXPECT_EQ(command(RunKind::Up).changes, 0U) << "a second up must change nothing";
+  EXPECT_EQ(command(UpRequest{}).changes, 0U) << "a second up must change nothing";
 
-  EXPECT_EQ(command(RunKind::Observe).nodes[0].stage, protocol::Stage::Serving);
-  EXPECT_TRUE(command(RunKind::Down).down);
-  EXPECT_EQ(command(RunKind::Up).nodes[0].stage, protocol::Stage::Serving);
+  EXPECT_EQ(command(ObserveRequest{}).nodes[0].stage, protocol::Stage::Serving);
+  EXPECT_TRUE(command(DownRequest{}).down);
+  EXPECT_EQ(command(UpRequest{}).nodes[0].stage, protocol::Stage::Serving);
 }
 
 TEST(EventLoopTest, DoesNotRegenerateKeysOnceNodesAreEnrolled) {
@@ -205,7 +205,7 @@ TEST(EventLoopTest, DoesNotRegenerateKeysOnceNodesAreEnrolled) {
   config.nodes.resize(1);
   const RunHooks hooks{.on_view = {}, .should_stop = [] { return true; }};
   const auto command = [&] {
-    return run_coordinator(config, {.kind = RunKind::Up},
+    return run_coordinator(config, UpRequest{},
                            {provider, installer, **ledger, directory.path(), ""}, hooks);
   };
   ASSERT_TRUE(command());
@@ -235,7 +235,7 @@ TEST(EventLoopTest, ReportsInterruption) {
   Config config = three_nodes();
   config.nodes.resize(1);
 
-  const auto view = run_coordinator(config, {.kind = RunKind::Up},
+  const auto view = run_coordinator(config, UpRequest{},
                                     {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view);

@@ -129,7 +129,7 @@ TEST_F(HostChecksTest, OnlyANewHostIsCheckedBeforeItsInstallation) {
   EXPECT_TRUE(targets[1].network_only);
   state.apply(Put{{{fact::kAgentKey.of(node(1)), "key"}}});
   EXPECT_TRUE(targets_before_install(input(), {}, fleet.nodes[0]).empty());
-  request.skip_checks = true;
+  request = UpRequest{.skip_checks = true};
   EXPECT_TRUE(targets_before_install(input(), {}, fleet.nodes[1]).empty());
 }
 

@@ -22,10 +22,10 @@ class PauseTest : public testing::Test {
   PauseTest() { harness.up(); }
 
   View pause(std::vector<NodeId> nodes) {
-    return harness.run({.kind = RunKind::Pause, .pause = std::move(nodes)});
+    return harness.run(PauseRequest{.nodes = std::move(nodes)});
   }
   View resume(std::vector<NodeId> nodes) {
-    return harness.run({.kind = RunKind::Up, .resume = std::move(nodes)});
+    return harness.run(UpRequest{.resume = std::move(nodes)});
   }
   static std::string failure(const View& view) {
     if (!view.error) return "";
@@ -74,12 +74,12 @@ TEST_F(PauseTest, DoesNotStartPausedMachine) {
 
 TEST_F(PauseTest, PausedServingNodeReleasesItsPermit) {
   harness.agent(2).request_permit("engine");
-  harness.run({.kind = RunKind::Up}, Duration(10'000));
+  harness.run(UpRequest{}, Duration(10'000));
   ASSERT_EQ(harness.ledger().intents(IntentKind::Permit).size(), 1U);
   pause({node(2)});
 
   harness.agent(1).request_permit("engine");
-  harness.run({.kind = RunKind::Up}, Duration(20'000));
+  harness.run(UpRequest{}, Duration(20'000));
 
   const auto permits = harness.ledger().intents(IntentKind::Permit);
   ASSERT_EQ(permits.size(), 2U);
@@ -98,7 +98,7 @@ TEST_F(PauseTest, RefusesDownAndRecoverWhilePaused) {
   stop_database(1);
   stop_database(2);
   stop_database(3);
-  const View recover = harness.run({.kind = RunKind::Recover});
+  const View recover = harness.run(RecoverRequest{});
   EXPECT_THAT(failure(recover), HasSubstr("are paused"));
   EXPECT_TRUE(harness.ledger().intents(IntentKind::Recovery).empty());
 }
@@ -131,8 +131,8 @@ TEST_F(PauseTest, SilencesNodeConditionsButNotLostMajority) {
   pause({node(2)});
   stop_database(2);
   harness.advance(Duration(20'000));
-  const View one_down = harness.run(
-      {.kind = RunKind::Observe, .timeout = Duration(150'000), .watch = true}, Duration(150'000));
+  const View one_down =
+      harness.run(ObserveRequest{.timeout = Duration(150'000), .watch = true}, Duration(150'000));
   EXPECT_LT(one_down.nodes[1].verdict.severity, Severity::Warning)
       << one_down.nodes[1].verdict.message;
   EXPECT_THAT(one_down.nodes[1].verdict.message, HasSubstr("paused since"));
@@ -140,8 +140,8 @@ TEST_F(PauseTest, SilencesNodeConditionsButNotLostMajority) {
 
   stop_database(1);
   harness.agent(1).fail("galera");
-  const View two_down = harness.run(
-      {.kind = RunKind::Observe, .timeout = Duration(150'000), .watch = true}, Duration(150'000));
+  const View two_down =
+      harness.run(ObserveRequest{.timeout = Duration(150'000), .watch = true}, Duration(150'000));
   EXPECT_EQ(severity(two_down, Reason::MembersMissing), Severity::Critical);
 }
 

@@ -332,7 +332,7 @@ TEST_F(ReconstructTest, RemembersUnlistedPeerInLedger) {
   config = vega_config(2);
   nodes.pop_back();
   const ClusterState rebuilt = cluster_state(*rebuild());
-  const Request request{.kind = RunKind::Up};
+  const Request request = UpRequest{};
   const Fleet two = make_fleet(config, Tick{});
   EXPECT_EQ(unlisted_node_names({config, request, rebuilt, two, Now{}}), "sw3");
   const Fleet three = make_fleet(vega_config(3), Tick{});

@@ -10,10 +10,9 @@
 namespace skep::coordinator {
 namespace request_tracker_test {
 
-const ChangeRequest kUp{{.kind = RunKind::Up,
-                         .until = protocol::Stage::Prepared,
-                         .approved_orders = {{NodeId("sw1"), "5f1d2c3a"}}}};
-const ChangeRequest kDown{{.kind = RunKind::Down, .wipe_data = true}, {}};
+const ChangeRequest kUp{UpRequest{.until = protocol::Stage::Prepared,
+                                  .approved_orders = {{NodeId("sw1"), "5f1d2c3a"}}}};
+const ChangeRequest kDown{DownRequest{.wipe_data = true}, {}};
 
 LockHolder anna() {
   return {.pid = 4121,
@@ -94,11 +93,11 @@ TEST_F(RequestTrackerTest, OrderApprovalExpiresWithItsRequest) {
   }
   RequestTracker again(ledger);
   ASSERT_NE(again.current(), nullptr);
-  EXPECT_EQ(again.current()->params.request.approved_orders, kUp.request.approved_orders);
+  EXPECT_EQ(again.current()->params.request.approved_orders(), kUp.request.approved_orders());
   put(again.finish({}));
   EXPECT_EQ(RequestTracker(ledger).current(), nullptr);
-  start(again, {{.kind = RunKind::Up}, {}});
-  EXPECT_TRUE(again.current()->params.request.approved_orders.empty());
+  start(again, {UpRequest{}, {}});
+  EXPECT_TRUE(again.current()->params.request.approved_orders().empty());
 }
 
 TEST_F(RequestTrackerTest, KeepsOutcomeDuringTheNextRequest) {
