@@ -37,16 +37,19 @@ std::string encode_value(const T& value) {
   }
 }
 
-/// Any release may add reason codes, which an earlier one reads as Reason::None.
-bool equal_but_for_reasons(const Json& a, const Json& b) {
-  return a == b || std::ranges::all_of(Json::diff(a, b), [](const Json& change) {
-           return json_string(change, "op") == "replace" &&
-                  json_string(change, "path").ends_with("/reason");
+/// Returns whether `encoded` says what `stored` does. Any release may add reason codes, which an
+/// earlier one reads as Reason::None. A later format may add members.
+bool is_preserved(const Json& stored, const Json& encoded, std::int64_t format) {
+  return stored == encoded ||
+         std::ranges::all_of(Json::diff(stored, encoded), [&](const Json& change) {
+           const std::string kind = json_string(change, "op");
+           if (kind == "add") return format < kLedgerFormat;
+           return kind == "replace" && json_string(change, "path").ends_with("/reason");
          });
 }
 
 template <typename T>
-std::optional<T> decode_value(const std::string& text) {
+std::optional<T> decode_value(const std::string& text, std::int64_t format = kLedgerFormat) {
   const auto json = parse_json(text);
   if (!json) return std::nullopt;
   if constexpr (std::same_as<T, JsonObject>) {
@@ -54,19 +57,19 @@ std::optional<T> decode_value(const std::string& text) {
   } else {
     auto value = decode_json<T>(*json);
     // decode_json() tolerates missing and unknown members. Encoding the result again reveals them.
-    if (!value || !equal_but_for_reasons(encode_json(*value), *json) || !is_well_formed(*value))
+    if (!value || !is_preserved(*json, encode_json(*value), format) || !is_well_formed(*value))
       return std::nullopt;
     return std::move(*value);
   }
 }
 
 template <typename T>
-FactUpdate decode_update(FactId id, const FactRow& row) {
-  return {Fact<T>{id, row.subject}, decode_value<T>(row.value)};
+FactUpdate decode_update(FactId id, const FactRow& row, std::int64_t format) {
+  return {Fact<T>{id, row.subject}, decode_value<T>(row.value, format)};
 }
 
 /// Indexed by FactId.
-constexpr FactUpdate (*kFactDecoders[])(FactId, const FactRow&) = {
+constexpr FactUpdate (*kFactDecoders[])(FactId, const FactRow&, std::int64_t) = {
 #define FACT(key, name, type) decode_update<type>,
 #define NODE_FACT FACT
 #define NAMED_FACT FACT
@@ -87,7 +90,7 @@ std::optional<IntentParams> decode_params(IntentKind kind, const std::string& te
 }  // namespace
 
 Result<void> check_ledger_format(std::int64_t version) {
-  if (version == kLedgerFormat) return {};
+  if (version >= kOldestLedgerFormat && version <= kLedgerFormat) return {};
   const std::string formats = "(format " + std::to_string(version) +
                               "; this version reads format " + std::to_string(kLedgerFormat) + ")";
   if (version > kLedgerFormat) {
@@ -116,13 +119,13 @@ FactRow encode_fact(const FactUpdate& update) {
           .value = update.value ? std::visit(encode, *update.value) : ""};
 }
 
-Result<FactUpdate> decode_fact(const FactRow& row) {
+Result<FactUpdate> decode_fact(const FactRow& row, std::int64_t format) {
   const std::string key = row.name + (row.subject.empty() ? "" : " for " + row.subject);
   const FactId id = fact_id(row.name);
   if (id == kFactCount || (kFactSchema[id].scope == FactScope::Cluster) != row.subject.empty()) {
     return ledger_corruption("the ledger holds the unknown fact " + key);
   }
-  FactUpdate update = kFactDecoders[id](id, row);
+  FactUpdate update = kFactDecoders[id](id, row, format);
   if (!update.value) return ledger_corruption("the ledger holds a malformed value of " + key);
   return update;
 }

@@ -18,11 +18,12 @@
 
 namespace skep::coordinator {
 
-/// The format version of ledger.db and of state exports. Skep 0.1 wrote version 1.
-inline constexpr int kLedgerFormat = 2;
+/// The format version of ledger.db and of state exports. Skep 0.1 wrote version 1, and 1.0 wrote 2.
+inline constexpr int kLedgerFormat = 3;
+inline constexpr int kOldestLedgerFormat = 2;
 
 /// Fails with Code::Refused, and Reason::LedgerFormatTooOld or Reason::LedgerFormatTooNew, unless
-/// `version` is kLedgerFormat.
+/// this version can read `version`.
 Result<void> check_ledger_format(std::int64_t version);
 
 /// Returns an error with Code::Corrupt and Reason::LedgerCorrupt that starts with `problem`.
@@ -47,8 +48,9 @@ struct IntentRow {
 FactRow encode_fact(const FactUpdate& update);
 IntentRow encode_intent(const Intent& intent);
 
-/// These fail with ledger_corruption(), naming the malformed row.
-Result<FactUpdate> decode_fact(const FactRow& row);
+/// These fail with ledger_corruption(), naming the malformed row. In a fact of an earlier `format`,
+/// the members that were added since may be missing, and get their defaults.
+Result<FactUpdate> decode_fact(const FactRow& row, std::int64_t format = kLedgerFormat);
 Result<Intent> decode_intent(const IntentRow& row);
 Result<EventKind> decode_event_kind(std::string_view name);
 

@@ -75,8 +75,8 @@ class Statement {
   }
 
   /// Returns `decode` of every row, or the first error.
-  template <typename T>
-  Result<std::vector<T>> rows(Result<T> (*decode)(const Statement&)) {
+  template <typename T, typename Decode>
+  Result<std::vector<T>> rows(const Decode& decode) {
     std::vector<T> all;
     for (;;) {
       ASSIGN_OR_RETURN(auto more, step());

@@ -64,10 +64,10 @@ T value_or_exit(sqlite3* database, Result<T> read) {
   std::_Exit(kExitFailed);
 }
 
-Result<std::vector<FactUpdate>> read_facts(sqlite3* database) {
+Result<std::vector<FactUpdate>> read_facts(sqlite3* database, int format = kLedgerFormat) {
   Statement query(database, "SELECT name, subject, value FROM facts");
-  return query.rows<FactUpdate>([](const Statement& row) {
-    return decode_fact({row.text(0), row.text(1), row.text(2)});
+  return query.rows<FactUpdate>([&](const Statement& row) {
+    return decode_fact({row.text(0), row.text(1), row.text(2)}, format);
   });
 }
 
@@ -178,7 +178,8 @@ class SqliteLedger : public Ledger {
                   "SELECT number, at_ms, node, reconciler, kind, message, duration_ms FROM events"
                   " WHERE ? = '' OR node = ? ORDER BY number DESC LIMIT ?");
     row.bind(node.value).bind(node.value).bind(static_cast<std::int64_t>(last));
-    std::vector<LedgerEvent> found = value_or_exit(database_.get(), row.rows(event_from));
+    std::vector<LedgerEvent> found =
+        value_or_exit(database_.get(), row.rows<LedgerEvent>(event_from));
     std::ranges::reverse(found);
     return found;
   }
@@ -252,13 +253,30 @@ Result<void> create_identity(sqlite3* database, Random& random) {
   return {};
 }
 
+Result<void> write_format_version(sqlite3* database) {
+  return execute(database, ("PRAGMA user_version = " + std::to_string(kLedgerFormat)).c_str());
+}
+
 Result<void> create_tables(sqlite3* database, Random& random) {
   Transaction transaction(database);
   RETURN_IF_ERROR(transaction.begin());
   RETURN_IF_ERROR(execute(database, kTables));
   RETURN_IF_ERROR(create_identity(database, random));
-  const std::string version = "PRAGMA user_version = " + std::to_string(kLedgerFormat);
-  RETURN_IF_ERROR(execute(database, version.c_str()));
+  RETURN_IF_ERROR(write_format_version(database));
+  return transaction.commit();
+}
+
+/// Rewrites the facts of an earlier `format`. The release that wrote them then refuses the ledger.
+Result<void> upgrade_format(sqlite3* database, int format) {
+  Transaction transaction(database);
+  RETURN_IF_ERROR(transaction.begin());
+  ASSIGN_OR_RETURN(const auto facts, read_facts(database, format));
+  for (const FactUpdate& fact : facts) {
+    const FactRow row = encode_fact(fact);
+    Statement update(database, "UPDATE facts SET value = ? WHERE name = ? AND subject = ?");
+    RETURN_IF_ERROR(update.bind(row.value).bind(row.name).bind(row.subject).run());
+  }
+  RETURN_IF_ERROR(write_format_version(database));
   return transaction.commit();
 }
 
@@ -289,6 +307,18 @@ Result<void> check_values(sqlite3* database) {
   return {};
 }
 
+Result<void> prepare_database(sqlite3* database, Random& random) {
+  ASSIGN_OR_RETURN(const int format, read_format_version(database));
+  const bool is_new = format == 0;
+  if (!is_new) RETURN_IF_ERROR(check_ledger_format(format));
+  RETURN_IF_ERROR(execute(database, "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL"));
+  if (is_new) RETURN_IF_ERROR(create_tables(database, random));
+  RETURN_IF_ERROR(check_integrity(database));
+  if (!is_new && format < kLedgerFormat) RETURN_IF_ERROR(upgrade_format(database, format));
+  RETURN_IF_ERROR(check_values(database));
+  return sync_recovered_state(database);
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path) {
@@ -316,24 +346,8 @@ Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path, cons
   Database database(handle);
   if (status != SQLITE_OK) return to_error(handle, status).within(path);
   sqlite3_busy_timeout(handle, kBusyTimeoutMs);
-  auto version = read_format_version(handle);
-  if (!version) return std::move(version).error().within(path);
-  const bool is_new = *version == 0;
-  if (!is_new) {
-    if (auto known = check_ledger_format(*version); !known) {
-      return std::move(known).error().within(path);
-    }
-  }
-  if (auto done = execute(handle, "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL"); !done) {
+  if (auto done = prepare_database(handle, random); !done)
     return std::move(done).error().within(path);
-  }
-  if (is_new) {
-    if (auto done = create_tables(handle, random); !done)
-      return std::move(done).error().within(path);
-  }
-  if (auto done = check_integrity(handle); !done) return std::move(done).error().within(path);
-  if (auto done = check_values(handle); !done) return std::move(done).error().within(path);
-  if (auto done = sync_recovered_state(handle); !done) return std::move(done).error().within(path);
   return std::unique_ptr<Ledger>(std::make_unique<SqliteLedger>(std::move(database)));
 }
 

@@ -40,10 +40,11 @@ Json to_document(const Facts& facts) {
   return list;
 }
 
-Result<FactUpdate> parse_fact_row(const Json& row) {
+Result<FactUpdate> parse_fact_row(const Json& row, std::int64_t format) {
   return decode_fact({.name = json_string(row, "name"),
                       .subject = json_string(row, "subject"),
-                      .value = json_string(row, "value")});
+                      .value = json_string(row, "value")},
+                     format);
 }
 
 Json to_document(const std::vector<Intent>& intents) {
@@ -71,13 +72,13 @@ Result<Intent> parse_intent_row(const Json& row) {
                         .outcome = json_string(row, "outcome")});
 }
 
-Result<StateFile> from_document(const Json& document) {
+Result<StateFile> from_document(const Json& document, std::int64_t format) {
   StateFile state{.cluster = json_string(document, "cluster"),
                   .at = Utc(Duration(json_int(document, "at_ms"))),
                   .events = decode_events(json_at(document, "events")),
                   .files = parse_files(json_at(document, "files"))};
   for (const Json& row : json_array(document, "facts")) {
-    ASSIGN_OR_RETURN(auto update, parse_fact_row(row));
+    ASSIGN_OR_RETURN(auto update, parse_fact_row(row, format));
     state.facts.apply({std::move(update)});
   }
   for (const Json& row : json_array(document, "intents")) {
@@ -165,7 +166,7 @@ Result<StateFile> decode_state(std::string_view text) {
                  "the export's checksum does not match its content. Use another copy"};
   }
   ASSIGN_OR_RETURN(auto document, parse_json(json));
-  return from_document(document);
+  return from_document(document, *version);
 }
 
 }  // namespace skep::coordinator
