@@ -15,6 +15,8 @@ REASON(OperationAborted)  // The operator aborted the operation.
 REASON(OperationIrreversible)  // The operation can no longer be aborted.
 REASON(OperationBlocked)  // An operation cannot continue until an obstacle is removed.
 REASON(OperationSuspended)  // An operation is unfinished, and no coordinator is running it.
+REASON(OperationAbandoned)  // The command that did the work exited without a result.
+REASON(CommandNotStopping)  // The command that does the work has not obeyed an abort.
 REASON(NodeInMaintenance)  // An operation is working on the node.
 REASON(NoOperation)  // There is no such operation, or none is in progress.
 REASON(AwaitingCredentials)  // A node has not confirmed the current phase of a rotation.

@@ -16,10 +16,12 @@ class ProgressDisplay {
   ProgressDisplay(const Invocation& invocation, RunKind kind)
       : style_(progress_style(invocation)),
         redraw_(stderr_is_terminal() && !invocation.verbose),
+        silent_(kind == RunKind::Command),
         progress_(kind, invocation.verbose) {}
 
   /// Shows the latest status snapshot, which must have passed through sanitize_view().
   void show(const View& view) {
+    if (silent_) return;
     const std::vector<std::string> lines = progress_.update(view);
     if (redraw_) {
       canvas_.draw(progress_.screen(view, style_));
@@ -34,6 +36,7 @@ class ProgressDisplay {
  private:
   Style style_;
   bool redraw_;
+  bool silent_;  // The request takes no time, and the command shows its own progress.
   Canvas canvas_;
   ProgressTracker progress_;
 };

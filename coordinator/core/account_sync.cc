@@ -44,7 +44,8 @@ bool AccountSync::is_needed(const RunOutcome& outcome) const {
   const bool declared = run_.config().accounts.spec != protocol::AccountsSpec{};
   return run_.request().kind() == RunKind::Up &&
          (declared || run_.state().get(fact::kHasAccounts)) &&
-         (!outcome.error || !outcome.node.empty()) && current_operation(run_.state()) == nullptr &&
+         (!outcome.error || !outcome.node.empty()) &&
+         current_node_operation(run_.state()) == nullptr &&
          operations::require_running_cluster(run_.policy_input()).has_value();
 }
 

@@ -115,6 +115,7 @@ std::optional<RunOutcome> CompletionChecker::check(bool operating,
       if (auto outcome = check_server_roles()) return after_specs_arrive(std::move(*outcome));
       break;
     case RunKind::Watch:
+    case RunKind::Command:
       break;
   }
   return std::nullopt;

@@ -60,6 +60,11 @@ bool Core::dispatch(const Event& event) {
     Core& core;
     MachineManager& machines;
     void operator()(const Started&) const {
+      if (const auto* command = std::get_if<CommandRequest>(&core.run_.request())) {
+        core.finish_on_error(core.operations_.accept(*command));
+        if (!core.finished()) core.finish({});
+        return;
+      }
       if (const auto* record = std::get_if<RecordRequest>(&core.run_.request()))
         record_request(core.run_, *record);
       core.finish_on_error(core.operations_.check_request());
@@ -79,6 +84,9 @@ bool Core::dispatch(const Event& event) {
     void operator()(const ImagesDelivered& e) const { on_images_delivered(core.run_, e); }
     void operator()(const CertificatesSigned& e) const { on_certificates_signed(core.run_, e); }
     void operator()(const MaterialStored& e) const { core.run_.on_material_stored(e); }
+    void operator()(const CommandsObserved& e) const {
+      core.operations_.on_commands_observed(e.reports);
+    }
     void operator()(const MessageReceived&) const {}
     void operator()(const TimerTick&) const {}
     void operator()(const Interrupted&) const {

@@ -9,6 +9,7 @@
 
 #include "common/result.h"
 #include "coordinator/config/config.h"
+#include "coordinator/model/command_report.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/nodes/check_target.h"
@@ -63,13 +64,18 @@ struct MaterialStored {
   CredentialVersion id;
   Material material;
 };
+/// Comes together with Started, and again whenever a report changes.
+struct CommandsObserved {
+  CommandReports reports;
+};
+
 struct TimerTick {};    // Sent at least once per kLoopInterval.
 struct Interrupted {};  // The operator asked to stop, for example with Ctrl-C.
 
 using Event =
     std::variant<Started, EnvironmentPrepared, Listening, MachinesDescribed, MachineOrdered,
                  MachineDestroyed, SshChecked, AgentInstalled, ImagesDelivered, MessageReceived,
-                 CertificatesSigned, MaterialStored, TimerTick, Interrupted>;
+                 CertificatesSigned, MaterialStored, CommandsObserved, TimerTick, Interrupted>;
 
 // Effects: work that the core asks the event loop to do.
 

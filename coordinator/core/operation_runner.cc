@@ -76,7 +76,19 @@ Result<void> OperationRunner::check_request() const {
   return {};
 }
 
+Result<void> OperationRunner::accept(const CommandRequest& request) {
+  end_commands();
+  return request.start ? submit(*request.start) : Result<void>{};
+}
+
+/// A read-only run does this too, in memory, so that it does not show a dead command as running.
+void OperationRunner::end_commands() {
+  while (auto decision = operations::end_command(run_.policy_input(), commands_))
+    record(std::move(*decision));
+}
+
 Result<void> OperationRunner::evaluate() {
+  end_commands();
   if (!run_.may_write()) return {};
   if (auto decision = operations::preempt(run_.policy_input())) record(std::move(*decision));
   if (!run_.request().runs_operations() || is_rebuild_pending(run_.policy_input())) return {};
@@ -130,9 +142,10 @@ Result<void> OperationRunner::accept_abort(OperationId id) {
   return {};
 }
 
-/// `skep up` finishes any unfinished operation, then runs those that skep.yaml implies.
+/// `skep up` finishes any unfinished operation, then runs those that skep.yaml implies. It does not
+/// wait for another command.
 Result<void> OperationRunner::continue_up() {
-  if (const Operation* current = current_operation(run_.state())) {
+  if (const Operation* current = current_node_operation(run_.state())) {
     if (current->id == followed_) return {};
     // A dead node that was deleted from skep.yaml may block the operation, or keep the cluster from
     // starting. Removing it is a repair.
@@ -210,7 +223,7 @@ bool OperationRunner::is_busy() const {
   if (run_.request().kind() == RunKind::Operate)
     return !observed_ || (current != nullptr && current->id == followed_);
   if (run_.request().kind() != RunKind::Up) return false;
-  if (current != nullptr) return true;
+  if (current_node_operation(run_.state()) != nullptr) return true;
   const auto implied = implied_operation(run_.policy_input());
   return implied && *implied;
 }
@@ -234,6 +247,13 @@ void OperationRunner::describe(View& view) const {
       const auto aborted = operations::abort_current(run_.policy_input());
       if (!aborted) current.abort_refusal = aborted.error();
     }
+  }
+  for (OperationView& operation : view.operations) {
+    const auto* params = std::get_if<CommandParams>(&operation.params);
+    if (params == nullptr || is_final(operation.state)) continue;
+    operation.suspended = false;
+    if (commands_.contains(params->token))
+      operation.activity = commands_.at(params->token).activity;
   }
   for (NodeView& node : view.nodes)
     node.maintenance = run_.state().get(fact::kMaintenance.of(node.name));

@@ -19,6 +19,11 @@ class OperationRunner {
 
   /// Fails if `skep up` would need an operation that is not allowed or was not confirmed.
   Result<void> check_request() const;
+  void on_commands_observed(CommandReports reports) { commands_ = std::move(reports); }
+
+  /// Carries out the whole request, which needs no agent. Fails if another operation is unfinished.
+  Result<void> accept(const CommandRequest& request);
+
   /// Records all decisions that are due. Fails if the request is refused, or if the operation that
   /// it follows is blocked, has failed or was aborted.
   Result<void> evaluate();
@@ -37,6 +42,7 @@ class OperationRunner {
   Result<void> accept_abort(OperationId id);
   Result<void> continue_up();
   Result<void> submit(const OperationParams& params);
+  void end_commands();
   void advance();
   Result<void> check_followed() const;
   void record(Decision decision);
@@ -45,6 +51,7 @@ class OperationRunner {
   bool observed_ = false;     // Agents have had time to connect.
   OperationId followed_ = 0;  // The operation whose result this run reports.
   Tick step_began_;
+  CommandReports commands_;
   operations::Progress progress_;
 };
 

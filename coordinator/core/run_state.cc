@@ -93,7 +93,7 @@ void RunState::save(std::vector<Entry> entries) {
   for (const CredentialVersion id : after) {
     if (std::ranges::count(before, id) == 0) request_material(CreateMaterial{id});
   }
-  emit(Save{std::move(entries)});
+  if (may_write()) emit(Save{std::move(entries)});
   for (const CredentialVersion id : before) {
     if (std::ranges::count(after, id) > 0) continue;
     keyring_.entries.erase(id);

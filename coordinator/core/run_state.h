@@ -59,6 +59,7 @@ class RunState {
   std::vector<Action> take_effects() { return std::exchange(effects_, {}); }
   /// Applies `entries` to state() and queues one atomic ledger write for them. Material for a new
   /// version of a credential is created before that write, and retired material is deleted after.
+  /// A read-only run changes only state().
   void save(std::vector<Entry> entries);
   void save(Entry entry) { save(std::vector{std::move(entry)}); }
   /// Like save(), for entries that may add or remove machines. This invalidates all references

@@ -74,7 +74,7 @@ bool SpecPublisher::may_publish() const {
   // Agents must learn at once whose rows to protect. Resuming an operation tells them as well.
   if (run_.request().kind() == RunKind::Record) {
     return run_.request().options<RecordRequest>().data_report && is_started(run_.state()) &&
-           current_operation(run_.state()) == nullptr;
+           current_node_operation(run_.state()) == nullptr;
   }
   // This teardown will be refused, so nothing of it may be recorded or sent.
   const bool starts_teardown =

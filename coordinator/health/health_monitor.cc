@@ -76,7 +76,7 @@ void check_operation(const PolicyInput& input, Conditions& conditions) {
   if (operation->obstacle) {
     conditions.warn(Reason::OperationBlocked,
                     subject + " is blocked: " + operation->obstacle->message);
-  } else if (!input.request.runs_operations()) {
+  } else if (!input.request.runs_operations() && operation == current_node_operation(input.state)) {
     conditions.warn(Reason::OperationSuspended,
                     subject + " is unfinished. Run `skep operation resume` to continue it");
   }
@@ -103,7 +103,7 @@ void HealthMonitor::add_sample(const NodeState& node, const ClusterState& state,
   trends_[node.name].add_sample(*node.health, at);
   consistency_.add_sample(node, at, state.get(fact::kHighestSeqno), state.get(fact::kStateUuid));
   // Operations cause leader elections on purpose.
-  if (current_operation(state) == nullptr) quorum_.add_sample(node, at);
+  if (current_node_operation(state) == nullptr) quorum_.add_sample(node, at);
 }
 
 void HealthMonitor::forget(const NodeId& node) {
@@ -157,7 +157,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_registration(node, conditions);
     check_usability(input.fleet, node, now, conditions);
     // An operation may restart engines, or move them to a new CA one at a time.
-    if (!current_operation(input.state)) check_manager_health(input.fleet, node, conditions);
+    if (!current_node_operation(input.state)) check_manager_health(input.fleet, node, conditions);
     if (node.phase == Phase::Online) check_proxy_health(node, conditions);
     if (node.phase == Phase::Online)
       check_member_health(node, trend, members, expected, conditions);

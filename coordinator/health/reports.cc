@@ -90,7 +90,7 @@ void check_reports(const NodeState& node, Conditions& conditions) {
 }
 
 void check_backup_reports(const PolicyInput& input, Conditions& conditions) {
-  if (!input.config.backup.enabled || current_operation(input.state) != nullptr) return;
+  if (!input.config.backup.enabled || current_node_operation(input.state) != nullptr) return;
   bool expected = false;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || !node.health || node.arbitrator) continue;

@@ -11,7 +11,7 @@
 namespace skep::coordinator {
 
 void check_rotations(const ClusterState& state, Conditions& conditions) {
-  if (current_operation(state) != nullptr) return;
+  if (current_node_operation(state) != nullptr) return;
   // Updating the applications may take weeks, so this raises no alert.
   if (is_unsettled(state, Credential::ClientCa)) {
     conditions.info(Reason::RotationUnfinished,

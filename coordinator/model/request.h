@@ -81,11 +81,27 @@ struct RecordRequest {
   bool operator==(const RecordRequest&) const = default;
 };
 
+/// Records the operations whose commands have ended, and starts one for the sender. Does not wait.
+struct CommandRequest {
+  std::optional<CommandParams> start{};
+  bool operator==(const CommandRequest&) const = default;
+};
+
 /// Names the alternatives of Request, in their order. coordinator/README.md describes each.
-enum class RunKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch, Operate, Record };
+enum class RunKind : std::uint8_t {
+  Observe,
+  Up,
+  Down,
+  Recover,
+  Pause,
+  Watch,
+  Operate,
+  Record,
+  Command
+};
 
 struct Request : std::variant<ObserveRequest, UpRequest, DownRequest, RecoverRequest, PauseRequest,
-                              WatchRequest, OperateRequest, RecordRequest> {
+                              WatchRequest, OperateRequest, RecordRequest, CommandRequest> {
   using variant::variant;
 
   RunKind kind() const { return static_cast<RunKind>(index()); }

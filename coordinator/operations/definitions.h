@@ -36,6 +36,7 @@ Result<Plan> plan(const PolicyInput& input, const SwitchoverParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotatePasswordParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotateParams& params);
 Result<Plan> plan(const PolicyInput& input, const RestoreParams& params);
+Result<Plan> plan(const PolicyInput& input, const CommandParams& params);
 
 /// Returns the steps that replace the current and all later ones after a failure or an abort. They
 /// undo what is reversible and finish what is not. An error means that the operation can only go
@@ -54,6 +55,7 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const UpgradeParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RotateParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RestoreParams&);
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const CommandParams&);
 
 /// Each returns the operation that `skep up` needs to make the cluster match skep.yaml, if any.
 /// They fail if the change is not allowed, or if the request lacks the operator's confirmation.

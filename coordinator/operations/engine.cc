@@ -213,11 +213,23 @@ bool has_reserved(const Operation& operation, const NodeId& node) {
 }
 
 Error in_progress_error(const Operation& operation) {
+  std::string wait = "skep operation resume  # continue it and wait for the result";
+  if (const auto* params = std::get_if<CommandParams>(&operation.params))
+    wait = fmt::format("Wait for `{}` (process {}) to finish.", params->command, params->pid);
   return refusal(Reason::OperationInProgress,
                  fmt::format("operation {} ({}) has not finished. Nothing was changed",
                              operation.id, operation.title),
-                 {.fix = {"skep operation resume  # continue it and wait for the result",
-                          "skep operation abort  # or stop it"}});
+                 {.fix = {wait, "skep operation abort  # or stop it"}});
+}
+
+Error command_failure(const CommandParams& params, const CommandReport& report) {
+  const std::string command = fmt::format("`{}` (process {})", params.command, params.pid);
+  const Explanation explanation{.cause = "What it has done so far was not undone.",
+                                .fix = {"Run the same command again."}};
+  if (report.ended)
+    return {Code::Unavailable, command + " has printed an error", report.reason, explanation};
+  return {Code::Unavailable, command + " exited before it had finished", Reason::OperationAbandoned,
+          explanation};
 }
 
 }  // namespace
@@ -278,6 +290,24 @@ std::optional<Decision> preempt(const PolicyInput& input) {
     const Operation& current = *current_operation(input.state);
     if (&operation != &current && !has_reserved(current, node))
       return Transition(input, operation).release(node, "a repair takes precedence");
+  }
+  return std::nullopt;
+}
+
+std::optional<Decision> end_command(const PolicyInput& input, const CommandReports& reports) {
+  for (const Operation& operation : input.state.get(fact::kOperations)) {
+    const auto* params = std::get_if<CommandParams>(&operation.params);
+    if (params == nullptr) continue;
+    const auto found = reports.find(params->token);
+    const CommandReport report =
+        found == reports.end() ? CommandReport{.at = input.now.utc} : found->second;
+    if (report.running) continue;
+    // The command may have ended long before a coordinator ran again.
+    PolicyInput then = input;
+    then.now.utc = std::max(operation.step_started_at, std::min(report.at, input.now.utc));
+    Transition transition(then, operation);
+    if (report.succeeded || operation.failure) return transition.complete_step({});
+    return *transition.start_unwinding(command_failure(*params, report));
   }
   return std::nullopt;
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "coordinator/model/command_report.h"
 #include "coordinator/operations/step.h"
 #include "coordinator/policy/plan.h"
 
@@ -21,6 +22,10 @@ Result<Decision> abort_current(const PolicyInput& input);
 /// Puts a drained or stopped member back into service if the cluster needs a new bootstrap, which
 /// may have to start from that member. Its operation repeats the steps for it afterwards.
 std::optional<Decision> preempt(const PolicyInput& input);
+
+/// Returns the next decision that ends an operation whose command is no longer running, even if a
+/// repair has suspended that operation.
+std::optional<Decision> end_command(const PolicyInput& input, const CommandReports& reports);
 
 struct Progress {
   std::optional<Decision> decision{};  // If set, record it and call advance() again.

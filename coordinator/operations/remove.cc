@@ -138,7 +138,7 @@ Result<std::optional<OperationParams>> implied_removal(const PolicyInput& input)
     }
     const NodeState* node = input.fleet.find(machine.name);
     // Only a repair can run before an unfinished operation has ended.
-    if (current_operation(input.state) != nullptr && !is_repair(input, {node})) continue;
+    if (current_node_operation(input.state) != nullptr && !is_repair(input, {node})) continue;
     if (require_running_cluster(input) || must_go_before_start(input, *node)) {
       params.nodes.push_back(machine.name);
     }

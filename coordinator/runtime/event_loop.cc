@@ -13,6 +13,7 @@
 #include "common/random.h"
 #include "common/reasons/agent.h"
 #include "common/time.h"
+#include "coordinator/api/control/command_file.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/client_certificate.h"
@@ -30,6 +31,7 @@ namespace {
 /// Keeps a flood of messages from starving the rest of the loop.
 constexpr std::size_t kMaxMessagesPerBatch = 256;
 constexpr Duration kBindTimeout{5'000};
+constexpr Duration kCommandPollInterval{1'000};
 
 /// Performs the effects that block, and therefore run on a worker thread.
 struct BlockingCall {
@@ -71,13 +73,15 @@ EventLoop::EventLoop(Core& core, Dependencies dependencies, const RunHooks& hook
       read_only_(read_only) {}
 
 Result<View> EventLoop::run() {
-  RETURN_IF_ERROR(dispatch(Started{}));
+  commands_ = read_command_reports(dependencies_.directory);
+  RETURN_IF_ERROR(dispatch(std::array<Event, 2>{CommandsObserved{commands_}, Started{}}));
   while (!core_.finished()) {
     publish_view(false);
     const bool woken = wait();
     if (pending_listen_) listen();
     RETURN_IF_ERROR(receive_messages());
     RETURN_IF_ERROR(collect_results());
+    RETURN_IF_ERROR(observe_commands(/*force=*/woken));
     // A waiting client should get a current view.
     if (woken) publish_view(true);
     const bool stopped = hooks_.should_stop && hooks_.should_stop();
@@ -256,6 +260,16 @@ Result<void> EventLoop::collect_results() {
     if (core_.finished()) return {};
   }
   return {};
+}
+
+Result<void> EventLoop::observe_commands(bool force) {
+  const Tick now = clock_.now().tick;
+  if (!force && now - commands_read_at_ < kCommandPollInterval) return {};
+  commands_read_at_ = now;
+  CommandReports reports = read_command_reports(dependencies_.directory);
+  if (reports == commands_) return {};
+  commands_ = std::move(reports);
+  return dispatch(CommandsObserved{commands_});
 }
 
 bool EventLoop::wait() {

@@ -43,6 +43,8 @@ class EventLoop {
   void send(const NodeId& node, const protocol::Message& message);
   Result<void> receive_messages();
   Result<void> collect_results();
+  /// Passes on the reports of commands if they have changed. `force` bypasses the rate limit.
+  Result<void> observe_commands(bool force);
   /// Waits for input, for at most kLoopInterval. Returns true if RunHooks::wake_fd is readable.
   bool wait();
   /// Passes a status snapshot to RunHooks::on_view. `force` bypasses the rate limit.
@@ -65,6 +67,8 @@ class EventLoop {
   bool unread_ = false;         // The router may have more messages, which poll() would not signal.
   bool dirty_ = true;           // An event has arrived since the last published view.
   std::optional<Tick> published_at_;
+  CommandReports commands_;
+  Tick commands_read_at_;
   WorkerPool workers_;  // Last, so that its threads are joined first.
 };
 

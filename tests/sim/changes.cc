@@ -226,7 +226,8 @@ Command rebuild(World& world) {
 constexpr auto kSucceeds = OperationState::Succeeded;
 constexpr auto kFails = OperationState::Failed;
 
-static_assert(std::variant_size_v<OperationParams> == 11, "add the new kind of operation below");
+// CommandParams is not listed, because the engine changes no node for it.
+static_assert(std::variant_size_v<OperationParams> == 12, "add the new kind of operation below");
 
 constexpr Change kChanges[] = {
     {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},

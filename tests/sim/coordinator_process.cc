@@ -35,8 +35,9 @@ std::string_view command_name(const Request& request) {
   const auto& operate = request.options<OperateRequest>();
   if (operate.operation) return operation_kind(*operate.operation);
   if (operate.abort_operation) return "operation abort";
-  constexpr std::array kNames{"status",           "up",         "down", "recover", "pause", "serve",
-                              "operation resume", "acknowledge"};
+  constexpr std::array kNames{"status",           "up",          "down",
+                              "recover",          "pause",       "serve",
+                              "operation resume", "acknowledge", "import"};
   return kNames[static_cast<std::size_t>(request.kind())];
 }
 

@@ -56,6 +56,10 @@ void fields(protocol::Is<RecordRequest> auto& m, auto&& f) {
   f("data_report", m.data_report);
 }
 
+void fields(protocol::Is<CommandRequest> auto& m, auto&& f) {
+  f("start", m.start);
+}
+
 namespace {
 
 struct RequestCodec {
@@ -82,6 +86,7 @@ constexpr std::array kRequestCodecs{
     codec_for<PauseRequest>(RunKind::Pause, "pause"),
     codec_for<OperateRequest>(RunKind::Operate, "operate"),
     codec_for<RecordRequest>(RunKind::Record, "record"),
+    codec_for<CommandRequest>(RunKind::Command, "command"),
 };
 
 Json change_to_json(const ChangeRequest& change) {

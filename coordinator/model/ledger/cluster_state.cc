@@ -101,6 +101,13 @@ bool is_down_complete(const ClusterState& state) {
   return state.get(fact::kDown) == DownState::Done;
 }
 
+const Operation* current_node_operation(const ClusterState& state) {
+  const Operation* current = current_operation(state);
+  const bool by_command =
+      current != nullptr && std::holds_alternative<CommandParams>(current->params);
+  return by_command ? nullptr : current;
+}
+
 const Operation* current_operation(const ClusterState& state) {
   const std::vector<Operation>& unfinished = state.get(fact::kOperations);
   return unfinished.empty() ? nullptr : &unfinished.back();

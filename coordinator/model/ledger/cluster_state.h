@@ -87,6 +87,10 @@ bool is_down_complete(const ClusterState& state);
 /// Returns the operation that is running or blocked, or null. Valid until `state` changes.
 const Operation* current_operation(const ClusterState& state);
 
+/// Like current_operation(), but returns null if a command does the work. Such an operation can
+/// last for days and disrupts no node, so it must not suspend health checks or `skep up`.
+const Operation* current_node_operation(const ClusterState& state);
+
 /// Reads all facts and intents.
 ClusterState read_cluster_state(const Ledger& ledger);
 

@@ -188,9 +188,28 @@ void fields(protocol::Is<RestoreParams> auto& m, auto&& f) {
   f("origin", m.origin);
 }
 
+/// Work that a `skep` command does in its own process, such as loading a file from the operator's
+/// computer. The operation keeps others from starting until that command has ended.
+struct CommandParams {
+  static constexpr std::string_view kName = "command";
+  std::string title{};       // "Import shop.sql"
+  bool frees_space = false;  // The work may be what a blocked operation is waiting for.
+  std::string command{};     // "skep import"
+  int pid = 0;
+  std::string token{};  // Identifies the command's CommandReport.
+  bool operator==(const CommandParams&) const = default;
+};
+void fields(protocol::Is<CommandParams> auto& m, auto&& f) {
+  f("title", m.title);
+  f("frees_space", m.frees_space);
+  f("command", m.command);
+  f("pid", m.pid);
+  f("token", m.token);
+}
+
 using OperationParams =
     std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams, UpgradeParams,
                  GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams, RotateParams,
-                 RestoreParams>;
+                 RestoreParams, CommandParams>;
 
 }  // namespace skep::coordinator

@@ -85,7 +85,8 @@ Outcome try_on_old_member(const StepInput& input, protocol::TaskSpec task, Durat
 bool concerns_old_data(const OperationParams& params) {
   return std::holds_alternative<UpgradeParams>(params) ||
          std::holds_alternative<ReconfigureParams>(params) ||
-         std::holds_alternative<ResyncParams>(params);
+         std::holds_alternative<ResyncParams>(params) ||
+         std::holds_alternative<CommandParams>(params);
 }
 
 }  // namespace

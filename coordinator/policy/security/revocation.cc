@@ -21,7 +21,7 @@ CredentialState next_phase(CredentialState state) {
 }
 
 bool is_revocation_due(const ClusterState& state) {
-  return has_exposed_tokens(state) && current_operation(state) == nullptr &&
+  return has_exposed_tokens(state) && current_node_operation(state) == nullptr &&
          is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown);
 }
 

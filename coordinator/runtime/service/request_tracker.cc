@@ -32,6 +32,7 @@ struct CommandName {
   std::string operator()(const RecordRequest& record) const {
     return record.data_report ? "verify --data" : "acknowledge";
   }
+  std::string operator()(const CommandRequest&) const { return "operation"; }
   std::string operator()(const ObserveRequest&) const { return "status"; }
   std::string operator()(const WatchRequest&) const { return "serve"; }
 };

@@ -134,8 +134,11 @@ void BringUp::start(int number) {
 bool BringUp::dispatch(const Event& event) {
   std::vector<Event> queue{event};
   while (!queue.empty()) {
-    const Event next = queue.front();
+    std::vector<Event> next{queue.front()};
     queue.erase(queue.begin());
+    if (std::exchange(observed_commands_, commands) != commands ||
+        std::holds_alternative<Started>(next.front()))
+      next.insert(next.begin(), CommandsObserved{commands});
     for (const Action& action : core_->handle(next, now_)) {
       if (const auto* sign = std::get_if<SignCertificates>(&action)) {
         queue.push_back(fake_signatures(*sign));

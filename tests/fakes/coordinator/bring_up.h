@@ -62,6 +62,7 @@ class BringUp {
   fakes::FakeProvider provider;
   fakes::FakeInstaller installer;
   fakes::FakeCluster cluster;
+  CommandReports commands;  // As the event loop would read them from the state directory.
   Duration order_duration{2'000};
 
  private:
@@ -82,6 +83,7 @@ class BringUp {
   std::vector<fakes::FakeAgent*> all_;
   std::map<NodeId, std::string> admitted_;
   std::optional<Core> core_;
+  CommandReports observed_commands_;
   std::vector<ScheduledEvent> scheduled_;
   Now now_;
   bool listening_ = false;

@@ -102,6 +102,11 @@ std::string operation_headline(const OperationView& operation, const Style& styl
                        operation.state == OperationState::Aborted ? "was " : "", state,
                        format_duration(operation.duration));
   }
+  const auto* work = std::get_if<CommandParams>(&operation.params);
+  if (work != nullptr && !operation.failure) {
+    return fmt::format("{} is {} in `{}` (process {}){}\n", subject, state, sanitize(work->command),
+                       work->pid, operation.activity.empty() ? "" : ": " + operation.activity);
+  }
   return fmt::format("{} is {}: step {} of {}, {}\n", subject, state, current + 1,
                      operation.steps.size(), step_title(operation.steps[current].kind));
 }
@@ -147,6 +152,9 @@ std::string operations_text(const View& view, const Style& style) {
 std::string interrupted_operation_text(const View& view, bool via_service) {
   const OperationView* operation = current_operation(view);
   if (operation == nullptr) return "";
+  if (const auto* work = std::get_if<CommandParams>(&operation->params))
+    return fmt::format("Operation {} ({}) continues in `{}`.\n", operation->id, operation->title,
+                       sanitize(work->command));
   std::vector<std::string> commands{via_service ? "skep operation resume  # follow it again"
                                                 : "skep operation resume  # continue it"};
   if (!operation->failure && !operation->abort_refusal)

@@ -117,7 +117,8 @@ std::string operation_result_text(const View& before, const View& view, bool via
   std::vector<std::string> steps;
   if (operation->state == OperationState::Succeeded) steps = remaining_steps(view, *operation);
   if (operation->state == OperationState::Aborted) steps = {"skep status"};
-  if (const OperationView* suspended = current_operation(view))
+  if (const OperationView* suspended = current_operation(view);
+      suspended != nullptr && !std::holds_alternative<CommandParams>(suspended->params))
     steps.push_back("skep operation resume  # " + suspended->title);
   return operation_headline(*operation, style) + removal_advice(*operation, style) +
          failed_flush_warning(*operation, style) + addresses +

@@ -64,7 +64,7 @@ const OperationView* ProgressTracker::shown_operation(const View& view) const {
 }
 
 std::span<const std::string_view> ProgressTracker::steps(const View& view) const {
-  if (kind_ == RunKind::Pause || kind_ == RunKind::Operate || kind_ == RunKind::Record) return {};
+  if (kind_ != RunKind::Up && kind_ != RunKind::Down && kind_ != RunKind::Recover) return {};
   if (erasing_) return kErasureSteps;
   if (kind_ == RunKind::Down) return kDownSteps;
   return std::span(kUpSteps).first(static_cast<std::size_t>(view.target_stage));
