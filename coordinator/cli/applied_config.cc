@@ -57,23 +57,22 @@ Result<void> check_fixed_options(const ClusterContext& context, const Ledger& le
 
 }  // namespace
 
-std::variant<std::unique_ptr<ClusterContext>, int> load_applied_context(
-    const Invocation& invocation) {
+Result<ClusterContext> load_applied_context(const std::string& config, ConfigFindings* findings) {
   std::error_code ec;
-  const std::string found = invocation.config.empty() ? find_config(".") : invocation.config;
+  const std::string found = config.empty() ? find_config(".") : config;
   const fs::path directory = fs::absolute(found, ec).lexically_normal().parent_path();
-  auto context = std::make_unique<ClusterContext>();
-  context->file = found;
-  context->state_dir = (directory / ".skep").string();
-  const auto text = read_file(applied_config_path(*context), Bytes{kMaxConfigSize.count + 1});
-  if (found.empty() || !text || !*text) return load_context(invocation);
-  ParsedConfig parsed = parse_config(context->file, **text);
+  ClusterContext context;
+  context.file = found;
+  context.state_dir = (directory / ".skep").string();
+  const auto text = read_file(applied_config_path(context), Bytes{kMaxConfigSize.count + 1});
+  if (found.empty() || !text || !*text) return load_context(config, findings);
+  ParsedConfig parsed = parse_config(context.file, **text);
   // Another version of Skep may have accepted keys that this one rejects.
-  if (!parsed.errors.empty()) return load_context(invocation);
-  context->config = std::move(parsed.config);
-  context->text = **text;
-  resolve_paths(context->config, directory);
-  context->roster = read_roster(*context);
+  if (!parsed.errors.empty()) return load_context(config, findings);
+  context.config = std::move(parsed.config);
+  context.text = **text;
+  resolve_paths(context.config, directory);
+  context.roster = read_roster(context);
   return context;
 }
 

@@ -16,8 +16,8 @@ namespace skep::coordinator {
 
 /// Like load_context(), but prefers the applied configuration, so that the service still starts
 /// when skep.yaml is half edited or missing.
-std::variant<std::unique_ptr<ClusterContext>, int> load_applied_context(
-    const Invocation& invocation);
+Result<ClusterContext> load_applied_context(const std::string& config,
+                                            ConfigFindings* findings = nullptr);
 
 /// Atomically saves the current skep.yaml as the applied configuration.
 Result<void> save_applied_config(const ClusterContext& context);

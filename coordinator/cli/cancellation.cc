@@ -30,34 +30,28 @@ GuestRow to_guest_row(const BilledGuest& target) {
           .inspection_error = ""};
 }
 
-std::optional<int> refuse_if_wrong_account(const Invocation& invocation,
-                                           const ClusterContext& context, const View& view,
-                                           std::span<const NodeId> nodes) {
-  if (!context.config.capabilities.billed) return std::nullopt;
-  const std::string& cluster = context.config.cluster;
-  const auto provider = make_provider(context);
-  if (!provider) return fail(invocation, cluster, provider.error());
-  const auto guests = (*provider)->billing_account()->find_guests(nodes);
-  if (!guests) return fail(invocation, cluster, guests.error());
-  for (const BilledGuest& guest : *guests) {
+Result<void> refuse_if_wrong_account(const ClusterContext& context, const View& view,
+                                     std::span<const NodeId> nodes) {
+  if (!context.config.capabilities.billed) return {};
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  ASSIGN_OR_RETURN(const auto guests, provider->billing_account()->find_guests(nodes));
+  for (const BilledGuest& guest : guests) {
     const auto node = std::ranges::find(view.nodes, guest.machine.node, &NodeView::name);
     if (!guest.gone || node == view.nodes.end() || !is_in_primary(*node)) continue;
-    return refuse(invocation, cluster, Reason::WrongAccount,
-                  node->name.value + " is running, but this account has no guest " +
-                      std::to_string(guest.id) + "; nothing was changed",
-                  {"Use the credentials of the account that ordered it."});
+    return refusal(Reason::WrongAccount,
+                   node->name.value + " is running, but this account has no guest " +
+                       std::to_string(guest.id) + "; nothing was changed",
+                   {.fix = {"Use the credentials of the account that ordered it."}});
   }
-  return std::nullopt;
+  return {};
 }
 
-std::optional<int> confirm_cancellation(const Invocation& invocation,
-                                        const Confirmation& confirmation,
-                                        const std::string& cluster,
-                                        const std::vector<BilledGuest>& targets) {
+Result<void> confirm_cancellation(const Confirmation& confirmation, const std::string& cluster,
+                                  const std::vector<BilledGuest>& targets) {
   const std::vector<GuestRow> rows = to_guest_rows(targets);
   const std::string phrase = cancel_phrase(cluster, rows);
-  if (confirm_phrase(confirmation, cancel_question(rows), phrase)) return std::nullopt;
-  return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"", confirmation);
+  if (confirm_phrase(confirmation, cancel_question(rows), phrase)) return {};
+  return not_confirmed(cluster, "--confirm \"" + phrase + "\"", confirmation);
 }
 
 Result<void> cancel_guests(BillingAccount& account, const std::vector<BilledGuest>& targets) {
@@ -71,13 +65,10 @@ Result<void> cancel_guests(BillingAccount& account, const std::vector<BilledGues
 
 int print_guests_result(const Invocation& invocation, const std::string& cluster,
                         const std::vector<BilledGuest>& cancelled, const std::string& message) {
-  if (invocation.json) {
-    print_json(guests_json(invocation.command, cluster, SystemClock().now().utc,
-                           to_guest_rows(cancelled), message));
-  } else {
-    print(message + "\n");
-  }
-  return 0;
+  return print_result(invocation,
+                      guests_json(invocation.command, cluster, SystemClock().now().utc,
+                                  to_guest_rows(cancelled), message),
+                      message + "\n");
 }
 
 }  // namespace skep::coordinator

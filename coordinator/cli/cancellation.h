@@ -1,7 +1,4 @@
 // What the commands that cancel billed guests (virtual servers) share.
-//
-// A function that returns std::optional<int> returns nullopt on success. On failure it prints the
-// error and returns the exit status.
 
 #pragma once
 
@@ -23,15 +20,12 @@ GuestRow to_guest_row(const BilledGuest& target);
 
 /// Refuses with Reason::WrongAccount if the account lacks the guest of a node that is still in the
 /// cluster. The guest then belongs to another account, which would keep paying for it.
-std::optional<int> refuse_if_wrong_account(const Invocation& invocation,
-                                           const ClusterContext& context, const View& view,
-                                           std::span<const NodeId> nodes);
+Result<void> refuse_if_wrong_account(const ClusterContext& context, const View& view,
+                                     std::span<const NodeId> nodes);
 
 /// Requires a confirmation phrase that lists the IDs of `targets`.
-std::optional<int> confirm_cancellation(const Invocation& invocation,
-                                        const Confirmation& confirmation,
-                                        const std::string& cluster,
-                                        const std::vector<BilledGuest>& targets);
+Result<void> confirm_cancellation(const Confirmation& confirmation, const std::string& cluster,
+                                  const std::vector<BilledGuest>& targets);
 
 /// Cancels `targets` in order and stops at the first error. Earlier cancellations are final.
 Result<void> cancel_guests(BillingAccount& account, const std::vector<BilledGuest>& targets);

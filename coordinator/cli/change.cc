@@ -1,11 +1,14 @@
 #include "coordinator/cli/change.h"
 
 #include <algorithm>
+#include <csignal>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
+#include "common/random.h"
 #include "common/reasons/operations.h"
+#include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/console/certificate.h"
 #include "coordinator/cli/console/documents.h"
@@ -27,6 +30,8 @@
 
 namespace skep::coordinator {
 namespace {
+
+constexpr Duration kCommandReportInterval{1'000};
 
 /// Exits immediately, so that an abandoned command does not hold the lock when the operator
 /// retries. This is as safe as a crash: all progress is in the ledger.
@@ -55,14 +60,13 @@ Result<void> check_no_suspended_restore(const Ledger& ledger, const Request& req
   return {};
 }
 
-int report_locked(const Invocation& invocation, const std::string& cluster,
-                  const LockHolder& holder) {
-  if (invocation.json) {
-    print_json(locked_json(invocation.command, cluster, SystemClock().now().utc, holder));
-  } else {
-    print_stderr(locked_text(cluster, holder, progress_style(invocation)));
+std::vector<std::string> unfinished_commands(const Ledger& ledger, bool aborted_too) {
+  std::vector<std::string> tokens;
+  for (const Operation& operation : ledger.get(fact::kOperations)) {
+    const auto* params = std::get_if<CommandParams>(&operation.params);
+    if (params != nullptr && (aborted_too || !operation.failure)) tokens.push_back(params->token);
   }
-  return static_cast<int>(Exit::Locked);
+  return tokens;
 }
 
 }  // namespace
@@ -115,43 +119,36 @@ std::string describe_last_stopped(const Ledger& ledger) {
   return node.value + (position ? " at " + to_string(*position) : "");
 }
 
-std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation,
-                                                const ClusterContext& context) {
+Result<CoordinatorLock> acquire_lock(const Invocation& invocation, const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
-  if (auto created = create_state_directory(context); !created)
-    return fail(invocation, cluster, created.error());
-  if (auto allowed = check_state_access(context); !allowed)
-    return fail(invocation, cluster, allowed.error());
+  RETURN_IF_ERROR(create_state_directory(context));
+  RETURN_IF_ERROR(check_state_access(context));
   auto lock = CoordinatorLock::acquire_for_change(
       context.state_dir,
       current_process_holder("skep " + invocation.command, SystemClock().now().utc));
   if (lock) return std::move(*lock);
-  if (lock.error().code != Code::Unavailable) return fail(invocation, cluster, lock.error());
+  if (lock.error().code != Code::Unavailable) return lock.error();
   const LockHolder holder =
       read_holder(context.state_dir).value_or(LockHolder{.command = "another command"});
-  return report_locked(invocation, cluster, holder);
+  return locked_error(cluster, holder);
 }
 
-std::optional<int> discard_pending_request(const Invocation& invocation,
-                                           const ClusterContext& context) {
-  if (!has_ledger(context)) return std::nullopt;
-  auto ledger = open_ledger(context);
-  if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
-  auto dropped = abandon_request(**ledger);
-  if (!dropped) return fail(invocation, context.config.cluster, dropped.error());
-  if (!dropped->empty()) {
-    print_stderr("skep: the service was stopped during `" + *dropped +
+Result<void> discard_pending_request(const Invocation& invocation, const ClusterContext& context) {
+  if (!has_ledger(context)) return {};
+  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
+  ASSIGN_OR_RETURN(auto dropped, abandon_request(*ledger));
+  if (!dropped.empty()) {
+    print_stderr("skep: the service was stopped during `" + dropped +
                  "`. It will not resume that request after this `skep " + invocation.command +
                  "`.\n");
   }
-  return std::nullopt;
+  return {};
 }
 
-std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& invocation,
-                                                           const ClusterContext& context) {
-  auto acquired = acquire_lock(invocation, context);
-  if (std::holds_alternative<int>(acquired)) return acquired;
-  if (const auto status = discard_pending_request(invocation, context)) return *status;
+Result<CoordinatorLock> acquire_lock_for_change(const Invocation& invocation,
+                                                const ClusterContext& context) {
+  ASSIGN_OR_RETURN(auto acquired, acquire_lock(invocation, context));
+  RETURN_IF_ERROR(discard_pending_request(invocation, context));
   return acquired;
 }
 
@@ -182,46 +179,71 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
 
 }  // namespace
 
-std::variant<ChangeResult, int> run_change(const Invocation& invocation,
-                                           const ClusterContext& context, const Request& request) {
+Result<ChangeResult> run_change(const Invocation& invocation, const ClusterContext& context,
+                                const Request& request) {
   const std::string& cluster = context.config.cluster;
   const std::vector<std::string> fix{
       request.kind() == RunKind::Operate ? "skep operation show" : retry_command(invocation)};
   if (request.kind() == RunKind::Up) {
     copy_manager_archive(context);
-    if (auto copied = copy_account_inputs(context); !copied)
-      return fail(invocation, cluster, copied.error());
-    if (auto copied = copy_backup_inputs(context); !copied)
-      return fail(invocation, cluster, copied.error());
-    if (auto copied = copy_certificate_inputs(context); !copied)
-      return fail(invocation, cluster, copied.error());
-    if (auto copied = copy_console_certificate(context); !copied)
-      return fail(invocation, cluster, copied.error());
-    if (auto ensured = ensure_recovery_key(context); !ensured)
-      return fail(invocation, cluster, ensured.error());
+    RETURN_IF_ERROR(copy_account_inputs(context));
+    RETURN_IF_ERROR(copy_backup_inputs(context));
+    RETURN_IF_ERROR(copy_certificate_inputs(context));
+    RETURN_IF_ERROR(copy_console_certificate(context));
+    RETURN_IF_ERROR(ensure_recovery_key(context));
   }
   if (request.kind() == RunKind::Up || replaces_machines(request)) {
-    if (auto copied = copy_registry_passwords(context); !copied)
-      return fail(invocation, cluster, copied.error());
-    if (auto copied = refresh_provider_files(context); !copied)
-      return fail(invocation, cluster, copied.error());
+    RETURN_IF_ERROR(copy_registry_passwords(context));
+    RETURN_IF_ERROR(refresh_provider_files(context));
   }
   auto submission = submit_to_service(context, request);
-  if (!submission && submission.error().code == Code::Refused)
-    return fail(invocation, cluster, submission.error());
-  if (!submission) return fail(invocation, cluster, submission.error(), fix);
-  if (submission->holder) return report_locked(invocation, cluster, *submission->holder);
-  if (submission->request_number != 0) {
-    auto followed = follow_request(invocation, context, submission->request_number, request.kind());
-    if (!followed) return fail(invocation, cluster, followed.error(), fix);
-    return std::move(*followed);
+  if (!submission && submission.error().code == Code::Refused) return submission.error();
+  if (!submission) return with_fix(submission.error(), fix);
+  if (submission->holder) return locked_error(cluster, *submission->holder);
+  if (const std::uint64_t number = submission->request_number; number != 0)
+    return with_fix(follow_request(invocation, context, number, request.kind()), fix);
+  ASSIGN_OR_RETURN(auto lock, acquire_lock_for_change(invocation, context));
+  return with_fix(run_change_in_process(invocation, context, lock, request), fix);
+}
+
+Result<void> CommandOperation::report(const std::string& activity) {
+  const Tick now = SystemClock().now().tick;
+  if (!verdict_ || (reported_at_ && now - *reported_at_ < kCommandReportInterval)) return verdict_;
+  reported_at_ = now;
+  file_.set_activity(activity);
+  if (!contains(unfinished_commands(ledger_, /*aborted_too=*/false), token_)) {
+    verdict_ = refusal(Reason::OperationAborted,
+                       "the operation was aborted, or a restore has replaced the data",
+                       {.fix = {"skep operation list"}});
   }
-  auto acquired = acquire_lock_for_change(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
-  auto changed =
-      run_change_in_process(invocation, context, std::get<CoordinatorLock>(acquired), request);
-  if (!changed) return fail(invocation, cluster, changed.error(), fix);
-  return std::move(*changed);
+  return verdict_;
+}
+
+Result<void> run_as_operation(const Invocation& invocation, const ClusterContext& context,
+                              CommandParams params,
+                              const std::function<Result<void>(CommandOperation&)>& work) {
+  params.command = "skep " + invocation.command;
+  params.pid = ::getpid();
+  params.token = fmt::format("{:016x}", SystemRandom().next());
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
+  ASSIGN_OR_RETURN(auto file, CommandFile::create(context.state_dir, params.token));
+
+  const auto started = run_change(invocation, context, CommandRequest{params});
+  restore_interrupts();
+  Result<void> result;
+  if (!started || started->view.error) {
+    result = started ? *started->view.error : started.error();
+  } else {
+    CommandOperation operation(file, *ledger, params.token);
+    result = work(operation);
+  }
+  file.finish(result);
+
+  // A service notices the end by itself. If this fails, the next coordinator does.
+  if (started && !started->view.error && !started->via_service && !interrupted())
+    (void)run_change(invocation, context, CommandRequest{});
+  remove_command_files(context.state_dir, unfinished_commands(*ledger, /*aborted_too=*/true));
+  return result;
 }
 
 int exit_status(const View& view, bool succeeded) {
@@ -232,13 +254,10 @@ int exit_status(const View& view, bool succeeded) {
 
 int print_up_result(const Invocation& invocation, const ChangeResult& changed) {
   const int exit_code = exit_status(changed.view, has_reached_target(changed.view));
-  if (invocation.json) {
-    print_json(up_json(changed.view, exit_code));
-  } else {
-    print(up_summary_text(changed.view, result_style(invocation), retry_command(invocation),
-                          changed.via_service));
-  }
-  return exit_code;
+  return print_result(invocation, up_json(changed.view, exit_code),
+                      up_summary_text(changed.view, result_style(invocation),
+                                      retry_command(invocation), changed.via_service),
+                      exit_code);
 }
 
 }  // namespace skep::coordinator

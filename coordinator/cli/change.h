@@ -1,36 +1,33 @@
 // Runs a request that changes the cluster. If the service (`skep serve`) is running, it does the
 // work. Otherwise this process does, while holding the coordinator lock, a file lock that allows
 // only one coordinator for a state directory.
-//
-// Where a result can hold an int, that is the exit status after an error has been printed.
 
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <variant>
 
 #include "common/result.h"
 #include "coordinator/api/control/change_lock.h"
+#include "coordinator/api/control/command_file.h"
 #include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/runtime/coordinator.h"
 
 namespace skep::coordinator {
 
-/// Takes the coordinator lock. If another process has it, names that process and gives
-/// Exit::Locked.
-std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation,
-                                                const ClusterContext& context);
+/// Takes the coordinator lock. If another process has it, fails with Reason::ClusterLocked.
+Result<CoordinatorLock> acquire_lock(const Invocation& invocation, const ClusterContext& context);
 
 /// Discards the request that a stopped service left unfinished. Otherwise the service could
 /// resume it days later and undo the changes made in the meantime.
-std::optional<int> discard_pending_request(const Invocation& invocation,
-                                           const ClusterContext& context);
+Result<void> discard_pending_request(const Invocation& invocation, const ClusterContext& context);
 
 /// Calls acquire_lock(), then discard_pending_request().
-std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& invocation,
-                                                           const ClusterContext& context);
+Result<CoordinatorLock> acquire_lock_for_change(const Invocation& invocation,
+                                                const ClusterContext& context);
 
 struct ChangeResult {
   View view;                 // The cluster's status when the request ended.
@@ -39,8 +36,35 @@ struct ChangeResult {
 };
 
 /// Runs `request`, with progress on stderr. If it starts and then fails, the view has the error.
-std::variant<ChangeResult, int> run_change(const Invocation& invocation,
-                                           const ClusterContext& context, const Request& request);
+Result<ChangeResult> run_change(const Invocation& invocation, const ClusterContext& context,
+                                const Request& request);
+
+/// The operation of a command that does the work itself. Not thread-safe.
+class CommandOperation {
+ public:
+  /// Shows `activity` in `skep status`. Fails with Reason::OperationAborted once the operation was
+  /// aborted or dropped, and the work must stop. It is cheap, so call it as often as you can.
+  Result<void> report(const std::string& activity);
+
+ private:
+  friend Result<void> run_as_operation(const Invocation&, const ClusterContext&, CommandParams,
+                                       const std::function<Result<void>(CommandOperation&)>&);
+  CommandOperation(CommandFile& file, const Ledger& ledger, std::string token)
+      : file_(file), ledger_(ledger), token_(std::move(token)) {}
+
+  CommandFile& file_;
+  const Ledger& ledger_;
+  std::string token_;
+  std::optional<Tick> reported_at_;
+  Result<void> verdict_;
+};
+
+/// Calls `work` as an operation (coordinator/operations/README.md), and returns its result. Fails
+/// with Reason::OperationInProgress or ClusterLocked if another change is under way. `params` needs
+/// only its title and `frees_space`. The coordinator lock is free meanwhile.
+Result<void> run_as_operation(const Invocation& invocation, const ClusterContext& context,
+                              CommandParams params,
+                              const std::function<Result<void>(CommandOperation&)>& work);
 
 /// Runs `request` in this process, which must hold `lock`, and publishes its status there. Commands
 /// and the service both use this, so a request has the same effect in either.

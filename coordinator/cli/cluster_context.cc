@@ -159,52 +159,43 @@ void resolve_paths(Config& config, const fs::path& directory) {
   for (auto& [host, account] : config.registries) resolve_source(account.password, directory);
 }
 
-std::variant<std::unique_ptr<ClusterContext>, int> load_context(
-    const Invocation& invocation, ConfigWarnings warnings,
-    const std::optional<std::vector<std::string>>& server_options) {
-  const std::string found = invocation.config.empty() ? find_config(".") : invocation.config;
+Result<ClusterContext> load_context(const std::string& config, ConfigFindings* findings,
+                                    const std::optional<std::vector<std::string>>& server_options) {
+  const std::string found = config.empty() ? find_config(".") : config;
   if (found.empty()) {
-    return fail(invocation, "", Exit::Usage, "no skep.yaml in this directory or its parents",
-                {"Create one with `skep init`, or give its path with -c FILE."});
+    return with_fix({Code::Invalid, "no skep.yaml in this directory or its parents"},
+                    {"Create one with `skep init`, or give its path with -c FILE."});
   }
   std::error_code ec;
   const fs::path path = fs::absolute(found, ec);
   auto text = read_file(path.string(), Bytes{kMaxConfigSize.count + 1});
   if (!text && ::access(path.c_str(), R_OK) != 0 && errno == EACCES) {
-    return refuse(
-        invocation, "", Reason::RootRequired,
-        "cannot read " + path.lexically_normal().string() + ": permission denied",
-        {"Run this command with sudo.",
-         "If the service owns the file, you can instead join the group skep and log in again."});
+    return refusal(Reason::RootRequired,
+                   "cannot read " + path.lexically_normal().string() + ": permission denied",
+                   {.fix = {"Run this command with sudo.",
+                            "If the service owns the file, you can instead join the group skep and "
+                            "log in again."}});
   }
-  if (!text) return fail(invocation, "", Exit::Usage, text.error().message);
-  if (!*text) return fail(invocation, "", Exit::Usage, found + ": no such file", {"skep init"});
-  if (auto trusted = check_root_may_trust(path); !trusted)
-    return fail(invocation, "", trusted.error());
+  if (!text) return Error{Code::Invalid, text.error().message};
+  if (!*text) return with_fix({Code::Invalid, found + ": no such file"}, {"skep init"});
+  RETURN_IF_ERROR(check_root_may_trust(path));
 
-  auto context = std::make_unique<ClusterContext>();
-  context->file = fs::proximate(path, fs::current_path(ec), ec).string();
-  if (context->file.empty()) context->file = found;
+  ClusterContext context;
+  context.file = fs::proximate(path, fs::current_path(ec), ec).string();
+  if (context.file.empty()) context.file = found;
   const fs::path directory = path.lexically_normal().parent_path();
   ParsedConfig parsed = parse_config(
-      context->file, **text, server_options ? options::FileSource{} : files_relative_to(directory));
+      context.file, **text, server_options ? options::FileSource{} : files_relative_to(directory));
   if (server_options) parsed.config.galera.settings = *server_options;
-  if (!parsed.errors.empty()) {
-    if (invocation.json) {
-      print_json(config_errors_json(invocation.command, context->file, parsed.errors,
-                                    SystemClock().now().utc));
-    } else {
-      print_stderr(config_errors_text(context->file, parsed.errors));
-    }
-    return static_cast<int>(Exit::Usage);
-  }
-  if (warnings == ConfigWarnings::Show)
-    print_stderr(config_warnings_text(context->file, parsed.warnings));
-  context->config = std::move(parsed.config);
-  context->text = std::move(**text);
-  context->state_dir = (directory / ".skep").string();
-  resolve_paths(context->config, directory);
-  context->roster = read_roster(*context);
+  if (findings != nullptr) *findings = {context.file, parsed.errors, parsed.warnings};
+  if (!parsed.errors.empty())
+    return Error{Code::Invalid, context.file + " is invalid; run `skep check`",
+                 Reason::ConfigInvalid};
+  context.config = std::move(parsed.config);
+  context.text = std::move(**text);
+  context.state_dir = (directory / ".skep").string();
+  resolve_paths(context.config, directory);
+  context.roster = read_roster(context);
   return context;
 }
 

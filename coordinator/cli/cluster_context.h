@@ -30,13 +30,19 @@ struct ClusterContext {
   Result<std::vector<NodeId>> machines(const std::vector<std::string>& names) const;
 };
 
-enum class ConfigWarnings : std::uint8_t { Hide, Show };
+/// What the parser has found in skep.yaml.
+struct ConfigFindings {
+  std::string file;
+  std::vector<Diagnostic> errors;
+  std::vector<Diagnostic> warnings;
+};
 
-/// Finds and parses skep.yaml. On failure, prints the errors and returns the exit status.
+/// Parses the skep.yaml at `config`. If that is empty, searches from the current directory upwards.
+/// Fails with Reason::ConfigInvalid if the file has errors, which `findings` then lists.
 ///
 /// The service passes the `server_options` of its client instead of reading galera.config_file.
-std::variant<std::unique_ptr<ClusterContext>, int> load_context(
-    const Invocation& invocation, ConfigWarnings warnings = ConfigWarnings::Hide,
+Result<ClusterContext> load_context(
+    const std::string& config, ConfigFindings* findings = nullptr,
     const std::optional<std::vector<std::string>>& server_options = std::nullopt);
 
 /// Returns the cluster's machines (model/nodes/roster.h). A user who may not read the ledger gets

@@ -10,20 +10,17 @@
 
 namespace skep::coordinator {
 
-int run_operation(const Invocation& invocation, const ClusterContext& context,
-                  OperateRequest request) {
-  const auto result = follow_operation(invocation, context, std::move(request));
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  return print_operation_result(invocation, std::get<ChangeResult>(result));
+Result<int> run_operation(const Invocation& invocation, const ClusterContext& context,
+                          OperateRequest request) {
+  ASSIGN_OR_RETURN(const auto result, follow_operation(invocation, context, std::move(request)));
+  return print_operation_result(invocation, result);
 }
 
-std::variant<ChangeResult, int> follow_operation(const Invocation& invocation,
-                                                 const ClusterContext& context,
-                                                 OperateRequest request) {
+Result<ChangeResult> follow_operation(const Invocation& invocation, const ClusterContext& context,
+                                      OperateRequest request) {
   request.token = std::to_string(SystemRandom().next());
   if (request.abort_operation) {
-    if (auto taken = take_over_operation(context, *request.abort_operation); !taken)
-      return fail(invocation, context.config.cluster, taken.error());
+    RETURN_IF_ERROR(take_over_operation(context, *request.abort_operation));
   }
   return run_change(invocation, context, request);
 }

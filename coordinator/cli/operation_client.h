@@ -16,13 +16,12 @@ namespace skep::coordinator {
 ///
 /// Shows progress on stderr, prints the result (packaging/schema/operation.json with -o json), and
 /// returns the exit status. The caller must not hold the coordinator lock.
-int run_operation(const Invocation& invocation, const ClusterContext& context,
-                  OperateRequest request);
+Result<int> run_operation(const Invocation& invocation, const ClusterContext& context,
+                          OperateRequest request);
 
-/// The first half of run_operation(). An int is the exit status after an error has been printed.
-std::variant<ChangeResult, int> follow_operation(const Invocation& invocation,
-                                                 const ClusterContext& context,
-                                                 OperateRequest request);
+/// The first half of run_operation().
+Result<ChangeResult> follow_operation(const Invocation& invocation, const ClusterContext& context,
+                                      OperateRequest request);
 
 /// The second half. `before` is an earlier status, for the addresses of replaced machines.
 int print_operation_result(const Invocation& invocation, const ChangeResult& result,

@@ -14,28 +14,13 @@
 namespace skep::coordinator {
 namespace {
 
-int report_config_errors(const Invocation& invocation, const ClusterContext& context,
-                         std::vector<Diagnostic> errors) {
-  for (Diagnostic& error : errors) error.message = sanitize(error.message);
-  if (invocation.json) {
-    print_json(
-        config_errors_json(invocation.command, context.file, errors, SystemClock().now().utc));
-  } else {
-    print_stderr(config_errors_text(context.file, errors));
-  }
-  return static_cast<int>(Exit::Usage);
-}
-
-std::variant<PriceQuote, int> fetch_quote(const Invocation& invocation,
-                                          const ClusterContext& context,
-                                          std::span<const NodeConfig> machines) {
-  const std::string& cluster = context.config.cluster;
-  const auto provider = make_provider(context);
-  if (!provider) return fail(invocation, cluster, provider.error());
-  auto quote = (*provider)->quote(machines);
-  if (!quote) return fail(invocation, cluster, quote.error());
-  if (!quote->errors.empty()) return report_config_errors(invocation, context, quote->errors);
-  return std::move(*quote);
+Result<PriceQuote> fetch_quote(const Invocation& invocation, const ClusterContext& context,
+                               std::span<const NodeConfig> machines) {
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  ASSIGN_OR_RETURN(auto quote, provider->quote(machines));
+  for (Diagnostic& error : quote.errors) error.message = sanitize(error.message);
+  if (!quote.errors.empty()) return report_config_errors(invocation, context.file, quote.errors);
+  return quote;
 }
 
 }  // namespace
@@ -51,41 +36,32 @@ Result<std::vector<NodeConfig>> machines_to_buy(const ClusterContext& context) {
   return machines;
 }
 
-std::optional<int> add_prices_to_plan(const Invocation& invocation, const ClusterContext& context,
-                                      View& view) {
-  const auto machines = machines_to_buy(context);
-  if (!machines) return fail(invocation, context.config.cluster, machines.error());
-  const auto fetched = fetch_quote(invocation, context, *machines);
-  if (const int* status = std::get_if<int>(&fetched)) return *status;
-  const std::vector<PlanLine>& lines = std::get<PriceQuote>(fetched).lines;
-  if (lines.empty()) return std::nullopt;
+Result<void> add_prices_to_plan(const Invocation& invocation, const ClusterContext& context,
+                                View& view) {
+  ASSIGN_OR_RETURN(const auto machines, machines_to_buy(context));
+  ASSIGN_OR_RETURN(const auto fetched, fetch_quote(invocation, context, machines));
+  const std::vector<PlanLine>& lines = fetched.lines;
+  if (lines.empty()) return {};
   std::erase_if(view.plan, [](const PlanLine& line) { return line.action == PlanAction::Create; });
   view.plan.insert(view.plan.begin(), lines.begin(), lines.end());
-  return std::nullopt;
+  return {};
 }
 
-std::variant<OrderApproval, int> approve_orders(const Invocation& invocation,
-                                                const ClusterContext& context,
-                                                std::span<const NodeConfig> machines,
-                                                bool preapproved) {
-  const auto fetched = fetch_quote(invocation, context, machines);
-  if (const int* status = std::get_if<int>(&fetched)) return *status;
-  const auto& quote = std::get<PriceQuote>(fetched);
+Result<OrderApproval> approve_orders(const Invocation& invocation, const ClusterContext& context,
+                                     std::span<const NodeConfig> machines, bool preapproved) {
+  ASSIGN_OR_RETURN(const auto quote, fetch_quote(invocation, context, machines));
   if (quote.lines.empty()) return OrderApproval{};
   const std::string question = order_question(quote.lines, progress_style(invocation));
   if (preapproved) print_stderr(question + "\n");
   if (preapproved || prompt_for_phrase(question, "ORDER")) return quote.approval;
-  return refuse(invocation, context.config.cluster, Reason::OrderNotApproved,
-                "the price was not approved; nothing was ordered",
-                {"skep plan", retry_command(invocation) + " --order"});
+  return refusal(Reason::OrderNotApproved, "the price was not approved; nothing was ordered",
+                 {.fix = {"skep plan", retry_command(invocation) + " --order"}});
 }
 
-std::variant<OrderApproval, int> approve_missing_machines(const Invocation& invocation,
-                                                          const ClusterContext& context,
-                                                          bool preapproved) {
-  const auto machines = machines_to_buy(context);
-  if (!machines) return fail(invocation, context.config.cluster, machines.error());
-  return approve_orders(invocation, context, *machines, preapproved);
+Result<OrderApproval> approve_missing_machines(const Invocation& invocation,
+                                               const ClusterContext& context, bool preapproved) {
+  ASSIGN_OR_RETURN(const auto machines, machines_to_buy(context));
+  return approve_orders(invocation, context, machines, preapproved);
 }
 
 }  // namespace skep::coordinator

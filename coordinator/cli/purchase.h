@@ -1,7 +1,5 @@
 // Shows the price of new machines and asks the operator to approve it. If the provider's machines
 // cost nothing, these functions do nothing.
-//
-// Where a result can hold an int, that is the exit status after an error has been printed.
 
 #pragma once
 
@@ -19,19 +17,16 @@ namespace skep::coordinator {
 Result<std::vector<NodeConfig>> machines_to_buy(const ClusterContext& context);
 
 /// Replaces the plan's Create lines with orders and their prices.
-std::optional<int> add_prices_to_plan(const Invocation& invocation, const ClusterContext& context,
-                                      View& view);
+Result<void> add_prices_to_plan(const Invocation& invocation, const ClusterContext& context,
+                                View& view);
 
 /// Shows the price of a new machine for each of `machines`, and prompts once for "ORDER" unless
 /// `preapproved`. Returns the value for Request::approved_orders.
-std::variant<OrderApproval, int> approve_orders(const Invocation& invocation,
-                                                const ClusterContext& context,
-                                                std::span<const NodeConfig> machines,
-                                                bool preapproved);
+Result<OrderApproval> approve_orders(const Invocation& invocation, const ClusterContext& context,
+                                     std::span<const NodeConfig> machines, bool preapproved);
 
 /// Like approve_orders(), for the machines that `skep up` would have to buy.
-std::variant<OrderApproval, int> approve_missing_machines(const Invocation& invocation,
-                                                          const ClusterContext& context,
-                                                          bool preapproved);
+Result<OrderApproval> approve_missing_machines(const Invocation& invocation,
+                                               const ClusterContext& context, bool preapproved);
 
 }  // namespace skep::coordinator

@@ -325,11 +325,8 @@ Result<View> Service::load_and_run(const SubmittedRequest& submitted) {
   if (request.maintains() && !replaces_machines(request))
     return run_once(context_, request, should_stop);
 
-  const auto loaded =
-      load_context(invocation_, ConfigWarnings::Hide, submitted.params.server_options);
-  if (std::holds_alternative<int>(loaded))
-    return Error{Code::Invalid, context_.file + " is invalid; run `skep check`"};
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  ASSIGN_OR_RETURN(const auto context,
+                   load_context(invocation_.config, nullptr, submitted.params.server_options));
   if (request.kind() == RunKind::Up) {
     if (auto missing = find_missing_key(context, ledger_)) return std::move(*missing);
   }

@@ -47,17 +47,6 @@ Style terminal_style(const Invocation& invocation, int descriptor) {
   return {.color = ::isatty(descriptor) == 1 && !disabled, .width = terminal_width(descriptor)};
 }
 
-int report_error(const Invocation& invocation, const std::string& cluster, Exit exit, Error error,
-                 const std::vector<std::string>& fix) {
-  error.explanation.fix.insert(error.explanation.fix.end(), fix.begin(), fix.end());
-  if (invocation.json) {
-    print_json(error_json(invocation.command, cluster, SystemClock().now().utc, exit, error));
-  } else {
-    print_stderr(error_text(error, progress_style(invocation)));
-  }
-  return static_cast<int>(exit);
-}
-
 }  // namespace
 
 bool print(std::string_view text) {
@@ -74,6 +63,16 @@ int print_or_fail(std::string_view text) {
 }
 void print_stderr(std::string_view text) {
   (void)write_all(STDERR_FILENO, text);
+}
+
+int print_result(const Invocation& invocation, const Json& json, std::string_view text,
+                 int exit_code) {
+  if (invocation.json) {
+    print_json(json);
+  } else {
+    print(text);
+  }
+  return exit_code;
 }
 
 Style result_style(const Invocation& invocation) {
@@ -112,37 +111,50 @@ std::string prompt_line(const std::string& question) {
   return std::getline(std::cin, line) ? line : "";
 }
 
-int fail(const Invocation& invocation, const std::string& cluster, Exit exit,
-         const std::string& message, const std::vector<std::string>& fix) {
-  return report_error(invocation, cluster, exit, {.message = message}, fix);
-}
-
-int fail(const Invocation& invocation, const std::string& cluster, const Error& error,
-         const std::vector<std::string>& fix) {
-  return report_error(invocation, cluster, exit_for(error.code), error, fix);
-}
-
-int refuse(const Invocation& invocation, const std::string& cluster, ReasonCode reason,
-           const std::string& message, const std::vector<std::string>& fix) {
-  return fail(invocation, cluster, refusal(reason, message), fix);
-}
-
-int refuse_unconfirmed(const Invocation& invocation, const std::string& cluster,
-                       const std::string& option, const Confirmation& given) {
+Error not_confirmed(const std::string& cluster, const std::string& option,
+                    const Confirmation& given) {
   if (given && !given->empty()) {
-    return refuse(
-        invocation, cluster, Reason::ConfirmationRequired,
+    return refusal(
+        Reason::ConfirmationRequired,
         "not confirmed: expected " + option + ", but got \"" + *given + "\". Nothing was changed",
-        {"Check that this is what you mean to do to cluster " + cluster + ", then correct it."});
+        {.fix = {"Check that this is what you mean to do to cluster " + cluster +
+                 ", then correct it."}});
   }
-  return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                "not confirmed; nothing was changed", {"Confirm at the prompt, or pass " + option});
+  return refusal(Reason::ConfirmationRequired, "not confirmed; nothing was changed",
+                 {.fix = {"Confirm at the prompt, or pass " + option}});
+}
+
+int report_error(const Invocation& invocation, const std::string& cluster, const Error& error,
+                 std::optional<Exit> exit) {
+  if (!exit) exit = exit_for(error);
+  if (error.message.empty() && error.reason == Reason::ConfigInvalid)
+    return static_cast<int>(*exit);
+  if (invocation.json) {
+    print_json(error_json(invocation.command, cluster, SystemClock().now().utc, *exit, error));
+  } else {
+    print_stderr(error_text(error, progress_style(invocation)));
+  }
+  return static_cast<int>(*exit);
+}
+
+Error report_config_errors(const Invocation& invocation, const std::string& file,
+                           const std::vector<Diagnostic>& errors) {
+  if (invocation.json) {
+    print_json(config_errors_json(invocation.command, file, errors, SystemClock().now().utc));
+  } else {
+    print_stderr(config_errors_text(file, errors));
+  }
+  return {Code::Invalid, "", Reason::ConfigInvalid};
 }
 
 void catch_interrupts() {
   std::signal(SIGINT, on_interrupt);
   std::signal(SIGTERM, on_interrupt);
   std::signal(SIGPIPE, SIG_IGN);
+}
+
+void restore_interrupts() {
+  for (const int number : {SIGINT, SIGTERM}) std::signal(number, SIG_DFL);
 }
 
 bool interrupted() {

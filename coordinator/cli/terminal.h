@@ -13,6 +13,7 @@
 #include "coordinator/cli/invocation.h"
 #include "coordinator/cli/render/errors.h"
 #include "coordinator/cli/render/text.h"
+#include "coordinator/model/errors.h"
 
 namespace skep::coordinator {
 
@@ -22,6 +23,10 @@ void print_json(const Json& document);
 /// Like print(), but reports a failure such as a full disk. Returns the exit status.
 int print_or_fail(std::string_view text);
 void print_stderr(std::string_view text);
+
+/// Prints `json` with -o json, and otherwise `text`. Returns `exit_code`.
+int print_result(const Invocation& invocation, const Json& json, std::string_view text,
+                 int exit_code = 0);
 
 /// Return the style for stdout and stderr. Color needs a terminal, and no --no-color or NO_COLOR.
 Style result_style(const Invocation& invocation);
@@ -41,24 +46,25 @@ bool confirm_phrase(const Confirmation& confirmation, const std::string& questio
 /// Prompts for one line. Returns "" without a terminal.
 std::string prompt_line(const std::string& question);
 
-/// Prints an error as text or JSON, with `fix` added to its fixes. Returns the exit status.
-int fail(const Invocation& invocation, const std::string& cluster, const Error& error,
-         const std::vector<std::string>& fix = {});
-int fail(const Invocation& invocation, const std::string& cluster, Exit exit,
-         const std::string& message, const std::vector<std::string>& fix = {});
+/// Returns the refusal for a missing confirmation. `option` is the argument that replaces the
+/// prompt. `given` is the wrong value that the operator passed to it, if any.
+Error not_confirmed(const std::string& cluster, const std::string& option,
+                    const Confirmation& given = {});
 
-/// Prints why the command will not proceed, and returns Exit::Refused.
-int refuse(const Invocation& invocation, const std::string& cluster, ReasonCode reason,
-           const std::string& message, const std::vector<std::string>& fix = {});
+/// Prints an error as text or JSON. Returns `exit`, or else the exit status that suits the error.
+/// Commands return their errors instead, and run_command() calls this.
+int report_error(const Invocation& invocation, const std::string& cluster, const Error& error,
+                 std::optional<Exit> exit = {});
 
-/// Refuses with Reason::ConfirmationRequired. `option` is the argument that replaces the prompt.
-/// `given` is the wrong value that the operator passed to it, if any.
-int refuse_unconfirmed(const Invocation& invocation, const std::string& cluster,
-                       const std::string& option, const Confirmation& given = {});
+/// Prints the errors of skep.yaml. Returns an error without a message, which is not printed again.
+Error report_config_errors(const Invocation& invocation, const std::string& file,
+                           const std::vector<Diagnostic>& errors);
 
 /// Makes the first SIGINT or SIGTERM only set interrupted(). Repeating the signal ends the process.
 void catch_interrupts();
 bool interrupted();
+/// Undoes catch_interrupts(), for work that has no progress to save.
+void restore_interrupts();
 
 /// Detects that the parent process has exited, even if it was killed without sending SIGHUP.
 class ParentMonitor {

@@ -27,30 +27,24 @@ Result<std::string> describe_recorded_conditions(const ClusterContext& context,
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const AcknowledgeOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  auto found = set_aside::list_copies(context, options.node);
-  if (!found) return fail(invocation, cluster, found.error());
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const AcknowledgeOptions& options) {
+  ASSIGN_OR_RETURN(auto found, set_aside::list_copies(context, options.node));
   auto text = describe_recorded_conditions(context, options.node);
-  if (!text) return fail(invocation, cluster, text.error());
+  if (!text) return text.error();
   if (!text->empty()) {
-    const auto result = run_change(invocation, context, RecordRequest{});
-    if (const int* status = std::get_if<int>(&result)) return *status;
+    ASSIGN_OR_RETURN(const auto result, run_change(invocation, context, RecordRequest{}));
   }
 
-  std::erase_if(found->copies, [](const auto& copy) { return !copy.needs_acknowledgement; });
-  for (set_aside::Copy& copy : found->copies) {
-    if (auto marked = set_aside::acknowledge_copy(context, copy); !marked)
-      return fail(invocation, cluster, marked.error());
+  std::erase_if(found.copies, [](const auto& copy) { return !copy.needs_acknowledgement; });
+  for (set_aside::Copy& copy : found.copies) {
+    RETURN_IF_ERROR(set_aside::acknowledge_copy(context, copy));
     copy.needs_acknowledgement = false;
     *text += "Acknowledged: " + copy.name + " on " + copy.machine.node.value +
              ". It is kept until you run `skep set-aside delete`.\n";
   }
   if (text->empty()) *text = "Nothing to acknowledge. Other conditions end with their cause.\n";
-  return set_aside::print_inventory(invocation, context, *found, *text);
+  return set_aside::print_inventory(invocation, context, found, *text);
 }
 
 }  // namespace skep::coordinator

@@ -99,41 +99,36 @@ Result<Term> create_adopted_ledger(const ClusterContext& context, StateFile stat
   return import_state(context.state_dir, state, random);
 }
 
-/// Asks for confirmation and creates the ledger. On failure, returns the exit status.
-std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptions& options,
-                                  const ClusterContext& context) {
+/// Asks for confirmation and creates the ledger.
+Result<void> start_adoption(const Invocation& invocation, const AdoptOptions& options,
+                            const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
-  const auto inventory = find_inventory(context);
-  if (!inventory) return fail(invocation, cluster, inventory.error());
-  const auto snapshots = fetch_snapshots(context, inventory->machines);
+  ASSIGN_OR_RETURN(const auto inventory, find_inventory(context));
+  const auto snapshots = fetch_snapshots(context, inventory.machines);
   if (!snapshots && snapshots.error().reason == Reason::NodeStateUnsupported) {
-    return fail(invocation, cluster, snapshots.error());
+    return snapshots.error();
   }
   if (!snapshots) {
-    return fail(
-        invocation, cluster, snapshots.error(),
+    return with_fix(
+        snapshots.error(),
         {"Bring the node back. If it is permanently off, remove it from " + context.file + ".",
          "skep adopt"});
   }
-  auto state =
-      reconstruct_state(context.config, *snapshots, SystemClock().now().utc, NodeId(options.trust));
-  if (!state) return fail(invocation, cluster, state.error());
-  state->facts.apply(inventory->facts);
-  state->intents.insert(state->intents.end(), inventory->intents.begin(), inventory->intents.end());
-  print_stderr(adopt_text(cluster, *snapshots, state->facts.nodes_with(fact::kNotAdopted),
+  ASSIGN_OR_RETURN(auto state, reconstruct_state(context.config, *snapshots,
+                                                 SystemClock().now().utc, NodeId(options.trust)));
+  state.facts.apply(inventory.facts);
+  state.intents.insert(state.intents.end(), inventory.intents.begin(), inventory.intents.end());
+  print_stderr(adopt_text(cluster, *snapshots, state.facts.nodes_with(fact::kNotAdopted),
                           progress_style(invocation)));
   const std::string phrase = "adopt " + cluster;
   if (options.confirm != cluster &&
       !prompt_for_phrase("The nodes will stop accepting the previous coordinator.", phrase)) {
-    return refuse_unconfirmed(invocation, cluster, "--confirm " + cluster, options.confirm);
+    return not_confirmed(cluster, "--confirm " + cluster, options.confirm);
   }
-  auto acquired = acquire_lock_for_change(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
-  if (auto recovered = recover_backup_password(context, inventory->machines); !recovered)
-    return fail(invocation, cluster, recovered.error());
-  const auto term = create_adopted_ledger(context, *state);
-  if (!term) return fail(invocation, cluster, term.error());
-  return std::nullopt;
+  ASSIGN_OR_RETURN(const auto lock, acquire_lock_for_change(invocation, context));
+  RETURN_IF_ERROR(recover_backup_password(context, inventory.machines));
+  RETURN_IF_ERROR(create_adopted_ledger(context, state));
+  return {};
 }
 
 /// The gossip key and the swarm's CA cannot be replaced while a node is left out.
@@ -141,27 +136,21 @@ RotationScope adoption_scope(const Facts& facts) {
   return facts.nodes_with(fact::kNotAdopted).empty() ? RotationScope::All : RotationScope::Ca;
 }
 
-/// The CAs have lost their keys, and the other secrets may have leaked with the old state. On
-/// failure, returns the exit status.
-std::optional<int> rotate_adopted_credentials(const Invocation& invocation,
-                                              const ClusterContext& context, const View& view) {
+/// The CAs have lost their keys, and the other secrets may have leaked with the old state.
+Result<void> rotate_adopted_credentials(const Invocation& invocation, const ClusterContext& context,
+                                        const View& view) {
   OperateRequest request;
   {
-    const auto ledger = open_ledger(context);
-    if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
-    request.operation = RotateParams{adoption_scope((*ledger)->facts())};
+    ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
+    request.operation = RotateParams{adoption_scope(ledger->facts())};
   }
   const bool done = std::ranges::any_of(view.operations, [&](const OperationView& operation) {
     return operation.params == *request.operation && operation.state == OperationState::Succeeded;
   });
-  if (done) return std::nullopt;
-  const auto followed = follow_operation(invocation, context, request);
-  if (const int* status = std::get_if<int>(&followed)) return *status;
-  const View& rotated = std::get<ChangeResult>(followed).view;
-  if (!rotated.error) return std::nullopt;
-  fail(invocation, context.config.cluster, *rotated.error,
-       {"skep adopt  # completes the adoption"});
-  return exit_status(rotated, false);
+  if (done) return {};
+  ASSIGN_OR_RETURN(const auto rotated, follow_operation(invocation, context, request));
+  if (!rotated.view.error) return {};
+  return with_fix(*rotated.view.error, {"skep adopt  # completes the adoption"});
 }
 
 void print_adoption(const Invocation& invocation, const ClusterContext& context, const Facts& facts,
@@ -187,47 +176,35 @@ void print_adoption(const Invocation& invocation, const ClusterContext& context,
   }
 }
 
-int finish_adoption(const Invocation& invocation, const ClusterContext& context) {
-  const std::string& cluster = context.config.cluster;
+Result<int> finish_adoption(const Invocation& invocation, const ClusterContext& context) {
   const std::vector<std::string> retry{"skep adopt"};
-  const auto result = run_change(invocation, context, UpRequest{});
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  const View& view = std::get<ChangeResult>(result).view;
+  ASSIGN_OR_RETURN(const auto result, run_change(invocation, context, UpRequest{}));
+  const View& view = result.view;
   const int exit_code = exit_status(view, is_fully_serving(view));
   if (exit_code != 0) {
-    if (invocation.json) {
-      print_json(up_json(view, exit_code));
-    } else {
-      print(up_summary_text(view, result_style(invocation), retry.front()));
-    }
-    return exit_code;
+    return print_result(invocation, up_json(view, exit_code),
+                        up_summary_text(view, result_style(invocation), retry.front()), exit_code);
   }
-  if (const auto status = rotate_adopted_credentials(invocation, context, view)) return *status;
-  auto ledger = open_ledger(context);
-  if (!ledger) return fail(invocation, cluster, ledger.error(), retry);
-  if (auto written = (*ledger)->put({{fact::kAdoptionPending, kUnset}}); !written) {
-    return fail(invocation, cluster, written.error(), retry);
-  }
-  print_adoption(invocation, context, (*ledger)->facts(), view.at);
+  RETURN_IF_ERROR(rotate_adopted_credentials(invocation, context, view));
+  ASSIGN_OR_RETURN(auto ledger, with_fix(open_ledger(context), retry));
+  RETURN_IF_ERROR(with_fix(ledger->put({{fact::kAdoptionPending, kUnset}}), retry));
+  print_adoption(invocation, context, ledger->facts(), view.at);
   return 0;
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const AdoptOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const AdoptOptions& options) {
   if (has_ledger(context)) {
-    auto ledger = open_ledger(context);
-    if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
-    if (!(*ledger)->get(fact::kAdoptionPending)) {
-      return refuse(invocation, context.config.cluster, Reason::LedgerExists,
-                    "nothing to adopt: " + context.state_dir + " already has a ledger",
-                    {"skep status", "skep up"});
+    ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
+    if (!ledger->get(fact::kAdoptionPending)) {
+      return refusal(Reason::LedgerExists,
+                     "nothing to adopt: " + context.state_dir + " already has a ledger",
+                     {.fix = {"skep status", "skep up"}});
     }
-  } else if (const auto status = start_adoption(invocation, options, context)) {
-    return *status;
+  } else {
+    RETURN_IF_ERROR(start_adoption(invocation, options, context));
   }
   return finish_adoption(invocation, context);
 }

@@ -31,21 +31,18 @@ Result<void> become_service_user(const ClusterContext& context) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const AlertsTestOptions&) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const AlertsTestOptions&) {
   const std::string& cluster = context.config.cluster;
   if (applied_config(context).watch != context.config.watch)
     print_stderr("skep: `watch` was edited. The service uses it after the next `skep up`.\n");
-  if (auto switched = become_service_user(context); !switched)
-    return fail(invocation, cluster, switched.error());
+  RETURN_IF_ERROR(become_service_user(context));
 
   const Utc now = SystemClock().now().utc;
   const auto outcomes = send_test_alert(cluster, context.config.watch, now);
   if (outcomes.empty()) {
-    return fail(invocation, cluster, Exit::Usage, context.file + " has no receiver for alerts",
-                {"Set watch.slack, watch.alertmanager, watch.webhook or watch.command."});
+    return with_fix({Code::Invalid, context.file + " has no receiver for alerts"},
+                    {"Set watch.slack, watch.alertmanager, watch.webhook or watch.command."});
   }
   const Style style = result_style(invocation);
   Exit exit = Exit::Success;
@@ -58,12 +55,9 @@ int run_command(const Invocation& invocation, const AlertsTestOptions&) {
                                           : paint(style, Color::Bad, "failed") + ": " + error});
     if (!sent) exit = Exit::CheckFailed;
   }
-  if (invocation.json) {
-    print_json(json_envelope(invocation.command, cluster, now, {{"receivers", receivers}}));
-  } else {
-    print(table_text(rows, style));
-  }
-  return static_cast<int>(exit);
+  return print_result(invocation,
+                      json_envelope(invocation.command, cluster, now, {{"receivers", receivers}}),
+                      table_text(rows, style), static_cast<int>(exit));
 }
 
 }  // namespace skep::coordinator

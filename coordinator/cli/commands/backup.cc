@@ -29,24 +29,19 @@ using BackupAction = std::function<Result<BackupOutput>(const BackupClient&, con
 
 /// Connects to `node`, or to the most suitable one if it is empty, and prints what `action`
 /// returns.
-int with_backup_client(const Invocation& invocation, const std::string& node,
-                       const BackupAction& action) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> with_backup_client(const Invocation& invocation, const ClusterContext& context,
+                               const std::string& node, const BackupAction& action) {
   const std::string& cluster = context.config.cluster;
   if (list_backup_settings(applied_config(context).backup) !=
       list_backup_settings(context.config.backup))
     print_stderr("skep: the nodes do not have the changes to `backup` yet. Run `skep up`.\n");
-  auto client = BackupClient::connect(invocation, context);
-  if (!client) return fail(invocation, cluster, client.error());
+  ASSIGN_OR_RETURN(auto client, BackupClient::connect(invocation, context));
   if (!node.empty()) {
-    if (auto selected = client->select(node); !selected) return client->fail(selected.error());
+    RETURN_IF_ERROR(client.select(node));
   }
-  const auto output = action(*client, context.config);
-  if (!output) return client->fail(output.error());
-  if (!invocation.json) return print_or_fail(output->text);
-  print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc, output->json));
+  ASSIGN_OR_RETURN(const auto output, action(client, context.config));
+  if (!invocation.json) return print_or_fail(output.text);
+  print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc, output.json));
   return 0;
 }
 
@@ -72,35 +67,39 @@ Result<protocol::EventQuery> make_event_query(const BackupEventsOptions& options
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const BackupCreateOptions& options) {
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const BackupCreateOptions& options) {
   const auto create = [](const BackupClient& client, const Config&) -> Result<BackupOutput> {
     ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Create}));
     return BackupOutput{backup_created_text(client.node(), result),
                         backup_job_json(client.node(), result)};
   };
-  return with_backup_client(invocation, options.node, create);
+  return with_backup_client(invocation, context, options.node, create);
 }
 
-int run_command(const Invocation& invocation, const BackupVerifyOptions& options) {
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const BackupVerifyOptions& options) {
   const auto check = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
     ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Verify,
                                                     .target = {.backup = options.backup}}));
     return BackupOutput{backup_verified_text(client.node(), result),
                         backup_job_json(client.node(), result)};
   };
-  return with_backup_client(invocation, options.node, check);
+  return with_backup_client(invocation, context, options.node, check);
 }
 
-int run_command(const Invocation& invocation, const BackupPruneOptions& options) {
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const BackupPruneOptions& options) {
   const auto prune = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
     ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Prune,
                                                     .dry_run = options.dry_run}));
     return BackupOutput{prune_text(result.pruned), prune_json(result.pruned)};
   };
-  return with_backup_client(invocation, "", prune);
+  return with_backup_client(invocation, context, "", prune);
 }
 
-int run_command(const Invocation& invocation, const BackupListOptions& /*options*/) {
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const BackupListOptions& /*options*/) {
   const auto read = [&](const BackupClient& client, const Config& config) -> Result<BackupOutput> {
     ASSIGN_OR_RETURN(const auto list,
                      flush_and_query<protocol::BackupList>(client, {.arguments = {"list"}}));
@@ -108,22 +107,21 @@ int run_command(const Invocation& invocation, const BackupListOptions& /*options
     return BackupOutput{backup_list_text(list, config.cluster, now, result_style(invocation)),
                         backup_list_json(list)};
   };
-  return with_backup_client(invocation, "", read);
+  return with_backup_client(invocation, context, "", read);
 }
 
-int run_command(const Invocation& invocation, const BackupEventsOptions& options) {
-  const auto query = make_event_query(options);
-  if (!query) return fail(invocation, "", query.error());
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const BackupEventsOptions& options) {
+  ASSIGN_OR_RETURN(const auto query, make_event_query(options));
   const std::string restore = retry_command({.command = "restore", .config = invocation.config});
   const auto search = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
-    ASSIGN_OR_RETURN(
-        const auto found,
-        flush_and_query<protocol::ArchivedEvents>(
-            client, {{"events"}, dump_json(encode_json(*query)), kEventSearchTimeout}));
+    ASSIGN_OR_RETURN(const auto found,
+                     flush_and_query<protocol::ArchivedEvents>(
+                         client, {{"events"}, dump_json(encode_json(query)), kEventSearchTimeout}));
     return BackupOutput{backup_events_text(found, restore, result_style(invocation)),
                         backup_events_json(found)};
   };
-  return with_backup_client(invocation, "", search);
+  return with_backup_client(invocation, context, "", search);
 }
 
 }  // namespace skep::coordinator

@@ -55,45 +55,35 @@ const RemoveParams* unfinished_removal(const View& view, const RemoveParams& wan
   return std::ranges::all_of(wanted.nodes, covered) ? removal : nullptr;
 }
 
-int cancel_members(const Invocation& invocation, const CancelOptions& options,
-                   const ClusterContext& context, const BillingAccount& account,
-                   const std::vector<BilledGuest>& guests) {
+Result<int> cancel_members(const Invocation& invocation, const CancelOptions& options,
+                           const ClusterContext& context, const BillingAccount& account,
+                           const std::vector<BilledGuest>& guests) {
   const std::string& cluster = context.config.cluster;
   RemoveParams removal{.whole_cluster = guests.size() == account.purchased_nodes().size()};
   for (const BilledGuest& guest : guests) removal.nodes.push_back(guest.machine.node);
-  const auto view = read_view(context);
-  if (!view) return fail(invocation, cluster, view.error());
-  if (const auto status = refuse_if_wrong_account(invocation, context, *view, removal.nodes)) {
-    return *status;
-  }
-  if (const RemoveParams* unfinished = unfinished_removal(*view, removal)) {
+  ASSIGN_OR_RETURN(const auto view, read_view(context));
+  RETURN_IF_ERROR(refuse_if_wrong_account(context, view, removal.nodes));
+  if (const RemoveParams* unfinished = unfinished_removal(view, removal)) {
     return run_operation(invocation, context, {.operation = *unfinished});
   }
-  if (const auto blocker = check_cancellation(*view, removal)) {
-    return refuse(invocation, cluster, blocker->reason,
-                  blocker->message + "; nothing was cancelled", blocker->fix);
+  if (const auto blocker = check_cancellation(view, removal)) {
+    return refusal(blocker->reason, blocker->message + "; nothing was cancelled",
+                   {.fix = blocker->fix});
   }
-  if (auto ok = check_no_unique_rows(*view, removal.nodes); !ok && !removal.whole_cluster)
-    return fail(invocation, cluster, ok.error());
-  if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, guests)) {
-    return *status;
-  }
+  if (auto ok = check_no_unique_rows(view, removal.nodes); !ok && !removal.whole_cluster)
+    return ok.error();
+  RETURN_IF_ERROR(confirm_cancellation(options.confirm, cluster, guests));
   return run_operation(invocation, context, {.operation = std::move(removal)});
 }
 
 /// Duplicates were never part of the cluster, so they need no operation.
-int cancel_duplicates(const Invocation& invocation, const CancelOptions& options,
-                      const ClusterContext& context, BillingAccount& account,
-                      const std::vector<BilledGuest>& guests) {
+Result<int> cancel_duplicates(const Invocation& invocation, const CancelOptions& options,
+                              const ClusterContext& context, BillingAccount& account,
+                              const std::vector<BilledGuest>& guests) {
   const std::string& cluster = context.config.cluster;
-  const auto acquired = acquire_lock(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
-  if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, guests)) {
-    return *status;
-  }
-  if (auto result = cancel_guests(account, guests); !result) {
-    return fail(invocation, cluster, result.error(), {retry_command(invocation)});
-  }
+  ASSIGN_OR_RETURN(const auto lock, acquire_lock(invocation, context));
+  RETURN_IF_ERROR(confirm_cancellation(options.confirm, cluster, guests));
+  RETURN_IF_ERROR(with_fix(cancel_guests(account, guests), {retry_command(invocation)}));
   return print_guests_result(invocation, cluster, guests, describe_cancelled(guests.size()));
 }
 
@@ -110,28 +100,21 @@ Result<void> clean_up_empty_account(const ClusterContext& context, Provider& pro
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const CancelOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const CancelOptions& options) {
   const std::string& cluster = context.config.cluster;
-  const auto provider = make_billed_provider(context);
-  if (!provider) return fail(invocation, cluster, provider.error());
-  BillingAccount& account = *(*provider)->billing_account();
-  const auto nodes = nodes_to_cancel(options, context, account);
-  if (!nodes) return fail(invocation, cluster, nodes.error());
-  const auto guests =
-      options.surplus ? account.find_duplicates(*nodes) : account.find_guests(*nodes);
-  if (!guests) return fail(invocation, cluster, guests.error());
-  if (!guests->empty()) {
-    return options.surplus ? cancel_duplicates(invocation, options, context, account, *guests)
-                           : cancel_members(invocation, options, context, account, *guests);
+  ASSIGN_OR_RETURN(const auto provider, make_billed_provider(context));
+  BillingAccount& account = *provider->billing_account();
+  ASSIGN_OR_RETURN(const auto nodes, nodes_to_cancel(options, context, account));
+  ASSIGN_OR_RETURN(const auto guests,
+                   options.surplus ? account.find_duplicates(nodes) : account.find_guests(nodes));
+  if (!guests.empty()) {
+    return options.surplus ? cancel_duplicates(invocation, options, context, account, guests)
+                           : cancel_members(invocation, options, context, account, guests);
   }
-  if (auto cleaned = clean_up_empty_account(context, **provider); !cleaned) {
-    return fail(invocation, cluster, cleaned.error());
-  }
+  RETURN_IF_ERROR(clean_up_empty_account(context, *provider));
   const std::string kind = options.surplus ? "duplicate guests" : "guests";
-  const std::string subject = options.nodes.empty() ? cluster : join_names(*nodes);
+  const std::string subject = options.nodes.empty() ? cluster : join_names(nodes);
   return print_guests_result(invocation, cluster, {},
                              "Nothing to cancel: no " + kind + " for " + subject + ".");
 }

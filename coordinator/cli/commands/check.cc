@@ -84,21 +84,17 @@ Result<CheckResults> run_all_checks(const ClusterContext& context) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const CheckOptions& options) {
-  auto loaded = load_context(invocation, ConfigWarnings::Show);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const CheckOptions& options) {
   Result<CheckResults> results =
       options.config_only ? CheckResults{check_configuration(context)} : run_all_checks(context);
-  if (!results) return fail(invocation, context.config.cluster, results.error());
+  if (!results) return results.error();
   for (const CheckResult& warning : swarm_policy(context.config.swarm).warnings())
     results->push_back(warning);
-  if (invocation.json) {
-    print_json(check_json(*results, context.config.cluster, SystemClock().now().utc));
-  } else {
-    print(check_text(*results, result_style(invocation)));
-  }
-  return static_cast<int>(has_failure(*results) ? Exit::CheckFailed : Exit::Success);
+  return print_result(invocation,
+                      check_json(*results, context.config.cluster, SystemClock().now().utc),
+                      check_text(*results, result_style(invocation)),
+                      static_cast<int>(has_failure(*results) ? Exit::CheckFailed : Exit::Success));
 }
 
 }  // namespace skep::coordinator

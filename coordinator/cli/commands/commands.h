@@ -1,8 +1,8 @@
 // The options and the entry point of each command.
 //
-// Each run_command() overload is defined in the file named after its command. It prints results and
-// errors itself, and returns an exit status listed in skep(1). The help texts in ../parser
-// describe the options.
+// Each execute() overload is defined in the file named after its command. It prints its result and
+// returns an exit status listed in skep(1), or returns an error for run_command() to print. The
+// help texts in ../parser describe the options.
 
 #pragma once
 
@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/commands/limits.h"
 #include "coordinator/cli/invocation.h"
 #include "coordinator/model/ledger/operation_params.h"
@@ -23,21 +24,21 @@ namespace skep::coordinator {
 struct AcknowledgeOptions {
   std::string node;  // Empty means all nodes.
 };
-int run_command(const Invocation& invocation, const AcknowledgeOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const AcknowledgeOptions&);
 
 struct AdoptOptions {
   std::string confirm;  // The cluster name, which replaces the prompt.
   std::string trust{};  // The node whose state counts if the nodes disagree.
 };
-int run_command(const Invocation& invocation, const AdoptOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const AdoptOptions&);
 
 struct AlertsTestOptions {};
-int run_command(const Invocation& invocation, const AlertsTestOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const AlertsTestOptions&);
 
 struct BackupCreateOptions {
   std::string node;  // Empty means the backup node.
 };
-int run_command(const Invocation& invocation, const BackupCreateOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const BackupCreateOptions&);
 
 struct BackupEventsOptions {
   std::string match;
@@ -45,68 +46,68 @@ struct BackupEventsOptions {
   std::string until;
   std::uint32_t limit = 20;
 };
-int run_command(const Invocation& invocation, const BackupEventsOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const BackupEventsOptions&);
 
 struct BackupListOptions {};
-int run_command(const Invocation& invocation, const BackupListOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const BackupListOptions&);
 
 struct BackupPruneOptions {
   bool dry_run = false;
 };
-int run_command(const Invocation& invocation, const BackupPruneOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const BackupPruneOptions&);
 
 struct BackupVerifyOptions {
   std::string backup;  // Empty means the newest.
   std::string node;    // Empty means the backup node.
 };
-int run_command(const Invocation& invocation, const BackupVerifyOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const BackupVerifyOptions&);
 
 struct CancelOptions {
   std::vector<std::string> nodes;  // Without duplicates. Empty means all.
   bool surplus = false;
   Confirmation confirm;
 };
-int run_command(const Invocation& invocation, const CancelOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const CancelOptions&);
 
 struct CheckOptions {
   bool config_only = false;
 };
-int run_command(const Invocation& invocation, const CheckOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const CheckOptions&);
 
 struct CredentialsOptions {
   std::string user;
   bool rotate = false;
   bool password_only = false;
 };
-int run_command(const Invocation& invocation, const CredentialsOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const CredentialsOptions&);
 
 struct DiagnoseOptions {};
-int run_command(const Invocation& invocation, const DiagnoseOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const DiagnoseOptions&);
 
 struct DiskGiveOptions {
   std::string node;
   std::string disk;    // A device path on the node, such as "/dev/vdb".
   std::string serial;  // If not empty, replaces the prompt and must match the disk.
 };
-int run_command(const Invocation& invocation, const DiskGiveOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const DiskGiveOptions&);
 
 struct DownOptions {
   bool purge = false;
   std::optional<std::string> wipe_data;  // The cluster name, or "" to prompt.
 };
-int run_command(const Invocation& invocation, const DownOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const DownOptions&);
 
 struct EnvOptions {
   std::string node;
   bool swarm = false;
 };
-int run_command(const Invocation& invocation, const EnvOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const EnvOptions&);
 
 struct EventsOptions {
   std::string node;  // Empty means all nodes.
   std::size_t lines = kDefaultLineCount;
 };
-int run_command(const Invocation& invocation, const EventsOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const EventsOptions&);
 
 struct ImportOptions {
   std::string file;
@@ -118,35 +119,37 @@ struct ImportOptions {
   bool status = false;
   bool cutover = false;
   bool abort = false;
+
+  bool is_live() const { return !from.empty() || status || cutover || abort; }
 };
-int run_command(const Invocation& invocation, const ImportOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const ImportOptions&);
 
 struct InitOptions {
   std::string provider;  // Empty for the default.
   std::string cluster = "vega";
 };
-int run_command(const Invocation& invocation, const InitOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const InitOptions&);
 
 struct LocalConsoleOptions {
   std::string node;
 };
-int run_command(const Invocation& invocation, const LocalConsoleOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const LocalConsoleOptions&);
 
 struct LocalCutOptions {
   std::string node;
 };
-int run_command(const Invocation& invocation, const LocalCutOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const LocalCutOptions&);
 
 struct LocalDestroyOptions {};
-int run_command(const Invocation& invocation, const LocalDestroyOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const LocalDestroyOptions&);
 
 struct LocalListOptions {};
-int run_command(const Invocation& invocation, const LocalListOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const LocalListOptions&);
 
 struct LocalStartOptions {
   std::string node;
 };
-int run_command(const Invocation& invocation, const LocalStartOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const LocalStartOptions&);
 
 struct LogsOptions {
   std::string node;
@@ -154,46 +157,46 @@ struct LogsOptions {
   std::size_t lines = kDefaultLineCount;
   bool follow = false;
 };
-int run_command(const Invocation& invocation, const LogsOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const LogsOptions&);
 
 struct OperationAbortOptions {
   std::optional<std::uint64_t> id;  // If set, it must be the ID of the current operation.
 };
-int run_command(const Invocation& invocation, const OperationAbortOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const OperationAbortOptions&);
 
 struct OperationListOptions {};
-int run_command(const Invocation& invocation, const OperationListOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const OperationListOptions&);
 
 struct OperationResumeOptions {};
-int run_command(const Invocation& invocation, const OperationResumeOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const OperationResumeOptions&);
 
 struct OperationShowOptions {
   std::optional<std::uint64_t> id;  // The default is the current or else the last operation.
 };
-int run_command(const Invocation& invocation, const OperationShowOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const OperationShowOptions&);
 
 struct OrphansOptions {
   bool cancel = false;
   Confirmation confirm;
 };
-int run_command(const Invocation& invocation, const OrphansOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const OrphansOptions&);
 
 struct PauseOptions {
   NodeSelection nodes;
 };
-int run_command(const Invocation& invocation, const PauseOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const PauseOptions&);
 
 struct PlanOptions {
   bool exit_code = false;
 };
-int run_command(const Invocation& invocation, const PlanOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const PlanOptions&);
 
 struct RebuildOptions {
   bool dry_run = false;
   Confirmation confirm;
   bool skip_checks = false;
 };
-int run_command(const Invocation& invocation, const RebuildOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const RebuildOptions&);
 
 struct RecoverOptions {
   std::vector<std::string> missing;
@@ -201,7 +204,7 @@ struct RecoverOptions {
   std::optional<std::int64_t> lose_after;  // Transactions after this seqno may be discarded.
   bool dry_run = false;
 };
-int run_command(const Invocation& invocation, const RecoverOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const RecoverOptions&);
 
 struct ReplaceOptions {
   NodeSelection nodes;
@@ -211,7 +214,7 @@ struct ReplaceOptions {
   Confirmation confirm;
   bool skip_checks = false;
 };
-int run_command(const Invocation& invocation, const ReplaceOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplaceOptions&);
 
 struct RestoreOptions {
   std::string backup;  // Empty lets Skep choose.
@@ -226,35 +229,35 @@ struct RestoreOptions {
   bool skip_checks = false;
   bool dry_run = false;
 };
-int run_command(const Invocation& invocation, const RestoreOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const RestoreOptions&);
 
 struct ResumeOptions {
   NodeSelection nodes;
 };
-int run_command(const Invocation& invocation, const ResumeOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const ResumeOptions&);
 
 struct ResyncOptions {
   std::string node;
   std::string donor;  // Empty lets Skep choose.
 };
-int run_command(const Invocation& invocation, const ResyncOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const ResyncOptions&);
 
 struct RotateOptions {
   RotateParams params;
 };
-int run_command(const Invocation& invocation, const RotateOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const RotateOptions&);
 
 struct ServeOptions {
   bool install = false;
 };
-int run_command(const Invocation& invocation, const ServeOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const ServeOptions&);
 
 struct SetAsideDeleteOptions {
   std::string node;
   std::string name;
   Confirmation confirm;
 };
-int run_command(const Invocation& invocation, const SetAsideDeleteOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const SetAsideDeleteOptions&);
 
 struct SetAsideExportOptions {
   std::string node;
@@ -263,71 +266,71 @@ struct SetAsideExportOptions {
   std::vector<std::string> tables;  // Empty means all tables.
   bool tar = false;
 };
-int run_command(const Invocation& invocation, const SetAsideExportOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const SetAsideExportOptions&);
 
 struct SetAsideListOptions {
   std::string node;  // Empty means all nodes.
 };
-int run_command(const Invocation& invocation, const SetAsideListOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const SetAsideListOptions&);
 
 struct SettleOptions {
   std::string node;
   Confirmation confirm;
 };
-int run_command(const Invocation& invocation, const SettleOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const SettleOptions&);
 
 struct SqlOptions {
   std::string node;
   std::optional<std::string> statement;  // Never blank.
 };
-int run_command(const Invocation& invocation, const SqlOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const SqlOptions&);
 
 struct SshOptions {
   std::string node;
   std::vector<std::string> command;  // The arguments after "--". Empty opens a shell.
 };
-int run_command(const Invocation& invocation, const SshOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const SshOptions&);
 
 /// For every command whose options are simply the parameters of an operation, such as `restart`.
 struct StartOperationOptions {
   OperationParams params;
 };
-int run_command(const Invocation& invocation, const StartOperationOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const StartOperationOptions&);
 
 struct StateExportOptions {
   std::string file;
   bool encrypt = false;
   std::string passphrase_file{};  // Implies `encrypt`.
 };
-int run_command(const Invocation& invocation, const StateExportOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const StateExportOptions&);
 
 struct StateImportOptions {
   std::string file;
   std::string passphrase_file{};
 };
-int run_command(const Invocation& invocation, const StateImportOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const StateImportOptions&);
 
 struct StateRestoreOptions {
   std::string recovery_key;
 };
-int run_command(const Invocation& invocation, const StateRestoreOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const StateRestoreOptions&);
 
 struct StatusOptions {
   bool watch = false;
   bool exit_code = false;
 };
-int run_command(const Invocation& invocation, const StatusOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const StatusOptions&);
 
 struct TopOptions {
   bool once = false;
 };
-int run_command(const Invocation& invocation, const TopOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const TopOptions&);
 
 struct UiOptions {
   std::optional<std::string> listen;  // "ADDRESS:PORT".
   bool new_token = false;
 };
-int run_command(const Invocation& invocation, const UiOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const UiOptions&);
 
 struct UninstallOptions {
   std::string host;  // A former node's name, or [USER@]ADDRESS[:PORT]. Empty means the cluster.
@@ -335,7 +338,7 @@ struct UninstallOptions {
   std::vector<std::string> missing;
   std::optional<std::string> wipe_data;  // The cluster name, or "" to prompt.
 };
-int run_command(const Invocation& invocation, const UninstallOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const UninstallOptions&);
 
 struct UpOptions {
   protocol::Stage until = protocol::Stage::Serving;
@@ -345,17 +348,17 @@ struct UpOptions {
   bool have_backup = false;
   bool skip_checks = false;
 };
-int run_command(const Invocation& invocation, const UpOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const UpOptions&);
 
 struct VerifyOptions {
   bool data = false;
 };
-int run_command(const Invocation& invocation, const VerifyOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const VerifyOptions&);
 
 struct WhyOptions {
   std::string node;  // Empty for all problems.
 };
-int run_command(const Invocation& invocation, const WhyOptions& options);
+Result<int> execute(const Invocation&, const ClusterContext&, const WhyOptions&);
 
 /// Selects a command and holds its options.
 using CommandOptions = std::variant<
@@ -370,5 +373,8 @@ using CommandOptions = std::variant<
     SettleOptions, SqlOptions, SshOptions, StartOperationOptions, StateExportOptions,
     StateImportOptions, StateRestoreOptions, StatusOptions, TopOptions, UiOptions, UninstallOptions,
     UpOptions, VerifyOptions, WhyOptions>;
+
+/// Loads skep.yaml, executes the command and prints any error. Returns the exit status.
+int run_command(const Invocation& invocation, const CommandOptions& options);
 
 }  // namespace skep::coordinator

@@ -51,19 +51,6 @@ Result<RotatePasswordParams> next_rotation(const ClusterContext& context, const 
   return RotatePasswordParams{user, facts.get(fact::kPasswordVersion.of(user)) + 1};
 }
 
-/// Returns the cluster's status after the rotation, or the exit status if that has failed.
-std::variant<View, int> rotate_password(const Invocation& invocation, const ClusterContext& context,
-                                        const std::string& user) {
-  const auto params = next_rotation(context, user);
-  if (!params) return fail(invocation, context.config.cluster, params.error());
-  auto result = follow_operation(invocation, context, {.operation = *params});
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  ChangeResult& changed = std::get<ChangeResult>(result);
-  if (exit_status(changed.view, true) != 0) return print_operation_result(invocation, changed);
-  print_stderr("The old password no longer works. Renew any `skep state export`.\n");
-  return std::move(changed.view);
-}
-
 Result<Secret> working_password(const ClusterContext& context, const std::string& user) {
   ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
   const AccountsConfig& accounts = context.config.accounts;
@@ -93,33 +80,28 @@ Result<void> refresh_client_ca(const ClusterContext& context) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const CredentialsOptions& options) {
-  auto loaded = load_applied_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  const auto user = find_declared_user(context.config, options.user);
-  if (!user) return fail(invocation, cluster, user.error());
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const CredentialsOptions& options) {
+  ASSIGN_OR_RETURN(const auto user, find_declared_user(context.config, options.user));
 
   Result<View> view = View{};
   if (options.rotate) {
-    auto rotated = rotate_password(invocation, context, user->name);
-    if (const int* status = std::get_if<int>(&rotated)) return *status;
-    view = std::get<View>(std::move(rotated));
+    ASSIGN_OR_RETURN(const auto params, next_rotation(context, user.name));
+    ASSIGN_OR_RETURN(auto rotated, follow_operation(invocation, context, {.operation = params}));
+    if (exit_status(rotated.view, true) != 0) return print_operation_result(invocation, rotated);
+    print_stderr("The old password no longer works. Renew any `skep state export`.\n");
+    view = std::move(rotated.view);
   }
-  const auto password = working_password(context, user->name);
-  if (!password) return fail(invocation, cluster, password.error());
-  if (options.password_only && !invocation.json) return print_or_fail(password->reveal() + "\n");
+  ASSIGN_OR_RETURN(const auto password, working_password(context, user.name));
+  if (options.password_only && !invocation.json) return print_or_fail(password.reveal() + "\n");
 
   if (!options.rotate) view = read_view(context);
-  if (!view) return fail(invocation, cluster, view.error());
-  if (const auto written = refresh_client_ca(context); !written)
-    return fail(invocation, cluster, written.error());
-  const auto login =
-      client_login(context.config, sanitize_view(*view), *user, client_ca_path(context.state_dir));
-  if (!login) return fail(invocation, cluster, login.error());
-  if (!invocation.json) return print_or_fail(credentials_text(*login, *password));
-  print_json(credentials_json(*view, *login, *password));
+  if (!view) return view.error();
+  RETURN_IF_ERROR(refresh_client_ca(context));
+  ASSIGN_OR_RETURN(const auto login, client_login(context.config, sanitize_view(*view), user,
+                                                  client_ca_path(context.state_dir)));
+  if (!invocation.json) return print_or_fail(credentials_text(login, password));
+  print_json(credentials_json(*view, login, password));
   return 0;
 }
 

@@ -39,10 +39,8 @@ void read_logs(const ClusterContext& context, const std::vector<Machine>& machin
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const DiagnoseOptions& /*options*/) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation&, const ClusterContext& context,
+                    const DiagnoseOptions& /*options*/) {
   Diagnosis diagnosis{.cluster = context.config.cluster,
                       .at = SystemClock().now().utc,
                       .version = kVersion,

@@ -73,25 +73,19 @@ bool confirm_disk_grant(const DiskGiveOptions& options, const HostDisk& disk,
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const DiskGiveOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const DiskGiveOptions& options) {
   const std::string& cluster = context.config.cluster;
-  const auto node = context.node(options.node);
-  if (!node) return fail(invocation, cluster, node.error());
-  const auto machine = find_machine(context, options.node);
-  if (!machine) return fail(invocation, cluster, machine.error());
-  const auto disks = list_disks(context, *machine);
-  if (!disks) return fail(invocation, cluster, disks.error());
-  const auto disk = select_disk(options, *node, *disks);
-  if (!disk) return fail(invocation, cluster, disk.error());
-  const std::string& identifier = disk_identifier(*disk);
-  const std::string phrase = "give " + identifier + " " + format_bytes(disk->size);
-  if (!confirm_disk_grant(options, *disk, phrase)) {
-    return refuse_unconfirmed(invocation, cluster, "--serial " + identifier, options.serial);
+  ASSIGN_OR_RETURN(const auto node, context.node(options.node));
+  ASSIGN_OR_RETURN(const auto machine, find_machine(context, options.node));
+  ASSIGN_OR_RETURN(const auto disks, list_disks(context, machine));
+  ASSIGN_OR_RETURN(const auto disk, select_disk(options, node, disks));
+  const std::string& identifier = disk_identifier(disk);
+  const std::string phrase = "give " + identifier + " " + format_bytes(disk.size);
+  if (!confirm_disk_grant(options, disk, phrase)) {
+    return not_confirmed(cluster, "--serial " + identifier, options.serial);
   }
-  return run_operation(invocation, context, {.operation = GiveDiskParams{node->name, identifier}});
+  return run_operation(invocation, context, {.operation = GiveDiskParams{node.name, identifier}});
 }
 
 }  // namespace skep::coordinator

@@ -21,33 +21,26 @@ bool confirm_wipe(const DownOptions& options, const std::string& cluster) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const DownOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const DownOptions& options) {
   const std::string& cluster = context.config.cluster;
   if (options.wipe_data && !confirm_wipe(options, cluster)) {
-    return refuse_unconfirmed(invocation, cluster, "--wipe-data=" + cluster, options.wipe_data);
+    return not_confirmed(cluster, "--wipe-data=" + cluster, options.wipe_data);
   }
   if (!invocation.yes && !options.wipe_data &&
       !prompt_for_phrase("This stops MariaDB, Consul and Docker on every node. The data is kept.",
                          cluster)) {
-    return refuse_unconfirmed(invocation, cluster, "--yes");
+    return not_confirmed(cluster, "--yes");
   }
   const DownRequest request{.purge = options.purge, .wipe_data = options.wipe_data.has_value()};
-  const auto result = run_change(invocation, context, request);
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  const ChangeResult& changed = std::get<ChangeResult>(result);
+  ASSIGN_OR_RETURN(const auto changed, run_change(invocation, context, request));
   const int exit_code = exit_status(changed.view, changed.view.down);
   const DownSummary summary{
       .last_stopped = changed.last_stopped, .purged = request.purge, .wiped = request.wipe_data};
-  if (invocation.json) {
-    print_json(down_json(changed.view, summary, exit_code));
-  } else {
-    print(down_summary_text(changed.view, summary, result_style(invocation),
-                            retry_command(invocation)));
-  }
-  return exit_code;
+  return print_result(
+      invocation, down_json(changed.view, summary, exit_code),
+      down_summary_text(changed.view, summary, result_style(invocation), retry_command(invocation)),
+      exit_code);
 }
 
 }  // namespace skep::coordinator

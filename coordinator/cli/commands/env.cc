@@ -44,21 +44,18 @@ Result<std::uint16_t> swarm_api_port(const ClusterContext& context, const NodeId
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const EnvOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const auto machine = find_machine(context, options.node);
-  if (!machine) return fail(invocation, context.config.cluster, machine.error());
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const EnvOptions& options) {
+  ASSIGN_OR_RETURN(const auto machine, find_machine(context, options.node));
   const std::string certificates = context.state_dir + "/operator";
   std::error_code ec;
   if (!std::filesystem::exists(certificates + "/cert.pem", ec)) {
-    return fail(invocation, context.config.cluster, Exit::Failed,
-                "the Docker client certificate has not been created yet", {"skep up"});
+    return with_fix({Code::Unavailable, "the Docker client certificate has not been created yet"},
+                    {"skep up"});
   }
-  const auto port = options.swarm ? swarm_api_port(context, machine->node) : protocol::kEnginePort;
-  if (!port) return fail(invocation, context.config.cluster, port.error());
-  const std::string host = "tcp://" + machine->private_address + ":" + std::to_string(*port);
+  ASSIGN_OR_RETURN(const auto port,
+                   options.swarm ? swarm_api_port(context, machine.node) : protocol::kEnginePort);
+  const std::string host = "tcp://" + machine.private_address + ":" + std::to_string(port);
   if (invocation.json) {
     Json document = json_envelope("env", context.config.cluster, SystemClock().now().utc);
     document["node"] = options.node;

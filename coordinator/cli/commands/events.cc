@@ -32,20 +32,15 @@ Result<std::vector<LedgerEvent>> read_node_events(const ClusterContext& context,
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const EventsOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const EventsOptions& options) {
   const std::size_t last = std::min(options.lines, kMaxEventsPerResponse);
-  const auto events = options.node.empty() ? read_events(context, {}, last)
-                                           : read_node_events(context, NodeId(options.node), last);
-  if (!events) return fail(invocation, context.config.cluster, events.error());
-  if (invocation.json) {
-    print_json(events_json(context.config.cluster, SystemClock().now().utc, *events));
-  } else {
-    print(events_text(*events));
-  }
-  return 0;
+  ASSIGN_OR_RETURN(const auto events, options.node.empty()
+                                          ? read_events(context, {}, last)
+                                          : read_node_events(context, NodeId(options.node), last));
+  return print_result(invocation,
+                      events_json(context.config.cluster, SystemClock().now().utc, events),
+                      events_text(events));
 }
 
 }  // namespace skep::coordinator

@@ -90,34 +90,32 @@ struct DumpImport {
   const View& view;
   InContainer member;
 
-  int run() const {
+  Result<int> run() const {
     const std::string& cluster = context.config.cluster;
-    auto target = read_import_target(member);
-    if (!target) return fail(invocation, cluster, target.error(), {"skep status"});
-    target->database = options.database;
+    ASSIGN_OR_RETURN(auto target, with_fix(read_import_target(member), {"skep status"}));
+    target.database = options.database;
     for (const auto& user : context.config.accounts.spec.users)
-      target->declared_users.insert(user.name);
+      target.declared_users.insert(user.name);
 
-    auto scan = convert_dump(options.file, *target, ImportDisplay("Scanning").callback(), {});
-    if (!scan) return fail(invocation, cluster, std::move(scan).error().within(options.file));
+    auto scan = convert_dump(options.file, target, ImportDisplay("Scanning").callback(), {});
+    if (!scan) return std::move(scan).error().within(options.file);
     const dump::Findings& findings = scan->findings;
     if (auto obstacles = import_obstacles(findings, view); !obstacles.empty()) {
-      return fail(invocation, cluster,
-                  Error{Code::Refused,
-                        "cannot import " + options.file + "; nothing was changed",
-                        Reason::DumpNotImportable,
-                        {.evidence = std::move(obstacles)}});
+      return Error{Code::Refused,
+                   "cannot import " + options.file + "; nothing was changed",
+                   Reason::DumpNotImportable,
+                   {.evidence = std::move(obstacles)}};
     }
     if (!invocation.json)
       print(import_findings_text(options.file, findings, result_style(invocation)));
     if (options.dry_run) return report(findings);
-    if (!confirmed(findings)) return refuse_unconfirmed(invocation, cluster, "--yes");
+    if (!confirmed(findings)) return not_confirmed(cluster, "--yes");
 
-    if (auto loaded = load(*target, *scan); !loaded) {
+    if (auto loaded = load(target, *scan); !loaded) {
       loaded.error().explanation.cause =
           "The import stopped. Earlier statements remain applied, but the dump's views and stored "
           "programs may not work.";
-      return fail(invocation, cluster, loaded.error(), {"Correct the problem, and import again."});
+      return with_fix(loaded.error(), {"Correct the problem, and import again."});
     }
     return report(findings);
   }
@@ -169,15 +167,14 @@ live_import::Member import_member(const ClusterContext& context,
           }};
 }
 
-int import_server(const Invocation& invocation, const ImportOptions& options,
-                  const ClusterContext& context, const View& view, const NodeId& writer) {
-  const auto machines = find_machines(context);
-  if (!machines) return fail(invocation, context.config.cluster, machines.error());
+Result<int> import_server(const Invocation& invocation, const ImportOptions& options,
+                          const ClusterContext& context, const View& view, const NodeId& writer) {
+  ASSIGN_OR_RETURN(const auto machines, find_machines(context));
   live_import::Destination destination{context.config.cluster, context.state_dir};
-  destination.members.push_back(import_member(context, *machines, writer));
+  destination.members.push_back(import_member(context, machines, writer));
   for (const NodeConfig& node : context.roster) {
     if (node.role != NodeRole::Arbitrator && node.name != writer)
-      destination.members.push_back(import_member(context, *machines, node.name));
+      destination.members.push_back(import_member(context, machines, node.name));
   }
   for (const auto& user : context.config.accounts.spec.users)
     destination.declared_users.insert(user.name);
@@ -191,26 +188,16 @@ int import_server(const Invocation& invocation, const ImportOptions& options,
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const ImportOptions& options) {
-  const bool live = !options.from.empty() || options.status || options.cutover || options.abort;
-  if (!live && options.file.empty()) {
-    return fail(invocation, "", Exit::Usage, "FILE or --from URL is required",
-                {"skep import --help"});
-  }
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  const auto view = read_view(context);
-  if (!view) return fail(invocation, cluster, view.error());
-  if (view->writer.empty())
-    return fail(invocation, cluster, Exit::Failed, "no member accepts writes", {"skep status"});
-  const auto machine = find_machine(context, view->writer.value);
-  if (!machine) return fail(invocation, cluster, machine.error());
-  if (live) return import_server(invocation, options, context, *view, machine->node);
-  const std::vector<Machine> machines{*machine};
-  const InContainer writer = import_member(context, machines, machine->node).in_container;
-  return DumpImport{invocation, options, context, *view, writer}.run();
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const ImportOptions& options) {
+  ASSIGN_OR_RETURN(const auto view, read_view(context));
+  if (view.writer.empty())
+    return with_fix({Code::Unavailable, "no member accepts writes"}, {"skep status"});
+  ASSIGN_OR_RETURN(const auto machine, find_machine(context, view.writer.value));
+  if (options.is_live()) return import_server(invocation, options, context, view, machine.node);
+  const std::vector<Machine> machines{machine};
+  const InContainer writer = import_member(context, machines, machine.node).in_container;
+  return DumpImport{invocation, options, context, view, writer}.run();
 }
 
 }  // namespace skep::coordinator

@@ -26,29 +26,30 @@ std::string schema_modeline() {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const InitOptions& options) {
+Result<int> execute(const Invocation& invocation, const ClusterContext&,
+                    const InitOptions& options) {
   const std::string path = invocation.config.empty() ? "skep.yaml" : invocation.config;
   const ProviderType& provider =
       options.provider.empty() ? *provider_types().front() : provider_type(options.provider);
   const std::string text = schema_modeline() + starter_config(provider, options.cluster);
   if (const ParsedConfig parsed = parse_config(path, text); !parsed.errors.empty()) {
-    return fail(invocation, options.cluster, Exit::Usage, parsed.errors.front().message);
+    return Error{Code::Invalid, parsed.errors.front().message};
   }
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
   if (!file.is_open() && errno == EEXIST) {
-    return refuse(invocation, options.cluster, Reason::FileExists, path + " already exists",
-                  {"Edit it, or choose another file with -c FILE."});
+    return refusal(Reason::FileExists, path + " already exists",
+                   {.fix = {"Edit it, or choose another file with -c FILE."}});
   }
   if (!file.is_open()) {
-    return fail(invocation, options.cluster, Exit::Failed, path + ": " + std::strerror(errno));
+    return Error{Code::Unavailable, path + ": " + std::strerror(errno)};
   }
   errno = ENOSPC;  // A short write does not set errno.
   if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size())) {
     const std::string cause = std::strerror(errno);
     // A truncated file could be a valid configuration with fewer nodes.
     ::unlink(path.c_str());
-    return fail(invocation, options.cluster, Exit::Failed, "cannot write " + path + ": " + cause,
-                {"Free some disk space and try again."});
+    return with_fix({Code::Unavailable, "cannot write " + path + ": " + cause},
+                    {"Free some disk space and try again."});
   }
   if (invocation.json) {
     print_json(json_envelope("init", options.cluster, SystemClock().now().utc, {{"file", path}}));

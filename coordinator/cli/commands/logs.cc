@@ -37,15 +37,16 @@ bool print_redacted(int input, Redactor redactor) {
 }
 
 /// Like exec_ssh(), but filters the output. The ssh process ends when this one does.
-int run_ssh_redacted(const Invocation& invocation, const ClusterContext& context,
-                     const Machine& machine, const std::string& line) {
+Result<int> run_ssh_redacted(const Invocation& invocation, const ClusterContext& context,
+                             const Machine& machine, const std::string& line) {
   auto output = make_pipe();
   const pid_t child = output ? ::fork() : -1;
-  if (child < 0) return fail(invocation, context.config.cluster, Exit::Failed, "cannot start ssh");
+  if (child < 0) return Error{Code::Unavailable, "cannot start ssh"};
   if (child == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGTERM);
     ::dup2(output->write.get(), STDOUT_FILENO);
-    ::_exit(exec_ssh(invocation, context, machine, false, line));
+    ::_exit(
+        report_error(invocation, context.config.cluster, exec_ssh(context, machine, false, line)));
   }
   output->write.close();
   int status = 0;
@@ -56,12 +57,9 @@ int run_ssh_redacted(const Invocation& invocation, const ClusterContext& context
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const LogsOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const auto machine = find_machine(context, options.node);
-  if (!machine) return fail(invocation, context.config.cluster, machine.error());
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const LogsOptions& options) {
+  ASSIGN_OR_RETURN(const auto machine, find_machine(context, options.node));
   const std::string lines = std::to_string(options.lines);
   std::vector<std::string> argv;
   if (options.container == "agent" || options.container == "backup") {
@@ -77,7 +75,7 @@ int run_command(const Invocation& invocation, const LogsOptions& options) {
     argv.push_back(container);
     argv = with_container_check(options.node, container, ContainerCheck::Exists, argv);
   }
-  return run_ssh_redacted(invocation, context, *machine, root_command(*machine, argv));
+  return run_ssh_redacted(invocation, context, machine, root_command(machine, argv));
 }
 
 }  // namespace skep::coordinator

@@ -60,52 +60,41 @@ int print_orphans(const Invocation& invocation, const ClusterContext& context,
                   const std::vector<GuestRow>& rows) {
   const std::string& cluster = context.config.cluster;
   const std::string none = "Cluster " + cluster + " has no untracked guests.";
-  if (invocation.json) {
-    print_json(orphans_json(cluster, SystemClock().now().utc, rows,
-                            rows.empty() ? none : "Nothing was changed."));
-  } else {
-    print(rows.empty() ? none + "\n" : orphans_text(cluster, rows, has_ledger(context)));
-  }
-  return 0;
+  return print_result(
+      invocation,
+      orphans_json(cluster, SystemClock().now().utc, rows,
+                   rows.empty() ? none : "Nothing was changed."),
+      rows.empty() ? none + "\n" : orphans_text(cluster, rows, has_ledger(context)));
 }
 
 /// Inspects `orphans` again before cancelling, because they may have changed during the prompt.
-int cancel_orphans(const Invocation& invocation, const OrphansOptions& options,
-                   const ClusterContext& context, BillingAccount& account,
-                   const std::vector<BilledGuest>& orphans) {
+Result<int> cancel_orphans(const Invocation& invocation, const OrphansOptions& options,
+                           const ClusterContext& context, BillingAccount& account,
+                           const std::vector<BilledGuest>& orphans) {
   const std::string& cluster = context.config.cluster;
-  if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, orphans))
-    return *status;
+  RETURN_IF_ERROR(confirm_cancellation(options.confirm, cluster, orphans));
   const std::vector<GuestRow> rechecked = inspect_guests(context, orphans);
   if (!std::ranges::all_of(rechecked, &GuestRow::is_orphan)) {
-    return refuse(invocation, cluster, Reason::MachineInUse,
-                  "a guest is now in use or cannot be inspected; nothing was cancelled",
-                  {"skep orphans"});
+    return refusal(Reason::MachineInUse,
+                   "a guest is now in use or cannot be inspected; nothing was cancelled",
+                   {.fix = {"skep orphans"}});
   }
-  if (auto result = cancel_guests(account, orphans); !result) {
-    return fail(invocation, cluster, result.error(), {"skep orphans"});
-  }
+  RETURN_IF_ERROR(with_fix(cancel_guests(account, orphans), {"skep orphans"}));
   return print_guests_result(invocation, cluster, orphans, describe_cancelled(orphans.size()));
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const OrphansOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  auto acquired = acquire_lock(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
-  auto provider = make_billed_provider(context);
-  if (!provider) return fail(invocation, cluster, provider.error());
-  BillingAccount& account = *(*provider)->billing_account();
-  const auto guests = account.find_untracked();
-  if (!guests) return fail(invocation, cluster, guests.error());
-  const std::vector<GuestRow> rows = inspect_guests(context, *guests);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const OrphansOptions& options) {
+  ASSIGN_OR_RETURN(const auto lock, acquire_lock(invocation, context));
+  ASSIGN_OR_RETURN(auto provider, make_billed_provider(context));
+  BillingAccount& account = *provider->billing_account();
+  ASSIGN_OR_RETURN(const auto guests, account.find_untracked());
+  const std::vector<GuestRow> rows = inspect_guests(context, guests);
   std::vector<BilledGuest> orphans;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (rows[i].is_orphan()) orphans.push_back((*guests)[i]);
+    if (rows[i].is_orphan()) orphans.push_back((guests)[i]);
   }
   if (!options.cancel || orphans.empty()) return print_orphans(invocation, context, rows);
   return cancel_orphans(invocation, options, context, account, orphans);

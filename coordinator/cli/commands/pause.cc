@@ -22,24 +22,15 @@ std::string paused_text(const std::vector<NodeId>& nodes) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const PauseOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  const auto nodes = select_nodes(invocation, context, options.nodes);
-  if (!nodes)
-    return fail(invocation, cluster, nodes.error(), {"skep pause NODE", "skep pause --all"});
-  const auto result = run_change(invocation, context, PauseRequest{.nodes = *nodes});
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  const View& view = std::get<ChangeResult>(result).view;
-  if (view.error) return fail(invocation, cluster, *view.error, {"skep status"});
-  if (invocation.json) {
-    print_json(status_json(view));
-  } else {
-    print(paused_text(*nodes));
-  }
-  return exit_status(view, true);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const PauseOptions& options) {
+  ASSIGN_OR_RETURN(const auto nodes, with_fix(select_nodes(invocation, context, options.nodes),
+                                              {"skep pause NODE", "skep pause --all"}));
+  ASSIGN_OR_RETURN(const auto result,
+                   run_change(invocation, context, PauseRequest{.nodes = nodes}));
+  const View& view = result.view;
+  if (view.error) return with_fix(*view.error, {"skep status"});
+  return print_result(invocation, status_json(view), paused_text(nodes), exit_status(view, true));
 }
 
 }  // namespace skep::coordinator

@@ -23,23 +23,19 @@
 
 namespace skep::coordinator {
 
-int run_command(const Invocation& invocation, const PlanOptions& options) {
-  auto loaded = load_context(invocation, ConfigWarnings::Show);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const PlanOptions& options) {
   Config roster = context.config;
   roster.nodes = context.roster;
-  if (auto roles = check_roles_unchanged(roster); !roles)
-    return fail(invocation, context.config.cluster, roles.error());
-  const auto observed = read_view(context);
-  if (!observed) return fail(invocation, context.config.cluster, observed.error());
+  RETURN_IF_ERROR(check_roles_unchanged(roster));
+  ASSIGN_OR_RETURN(const auto observed, read_view(context));
   const bool settings_compared = can_read_applied_config(context);
   if (!settings_compared) {
     print_stderr(
         "skep: cannot read the applied configuration, so changed settings are not shown. "
         "Run `sudo skep plan`.\n");
   }
-  View priced = *observed;
+  View priced = observed;
   Config applied = applied_config(context);
   // The last `up` may have rejected or rolled back MariaDB's settings.
   if (priced.server_settings)
@@ -49,16 +45,12 @@ int run_command(const Invocation& invocation, const PlanOptions& options) {
   add_setting_changes(applied, context.config, priced.plan, priced.writer,
                       !priced.state_uuid.empty());
   add_account_changes(priced.accounts.applied, context.config.accounts, priced.plan);
-  if (auto added = add_password_changes(context, priced.plan); !added)
-    return fail(invocation, context.config.cluster, added.error());
-  if (auto added = add_certificate_change(context, applied.client_tls, priced.plan); !added)
-    return fail(invocation, context.config.cluster, added.error());
-  if (auto added = add_backup_input_changes(context, priced.plan); !added)
-    return fail(invocation, context.config.cluster, added.error());
+  RETURN_IF_ERROR(add_password_changes(context, priced.plan));
+  RETURN_IF_ERROR(add_certificate_change(context, applied.client_tls, priced.plan));
+  RETURN_IF_ERROR(add_backup_input_changes(context, priced.plan));
   add_manager_archive_change(context, priced.plan);
-  if (auto added = add_registry_changes(context, priced.plan); !added)
-    return fail(invocation, context.config.cluster, added.error());
-  if (const auto status = add_prices_to_plan(invocation, context, priced)) return *status;
+  RETURN_IF_ERROR(add_registry_changes(context, priced.plan));
+  RETURN_IF_ERROR(add_prices_to_plan(invocation, context, priced));
   const View view = sanitize_view(priced);
   if (invocation.json) {
     print_json(plan_json(view));

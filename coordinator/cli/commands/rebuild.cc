@@ -47,68 +47,53 @@ std::vector<std::string> rebuild_changes(const ClusterContext& context, const Vi
   return changes;
 }
 
-/// Returns the exit status if the rebuild must not begin.
-std::variant<RebuildPlan, int> plan_rebuild(const Invocation& invocation,
-                                            const RebuildOptions& options,
-                                            const ClusterContext& context) {
-  const std::string& cluster = context.config.cluster;
-  const auto view = read_complete_view(context);
-  if (!view) return fail(invocation, cluster, view.error());
+/// Fails if the rebuild must not begin.
+Result<RebuildPlan> plan_rebuild(const Invocation& invocation, const RebuildOptions& options,
+                                 const ClusterContext& context) {
+  ASSIGN_OR_RETURN(const auto view, read_complete_view(context));
   // If skep.yaml was edited after the erasure, the new settings may need another one.
-  if (view->rebuild.erasing || (view->rebuild.unfinished && is_applied(context)))
+  if (view.rebuild.erasing || (view.rebuild.unfinished && is_applied(context)))
     return RebuildPlan{.resumes = true};
-  if (view->rebuild.refusal) return fail(invocation, cluster, *view->rebuild.refusal);
-  if (auto valid = check_rebuild_inputs(context); !valid)
-    return fail(invocation, cluster, valid.error());
+  if (view.rebuild.refusal) return *view.rebuild.refusal;
+  RETURN_IF_ERROR(check_rebuild_inputs(context));
   if (!options.skip_checks) {
-    if (auto copied = options.dry_run ? Result<void>{} : copy_registry_passwords(context); !copied)
-      return fail(invocation, cluster, copied.error());
-    if (const auto status = check_before_rebuild(invocation, context)) return *status;
+    RETURN_IF_ERROR(options.dry_run ? Result<void>{} : copy_registry_passwords(context));
+    RETURN_IF_ERROR(check_before_rebuild(invocation, context));
   }
-  return RebuildPlan{.changes = rebuild_changes(context, *view), .lost = list_workloads(context)};
+  return RebuildPlan{.changes = rebuild_changes(context, view), .lost = list_workloads(context)};
 }
 
-/// Returns the exit status unless the operator agrees. --yes is not enough to destroy data.
-std::optional<int> confirm_rebuild(const Invocation& invocation, const RebuildOptions& options,
-                                   const RebuildPlan& plan, const std::string& cluster) {
+/// Fails unless the operator agrees. --yes is not enough to destroy data.
+Result<void> confirm_rebuild(const Invocation& invocation, const RebuildOptions& options,
+                             const RebuildPlan& plan, const std::string& cluster) {
   const bool harmless = std::ranges::all_of(plan.lost, &Workloads::is_certainly_empty);
-  if (plan.resumes || (harmless && invocation.yes && !options.confirm)) return std::nullopt;
+  if (plan.resumes || (harmless && invocation.yes && !options.confirm)) return {};
   const std::string phrase = "rebuild " + cluster;
-  if (confirm_phrase(options.confirm, "This cannot be undone.", phrase)) return std::nullopt;
-  return refuse_unconfirmed(invocation, cluster,
-                            harmless && !options.confirm ? "--yes" : "--confirm \"" + phrase + "\"",
-                            options.confirm);
+  if (confirm_phrase(options.confirm, "This cannot be undone.", phrase)) return {};
+  return not_confirmed(cluster,
+                       harmless && !options.confirm ? "--yes" : "--confirm \"" + phrase + "\"",
+                       options.confirm);
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const RebuildOptions& options) {
-  auto loaded = load_context(invocation, ConfigWarnings::Show);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const RebuildOptions& options) {
   const std::string& cluster = context.config.cluster;
-  const auto planned = plan_rebuild(invocation, options, context);
-  if (const int* status = std::get_if<int>(&planned)) return *status;
-  const auto& plan = std::get<RebuildPlan>(planned);
+  ASSIGN_OR_RETURN(const auto plan, plan_rebuild(invocation, options, context));
   Json document = json_envelope("rebuild", cluster, SystemClock().now().utc,
                                 {{"dry_run", options.dry_run}, {"plan", rebuild_plan_json(plan)}});
   if (options.dry_run) {
-    if (invocation.json) {
-      print_json(document);
-    } else {
-      print(rebuild_plan_text(plan, cluster, result_style(invocation)) +
-            "\nNothing was changed.\n");
-    }
-    return 0;
+    return print_result(
+        invocation, document,
+        rebuild_plan_text(plan, cluster, result_style(invocation)) + "\nNothing was changed.\n");
   }
   print_stderr(rebuild_plan_text(plan, cluster, progress_style(invocation)) + "\n");
-  if (const auto status = confirm_rebuild(invocation, options, plan, cluster)) return *status;
+  RETURN_IF_ERROR(confirm_rebuild(invocation, options, plan, cluster));
 
   const Request request =
       UpRequest{.rebuild = !plan.resumes, .token = std::to_string(SystemRandom().next())};
-  const auto result = run_change(invocation, context, request);
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  const auto& changed = std::get<ChangeResult>(result);
+  ASSIGN_OR_RETURN(const auto changed, run_change(invocation, context, request));
   const int exit_code = exit_status(changed.view, has_reached_target(changed.view));
   if (!invocation.json) {
     if (exit_code != 0 || changed.view.changes > 0) return print_up_result(invocation, changed);

@@ -37,46 +37,33 @@ bool confirm_recovery(const Invocation& invocation, const RecoverOptions& option
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const RecoverOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const RecoverOptions& options) {
   const std::string& cluster = context.config.cluster;
-  const auto excluded = context.machines(options.missing);
-  if (!excluded) return fail(invocation, cluster, excluded.error());
-  const auto assume_off = context.machines(options.assume_off);
-  if (!assume_off) return fail(invocation, cluster, assume_off.error());
-  const auto observed = read_view(context);
-  if (!observed) return fail(invocation, cluster, observed.error());
-  const View before = sanitize_view(*observed);
-  const std::vector<NodeId>& missing = *excluded;
+  ASSIGN_OR_RETURN(const auto excluded, context.machines(options.missing));
+  ASSIGN_OR_RETURN(const auto assume_off, context.machines(options.assume_off));
+  ASSIGN_OR_RETURN(const auto observed, read_view(context));
+  const View before = sanitize_view(observed);
+  const std::vector<NodeId>& missing = excluded;
   if (options.dry_run) {
-    if (invocation.json) {
-      print_json(recover_json(before, missing, false, 0));
-    } else {
-      print(recover_table(before, missing, result_style(invocation)) + "\nNothing was changed.\n");
-    }
-    return 0;
+    return print_result(
+        invocation, recover_json(before, missing, false, 0),
+        recover_table(before, missing, result_style(invocation)) + "\nNothing was changed.\n");
   }
   if (!invocation.json)
     print_stderr(recover_table(before, missing, progress_style(invocation)) + "\n");
   if (!confirm_recovery(invocation, options, cluster)) {
-    return refuse_unconfirmed(invocation, cluster, "--yes");
+    return not_confirmed(cluster, "--yes");
   }
   const Request request = RecoverRequest{
-      .lose_after = options.lose_after, .missing = missing, .assume_off = *assume_off};
-  const auto result = run_change(invocation, context, request);
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  const ChangeResult& changed = std::get<ChangeResult>(result);
+      .lose_after = options.lose_after, .missing = missing, .assume_off = assume_off};
+  ASSIGN_OR_RETURN(const auto changed, run_change(invocation, context, request));
   const View& view = changed.view;
   const int exit_code = exit_status(view, are_remaining_nodes_serving(view, missing));
-  if (invocation.json) {
-    print_json(recover_json(view, missing, exit_code == 0, exit_code));
-  } else {
-    print(recover_summary_text(view, result_style(invocation), retry_command(invocation),
-                               changed.via_service));
-  }
-  return exit_code;
+  return print_result(invocation, recover_json(view, missing, exit_code == 0, exit_code),
+                      recover_summary_text(view, result_style(invocation),
+                                           retry_command(invocation), changed.via_service),
+                      exit_code);
 }
 
 }  // namespace skep::coordinator

@@ -90,90 +90,75 @@ Result<void> check_replaceable(const View& view, const ReplaceParams& params) {
 }
 
 /// Asks once for the price of the machines `names`, as the current skep.yaml describes them.
-std::optional<int> approve_new_machines(const Invocation& invocation, const ClusterContext& context,
-                                        const std::vector<NodeId>& names, bool preapproved,
-                                        OperateRequest& request) {
+Result<void> approve_new_machines(const Invocation& invocation, const ClusterContext& context,
+                                  const std::vector<NodeId>& names, bool preapproved,
+                                  OperateRequest& request) {
   std::vector<NodeConfig> machines;
   for (const NodeId& name : names) {
-    auto machine = context.node(configured_name(name).value);
-    if (!machine) return fail(invocation, context.config.cluster, machine.error());
-    machine->name = name;
-    machines.push_back(std::move(*machine));
+    ASSIGN_OR_RETURN(auto machine, context.node(configured_name(name).value));
+    machine.name = name;
+    machines.push_back(std::move(machine));
   }
   if (!request.skip_checks && context.config.capabilities.billed) {
-    if (const auto status = check_before_buying(invocation, context, machines)) return status;
+    RETURN_IF_ERROR(check_before_buying(invocation, context, machines));
   }
-  auto approved = approve_orders(invocation, context, machines, preapproved);
-  if (const int* status = std::get_if<int>(&approved)) return *status;
-  request.approved_orders = std::move(std::get<OrderApproval>(approved));
-  return std::nullopt;
+  ASSIGN_OR_RETURN(auto approved, approve_orders(invocation, context, machines, preapproved));
+  request.approved_orders = std::move(approved);
+  return {};
 }
 
-/// Fills in `request`, or returns the exit status if the replacement must not start.
-std::optional<int> confirm_replace(const Invocation& invocation, const ReplaceOptions& options,
-                                   const ClusterContext& context, const View& view,
-                                   OperateRequest& request) {
+/// Fills in `request`, or fails if the replacement must not start.
+Result<void> confirm_replace(const Invocation& invocation, const ReplaceOptions& options,
+                             const ClusterContext& context, const View& view,
+                             OperateRequest& request) {
   const auto& params = std::get<ReplaceParams>(*request.operation);
   if (const OperationView* unfinished = find_unfinished_replace(view, params)) {
     // If the service finishes it meanwhile, its parameters would start an unconfirmed second one.
     request.operation.reset();
     if (!unfinished->obstacle || unfinished->obstacle->reason != Reason::OrderNotApproved)
-      return std::nullopt;
+      return {};
     request.operation = unfinished->params;
     const NodeId& machine = unfinished->steps[current_step_index(*unfinished)].node;
     return approve_new_machines(invocation, context, {machine}, options.order, request);
   }
-  if (const auto status = refuse_if_wrong_account(invocation, context, view, params.nodes))
-    return status;
-  if (auto allowed = check_replaceable(view, params); !allowed)
-    return fail(invocation, view.cluster, allowed.error());
+  RETURN_IF_ERROR(refuse_if_wrong_account(context, view, params.nodes));
+  RETURN_IF_ERROR(check_replaceable(view, params));
   if (!invocation.json) print_stderr(replace_text(view, params, progress_style(invocation)) + "\n");
 
   std::vector<NodeId> machines;
   for (const NodeId& name : params.nodes)
     machines.push_back(replacement_name(*find_node(view, name)));
-  if (const auto status =
-          approve_new_machines(invocation, context, machines, options.order, request))
-    return status;
+  RETURN_IF_ERROR(approve_new_machines(invocation, context, machines, options.order, request));
   const std::string phrase =
       replace_phrase(view.cluster, options.nodes.all ? "all" : join(options.nodes.names, " "));
-  if (confirm_phrase(options.confirm, "This cannot be undone.", phrase)) return std::nullopt;
-  return refuse_unconfirmed(invocation, view.cluster, "--confirm \"" + phrase + "\"",
-                            options.confirm);
+  if (confirm_phrase(options.confirm, "This cannot be undone.", phrase)) return {};
+  return not_confirmed(view.cluster, "--confirm \"" + phrase + "\"", options.confirm);
 }
 
 /// Without a serving member, the operation only removes the old machine. `skep up` does the rest.
-int bring_up_replacement(const Invocation& invocation, const ReplaceOptions& options,
-                         const ClusterContext& context, const OrderApproval& approved) {
+Result<int> bring_up_replacement(const Invocation& invocation, const ReplaceOptions& options,
+                                 const ClusterContext& context, const OrderApproval& approved) {
   Invocation up = invocation;
   up.command = "up";
   up.retry_arguments = retry_arguments(UpOptions{.lose_after = options.lose_after});
-  const auto result = run_change(up, context,
-                                 UpRequest{.lose_after = options.lose_after,
-                                           .approved_orders = approved,
-                                           .skip_checks = options.skip_checks});
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  return print_up_result(up, std::get<ChangeResult>(result));
+  ASSIGN_OR_RETURN(const auto result, run_change(up, context,
+                                                 UpRequest{.lose_after = options.lose_after,
+                                                           .approved_orders = approved,
+                                                           .skip_checks = options.skip_checks}));
+  return print_up_result(up, result);
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const ReplaceOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const auto params = replace_params(context, options);
-  if (!params) return fail(invocation, context.config.cluster, params.error());
-  const auto observed = read_complete_view(context);
-  if (!observed) return fail(invocation, context.config.cluster, observed.error());
-  const View before = sanitize_view(*observed);
-  OperateRequest request{.operation = *params, .skip_checks = options.skip_checks};
-  if (const auto status = confirm_replace(invocation, options, context, before, request))
-    return *status;
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const ReplaceOptions& options) {
+  ASSIGN_OR_RETURN(const auto params, replace_params(context, options));
+  ASSIGN_OR_RETURN(const auto observed, read_complete_view(context));
+  const View before = sanitize_view(observed);
+  OperateRequest request{.operation = params, .skip_checks = options.skip_checks};
+  RETURN_IF_ERROR(confirm_replace(invocation, options, context, before, request));
 
-  const auto followed = follow_operation(invocation, context, request);
-  if (const int* status = std::get_if<int>(&followed)) return *status;
-  const auto& result = std::get<ChangeResult>(followed);
+  ASSIGN_OR_RETURN(const auto result, follow_operation(invocation, context, request));
   const bool has_new_machine =
       context.config.capabilities.manages_machines || !options.addresses.empty();
   if (!result.view.error && !before.serving && !result.view.serving && has_new_machine)

@@ -25,7 +25,7 @@
 namespace skep::coordinator {
 namespace {
 
-/// Methods that return an int, or an optional one, have printed the result or the error.
+/// Methods that return an int have printed the result, and return the exit status.
 struct ClusterRestore {
   const Invocation& invocation;
   const RestoreOptions& options;
@@ -34,61 +34,57 @@ struct ClusterRestore {
   const View& view;
   const std::string& cluster = context.config.cluster;
 
-  int resume(const OperationView& operation) const {
+  Result<int> resume(const OperationView& operation) const {
     const auto& params = std::get<RestoreParams>(operation.params);
     const std::string subject =
         sanitize(fmt::format("operation {} ({})", operation.id, operation.title));
     if (!restoring::repeats_target(target, params.target)) {
       const auto requested = plan();
       if (!requested || requested->target != params.target) {
-        return refuse(invocation, cluster, Reason::OperationInProgress,
-                      subject + " has not finished. Nothing was changed",
-                      {"skep operation resume", "skep operation abort  # or stop it"});
+        return refusal(Reason::OperationInProgress,
+                       subject + " has not finished. Nothing was changed",
+                       {.fix = {"skep operation resume", "skep operation abort  # or stop it"}});
       }
     }
     print_stderr("Resuming " + subject + ".\n");
     const bool switched = std::ranges::any_of(operation.steps, [](const Step& step) {
       return is_committed(step) && step.state == StepState::Done;
     });
-    if (const auto status = switched ? std::nullopt : confirm()) return *status;
+    if (!switched) RETURN_IF_ERROR(confirm());
     return run(params);
   }
 
-  int restore_in_place() const {
-    if (auto usable = check_recovery_key(); !usable)
-      return fail(invocation, cluster, usable.error());
+  Result<int> restore_in_place() const {
+    RETURN_IF_ERROR(check_recovery_key());
     const BackupConfig applied = applied_config(context).backup;
     if (!applied.enabled || applied.repository != context.config.backup.repository) {
-      return refuse(invocation, cluster, Reason::BackupSettingsNotApplied,
-                    "the nodes do not use this backup.repository yet. Nothing was changed",
-                    {"skep up  # applies it even if the database cannot start"});
+      return refusal(Reason::BackupSettingsNotApplied,
+                     "the nodes do not use this backup.repository yet. Nothing was changed",
+                     {.fix = {"skep up  # applies it even if the database cannot start"}});
     }
-    const auto params = plan();
-    if (!params) return fail(invocation, cluster, params.error());
+    ASSIGN_OR_RETURN(const auto params, plan());
     print_stderr(unarchived_data_warning(view));
-    if (const auto status = confirm()) return *status;
-    return run(*params);
+    RETURN_IF_ERROR(confirm());
+    return run(params);
   }
 
-  int restore_into_new_cluster() const {
+  Result<int> restore_into_new_cluster() const {
     // Otherwise setting up the nodes would generate a new password.
-    if (const auto inputs = read_backup_inputs(context); !inputs)
-      return fail(invocation, cluster, inputs.error());
+    RETURN_IF_ERROR(read_backup_inputs(context));
     auto params = plan();
-    if (!params && !may_be_reachable_from_nodes(params.error()))
-      return fail(invocation, cluster, params.error());
+    if (!params && !may_be_reachable_from_nodes(params.error())) return params.error();
     if (!params) print_stderr("This computer cannot read the repository. The nodes will try.\n");
-    if (const auto status = confirm()) return *status;
-    if (auto recovered = use_recovery_key(); !recovered)
-      return fail(invocation, cluster, recovered.error());
-    if (const auto status = set_up_nodes()) return *status;
+    RETURN_IF_ERROR(confirm());
+    RETURN_IF_ERROR(use_recovery_key());
+    ASSIGN_OR_RETURN(const auto set_up, set_up_nodes());
+    if (exit_status(set_up.view, true) != 0) return print_up_result(invocation, set_up);
     if (!params) params = plan();
-    if (!params) return fail(invocation, cluster, params.error());
+    if (!params) return params.error();
     return run(*params);
   }
 
-  int run(const RestoreParams& params) const {
-    const int status = run_operation(invocation, context, {.operation = params});
+  Result<int> run(const RestoreParams& params) const {
+    ASSIGN_OR_RETURN(const int status, run_operation(invocation, context, {.operation = params}));
     if (status != 0 || !options.recovery_key.empty()) return status;
     const auto ledger = open_ledger_or_empty(context);
     if (ledger && (*ledger)->facts().get(fact::kClusterId) != params.origin) {
@@ -99,21 +95,19 @@ struct ClusterRestore {
     return status;
   }
 
-  int dry_run() const {
-    if (auto usable = check_recovery_key(); !usable)
-      return fail(invocation, cluster, usable.error());
-    const auto point = resolve();
-    if (!point) return fail(invocation, cluster, point.error());
-    const auto params = restoring::make_params(context.config, view, *point, options.from_cluster);
-    if (!params && options.database.empty()) return fail(invocation, cluster, params.error());
+  Result<int> dry_run() const {
+    RETURN_IF_ERROR(check_recovery_key());
+    ASSIGN_OR_RETURN(const auto point, resolve());
+    const auto params = restoring::make_params(context.config, view, point, options.from_cluster);
+    if (!params && options.database.empty()) return params.error();
     if (!invocation.json) {
-      return print_or_fail("Restore point:\n" + restoring::target_text(*point) +
+      return print_or_fail("Restore point:\n" + restoring::target_text(point) +
                            "\nNothing was changed.\n");
     }
     print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
-                             {{"backup", point->target.backup},
-                              {"time", format_rfc3339(point->time)},
-                              {"gtid", point->gtid}}));
+                             {{"backup", point.target.backup},
+                              {"time", format_rfc3339(point.time)},
+                              {"gtid", point.gtid}}));
     return 0;
   }
 
@@ -141,15 +135,15 @@ struct ClusterRestore {
   }
 
   /// --yes is enough only if there is no data to replace.
-  std::optional<int> confirm() const {
+  Result<void> confirm() const {
     const bool has_data = !view.state_uuid.empty();
-    if (!has_data && invocation.yes && !options.confirm) return std::nullopt;
+    if (!has_data && invocation.yes && !options.confirm) return {};
     const std::string question =
         has_data ? "This replaces all databases of " + cluster +
                        " and disconnects all clients. The present data is set aside on each node."
                  : "This creates the cluster " + cluster + " with that data.";
-    if (confirm_phrase(options.confirm, question, cluster)) return std::nullopt;
-    return refuse_unconfirmed(invocation, cluster, "--confirm " + cluster, options.confirm);
+    if (confirm_phrase(options.confirm, question, cluster)) return {};
+    return not_confirmed(cluster, "--confirm " + cluster, options.confirm);
   }
 
   Result<void> check_recovery_key() const {
@@ -174,41 +168,31 @@ struct ClusterRestore {
   }
 
   /// Runs `skep up`, but stops before it would create an empty database.
-  std::optional<int> set_up_nodes() const {
-    const auto request = prepare_up(invocation, context,
-                                    {.until = protocol::Stage::Networked,
-                                     .order = options.order,
-                                     .skip_checks = options.skip_checks});
-    if (const int* status = std::get_if<int>(&request)) return *status;
-    const auto result = run_change(invocation, context, std::get<UpRequest>(request));
-    if (const int* status = std::get_if<int>(&result)) return *status;
-    const auto& changed = std::get<ChangeResult>(result);
-    if (exit_status(changed.view, true) == 0) return std::nullopt;
-    return print_up_result(invocation, changed);
+  Result<ChangeResult> set_up_nodes() const {
+    ASSIGN_OR_RETURN(const auto request, prepare_up(invocation, context,
+                                                    {.until = protocol::Stage::Networked,
+                                                     .order = options.order,
+                                                     .skip_checks = options.skip_checks}));
+    return run_change(invocation, context, request);
   }
 };
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const RestoreOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  const auto target = restoring::parse_target(options, SystemClock().now().utc);
-  if (!target) return fail(invocation, cluster, target.error());
-  if (auto configured = require_backups(context); !configured)
-    return fail(invocation, cluster, configured.error());
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const RestoreOptions& options) {
+  ASSIGN_OR_RETURN(const auto target, restoring::parse_target(options, SystemClock().now().utc));
+  RETURN_IF_ERROR(require_backups(context));
   if (!options.database.empty() && !options.dry_run)
-    return restoring::recover_database(invocation, context, options, *target);
+    return restoring::recover_database(invocation, context, options, target);
 
-  const auto view = has_ledger(context) ? read_view(context) : Result<View>(View{});
-  if (!view) return fail(invocation, cluster, view.error());
-  const ClusterRestore restore{invocation, options, context, *target, *view};
+  ASSIGN_OR_RETURN(const auto view,
+                   has_ledger(context) ? read_view(context) : Result<View>(View{}));
+  const ClusterRestore restore{invocation, options, context, target, view};
   if (options.dry_run) return restore.dry_run();
-  if (const OperationView* operation = restoring::find_unfinished(*view))
+  if (const OperationView* operation = restoring::find_unfinished(view))
     return restore.resume(*operation);
-  return view->state_uuid.empty() ? restore.restore_into_new_cluster() : restore.restore_in_place();
+  return view.state_uuid.empty() ? restore.restore_into_new_cluster() : restore.restore_in_place();
 }
 
 }  // namespace skep::coordinator

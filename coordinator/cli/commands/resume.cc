@@ -6,17 +6,12 @@
 
 namespace skep::coordinator {
 
-int run_command(const Invocation& invocation, const ResumeOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  const auto nodes = select_nodes(invocation, context, options.nodes);
-  if (!nodes)
-    return fail(invocation, cluster, nodes.error(), {"skep resume NODE", "skep resume --all"});
-  const auto result = run_change(invocation, context, UpRequest{.resume = *nodes});
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  return print_up_result(invocation, std::get<ChangeResult>(result));
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const ResumeOptions& options) {
+  ASSIGN_OR_RETURN(const auto nodes, with_fix(select_nodes(invocation, context, options.nodes),
+                                              {"skep resume NODE", "skep resume --all"}));
+  ASSIGN_OR_RETURN(const auto result, run_change(invocation, context, UpRequest{.resume = nodes}));
+  return print_up_result(invocation, result);
 }
 
 }  // namespace skep::coordinator

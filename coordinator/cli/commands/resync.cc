@@ -39,34 +39,29 @@ Result<NodeId> select_donor(const ClusterContext& context, const View& view, con
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const ResyncOptions& options) {
-  auto loaded = load_applied_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const ResyncOptions& options) {
   const std::string& cluster = context.config.cluster;
-  const auto node = find_data_node(context, options.node);
-  if (!node) return fail(invocation, cluster, node.error());
-  const auto view = read_view(context);
-  if (!view) return fail(invocation, cluster, view.error());
-  const auto donor = select_donor(context, *view, *node, options.donor);
-  if (!donor) return fail(invocation, cluster, donor.error());
+  ASSIGN_OR_RETURN(const auto node, find_data_node(context, options.node));
+  ASSIGN_OR_RETURN(const auto view, read_view(context));
+  ASSIGN_OR_RETURN(const auto donor, select_donor(context, view, node, options.donor));
 
-  const std::string name = configured_name(*node).value;
-  const std::string from = configured_name(*donor).value;
+  const std::string name = configured_name(node).value;
+  const std::string from = configured_name(donor).value;
   print_stderr(
       fmt::format("{0} will be drained, and get a full copy of the data of {1} (SST).\n"
                   "Its current data will be set aside on {0}, not deleted.\n",
                   name, from));
-  const NodeView* source = find_node(*view, *donor);
+  const NodeView* source = find_node(view, donor);
   if (source != nullptr && is_known_to_differ(*source))
     print_stderr("Warning: " + from +
                  " differed from others when last checked. `skep verify --data` checks again.\n");
   if (!invocation.yes &&
       !prompt_for_phrase("Rows that only " + name + " has will no longer be in the cluster.",
                          "resync " + name + " from " + from)) {
-    return refuse_unconfirmed(invocation, cluster, "--yes");
+    return not_confirmed(cluster, "--yes");
   }
-  return run_operation(invocation, context, {.operation = ResyncParams{*node, *donor}});
+  return run_operation(invocation, context, {.operation = ResyncParams{node, donor}});
 }
 
 }  // namespace skep::coordinator

@@ -48,22 +48,20 @@ bool lacks_new_client_ca(const ClusterContext& context) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const RotateOptions& options) {
-  auto loaded = load_applied_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const RotateOptions& options) {
   const std::string& cluster = context.config.cluster;
   const RotateParams& params = options.params;
   if (params.finish && params.scope != RotationScope::ClientCa)
-    return fail(invocation, cluster, {Code::Invalid, "--finish applies only to client-ca"});
+    return Error{Code::Invalid, "--finish applies only to client-ca"};
   if (params.finish && lacks_new_client_ca(context)) {
-    return refuse(invocation, cluster, Reason::NothingToRotate,
-                  "there is no new client CA to switch to", {"skep rotate client-ca"});
+    return refusal(Reason::NothingToRotate, "there is no new client CA to switch to",
+                   {.fix = {"skep rotate client-ca"}});
   }
   if (const auto prompt = rotation_prompt(context, params)) {
     print_stderr(prompt->action + "\n");
     if (!invocation.yes && !prompt_for_phrase(prompt->consequence, prompt->phrase))
-      return refuse_unconfirmed(invocation, cluster, "--yes");
+      return not_confirmed(cluster, "--yes");
   }
   return run_operation(invocation, context, {.operation = params});
 }

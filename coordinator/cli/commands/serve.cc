@@ -32,6 +32,10 @@ namespace {
 
 constexpr const char* kGroup = "skep";
 
+struct ServiceEnd {
+  std::optional<Error> error;
+};
+
 /// Opens the socket to the group skep, if it exists and this process may assign it.
 SocketAccess control_socket_access() {
   const group* entry = ::getgrnam(kGroup);
@@ -56,36 +60,34 @@ std::vector<std::string> ledger_repair_steps(const ClusterContext& context) {
               "export), and start the service."};
 }
 
-/// Returns the exit status, or an error if the service failed to start and should retry. The lock
+/// Returns how the service has ended, or an error if it failed to start and should retry. The lock
 /// is free between attempts, so the operator can inspect and repair the state.
-Result<int> serve_once(const Invocation& invocation, const ClusterContext& context,
-                       LedgerFailureAlert& startup_alerts,
-                       std::unique_ptr<AlertDispatcher>& dispatcher) {
+Result<ServiceEnd> serve_once(const Invocation& invocation, const ClusterContext& context,
+                              LedgerFailureAlert& startup_alerts,
+                              std::unique_ptr<AlertDispatcher>& dispatcher) {
   const std::string& cluster = context.config.cluster;
   RETURN_IF_ERROR(create_state_directory(context));
   // Retrying cannot fix missing permissions.
-  if (auto allowed = check_state_access(context); !allowed)
-    return fail(invocation, cluster, allowed.error());
+  if (auto allowed = check_state_access(context); !allowed) return ServiceEnd{allowed.error()};
   auto lock = CoordinatorLock::acquire_for_service(
       context.state_dir, current_process_holder("skep serve", SystemClock().now().utc),
       control_socket_access());
-  if (!lock && lock.error().code == Code::Unavailable)
-    return fail(invocation, cluster, lock.error());
+  if (!lock && lock.error().code == Code::Unavailable) return ServiceEnd{lock.error()};
   if (!lock) return std::move(lock).error();
   auto ledger = open_ledger(context);
   if (!ledger && is_owned_by_another_user(context.state_dir + "/ledger.db")) {
-    return fail(invocation, cluster, ledger.error());
+    return ServiceEnd{ledger.error()};
   }
   if (!ledger) return std::move(ledger).error();
   RETURN_IF_ERROR(startup_alerts.move_to_ledger(**ledger));
   log::info("service_started", {{"cluster", cluster}});
   const auto result = Service(invocation, context, *lock, **ledger, std::move(dispatcher)).serve();
-  if (!result) return fail(invocation, cluster, result.error());
+  if (!result) return ServiceEnd{result.error()};
   log::info("service_stopped", {{"cluster", cluster}});
-  return 0;
+  return ServiceEnd{};
 }
 
-int serve_with_retries(const Invocation& invocation, const ClusterContext& context) {
+Result<int> serve_with_retries(const Invocation& invocation, const ClusterContext& context) {
   log::to_stderr();
   catch_interrupts();
   const WatchConfig watch = applied_config(context).watch;
@@ -97,7 +99,8 @@ int serve_with_retries(const Invocation& invocation, const ClusterContext& conte
   SystemRandom random;
   for (Backoff backoff; !interrupted();) {
     const auto result = serve_once(invocation, context, startup_alerts, dispatcher);
-    if (result) return *result;
+    if (result && result->error) return *result->error;
+    if (result) return 0;
     const std::string cause = one_line(result.error());
     const Problem problem = not_monitored_problem(cause, ledger_repair_steps(context));
     log::error("service_start_failed",
@@ -110,16 +113,14 @@ int serve_with_retries(const Invocation& invocation, const ClusterContext& conte
       std::this_thread::sleep_for(kLoopInterval);
     }
   }
-  const auto stopped = startup_alerts.stop();
-  return stopped ? 0 : fail(invocation, context.config.cluster, stopped.error());
+  RETURN_IF_ERROR(startup_alerts.stop());
+  return 0;
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const ServeOptions& options) {
-  auto loaded = options.install ? load_context(invocation) : load_applied_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const ServeOptions& options) {
   return options.install ? install_service(invocation, context)
                          : serve_with_retries(invocation, context);
 }

@@ -66,39 +66,33 @@ Result<void> install_files(const ClusterContext& context, const fs::path& file) 
 
 }  // namespace
 
-int install_service(const Invocation& invocation, const ClusterContext& context) {
+Result<int> install_service(const Invocation& invocation, const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
   std::error_code ec;
   if (running_systemd_version() < kOldestSystemd) {
-    return refuse(invocation, cluster, Reason::ServiceNotSupported,
-                  "cannot install the service: systemd is not running, or is older than version " +
-                      std::to_string(kOldestSystemd),
-                  {"skep serve  # run it in the foreground"});
+    return refusal(Reason::ServiceNotSupported,
+                   "cannot install the service: systemd is not running, or is older than version " +
+                       std::to_string(kOldestSystemd),
+                   {.fix = {"skep serve  # run it in the foreground"}});
   }
   if (::geteuid() != 0) {
-    return refuse(invocation, cluster, Reason::RootRequired, "installing the service requires root",
-                  {"sudo skep serve --install"});
+    return refusal(Reason::RootRequired, "installing the service requires root",
+                   {.fix = {"sudo skep serve --install"}});
   }
-  if (auto undone = undo_interrupted_move(context); !undone)
-    return fail(invocation, cluster, undone.error());
+  RETURN_IF_ERROR(undo_interrupted_move(context));
   if (!has_ledger(context)) {
-    return refuse(invocation, cluster, Reason::ClusterNotCreated,
-                  "the cluster has not been created yet", {"skep up"});
+    return refusal(Reason::ClusterNotCreated, "the cluster has not been created yet",
+                   {.fix = {"skep up"}});
   }
   const fs::path file =
       fs::absolute(invocation.config.empty() ? context.file : invocation.config, ec);
   {
-    auto acquired = acquire_lock(invocation, context);
-    if (const int* status = std::get_if<int>(&acquired)) return *status;
-    if (auto done = install_files(context, file.lexically_normal()); !done) {
-      return fail(invocation, cluster, done.error(), {"skep serve --install"});
-    }
+    ASSIGN_OR_RETURN(const auto lock, acquire_lock(invocation, context));
+    RETURN_IF_ERROR(
+        with_fix(install_files(context, file.lexically_normal()), {"skep serve --install"}));
   }
-  if (auto enabled = run_tool({"systemctl", "enable", "--now", service_unit_name(cluster)});
-      !enabled) {
-    return fail(invocation, cluster, enabled.error(),
-                {"journalctl -u " + service_unit_name(cluster)});
-  }
+  RETURN_IF_ERROR(with_fix(run_tool({"systemctl", "enable", "--now", service_unit_name(cluster)}),
+                           {"journalctl -u " + service_unit_name(cluster)}));
   const std::string unit = service_unit_name(cluster);
   print("Installed and started " + unit +
         ".\nRoot and members of the group skep can run status, up and down.\n" +

@@ -8,6 +8,6 @@
 namespace skep::coordinator {
 
 /// Installs, enables and starts the service. Prints the result and returns the exit status.
-int install_service(const Invocation& invocation, const ClusterContext& context);
+Result<int> install_service(const Invocation& invocation, const ClusterContext& context);
 
 }  // namespace skep::coordinator

@@ -34,48 +34,37 @@ std::string copies_text(const std::vector<set_aside::Copy>& copies) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const SetAsideListOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const auto found = set_aside::list_copies(context, options.node);
-  if (!found) return fail(invocation, context.config.cluster, found.error());
-  return set_aside::print_inventory(invocation, context, *found, copies_text(found->copies));
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const SetAsideListOptions& options) {
+  ASSIGN_OR_RETURN(const auto found, set_aside::list_copies(context, options.node));
+  return set_aside::print_inventory(invocation, context, found, copies_text(found.copies));
 }
 
-int run_command(const Invocation& invocation, const SetAsideExportOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
+Result<int> execute(const Invocation&, const ClusterContext& context,
+                    const SetAsideExportOptions& options) {
   if (stdout_is_terminal()) {
-    return fail(invocation, cluster, Exit::Usage,
-                "the export goes to standard output. Redirect it to a file or a pipe");
+    return Error{Code::Invalid,
+                 "the export goes to standard output. Redirect it to a file or a pipe"};
   }
-  const auto copy = set_aside::find_copy(context, options.node, options.name);
-  if (!copy) return fail(invocation, cluster, copy.error());
-  const auto argv = options.tar ? set_aside::tar_argv(*copy)
-                                : set_aside::dump_argv(*copy, options.database, options.tables);
-  print_stderr("Exporting " + copy->path + " of " + options.node + ". It is not changed.\n");
-  return exec_ssh(invocation, context, copy->machine, false, root_command(copy->machine, argv));
+  ASSIGN_OR_RETURN(const auto copy, set_aside::find_copy(context, options.node, options.name));
+  const auto argv = options.tar ? set_aside::tar_argv(copy)
+                                : set_aside::dump_argv(copy, options.database, options.tables);
+  print_stderr("Exporting " + copy.path + " of " + options.node + ". It is not changed.\n");
+  return exec_ssh(context, copy.machine, false, root_command(copy.machine, argv));
 }
 
-int run_command(const Invocation& invocation, const SetAsideDeleteOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const SetAsideDeleteOptions& options) {
   const std::string& cluster = context.config.cluster;
-  const auto copy = set_aside::find_copy(context, options.node, options.name);
-  if (!copy) return fail(invocation, cluster, copy.error());
+  ASSIGN_OR_RETURN(const auto copy, set_aside::find_copy(context, options.node, options.name));
   // --yes is not enough, because this destroys data.
-  const std::string subject = copy->path + " on " + options.node;
-  const std::string phrase = "delete " + copy->name;
+  const std::string subject = copy.path + " on " + options.node;
+  const std::string phrase = "delete " + copy.name;
   if (!confirm_phrase(options.confirm,
                       "This permanently deletes " + subject + ". It may hold unique rows.", phrase))
-    return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"", options.confirm);
-  if (auto deleted = set_aside::delete_copy(context, *copy); !deleted)
-    return fail(invocation, cluster, deleted.error());
-  return set_aside::print_inventory(invocation, context, {.copies = {*copy}},
+    return not_confirmed(cluster, "--confirm \"" + phrase + "\"", options.confirm);
+  RETURN_IF_ERROR(set_aside::delete_copy(context, copy));
+  return set_aside::print_inventory(invocation, context, {.copies = {copy}},
                                     "Deleted " + subject + ".\n");
 }
 

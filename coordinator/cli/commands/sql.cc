@@ -28,28 +28,22 @@ Result<void> put_on_stdin(const std::string& text) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const SqlOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const auto machine = find_machine(context, options.node);
-  if (!machine) return fail(invocation, context.config.cluster, machine.error());
+Result<int> execute(const Invocation&, const ClusterContext& context, const SqlOptions& options) {
+  ASSIGN_OR_RETURN(const auto machine, find_machine(context, options.node));
   const auto& nodes = context.config.nodes;
-  const auto node = std::ranges::find(nodes, machine->node, &NodeConfig::name);
+  const auto node = std::ranges::find(nodes, machine.node, &NodeConfig::name);
   if (node != nodes.end() && node->role == NodeRole::Arbitrator) {
-    return fail(invocation, context.config.cluster, Exit::Failed,
-                options.node + " is an arbitrator and runs no MariaDB. Use a data node",
-                {"skep status"});
+    return with_fix({Code::Unavailable,
+                     options.node + " is an arbitrator and runs no MariaDB. Use a data node"},
+                    {"skep status"});
   }
   const bool prompt = !options.statement && stdin_is_terminal() && stdout_is_terminal();
   if (options.statement) {
-    if (auto written = put_on_stdin(*options.statement + "\n"); !written) {
-      return fail(invocation, context.config.cluster, written.error());
-    }
+    RETURN_IF_ERROR(put_on_stdin(*options.statement + "\n"));
   }
   const auto argv = with_container_check(options.node, member_container(options.node),
                                          ContainerCheck::Running, sql_argv(options.node, prompt));
-  return exec_ssh(invocation, context, *machine, prompt, root_command(*machine, argv));
+  return exec_ssh(context, machine, prompt, root_command(machine, argv));
 }
 
 }  // namespace skep::coordinator

@@ -17,26 +17,23 @@
 namespace skep::coordinator {
 namespace {
 
-/// Resolves node names and asks for confirmation, if the kind of operation needs either. Returns
-/// the exit status if the operation must not start.
+/// Resolves node names and asks for confirmation, if the kind of operation needs either.
 template <typename Params>
-std::optional<int> prepare_operation(const Invocation&, const ClusterContext&, Params&) {
-  return std::nullopt;
+Result<void> prepare_operation(const Invocation&, const ClusterContext&, Params&) {
+  return {};
 }
 
-std::optional<int> prepare_operation(const Invocation& invocation, const ClusterContext& context,
-                                     RestartParams& params) {
+Result<void> prepare_operation(const Invocation& invocation, const ClusterContext& context,
+                               RestartParams& params) {
   const std::string& cluster = context.config.cluster;
   for (NodeId& name : params.nodes) {
-    const auto node = context.node(name.value);
-    if (!node) return fail(invocation, cluster, node.error());
-    name = node->name;
+    ASSIGN_OR_RETURN(const auto node, context.node(name.value));
+    name = node.name;
   }
-  if (context.roster.size() > 1) return std::nullopt;
+  if (context.roster.size() > 1) return {};
   print_stderr("Cluster " + cluster + " has only one member, so a restart means downtime.\n");
-  if (invocation.yes || prompt_for_phrase("All clients will be disconnected.", cluster))
-    return std::nullopt;
-  return refuse_unconfirmed(invocation, cluster, "--yes");
+  if (invocation.yes || prompt_for_phrase("All clients will be disconnected.", cluster)) return {};
+  return not_confirmed(cluster, "--yes");
 }
 
 /// Returns `requested`, or refuses if its data differs from the other members'. An empty ID leaves
@@ -60,32 +57,26 @@ Result<NodeId> avoid_differing_members(const View& view, const NodeId& requested
                   .fix = {"skep why " + differing.front().value}});
 }
 
-std::optional<int> prepare_operation(const Invocation& invocation, const ClusterContext& context,
-                                     SwitchoverParams& params) {
-  const std::string& cluster = context.config.cluster;
+Result<void> prepare_operation(const Invocation&, const ClusterContext& context,
+                               SwitchoverParams& params) {
   if (!params.node.empty()) {
-    const auto node = context.node(params.node.value);
-    if (!node) return fail(invocation, cluster, node.error());
-    params.node = node->name;
+    ASSIGN_OR_RETURN(const auto node, context.node(params.node.value));
+    params.node = node.name;
   }
-  const auto view = read_view(context);
-  if (!view) return fail(invocation, cluster, view.error());
-  const auto target = avoid_differing_members(*view, params.node);
-  if (!target) return fail(invocation, cluster, target.error());
-  params.node = *target;
-  return std::nullopt;
+  ASSIGN_OR_RETURN(const auto view, read_view(context));
+  ASSIGN_OR_RETURN(const auto target, avoid_differing_members(view, params.node));
+  params.node = target;
+  return {};
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const StartOperationOptions& options) {
-  auto loaded = load_applied_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const StartOperationOptions& options) {
   OperationParams params = options.params;
-  const auto status = std::visit(
-      [&](auto& typed) { return prepare_operation(invocation, context, typed); }, params);
-  return status ? *status : run_operation(invocation, context, {.operation = std::move(params)});
+  RETURN_IF_ERROR(std::visit(
+      [&](auto& typed) { return prepare_operation(invocation, context, typed); }, params));
+  return run_operation(invocation, context, {.operation = std::move(params)});
 }
 
 }  // namespace skep::coordinator

@@ -26,13 +26,10 @@ namespace {
 int print_state_result(const Invocation& invocation, const std::string& file,
                        const std::string& cluster, const std::string& message,
                        const std::string& next) {
-  if (invocation.json) {
-    print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
-                             {{"file", file}, {"message", message}}));
-  } else {
-    print(message + "\n" + next_steps({next}));
-  }
-  return 0;
+  return print_result(invocation,
+                      json_envelope(invocation.command, cluster, SystemClock().now().utc,
+                                    {{"file", file}, {"message", message}}),
+                      message + "\n" + next_steps({next}));
 }
 
 bool path_exists(const std::string& path) {
@@ -62,67 +59,56 @@ Result<StateFile> read_state(const StateImportOptions& options) {
 }
 
 /// Imports the state that `obtain` returns. `file` is the export or the recovery key.
-int take_over_state(const Invocation& invocation, const std::string& file,
-                    const std::function<Result<StateFile>(const ClusterContext&)>& obtain) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> take_over_state(const Invocation& invocation, const ClusterContext& context,
+                            const std::string& file,
+                            const std::function<Result<StateFile>()>& obtain) {
   const std::string& cluster = context.config.cluster;
-  if (auto allowed = check_state_access(context); !allowed)
-    return fail(invocation, cluster, allowed.error());
+  RETURN_IF_ERROR(check_state_access(context));
   if (has_ledger(context)) {
-    return refuse(invocation, cluster, Reason::LedgerExists,
-                  "cannot import: " + context.state_dir + " already has a ledger",
-                  {"If it is damaged or outdated, move " + context.state_dir + "/ledger.db* away.",
-                   retry_command(invocation)});
+    return refusal(
+        Reason::LedgerExists, "cannot import: " + context.state_dir + " already has a ledger",
+        {.fix = {"If it is damaged or outdated, move " + context.state_dir + "/ledger.db* away.",
+                 retry_command(invocation)}});
   }
-  const auto state = obtain(context);
-  if (!state) return fail(invocation, cluster, state.error());
-  if (state->cluster != cluster) {
-    return refuse(invocation, cluster, Reason::ClusterMismatch,
-                  "the state was exported from cluster " + state->cluster + ", but " +
-                      context.file + " describes " + cluster + "; nothing was changed");
+  ASSIGN_OR_RETURN(const auto state, obtain());
+  if (state.cluster != cluster) {
+    return refusal(Reason::ClusterMismatch, "the state was exported from cluster " + state.cluster +
+                                                ", but " + context.file + " describes " + cluster +
+                                                "; nothing was changed");
   }
-  auto acquired = acquire_lock_for_change(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
+  ASSIGN_OR_RETURN(const auto lock, acquire_lock_for_change(invocation, context));
   SystemRandom random;
-  const auto term = import_state(context.state_dir, *state, random);
-  if (!term) return fail(invocation, cluster, term.error());
+  ASSIGN_OR_RETURN(const auto term, import_state(context.state_dir, state, random));
   return print_state_result(
       invocation, file, cluster,
-      "Imported the state of " + cluster + " from " + format_rfc3339(state->at) +
-          " (coordinator term " + std::to_string(*term) +
+      "Imported the state of " + cluster + " from " + format_rfc3339(state.at) +
+          " (coordinator term " + std::to_string(term) +
           "). Once contacted, the nodes stop accepting the previous coordinator.",
       "skep up");
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const StateExportOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const StateExportOptions& options) {
   const std::string& cluster = context.config.cluster;
   if (!has_ledger(context)) {
-    return refuse(invocation, cluster, Reason::ClusterNotCreated,
-                  "nothing to export: the cluster has not been created yet", {"skep up"});
+    return refusal(Reason::ClusterNotCreated,
+                   "nothing to export: the cluster has not been created yet", {.fix = {"skep up"}});
   }
   if (path_exists(options.file)) {
-    return refuse(invocation, cluster, Reason::FileExists, options.file + " already exists",
-                  {"Choose another file name."});
+    return refusal(Reason::FileExists, options.file + " already exists",
+                   {.fix = {"Choose another file name."}});
   }
   const bool encrypt = options.encrypt || !options.passphrase_file.empty();
-  const auto passphrase = encrypt ? read_new_passphrase(options.passphrase_file) : Secret{};
-  if (!passphrase) return fail(invocation, cluster, passphrase.error());
-  auto ledger = open_ledger(context);
-  if (!ledger) return fail(invocation, cluster, ledger.error());
-  const auto state = export_state(context.state_dir, cluster, **ledger, SystemClock().now().utc);
-  if (!state) return fail(invocation, cluster, state.error());
-  const auto bytes = encrypt ? encrypt_export(encode(*state), *passphrase) : encode(*state);
-  if (!bytes) return fail(invocation, cluster, bytes.error());
-  if (auto written = replace_file(options.file, *bytes, 0600); !written) {
-    return fail(invocation, cluster, written.error());
-  }
+  ASSIGN_OR_RETURN(const auto passphrase,
+                   encrypt ? read_new_passphrase(options.passphrase_file) : Secret{});
+  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
+  ASSIGN_OR_RETURN(const auto state,
+                   export_state(context.state_dir, cluster, *ledger, SystemClock().now().utc));
+  ASSIGN_OR_RETURN(const auto bytes,
+                   encrypt ? encrypt_export(encode(state), passphrase) : encode(state));
+  RETURN_IF_ERROR(replace_file(options.file, bytes, 0600));
   return print_state_result(
       invocation, options.file, cluster,
       "Exported the state of " + cluster + " to " + options.file +
@@ -132,15 +118,15 @@ int run_command(const Invocation& invocation, const StateExportOptions& options)
       "skep state import FILE  # to restore it, next to a copy of " + context.file);
 }
 
-int run_command(const Invocation& invocation, const StateImportOptions& options) {
-  return take_over_state(invocation, options.file,
-                         [&](const ClusterContext&) { return read_state(options); });
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const StateImportOptions& options) {
+  return take_over_state(invocation, context, options.file, [&] { return read_state(options); });
 }
 
-int run_command(const Invocation& invocation, const StateRestoreOptions& options) {
-  return take_over_state(invocation, options.recovery_key, [&](const ClusterContext& context) {
-    return fetch_saved_state(context, options.recovery_key);
-  });
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const StateRestoreOptions& options) {
+  return take_over_state(invocation, context, options.recovery_key,
+                         [&] { return fetch_saved_state(context, options.recovery_key); });
 }
 
 }  // namespace skep::coordinator

@@ -19,14 +19,13 @@ int status_exit_code(const StatusOptions& options, const View& view) {
   return static_cast<int>(options.exit_code && !healthy ? Exit::CheckFailed : Exit::Success);
 }
 
-int watch_status(const Invocation& invocation, const StatusOptions& options,
-                 const ClusterContext& context) {
+Result<int> watch_status(const Invocation& invocation, const StatusOptions& options,
+                         const ClusterContext& context) {
   // An interrupt before the first view must not report a healthy cluster.
   int status = static_cast<int>(options.exit_code ? Exit::Interrupted : Exit::Success);
   if (can_show_live(invocation)) {
-    const auto last = show_live(invocation, context, status_text);
-    if (!last) return fail(invocation, context.config.cluster, last.error());
-    return *last ? status_exit_code(options, **last) : status;
+    ASSIGN_OR_RETURN(const auto last, show_live(invocation, context, status_text));
+    return last ? status_exit_code(options, *last) : status;
   }
   catch_interrupts();
   const auto watched = watch_view(context, [&](const View& observed) {
@@ -36,25 +35,18 @@ int watch_status(const Invocation& invocation, const StatusOptions& options,
     return print(status_text(view, result_style(invocation)) + "\n");
   });
   if (watched || interrupted()) return status;
-  return fail(invocation, context.config.cluster, watched.error());
+  return watched.error();
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const StatusOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const StatusOptions& options) {
   if (options.watch) return watch_status(invocation, options, context);
-  const auto observed = read_view(context);
-  if (!observed) return fail(invocation, context.config.cluster, observed.error());
-  const View view = sanitize_view(*observed);
-  if (invocation.json) {
-    print_json(status_json(view));
-  } else {
-    print(status_text(view, result_style(invocation)));
-  }
-  return status_exit_code(options, view);
+  ASSIGN_OR_RETURN(const auto observed, read_view(context));
+  const View view = sanitize_view(observed);
+  return print_result(invocation, status_json(view), status_text(view, result_style(invocation)),
+                      status_exit_code(options, view));
 }
 
 }  // namespace skep::coordinator

@@ -11,23 +11,15 @@
 
 namespace skep::coordinator {
 
-int run_command(const Invocation& invocation, const TopOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const TopOptions& options) {
   if (!options.once && can_show_live(invocation)) {
-    const auto shown = show_live(invocation, context, top_text);
-    return shown ? 0 : fail(invocation, context.config.cluster, shown.error());
+    RETURN_IF_ERROR(show_live(invocation, context, top_text));
+    return 0;
   }
-  const auto observed = read_view(context);
-  if (!observed) return fail(invocation, context.config.cluster, observed.error());
-  const View view = sanitize_view(*observed);
-  if (invocation.json) {
-    print_json(top_json(view));
-  } else {
-    print(top_text(view, result_style(invocation)));
-  }
-  return 0;
+  ASSIGN_OR_RETURN(const auto observed, read_view(context));
+  const View view = sanitize_view(observed);
+  return print_result(invocation, top_json(view), top_text(view, result_style(invocation)));
 }
 
 }  // namespace skep::coordinator

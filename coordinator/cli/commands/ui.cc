@@ -66,18 +66,16 @@ Result<Secret> start_console(Console& console, const UiOptions& options,
   return console.link();
 }
 
-int feed_console(const Invocation& invocation, const ClusterContext& initial, Console& console) {
+Result<int> feed_console(const Invocation& invocation, const ClusterContext& initial,
+                         Console& console) {
   while (!interrupted()) {
     // `skep local destroy` deletes the state directory, and `skep serve --install` takes it over.
     if (auto token = read_console_token(initial.state_dir); !token) {
-      return fail(invocation, initial.config.cluster,
-                  std::move(token).error().within("the cluster's state was deleted or moved"),
-                  {"skep ui"});
+      return with_fix(std::move(token).error().within("the cluster's state was deleted or moved"),
+                      {"skep ui"});
     }
     // The previous coordinator may have applied another configuration.
-    const auto loaded = load_applied_context(invocation);
-    if (const int* status = std::get_if<int>(&loaded)) return *status;
-    const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+    ASSIGN_OR_RETURN(const auto context, load_applied_context(invocation.config));
     const auto followed =
         follow_coordinator(context, [&](const View& view, const EventReader& read_last) {
           console.update(context, view, read_last);
@@ -91,11 +89,8 @@ int feed_console(const Invocation& invocation, const ClusterContext& initial, Co
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const UiOptions& options) {
-  // Only --listen can need a certificate that has not been applied.
-  auto loaded = options.listen ? load_context(invocation) : load_applied_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const UiOptions& options) {
   const std::string& cluster = context.config.cluster;
 
   // Members of the group skep cannot read the token, but get it from the service.
@@ -106,13 +101,12 @@ int run_command(const Invocation& invocation, const UiOptions& options) {
       return 0;
     }
   }
-  if (!prepared) return fail(invocation, cluster, prepared.error());
+  if (!prepared) return prepared.error();
 
   catch_interrupts();
   Console console(context.state_dir);
-  const auto link = start_console(console, options, context.config.console);
-  if (!link) return fail(invocation, cluster, link.error());
-  print_link(invocation, cluster, link->reveal(), /*service=*/false);
+  ASSIGN_OR_RETURN(const auto link, start_console(console, options, context.config.console));
+  print_link(invocation, cluster, link.reveal(), /*service=*/false);
   return feed_console(invocation, context, console);
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
@@ -28,16 +29,16 @@ Result<ClusterState> read_state(const ClusterContext& context) {
   return read_cluster_state(*ledger);
 }
 
-/// Returns the exit status unless the operator agrees. --yes is not enough to destroy data.
-std::optional<int> confirm(const Invocation& invocation, const UninstallOptions& options,
-                           const std::string& cluster) {
+/// Fails unless the operator agrees. --yes is not enough to destroy data.
+Result<void> confirm(const Invocation& invocation, const UninstallOptions& options,
+                     const std::string& cluster) {
   const bool all = options.host.empty();
   const std::string subject = all ? cluster : options.host;
   const std::string effect = all ? "This stops " + cluster + " and removes Skep from every node. "
                                  : "This removes Skep from " + subject + ". ";
   if (!options.wipe_data) {
     if (invocation.yes || prompt_for_phrase(effect + "The data is kept.", subject)) return {};
-    return refuse_unconfirmed(invocation, cluster, "--yes");
+    return not_confirmed(cluster, "--yes");
   }
   if (*options.wipe_data == cluster) return {};
   if (options.wipe_data->empty() &&
@@ -46,22 +47,19 @@ std::optional<int> confirm(const Invocation& invocation, const UninstallOptions&
                         "wipe the data of " + subject)) {
     return {};
   }
-  return refuse_unconfirmed(invocation, cluster, "--wipe-data=" + cluster, options.wipe_data);
+  return not_confirmed(cluster, "--wipe-data=" + cluster, options.wipe_data);
 }
 
-/// Stops the members in order, as `skep down` does. Returns the exit status if that was refused or
+/// Stops the members in order, as `skep down` does. Fails if that was refused or
 /// interrupted. A node that `skep down` cannot reach or finish is left to the uninstaller.
-std::optional<int> stop_cluster(const Invocation& invocation, const ClusterContext& context) {
-  const auto result = run_change(invocation, context, DownRequest{});
-  // The remaining work has no progress to save, so Ctrl-C can end the command at once.
-  for (const int number : {SIGINT, SIGTERM}) std::signal(number, SIG_DFL);
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  const View& view = std::get<ChangeResult>(result).view;
-  const std::string& cluster = context.config.cluster;
+Result<void> stop_cluster(const Invocation& invocation, const ClusterContext& context) {
+  ASSIGN_OR_RETURN(const auto result, run_change(invocation, context, DownRequest{}));
+  restore_interrupts();
+  const View& view = result.view;
   if (view.interrupted || interrupted())
-    return fail(invocation, cluster, Exit::Interrupted, "interrupted", {retry_command(invocation)});
-  if (view.error && view.error->code == Code::Refused)
-    return fail(invocation, cluster, *view.error);
+    return with_fix({Code::Unavailable, "interrupted", Reason::Interrupted},
+                    {retry_command(invocation)});
+  if (view.error && view.error->code == Code::Refused) return *view.error;
   return {};
 }
 
@@ -80,32 +78,24 @@ Result<void> record(const ClusterContext& context, CoordinatorLock& lock,
 
 int print_summary(const Invocation& invocation, UninstallSummary summary) {
   summary.retry = retry_command(invocation);
-  if (invocation.json) {
-    print_json(uninstall_json(summary, SystemClock().now().utc));
-  } else {
-    print(uninstall_text(summary, result_style(invocation)));
-  }
-  return static_cast<int>(uninstall_exit(summary));
+  return print_result(invocation, uninstall_json(summary, SystemClock().now().utc),
+                      uninstall_text(summary, result_style(invocation)),
+                      static_cast<int>(uninstall_exit(summary)));
 }
 
-int uninstall_cluster(const Invocation& invocation, const UninstallOptions& options,
-                      const ClusterContext& context) {
+Result<int> uninstall_cluster(const Invocation& invocation, const UninstallOptions& options,
+                              const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
-  const auto hosts = find_cluster_hosts(context, options);
-  if (!hosts) return fail(invocation, cluster, hosts.error());
-  if (const auto status = confirm(invocation, options, cluster)) return *status;
-  if (const auto status = stop_cluster(invocation, context)) return *status;
-  if (auto removed = remove_service(context); !removed)
-    return fail(invocation, cluster, removed.error());
-  auto lock = acquire_lock_for_change(invocation, context);
-  if (const int* status = std::get_if<int>(&lock)) return *status;
+  ASSIGN_OR_RETURN(const auto hosts, find_cluster_hosts(context, options));
+  RETURN_IF_ERROR(confirm(invocation, options, cluster));
+  RETURN_IF_ERROR(stop_cluster(invocation, context));
+  RETURN_IF_ERROR(remove_service(context));
+  ASSIGN_OR_RETURN(auto lock, acquire_lock_for_change(invocation, context));
 
-  const auto state = read_state(context);
-  if (!state) return fail(invocation, cluster, state.error());
+  ASSIGN_OR_RETURN(const auto state, read_state(context));
   const bool wipes = options.wipe_data.has_value();
-  const auto results = uninstall_hosts(context, *state, *hosts, wipes);
-  if (auto recorded = record(context, std::get<CoordinatorLock>(lock), results, wipes); !recorded)
-    return fail(invocation, cluster, recorded.error(), {retry_command(invocation)});
+  const auto results = uninstall_hosts(context, state, hosts, wipes);
+  RETURN_IF_ERROR(with_fix(record(context, lock, results, wipes), {retry_command(invocation)}));
   return print_summary(invocation, {.cluster = cluster,
                                     .hosts = results,
                                     .whole_cluster = true,
@@ -114,19 +104,18 @@ int uninstall_cluster(const Invocation& invocation, const UninstallOptions& opti
 }
 
 /// The cluster and its service keep running, and the ledger does not change.
-int uninstall_former_host(const Invocation& invocation, const UninstallOptions& options,
-                          const ClusterContext& context, const ClusterState& state) {
+Result<int> uninstall_former_host(const Invocation& invocation, const UninstallOptions& options,
+                                  const ClusterContext& context, const ClusterState& state) {
   const std::string& cluster = context.config.cluster;
   auto host = find_former_host(context, state, options);
-  if (!host) return fail(invocation, cluster, host.error());
-  if (const auto status = confirm(invocation, options, cluster)) return *status;
+  if (!host) return host.error();
+  RETURN_IF_ERROR(confirm(invocation, options, cluster));
   // The host may have joined again during the prompt.
-  const auto current = read_state(context);
-  if (!current) return fail(invocation, cluster, current.error());
+  ASSIGN_OR_RETURN(const auto current, read_state(context));
   ClusterContext refreshed = context;
   refreshed.roster = read_roster(context);
-  host = find_former_host(refreshed, *current, options);
-  if (!host) return fail(invocation, cluster, host.error());
+  host = find_former_host(refreshed, current, options);
+  if (!host) return host.error();
 
   const auto results = uninstall_hosts(context, state, {*host}, options.wipe_data.has_value());
   (void)forget_host_key(context.state_dir, host->node);
@@ -136,15 +125,12 @@ int uninstall_former_host(const Invocation& invocation, const UninstallOptions& 
 }  // namespace
 }  // namespace uninstall
 
-int run_command(const Invocation& invocation, const UninstallOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const auto state = uninstall::read_state(context);
-  if (!state) return fail(invocation, context.config.cluster, state.error());
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const UninstallOptions& options) {
+  ASSIGN_OR_RETURN(const auto state, uninstall::read_state(context));
   return options.host.empty()
              ? uninstall::uninstall_cluster(invocation, options, context)
-             : uninstall::uninstall_former_host(invocation, options, context, *state);
+             : uninstall::uninstall_former_host(invocation, options, context, state);
 }
 
 }  // namespace skep::coordinator

@@ -11,8 +11,8 @@
 namespace skep::coordinator {
 
 /// Checks the inputs and new hosts, and has the price of new machines approved. Returns the request
-/// to run, or the exit status after an error has been printed.
-std::variant<UpRequest, int> prepare_up(const Invocation& invocation, const ClusterContext& context,
-                                        const UpOptions& options);
+/// to run.
+Result<UpRequest> prepare_up(const Invocation& invocation, const ClusterContext& context,
+                             const UpOptions& options);
 
 }  // namespace skep::coordinator

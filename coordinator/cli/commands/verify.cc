@@ -138,26 +138,24 @@ std::string describe_unverifiable(const ClusterContext& context, const ClusterSt
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const VerifyOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const auto state = read_state_to_verify(context);
-  if (!state) return fail(invocation, context.config.cluster, state.error());
-  if (const std::string obstacle = describe_unverifiable(context, *state); !obstacle.empty())
-    return fail(invocation, context.config.cluster, Exit::CheckFailed, obstacle, {"skep up"});
-  context.config.swarm = swarm_kind(context.config, state->facts);
+Result<int> execute(const Invocation& invocation, const ClusterContext& loaded,
+                    const VerifyOptions& options) {
+  ClusterContext context = loaded;
+  ASSIGN_OR_RETURN(const auto state, read_state_to_verify(context));
+  if (const std::string obstacle = describe_unverifiable(context, state); !obstacle.empty())
+    return report_error(invocation, context.config.cluster,
+                        with_fix({.message = obstacle}, {"skep up"}), Exit::CheckFailed);
+  context.config.swarm = swarm_kind(context.config, state.facts);
   context.config.max_servers = applied_config(context).max_servers;
   const Now started = SystemClock().now();
-  auto machines = find_machines(context);
-  if (!machines) return fail(invocation, context.config.cluster, machines.error());
+  ASSIGN_OR_RETURN(auto machines, find_machines(context));
   std::vector<VerifyCheck> data_checks;
-  if (options.data) data_checks = verify_data::check_data(invocation, context, *machines);
+  if (options.data) data_checks = verify_data::check_data(invocation, context, machines);
   // The DDL of the replication test would make the agents read all schemas again.
   std::vector<VerifyCheck> health_checks = verify::check_health(context);
   if (context.config.swarm == protocol::SwarmKind::Classic)
     health_checks.push_back(verify::check_managers(context));
-  VerifyTargets targets = make_verify_targets(context, std::move(*machines));
+  VerifyTargets targets = make_verify_targets(context, std::move(machines));
   for_each_reachable(targets, [&](VerifyTarget& target) { observe_node(context, target); });
   SystemRandom random;
   test_replication(context, targets, std::to_string(random.next()));
@@ -171,12 +169,9 @@ int run_command(const Invocation& invocation, const VerifyOptions& options) {
                       .checks = verify::run_checks(context.config, observations)};
   result.checks.insert(result.checks.end(), health_checks.begin(), health_checks.end());
   result.checks.insert(result.checks.end(), data_checks.begin(), data_checks.end());
-  if (invocation.json) {
-    print_json(verify_json(result));
-  } else {
-    print(verify_text(result, result_style(invocation)));
-  }
-  return static_cast<int>(result.passed() ? Exit::Success : Exit::CheckFailed);
+  return print_result(invocation, verify_json(result),
+                      verify_text(result, result_style(invocation)),
+                      static_cast<int>(result.passed() ? Exit::Success : Exit::CheckFailed));
 }
 
 }  // namespace skep::coordinator

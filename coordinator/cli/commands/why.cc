@@ -14,10 +14,9 @@
 namespace skep::coordinator {
 namespace {
 
-int explain_all_problems(const Invocation& invocation, const ClusterContext& context) {
-  const auto observed = read_view(context);
-  if (!observed) return fail(invocation, context.config.cluster, observed.error());
-  const View view = sanitize_view(*observed);
+Result<int> explain_all_problems(const Invocation& invocation, const ClusterContext& context) {
+  ASSIGN_OR_RETURN(const auto observed, read_view(context));
+  const View view = sanitize_view(observed);
   if (!invocation.json) return print_or_fail(problems_text(view, result_style(invocation)));
   print_json(problems_json(view));
   return 0;
@@ -25,21 +24,17 @@ int explain_all_problems(const Invocation& invocation, const ClusterContext& con
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const WhyOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const WhyOptions& options) {
   if (options.node.empty()) return explain_all_problems(invocation, context);
-  const auto known = context.node(options.node);
-  if (!known) return fail(invocation, context.config.cluster, known.error());
-  const auto observed = read_view(context);
-  if (!observed) return fail(invocation, context.config.cluster, observed.error());
-  View view = sanitize_view(*observed);
-  const auto node = std::ranges::find(view.nodes, known->name, &NodeView::name);
+  ASSIGN_OR_RETURN(const auto known, context.node(options.node));
+  ASSIGN_OR_RETURN(const auto observed, read_view(context));
+  View view = sanitize_view(observed);
+  const auto node = std::ranges::find(view.nodes, known.name, &NodeView::name);
   if (node == view.nodes.end()) {
-    return fail(invocation, view.cluster, Exit::Failed,
-                options.node + " is in " + context.file + ", but has not been added to the cluster",
-                {"skep up"});
+    return with_fix({Code::Unavailable, options.node + " is in " + context.file +
+                                            ", but has not been added to the cluster"},
+                    {"skep up"});
   }
   // A read-only run does not use SSH, so take SSH errors from the events of the last `up`.
   constexpr std::size_t kLastEvents = 3;
@@ -50,12 +45,8 @@ int run_command(const Invocation& invocation, const WhyOptions& options) {
   }
   add_usual_remedy(node->why.reason, node->name, node->why.explanation);
   suggest_replacement(view, *node, node->why.explanation.fix);
-  if (invocation.json) {
-    print_json(why_json(view, *node));
-  } else {
-    print(why_text(view, *node, result_style(invocation)));
-  }
-  return 0;
+  return print_result(invocation, why_json(view, *node),
+                      why_text(view, *node, result_style(invocation)));
 }
 
 }  // namespace skep::coordinator

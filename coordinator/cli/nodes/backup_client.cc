@@ -9,6 +9,7 @@
 #include "common/json_codec.h"
 #include "common/random.h"
 #include "common/reasons/backup.h"
+#include "common/reasons/policy.h"
 #include "common/sha256.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/cluster_reader.h"
@@ -33,6 +34,10 @@ std::string job_id_prefix(const protocol::BackupJobRequest& request) {
 
 std::string new_job_id(const protocol::BackupJobRequest& request) {
   return fmt::format("{}{:016x}", job_id_prefix(request), SystemRandom().next());
+}
+
+Error interruption(const std::string& message) {
+  return {Code::Unavailable, message, Reason::Interrupted};
 }
 
 Error no_backup_node(const std::string& message) {
@@ -140,7 +145,8 @@ Result<protocol::BackupJobResult> BackupClient::follow(const std::string& id,
 Result<protocol::BackupJobResult> BackupClient::run(protocol::BackupJobRequest request) const {
   if (!has_nodes()) return no_backup_node("no node is running the backup service");
   catch_interrupts();
-  RETURN_IF_ERROR(start_or_join(request));
+  if (auto started = start_or_join(request); !started)
+    return interrupted() ? interruption(started.error().message) : started.error();
 
   std::atomic<bool> stop = false;
   const std::jthread watcher([&stop](const std::stop_token& done) {
@@ -166,15 +172,8 @@ Result<protocol::BackupJobResult> BackupClient::run(protocol::BackupJobRequest r
   line.clear();
   if (result || !interrupted()) return result;
   auto canceled = query({.arguments = {"cancel", request.id}, .timeout = kJobControlTimeout});
-  if (!canceled) return std::move(canceled).error().within("the job may still be running");
-  return Error{Code::Unavailable, "interrupted; the job on " + node().value + " was canceled"};
-}
-
-int BackupClient::fail(const Error& error) const {
-  const std::string& cluster = context_->config.cluster;
-  if (interrupted())
-    return coordinator::fail(*invocation_, cluster, Exit::Interrupted, error.message);
-  return coordinator::fail(*invocation_, cluster, error);
+  if (!canceled) return interruption("the job may still be running: " + canceled.error().message);
+  return interruption("interrupted; the job on " + node().value + " was canceled");
 }
 
 }  // namespace skep::coordinator

@@ -35,9 +35,6 @@ class BackupClient {
   /// job running, follows that one. Ctrl-C cancels the job. Fails with the job's error.
   Result<protocol::BackupJobResult> run(protocol::BackupJobRequest request) const;
 
-  /// Prints an error of the methods above, and returns the exit status.
-  int fail(const Error& error) const;
-
  private:
   struct Node {
     Machine machine;

@@ -99,16 +99,15 @@ Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope
   return results;
 }
 
-std::optional<int> stop_if_failed(const Invocation& invocation, const std::string& cluster,
-                                  const CheckResults& results) {
+Result<void> stop_if_failed(const Invocation& invocation, const CheckResults& results) {
   print_stderr(check_problems_text(results, progress_style(invocation)));
   const auto passed = checks::require_passed(results);
-  if (passed) return std::nullopt;
-  if (invocation.json) return fail(invocation, cluster, passed.error());
-  return refuse(invocation, cluster, passed.error().reason,
-                "host checks failed; nothing was changed",
-                {"Fix the problems above, then run `" + retry_command(invocation) + "` again.",
-                 "To continue regardless, add --skip-checks."});
+  if (passed) return {};
+  if (invocation.json) return passed.error();
+  return refusal(
+      passed.error().reason, "host checks failed; nothing was changed",
+      {.fix = {"Fix the problems above, then run `" + retry_command(invocation) + "` again.",
+               "To continue regardless, add --skip-checks."}});
 }
 
 }  // namespace
@@ -117,29 +116,23 @@ Result<CheckResults> check_all_hosts(const ClusterContext& context) {
   return check_hosts(context, CheckScope::AllHosts);
 }
 
-std::optional<int> check_new_hosts(const Invocation& invocation, const ClusterContext& context) {
-  const std::string& cluster = context.config.cluster;
-  const auto results = check_hosts(context, CheckScope::NewHosts);
-  if (!results) return fail(invocation, cluster, results.error());
-  const auto status = stop_if_failed(invocation, cluster, *results);
-  if (!status && !results->empty()) print_stderr("The new hosts have passed their checks.\n");
-  return status;
+Result<void> check_new_hosts(const Invocation& invocation, const ClusterContext& context) {
+  ASSIGN_OR_RETURN(const auto results, check_hosts(context, CheckScope::NewHosts));
+  RETURN_IF_ERROR(stop_if_failed(invocation, results));
+  if (!results.empty()) print_stderr("The new hosts have passed their checks.\n");
+  return {};
 }
 
-std::optional<int> check_before_rebuild(const Invocation& invocation,
-                                        const ClusterContext& context) {
-  const auto results = check_hosts(context, CheckScope::AfterRebuild);
-  if (!results) return fail(invocation, context.config.cluster, results.error());
-  return stop_if_failed(invocation, context.config.cluster, *results);
+Result<void> check_before_rebuild(const Invocation& invocation, const ClusterContext& context) {
+  ASSIGN_OR_RETURN(const auto results, check_hosts(context, CheckScope::AfterRebuild));
+  return stop_if_failed(invocation, results);
 }
 
-std::optional<int> check_before_buying(const Invocation& invocation, const ClusterContext& context,
-                                       std::span<const NodeConfig> machines) {
-  if (machines.empty()) return std::nullopt;
-  const auto provider = make_provider(context);
-  if (!provider) return fail(invocation, context.config.cluster, provider.error());
-  return stop_if_failed(invocation, context.config.cluster,
-                        check_machine_sizes(context.config, (*provider)->sizes(machines)));
+Result<void> check_before_buying(const Invocation& invocation, const ClusterContext& context,
+                                 std::span<const NodeConfig> machines) {
+  if (machines.empty()) return {};
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  return stop_if_failed(invocation, check_machine_sizes(context.config, provider->sizes(machines)));
 }
 
 CheckResults check_machine_sizes(const Config& config, const std::map<NodeId, MachineSize>& sizes) {

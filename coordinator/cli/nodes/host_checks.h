@@ -16,16 +16,15 @@ namespace skep::coordinator {
 Result<protocol::CheckResults> check_all_hosts(const ClusterContext& context);
 
 /// Inspects the hosts that have not joined, and their paths to all others. Connects to no host if
-/// all have joined. Prints any problems, and returns the exit status if `skep up` must stop.
-std::optional<int> check_new_hosts(const Invocation& invocation, const ClusterContext& context);
+/// all have joined. Prints any problems, and fails if `skep up` must stop.
+Result<void> check_new_hosts(const Invocation& invocation, const ClusterContext& context);
 
 /// Like check_new_hosts(), for all hosts as they will be once Docker and Consul have been erased.
-std::optional<int> check_before_rebuild(const Invocation& invocation,
-                                        const ClusterContext& context);
+Result<void> check_before_rebuild(const Invocation& invocation, const ClusterContext& context);
 
 /// Like check_new_hosts(), for the sizes of `machines` that are about to be bought.
-std::optional<int> check_before_buying(const Invocation& invocation, const ClusterContext& context,
-                                       std::span<const NodeConfig> machines);
+Result<void> check_before_buying(const Invocation& invocation, const ClusterContext& context,
+                                 std::span<const NodeConfig> machines);
 
 /// Checks the memory and disks of machines that do not exist yet. The keys are machine names.
 protocol::CheckResults check_machine_sizes(const Config& config,

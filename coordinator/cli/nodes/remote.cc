@@ -113,11 +113,10 @@ Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context,
   return argv;
 }
 
-int exec_ssh(const Invocation& invocation, const ClusterContext& context, const Machine& machine,
-             bool terminal, const std::string& line) {
-  auto argv = ssh_arguments(context, machine, terminal, line);
-  if (!argv) return fail(invocation, context.config.cluster, argv.error());
-  return fail(invocation, context.config.cluster, exec(*argv));
+Error exec_ssh(const ClusterContext& context, const Machine& machine, bool terminal,
+               const std::string& line) {
+  ASSIGN_OR_RETURN(const auto argv, ssh_arguments(context, machine, terminal, line));
+  return exec(argv);
 }
 
 Result<ProcessResult> run_script(const ClusterContext& context, const Machine& machine,

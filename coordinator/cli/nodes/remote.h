@@ -51,9 +51,9 @@ Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context,
                                                const Machine& machine, bool terminal,
                                                const std::string& line);
 
-/// Replaces this process with ssh. Returns an exit status only if that fails.
-int exec_ssh(const Invocation& invocation, const ClusterContext& context, const Machine& machine,
-             bool terminal, const std::string& line);
+/// Replaces this process with ssh. Returns only if that fails.
+Error exec_ssh(const ClusterContext& context, const Machine& machine, bool terminal,
+               const std::string& line);
 
 /// Runs a shell script as root, and calls `on_line` for each line of output. Fails if SSH fails or
 /// `timeout` expires. A non-zero exit status of the script is not an error.

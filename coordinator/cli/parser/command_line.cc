@@ -68,6 +68,9 @@ Result<void> finish_options(CommandOptions& options, std::vector<std::string> tr
   const auto* replace = std::get_if<ReplaceOptions>(&options);
   if (replace != nullptr && replace->nodes.all != replace->nodes.names.empty())
     return Error{Code::Invalid, "`skep replace` requires either node names or --all."};
+  const auto* load = std::get_if<ImportOptions>(&options);
+  if (load != nullptr && load->file.empty() && !load->is_live())
+    return Error{Code::Invalid, "FILE or --from URL is required"};
   const auto* sql = std::get_if<SqlOptions>(&options);
   if (sql != nullptr && sql->statement && is_blank(*sql->statement)) {
     return Error{Code::Invalid,
@@ -185,13 +188,11 @@ CommandLine parse_command_line(std::vector<std::string> arguments) {
 }
 
 int run_command_line(const CommandLine& line) {
-  if (line.options) {
-    return std::visit([&](const auto& options) { return run_command(line.invocation, options); },
-                      *line.options);
-  }
+  if (line.options) return run_command(line.invocation, *line.options);
   if (line.error.empty()) return print_or_fail(line.output);
-  return fail(line.invocation, "", Exit::Usage, line.error,
-              {trim("skep " + line.invocation.command) + " --help"});
+  return report_error(
+      line.invocation, "",
+      with_fix({Code::Invalid, line.error}, {trim("skep " + line.invocation.command) + " --help"}));
 }
 
 std::vector<std::string> retry_arguments(const CommandOptions& options) {

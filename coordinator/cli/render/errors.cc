@@ -4,6 +4,7 @@
 
 #include "common/json.h"
 #include "common/reasons/commands.h"
+#include "common/reasons/policy.h"
 #include "common/strings.h"
 #include "coordinator/model/view/json_output.h"
 
@@ -18,24 +19,6 @@ std::string config_error_lines(const std::string& file, const std::vector<Diagno
             (error.key.empty() ? "" : sanitize(error.key) + ": ") + sanitize(error.message) + "\n";
   }
   return text;
-}
-
-Error locked_error(const std::string& cluster, const LockHolder& holder) {
-  Explanation details;
-  details.evidence = {"pid " + std::to_string(holder.pid) + " on " + holder.host + ", started by " +
-                      holder.user + " at " + clock_time(holder.since) + " UTC"};
-  if (!holder.activity.empty()) details.evidence.push_back("working on " + holder.activity);
-  if (holder.is_service) {
-    details.cause = "This command cannot run while the service is running.";
-    details.fix = {
-        "systemctl stop skep-coordinator@" + cluster + "  # or press Ctrl-C in its terminal",
-        "Repeat this command, then start the service again."};
-  } else {
-    details.fix = {"Wait for it to finish, then try again.", "skep status --watch"};
-  }
-  return {Code::Unavailable,
-          "cluster " + cluster + " is locked by `" + holder.command + "`; nothing was changed",
-          Reason::ClusterLocked, std::move(details)};
 }
 
 }  // namespace
@@ -57,6 +40,11 @@ Exit exit_for(Code code) {
       return Exit::Failed;
   }
   return Exit::InternalError;
+}
+
+Exit exit_for(const Error& error) {
+  if (error.reason == Reason::ClusterLocked) return Exit::Locked;
+  return error.reason == Reason::Interrupted ? Exit::Interrupted : exit_for(error.code);
 }
 
 std::string config_errors_text(const std::string& file, const std::vector<Diagnostic>& errors) {
@@ -87,13 +75,22 @@ Json config_errors_json(const std::string& command, const std::string& file,
   return document;
 }
 
-std::string locked_text(const std::string& cluster, const LockHolder& holder, const Style& style) {
-  return error_text(locked_error(cluster, holder), style);
-}
-
-Json locked_json(const std::string& command, const std::string& cluster, Utc at,
-                 const LockHolder& holder) {
-  return error_json(command, cluster, at, Exit::Locked, locked_error(cluster, holder));
+Error locked_error(const std::string& cluster, const LockHolder& holder) {
+  Explanation details;
+  details.evidence = {"pid " + std::to_string(holder.pid) + " on " + holder.host + ", started by " +
+                      holder.user + " at " + clock_time(holder.since) + " UTC"};
+  if (!holder.activity.empty()) details.evidence.push_back("working on " + holder.activity);
+  if (holder.is_service) {
+    details.cause = "This command cannot run while the service is running.";
+    details.fix = {
+        "systemctl stop skep-coordinator@" + cluster + "  # or press Ctrl-C in its terminal",
+        "Repeat this command, then start the service again."};
+  } else {
+    details.fix = {"Wait for it to finish, then try again.", "skep status --watch"};
+  }
+  return {Code::Unavailable,
+          "cluster " + cluster + " is locked by `" + holder.command + "`; nothing was changed",
+          Reason::ClusterLocked, std::move(details)};
 }
 
 std::string error_text(const Error& error, const Style& style) {

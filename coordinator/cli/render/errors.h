@@ -26,6 +26,8 @@ enum class Exit : int {
   CheckFailed = 8,
 };
 Exit exit_for(Code code);
+/// Also knows the reasons that have an exit status of their own.
+Exit exit_for(const Error& error);
 
 /// Returns one line for each error ("vega.yaml:7:9: disks.mysql: ..."), followed by their count.
 std::string config_errors_text(const std::string& file, const std::vector<Diagnostic>& errors);
@@ -34,10 +36,8 @@ std::string config_warnings_text(const std::string& file, const std::vector<Diag
 Json config_errors_json(const std::string& command, const std::string& file,
                         const std::vector<Diagnostic>& errors, Utc at);
 
-/// Describe the process that holds the coordinator lock, and how to proceed.
-std::string locked_text(const std::string& cluster, const LockHolder& holder, const Style& style);
-Json locked_json(const std::string& command, const std::string& cluster, Utc at,
-                 const LockHolder& holder);
+/// Describes the process that holds the coordinator lock, and how to proceed.
+Error locked_error(const std::string& cluster, const LockHolder& holder);
 
 /// Returns "skep: MESSAGE", followed by the cause, evidence and fix. Sanitizes all of them.
 std::string error_text(const Error& error, const Style& style);

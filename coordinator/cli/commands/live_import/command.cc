@@ -136,20 +136,18 @@ struct LiveImport {
 
 }  // namespace
 
-int run_live_import(const Invocation& invocation, const ImportOptions& options,
-                    const Destination& destination) {
+Result<int> run_live_import(const Invocation& invocation, const ImportOptions& options,
+                            const Destination& destination) {
   const std::string& cluster = destination.cluster;
-  const auto lock = options.status ? Session() : lock_import(destination.members);
-  if (!lock) return fail(invocation, cluster, lock.error());
+  ASSIGN_OR_RETURN(const auto lock, options.status ? Session() : lock_import(destination.members));
   auto record = read_record(destination.members.front());
   if (!record && record.error().code == Code::Corrupt && options.abort)
     record = std::optional<Record>();
-  if (!record) return fail(invocation, cluster, import_failure(record.error()));
-  const auto report = LiveImport{invocation, options, destination, *record}.run();
-  if (!report) return fail(invocation, cluster, report.error());
-  if (!invocation.json) return print_or_fail(report->text);
+  if (!record) return import_failure(record.error());
+  ASSIGN_OR_RETURN(const auto report, LiveImport{invocation, options, destination, *record}.run());
+  if (!invocation.json) return print_or_fail(report.text);
   Json document = json_envelope("import", cluster, SystemClock().now().utc);
-  document.update(report->fields);
+  document.update(report.fields);
   print_json(document);
   return 0;
 }

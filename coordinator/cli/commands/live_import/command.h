@@ -20,8 +20,8 @@ struct Destination {
   FreeSpace free_space{};
 };
 
-/// Prints the result or the error, and returns the exit status.
-int run_live_import(const Invocation& invocation, const ImportOptions& options,
-                    const Destination& destination);
+/// Prints the result, and returns the exit status.
+Result<int> run_live_import(const Invocation& invocation, const ImportOptions& options,
+                            const Destination& destination);
 
 }  // namespace skep::coordinator::live_import

@@ -10,38 +10,34 @@
 
 namespace skep::coordinator::restoring {
 
-int recover_database(const Invocation& invocation, const ClusterContext& context,
-                     const RestoreOptions& options, const protocol::RestoreTarget& target) {
+Result<int> recover_database(const Invocation& invocation, const ClusterContext& context,
+                             const RestoreOptions& options, const protocol::RestoreTarget& target) {
   const std::string& cluster = context.config.cluster;
   if (options.as_name == options.database)
-    return fail(invocation, cluster, Exit::Usage, "--as must differ from --database");
-  const auto client = BackupClient::connect(invocation, context);
-  if (!client) return fail(invocation, cluster, client.error());
-  const auto point = resolve_target(*client, target, cluster, options.from_cluster);
-  if (!point) return client->fail(point.error());
+    return Error{Code::Invalid, "--as must differ from --database"};
+  ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
+  ASSIGN_OR_RETURN(const auto point, resolve_target(client, target, cluster, options.from_cluster));
   print_stderr("Recovering " + options.database + " as " + options.as_name + ".\n" +
-               target_text(*point));
-  const auto result = client->run({.kind = protocol::BackupJobKind::Extract,
-                                   .target = point->target,
-                                   .from_cluster = options.from_cluster,
-                                   .database = options.database,
-                                   .as_name = options.as_name});
-  if (!result) return client->fail(result.error());
+               target_text(point));
+  ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Extract,
+                                                  .target = point.target,
+                                                  .from_cluster = options.from_cluster,
+                                                  .database = options.database,
+                                                  .as_name = options.as_name}));
 
   if (invocation.json) {
     print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
                              {{"database", options.as_name},
-                              {"backup", point->target.backup},
-                              {"time", format_rfc3339(point->time)},
-                              {"gtid", point->gtid},
-                              {"tables", result->tables},
-                              {"notes", result->notes}}));
+                              {"backup", point.target.backup},
+                              {"time", format_rfc3339(point.time)},
+                              {"gtid", point.gtid},
+                              {"tables", result.tables},
+                              {"notes", result.notes}}));
     return 0;
   }
-  std::string text =
-      fmt::format("Recovered {} into {}. {} was not changed.\n", plural(result->tables, "table"),
-                  options.as_name, options.database);
-  for (const std::string& note : result->notes) text += sanitize(note) + "\n";
+  std::string text = fmt::format("Recovered {} into {}. {} was not changed.\n",
+                                 plural(result.tables, "table"), options.as_name, options.database);
+  for (const std::string& note : result.notes) text += sanitize(note) + "\n";
   return print_or_fail(text);
 }
 

@@ -36,6 +36,12 @@ Result<Member> find_synced_member(const ClusterContext& context,
   return member;
 }
 
+/// Compare SpecPublisher::may_publish().
+bool holds_back_specs(const View& view) {
+  const OperationView* operation = current_operation(view);
+  return operation != nullptr && !std::holds_alternative<CommandParams>(operation->params);
+}
+
 /// Stores the report and tells the agents. Returns a failed check for each part that was left out.
 std::vector<VerifyCheck> submit_report(Invocation invocation, const ClusterContext& context,
                                        const DataReport& report) {
@@ -45,16 +51,16 @@ std::vector<VerifyCheck> submit_report(Invocation invocation, const ClusterConte
     if (ledger && recorded_data_groups(read_cluster_state(**ledger)).empty()) return {};
   }
   invocation.json = false;
-  const auto result = run_change(invocation, context,
-                                 RecordRequest{.timeout = kAgentTimeout, .data_report = report});
-  const auto* recorded = std::get_if<ChangeResult>(&result);
-  if (recorded == nullptr)
+  const auto recorded = run_change(invocation, context,
+                                   RecordRequest{.timeout = kAgentTimeout, .data_report = report});
+  if (!recorded) {
+    report_error(invocation, context.config.cluster, recorded.error());
     return {{"Data", "the result could not be recorded, so `skep status` is out of date"}};
+  }
   std::vector<VerifyCheck> failed;
   if (recorded->via_service) return failed;
   for (const NodeView& node : recorded->view.nodes) {
-    if (!node.data_differs || (node.health && current_operation(recorded->view) == nullptr))
-      continue;
+    if (!node.data_differs || (node.health && !holds_back_specs(recorded->view))) continue;
     failed.push_back({"Data", node.name.value +
                                   "'s agent could not be told, so an SST would overwrite its "
                                   "rows. Run `skep up`"});

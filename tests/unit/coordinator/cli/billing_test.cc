@@ -73,7 +73,7 @@ class BillingTest : public testing::Test {
     service.fingerprint = lab::md5_fingerprint;
     ASSERT_TRUE(replace_file(directory / "cred", "username = skep\napi_key = k\n", 0600));
     write_yaml("sw1, sw2, sw3");
-    context = std::get<0>(load_context({.config = directory / "skep.yaml"}));
+    context = std::make_unique<ClusterContext>(load_context(directory / "skep.yaml").value());
     ledger = std::move(*open_ledger(*context));
     provider = std::move(*make_provider(*context));
     const auto quote = provider->quote(context->roster);

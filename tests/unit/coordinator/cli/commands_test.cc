@@ -52,8 +52,8 @@ TEST(ReplaceCommandTest, ForgetsAnExistingHostAndItsKey) {
                            "  - {name: sw1, address: 10.0.8.11, private_address: 10.0.8.11}\n"));
   Invocation invocation{.command = "replace", .config = directory / "skep.yaml"};
   ReplaceOptions options{.nodes = {.names = {"sw1"}}};
-  auto loaded = load_context(invocation);
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  auto loaded = load_context(invocation.config);
+  const ClusterContext& context = *loaded;
   const NodeId node("sw1");
   const auto key = fact::kHostKey.of(node);
   const std::string pinned = context.state_dir + "/known_hosts.sw1";
@@ -193,17 +193,17 @@ TEST(ClusterContextTest, LoadsTheAppliedConfigIfTheCurrentOneIsInvalid) {
   const Invocation invocation{.command = "serve", .config = directory / "skep.yaml"};
   ASSERT_TRUE(replace_file(invocation.config, "cluster: vega\nnodes: [sw1, sw2, sw3]\n"));
   {
-    const auto written = load_context(invocation);
-    ASSERT_TRUE(save_applied_config(*std::get<std::unique_ptr<ClusterContext>>(written)));
+    const auto written = load_context(invocation.config);
+    ASSERT_TRUE(save_applied_config(*written));
   }
   ASSERT_TRUE(replace_file(invocation.config, "cluster: vega\nnodes: [sw1, sw2\n"));
-  const auto loaded = load_applied_context(invocation);
-  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<ClusterContext>>(loaded));
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const auto loaded = load_applied_context(invocation.config);
+  ASSERT_TRUE(loaded);
+  const ClusterContext& context = *loaded;
   EXPECT_EQ(context.config.nodes.size(), 3);
   EXPECT_EQ(context.state_dir, directory / ".skep");
   ASSERT_TRUE(remove_file(directory / ".skep/applied.yaml"));
-  EXPECT_TRUE(std::holds_alternative<int>(load_applied_context(invocation)));
+  EXPECT_FALSE(load_applied_context(invocation.config));
 }
 
 // Otherwise the service would revert each recovered member to the previous settings.
@@ -223,8 +223,8 @@ TEST(ClusterContextTest, RefusesToChangeASharedSettingThatIsInUse) {
   const auto context_with = [&](const std::string& more) {
     EXPECT_TRUE(
         replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1, sw2, sw3]\n" + more));
-    auto loaded = load_context(Invocation{.command = "up", .config = directory / "skep.yaml"});
-    return std::move(std::get<std::unique_ptr<ClusterContext>>(loaded));
+    auto loaded = load_context(directory / "skep.yaml");
+    return std::make_unique<ClusterContext>(loaded.value());
   };
   ASSERT_TRUE(save_applied_config(*context_with("")));
   const auto other = context_with("network: {subnet: 10.79.0.0/24}\n");
@@ -378,9 +378,9 @@ TEST(RecoverCommandTest, SavesTheConfigEvenIfKilledHalfway) {
       replace_file(invocation.config,
                    "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\nnodes:\n"
                    "  - {name: sw1, address: 127.0.0.1, port: 1, private_address: 10.0.8.11}\n"));
-  const auto loaded = load_context(invocation);
-  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<ClusterContext>>(loaded));
-  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  auto loaded = load_context(invocation.config);
+  ASSERT_TRUE(loaded);
+  ClusterContext& context = *loaded;
   {
     const auto ledger = open_ledger(context);
     ASSERT_TRUE(ledger);
@@ -396,7 +396,7 @@ TEST(RecoverCommandTest, SavesTheConfigEvenIfKilledHalfway) {
   const pid_t child = ::fork();
   if (child == 0) {
     ::dup2(writer.get(), STDERR_FILENO);
-    run_change(invocation, context, RecoverRequest{});
+    (void)run_change(invocation, context, RecoverRequest{});
     std::_Exit(0);
   }
   writer.close();

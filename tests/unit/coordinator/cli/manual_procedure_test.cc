@@ -94,7 +94,7 @@ TEST(ManualProcedureTest, TheGuideNamesOnlyExistingCommandsAndKeys) {
 
 TEST(ManualProcedureTest, TheExampleIsValidAndHasItsFiles) {
   ASSERT_EQ(messages(parse_config(kExample, contents(kExample)).errors), "");
-  const auto context = std::get<0>(load_context({.config = kExample}));
+  auto context = load_context(kExample);
   const auto inputs = read_account_inputs(context->config.accounts);
   ASSERT_TRUE(inputs) << inputs.error().message;
   EXPECT_THAT(inputs->scripts.at("01-schema.sql"), HasSubstr("CREATE TABLE"));
@@ -107,7 +107,7 @@ TEST(ManualProcedureTest, TheExampleOrdersTheSameGuests) {
   const test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", contents(kExample)));
   ASSERT_TRUE(replace_file(directory / "login", "username = skep\napi_key = k\n", 0600));
-  const auto context = std::get<0>(load_context({.config = directory / "skep.yaml"}));
+  auto context = load_context(directory / "skep.yaml");
   softlayer_config(context->config).credentials.file = directory / "login";
   softlayer_config(context->config).endpoint = server.base();
   ASSERT_TRUE(open_ledger(*context));

@@ -101,7 +101,7 @@ class OperationCommandTest : public testing::Test {
 
   ClusterContext write_config(const std::string& nodes) {
     EXPECT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [" + nodes + "]\n"));
-    return *std::get<0>(load_context({.config = directory / "skep.yaml"}));
+    return load_context(directory / "skep.yaml").value();
   }
 
   int run(std::vector<std::string> arguments) {

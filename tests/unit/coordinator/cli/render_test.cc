@@ -132,7 +132,7 @@ TEST(RenderTest, NamesTheLockHolder) {
                           .command = "skep up",
                           .since = sample::utc("2026-11-23T02:11:40Z"),
                           .activity = "sw3, packages"};
-  golden::expect("locked.txt", locked_text("vega", holder, kPlain));
+  golden::expect("locked.txt", error_text(locked_error("vega", holder), kPlain));
   const LockHolder service{.pid = 812,
                            .user = "skep",
                            .host = "bastion1",
@@ -140,9 +140,10 @@ TEST(RenderTest, NamesTheLockHolder) {
                            .since = holder.since,
                            .activity = "",
                            .is_service = true};
-  golden::expect("locked_service.txt", locked_text("vega", service, kPlain));
+  golden::expect("locked_service.txt", error_text(locked_error("vega", service), kPlain));
   // The service may run in a terminal instead of under systemd.
-  const Json document = locked_json("adopt", "vega", service.since, service);
+  const Json document =
+      error_json("adopt", "vega", service.since, Exit::Locked, locked_error("vega", service));
   EXPECT_EQ(json_strings(document, "error.fix").at(0),
             "systemctl stop skep-coordinator@vega  # or press Ctrl-C in its terminal");
 }
