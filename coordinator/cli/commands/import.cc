@@ -3,11 +3,13 @@
 #include "coordinator/cli/render/changes/import.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/import/loader.h"
@@ -32,6 +34,8 @@ class ImportDisplay {
   ImportDisplay& operator=(const ImportDisplay&) = delete;
   ~ImportDisplay() { canvas_.clear(); }
 
+  const std::string& last_line() const { return line_; }
+
   ImportProgress callback() {
     return [this](const dump::ReadProgress& position) { show(position); };
   }
@@ -44,12 +48,12 @@ class ImportDisplay {
     const Tick now = SystemClock().now().tick;
     if (now - shown_ < (redraws_ ? kRedrawInterval : kLineInterval)) return;
     shown_ = now;
-    const auto line =
-        import_progress_text(activity_, position.done, position.total, now - started_);
-    redraws_ ? canvas_.draw({line}) : print_stderr(line + "\n");
+    line_ = import_progress_text(activity_, position.done, position.total, now - started_);
+    redraws_ ? canvas_.draw({line_}) : print_stderr(line_ + "\n");
   }
 
   std::string activity_;
+  std::string line_ = activity_;
   bool redraws_ = stderr_is_terminal();
   Tick started_ = SystemClock().now().tick;
   Tick shown_ = started_;
@@ -111,12 +115,10 @@ struct DumpImport {
     if (options.dry_run) return report(findings);
     if (!confirmed(findings)) return not_confirmed(cluster, "--yes");
 
-    if (auto loaded = load(target, *scan); !loaded) {
-      loaded.error().explanation.cause =
-          "The import stopped. Earlier statements remain applied, but the dump's views and stored "
-          "programs may not work.";
-      return with_fix(loaded.error(), {"Correct the problem, and import again."});
-    }
+    const std::string title = "Import " + std::filesystem::path(options.file).filename().string();
+    RETURN_IF_ERROR(run_as_operation(
+        invocation, context, {.title = title},
+        [&](CommandOperation& operation) { return load(target, *scan, operation); }));
     return report(findings);
   }
 
@@ -127,16 +129,30 @@ struct DumpImport {
                              "yes");
   }
 
-  Result<void> load(const dump::Target& target, const dump::Scan& scan) const {
+  Result<void> load(const dump::Target& target, const dump::Scan& scan,
+                    CommandOperation& operation) const {
     const auto steps = [&](const ImportWork::Run& run_step) -> Result<void> {
-      ASSIGN_OR_RETURN(
-          const auto again,
-          convert_dump(options.file, target, ImportDisplay("Loading").callback(), run_step));
+      ImportDisplay display("Loading");
+      const auto run_unless_aborted = [&](const dump::Step& step) -> Result<void> {
+        RETURN_IF_ERROR(operation.report(display.last_line()));
+        return run_step(step);
+      };
+      ASSIGN_OR_RETURN(const auto again,
+                       convert_dump(options.file, target, display.callback(), run_unless_aborted));
       if (again.findings.size == scan.findings.size) return {};
       return Error{Code::Unavailable, "the file has changed since it was scanned"};
     };
-    auto skipped = load_import(member, target, scan, {steps});
-    if (!skipped) return std::move(skipped).error().within(options.file);
+    const auto before_accounts = [&] {
+      return operation.report("Creating accounts and stored programs");
+    };
+    auto skipped = load_import(member, target, scan, {steps, before_accounts});
+    if (!skipped) {
+      Error error = std::move(skipped).error().within(options.file);
+      error.explanation.cause =
+          "The import stopped. Earlier statements remain applied, but the dump's views and stored "
+          "programs may not work.";
+      return with_fix(std::move(error), {"Correct the problem, and import again."});
+    }
     for (const std::string& grant : *skipped)
       print_stderr("Skipped, because the object does not exist: " + sanitize(grant) + "\n");
     return {};

@@ -3,6 +3,7 @@
 #include "protocol/report/set_aside.h"
 
 #include "common/machine_name.h"
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/set_aside/copies.h"
 #include "coordinator/cli/commands/set_aside/export.h"
@@ -63,7 +64,11 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   if (!confirm_phrase(options.confirm,
                       "This permanently deletes " + subject + ". It may hold unique rows.", phrase))
     return not_confirmed(cluster, "--confirm \"" + phrase + "\"", options.confirm);
-  RETURN_IF_ERROR(set_aside::delete_copy(context, copy));
+  // This is not a task of the agent, because it must also work while the cluster is stopped.
+  const CommandParams params{.title = "Delete " + subject, .frees_space = true};
+  RETURN_IF_ERROR(run_as_operation(invocation, context, params, [&](CommandOperation&) {
+    return set_aside::delete_copy(context, copy);
+  }));
   return set_aside::print_inventory(invocation, context, {.copies = {copy}},
                                     "Deleted " + subject + ".\n");
 }

@@ -142,16 +142,20 @@ Result<protocol::BackupJobResult> BackupClient::follow(const std::string& id,
   return status.error.value_or(Error{Code::Unavailable, "the job has not reported a result"});
 }
 
-Result<protocol::BackupJobResult> BackupClient::run(protocol::BackupJobRequest request) const {
+Result<protocol::BackupJobResult> BackupClient::run(
+    protocol::BackupJobRequest request, const std::function<Result<void>()>& may_continue) const {
   if (!has_nodes()) return no_backup_node("no node is running the backup service");
   catch_interrupts();
   if (auto started = start_or_join(request); !started)
     return interrupted() ? interruption(started.error().message) : started.error();
 
   std::atomic<bool> stop = false;
-  const std::jthread watcher([&stop](const std::stop_token& done) {
-    while (!done.stop_requested() && !interrupted())
+  Result<void> allowed;
+  std::jthread watcher([&](const std::stop_token& done) {
+    while (!done.stop_requested() && !interrupted() && allowed) {
       std::this_thread::sleep_for(kProcessPollInterval);
+      if (may_continue) allowed = may_continue();
+    }
     stop = true;
   });
   ProgressLine line(progress_style(*invocation_));
@@ -170,9 +174,12 @@ Result<protocol::BackupJobResult> BackupClient::run(protocol::BackupJobRequest r
   auto result =
       follow(request.id, {.timeout = kFollowJobTimeout, .on_document = show, .cancel = &stop});
   line.clear();
-  if (result || !interrupted()) return result;
+  watcher.request_stop();
+  watcher.join();
+  if (result || (allowed && !interrupted())) return result;
   auto canceled = query({.arguments = {"cancel", request.id}, .timeout = kJobControlTimeout});
   if (!canceled) return interruption("the job may still be running: " + canceled.error().message);
+  RETURN_IF_ERROR(allowed);
   return interruption("interrupted; the job on " + node().value + " was canceled");
 }
 

@@ -33,7 +33,10 @@ class BackupClient {
 
   /// Runs a job with progress on stderr, and assigns its ID. If an earlier command left the same
   /// job running, follows that one. Ctrl-C cancels the job. Fails with the job's error.
-  Result<protocol::BackupJobResult> run(protocol::BackupJobRequest request) const;
+  /// Another thread keeps calling `may_continue`, whose error also cancels the job.
+  Result<protocol::BackupJobResult> run(
+      protocol::BackupJobRequest request,
+      const std::function<Result<void>()>& may_continue = {}) const;
 
  private:
   struct Node {

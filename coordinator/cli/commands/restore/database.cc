@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/strings.h"
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/view/json_output.h"
 
@@ -19,12 +20,19 @@ Result<int> recover_database(const Invocation& invocation, const ClusterContext&
   ASSIGN_OR_RETURN(const auto point, resolve_target(client, target, cluster, options.from_cluster));
   print_stderr("Recovering " + options.database + " as " + options.as_name + ".\n" +
                target_text(point));
-  ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Extract,
-                                                  .target = point.target,
-                                                  .from_cluster = options.from_cluster,
-                                                  .database = options.database,
-                                                  .as_name = options.as_name}));
-
+  const protocol::BackupJobRequest job{.kind = protocol::BackupJobKind::Extract,
+                                       .target = point.target,
+                                       .from_cluster = options.from_cluster,
+                                       .database = options.database,
+                                       .as_name = options.as_name};
+  protocol::BackupJobResult result;
+  const auto extract = [&](CommandOperation& operation) -> Result<void> {
+    ASSIGN_OR_RETURN(result, client.run(job, [&] { return operation.report(""); }));
+    return {};
+  };
+  RETURN_IF_ERROR(run_as_operation(
+      invocation, context, {.title = "Recover " + options.database + " as " + options.as_name},
+      extract));
   if (invocation.json) {
     print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
                              {{"database", options.as_name},

@@ -7,7 +7,7 @@
 namespace skep::coordinator::restoring {
 
 /// Runs the extract job, prints its result and returns the exit status. It replaces nothing, so it
-/// needs neither a confirmation nor the coordinator.
+/// needs no confirmation.
 Result<int> recover_database(const Invocation& invocation, const ClusterContext& context,
                              const RestoreOptions& options, const protocol::RestoreTarget& target);
 
