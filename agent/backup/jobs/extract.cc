@@ -104,7 +104,11 @@ Result<void> load_dump(const JobContext& job, RestoredCopy& copy, Container& cli
   auto moved = move_stream(dump->output(), load->input(),
                            [&](Bytes done) { job.progress("loading", done, {}); });
   RETURN_IF_ERROR(moved ? dump->wait() : Result<void>{});
-  RETURN_IF_ERROR(load->wait());
+  if (auto loaded = load->wait(); !loaded) {
+    // The tool is the shell that creates the job account, but the error is the client's.
+    loaded.error().message.replace(0, restricted.argv.front().size(), "loading the tables");
+    return loaded;
+  }
   return moved;
 }
 

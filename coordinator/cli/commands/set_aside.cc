@@ -17,8 +17,9 @@ std::string describe_origin(const set_aside::Copy& copy) {
   if (copy.name.starts_with(protocol::kResyncedPrefix)) return "skep resync";
   if (copy.name.starts_with(protocol::kBeforeRestorePrefix)) return "skep restore";
   if (copy.name.starts_with(protocol::kReplacedPrefix)) return "outage recovery";
-  const std::string origin =
-      copy.name.starts_with(protocol::kInterruptedPrefix) ? "crash in DDL or a vote" : "differed";
+  const std::string origin = copy.name.starts_with(protocol::kInterruptedPrefix)
+                                 ? "crash in DDL or a vote"
+                                 : "expelled, or known to differ";
   return copy.needs_acknowledgement ? origin + ", not acknowledged" : origin;
 }
 

@@ -42,7 +42,8 @@ Error unique_rows_refusal(const NodeId& node, ReasonCode difference) {
   Explanation explanation{
       .fix = {"skep why " + name, "skep resync " + name + "  # sets its data aside first"}};
   if (difference == Reason::DataDiffers)
-    explanation.fix.emplace_back("skep acknowledge  # to give those rows up");
+    explanation.fix.emplace_back(
+        "skep acknowledge  # deletes nothing, but lets you destroy it with those rows");
   return refusal(difference,
                  name + " differs from the other members, and may have the only copy of some rows",
                  explanation);

@@ -4,9 +4,12 @@
 
 #include "common/load_grants.h"
 #include "common/strings.h"
+#include "coordinator/model/errors.h"
 
 namespace skep::coordinator {
 namespace {
+
+constexpr std::string_view kLockWaitTimeout = "1205";
 
 // One line. It undoes init_connect, and counts the grants that reach a system database.
 constexpr const char* kImportSetup =
@@ -45,6 +48,12 @@ Result<std::unique_ptr<SqlSession>> open_import_session(const InContainer& membe
                                                         const Grants& grants) {
   ASSIGN_OR_RETURN(auto session, SqlSession::start(member, grants));
   const auto system_grants = session->query_value(kImportSetup, kImportStatementTimeout);
+  if (!system_grants && error_number(system_grants.error()) == kLockWaitTimeout) {
+    return with_fix({Code::Unavailable,
+                     "cannot create the import's temporary account, because another "
+                     "session holds a lock, such as a backup's or FLUSH TABLES WITH READ LOCK"},
+                    {"skep top  # shows the longest statements"});
+  }
   if (!system_grants) return Error{Code::Unavailable, system_grants.error().message};
   if (*system_grants != "0")
     return Error{Code::Refused, "the server takes one of the databases for mysql or skep"};
