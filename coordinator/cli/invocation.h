@@ -10,7 +10,7 @@ namespace skep::coordinator {
 
 /// The name of the running command and the global options.
 struct Invocation {
-  std::string command;    // For example "up" or "local list". Used only in output.
+  std::string command;    // For example "up" or "local list". See stable_name().
   std::string config;     // -c. If empty, skep.yaml is searched from the current directory upwards.
   bool json = false;      // -o json
   bool yes = false;       // --yes
@@ -18,6 +18,11 @@ struct Invocation {
   bool verbose = false;   // --verbose
   std::vector<std::string> retry_arguments;  // The arguments that retry_command() repeats.
 };
+
+/// Some commands of 1.0 have moved into groups. However one is spelled, its JSON has the old name,
+/// and messages suggest the new one. These convert "machine cancel" to "cancel", and back.
+std::string stable_name(const std::string& spelling);
+std::string current_spelling(const std::string& name);
 
 /// Returns a command line that resumes the invocation after a failure or an interrupt. It omits
 /// confirmations such as --yes and --order, which the operator has to give again.

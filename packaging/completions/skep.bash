@@ -17,7 +17,7 @@ _skep() {
       --) return ;;
       -c|-o) i=$((i + 1)) ;;
       -*) ;;
-      alerts|backup|local|disk|operation|set-aside)
+      alerts|backup|local|disk|machine|operation|set-aside|state)
         command=$word
         [ $((i + 1)) -lt "$COMP_CWORD" ] && command+=" ${COMP_WORDS[i + 1]}"
         break ;;
@@ -25,10 +25,12 @@ _skep() {
     esac
   done
   local global='-c -o --yes --verbose --no-color --help'
+  local steps=
+  [ "$command" != import ] || steps='status cutover abort'
   case $previous in
-    import) [[ $current == -* ]] || { mapfile -t COMPREPLY < <(compgen -f -- "$current"); return; } ;;
+    import) [[ $current == -* ]] || { mapfile -t COMPREPLY < <(compgen -f -W "$steps" -- "$current"); return; } ;;
     -c) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
-    export) [ "$command" != state ] || { mapfile -t COMPREPLY < <(compgen -f -- "$current"); return; } ;;
+    export) [ "$command" != "state export" ] || { mapfile -t COMPREPLY < <(compgen -f -- "$current"); return; } ;;
     --password-file|--ca-file|--passphrase-file) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     -o) mapfile -t COMPREPLY < <(compgen -W 'table json' -- "$current"); return ;;
     --container) mapfile -t COMPREPLY < <(compgen -W 'db consul proxy keepalived agent backup' -- "$current"); return ;;
@@ -38,9 +40,9 @@ _skep() {
   esac
   local choices
   case $command in
-    '') choices="init check plan up status top alerts ui why verify events logs diagnose credentials env restore backup recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down rebuild uninstall cancel settle orphans serve state adopt ssh sql import disk local --version $global" ;;
+    '') choices="init check plan up status top alerts ui why verify events logs diagnose credentials env restore backup recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down rebuild uninstall machine serve state ssh sql import disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
-    import) choices="--database --dry-run --check --from --password-file --ca-file --status --cutover --abort $global" ;;
+    import) choices="status cutover abort --database --dry-run --check --from --password-file --ca-file $global" ;;
     credentials) choices="--rotate --password-only $global" ;;
     plan) choices="--exit-code $global" ;;
     status) choices="--watch --exit-code $global" ;;
@@ -58,16 +60,20 @@ _skep() {
     recover) choices="--missing --assume-off --lose-after --dry-run $global" ;;
     pause|resume) choices="$(_skep_nodes) --all $global" ;;
     serve) choices="--install $global" ;;
-    state) choices='export import restore --encrypt --passphrase-file --recovery-key' ;;
-    adopt) choices="--confirm --trust $global" ;;
-    cancel) choices="$(_skep_nodes) --surplus --confirm $global" ;;
+    state) choices='export import restore adopt' ;;
+    'state export') choices="--encrypt --passphrase-file $global" ;;
+    'state import') choices="--passphrase-file $global" ;;
+    'state restore') choices="--recovery-key $global" ;;
+    'state adopt') choices="--confirm --trust $global" ;;
+    machine) choices='cancel settle orphans' ;;
+    'machine cancel') choices="$(_skep_nodes) --surplus --confirm $global" ;;
     rotate) choices="certificates ca gossip swarm agent-keys passwords all client-ca --finish $global" ;;
     switchover) choices="$(_skep_nodes) $global" ;;
     restart) choices="$(_skep_nodes) --all --reboot --update-packages $global" ;;
     operation) choices='list show resume abort' ;;
     replace) choices="$(_skep_nodes) --all --with --order --skip-checks --lose-after --confirm $global" ;;
-    settle) choices="$(_skep_nodes) --confirm $global" ;;
-    orphans) choices="--cancel --confirm $global" ;;
+    'machine settle') choices="$(_skep_nodes) --confirm $global" ;;
+    'machine orphans') choices="--cancel --confirm $global" ;;
     rebuild) choices="--dry-run --confirm --skip-checks $global" ;;
     uninstall) choices="--key --missing --wipe-data $global" ;;
     down) choices="--purge --wipe-data $global" ;;

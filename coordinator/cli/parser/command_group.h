@@ -44,6 +44,9 @@ struct CommandGroup {
     return {app, *options};
   }
 
+  /// For the spellings of 1.0, which keep working. current_spelling() lists them.
+  CommandGroup hidden() const { return {parent, "", selected}; }
+
   /// Adds a command that only holds subcommands, such as `skep local`.
   CommandGroup add_parent(const std::string& name, const std::string& summary) const {
     return {*add_parser({.name = name, .summary = summary}).require_subcommand(1), "Commands",

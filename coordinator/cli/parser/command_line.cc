@@ -29,7 +29,9 @@ std::optional<std::string> unknown_command_error(const CLI::App& app) {
     if (!command->get_group().empty()) names.push_back(command->get_name());
   }
   const auto unparsed = app.remaining(/*recurse=*/true);
-  if (names.empty() || unparsed.empty() || unparsed.front().starts_with('-')) return std::nullopt;
+  if (parent.get_require_subcommand_min() == 0 || unparsed.empty() ||
+      unparsed.front().starts_with('-'))
+    return std::nullopt;
   const std::string& given = unparsed.front();
   // An abbreviation is more likely than a typo.
   const auto completed = std::ranges::find_if(
@@ -71,6 +73,8 @@ Result<void> finish_options(CommandOptions& options, std::vector<std::string> tr
   const auto* load = std::get_if<ImportOptions>(&options);
   if (load != nullptr && load->file.empty() && !load->is_live())
     return Error{Code::Invalid, "FILE or --from URL is required"};
+  if (load != nullptr && load->status + load->cutover + load->abort > 1)
+    return Error{Code::Invalid, "Give only one of status, cutover and abort."};
   const auto* sql = std::get_if<SqlOptions>(&options);
   if (sql != nullptr && sql->statement && is_blank(*sql->statement)) {
     return Error{Code::Invalid,
@@ -176,7 +180,7 @@ CommandLine parse_command_line(std::vector<std::string> arguments) {
     line.error = unknown_command_error(app).value_or(error.what());
     selected.reset();
   }
-  line.invocation.command = command_path(innermost_command(app));
+  line.invocation.command = stable_name(command_path(innermost_command(app)));
   if (!selected) return line;
   if (auto finished = finish_options(*selected, std::move(trailing)); !finished) {
     line.error = finished.error().message;
@@ -192,7 +196,8 @@ int run_command_line(const CommandLine& line) {
   if (line.error.empty()) return print_or_fail(line.output);
   return report_error(
       line.invocation, "",
-      with_fix({Code::Invalid, line.error}, {trim("skep " + line.invocation.command) + " --help"}));
+      with_fix({Code::Invalid, line.error},
+               {trim("skep " + current_spelling(line.invocation.command)) + " --help"}));
 }
 
 std::vector<std::string> retry_arguments(const CommandOptions& options) {

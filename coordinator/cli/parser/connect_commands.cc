@@ -10,9 +10,9 @@ void add_import_command(const CommandGroup& group) {
       {.name = "import",
        .summary = "Load an SQL dump, or move in from a running server",
        .details = "Checks the dump or the server first, and converts or refuses what Galera would "
-                  "not replicate. A server is copied, and then followed until --cutover.",
+                  "not replicate. A server is copied, and then followed until the cutover.",
        .examples = {"import all.sql.gz --dry-run", "import shop.sql --database shop",
-                    "import --from mariadb://mover@10.0.0.5", "import --cutover"}});
+                    "import --from mariadb://mover@10.0.0.5"}});
   auto* file = app.add_option("FILE", options.file, "The dump, which may be compressed");
   app.add_option("--database", options.database,
                  "Create and use this database if the dump selects none")
@@ -29,13 +29,31 @@ void add_import_command(const CommandGroup& group) {
   app.add_option("--ca-file", options.ca_file, "Require TLS, and verify the server with this CA")
       ->option_text("FILE")
       ->needs(from);
-  auto* status = app.add_flag("--status", options.status, "Show the replication lag")
-                     ->excludes(file, from, dry_run);
-  auto* cutover =
-      app.add_flag("--cutover", options.cutover, "Compare checksums, and detach if they are equal")
-          ->excludes(file, from, dry_run, status);
-  app.add_flag("--abort", options.abort, "Detach without comparing. Deletes no data")
-      ->excludes(file, from, dry_run, status, cutover);
+
+  const CommandGroup live{app, "Commands for a running server", group.selected};
+  std::vector<CLI::Option*> modes{file, from, dry_run};
+  // Each also has the flag of 1.0. The callback of `import` runs after that of its subcommand.
+  const auto add_step = [&, &parent = app](const std::string& name, const std::string& summary,
+                                           bool& chosen) {
+    CLI::App* step =
+        live.add_parser({.name = name, .summary = summary, .examples = {"import " + name}})
+            .callback([&chosen] { chosen = true; });
+    CLI::Option* flag = parent.add_flag("--" + name, chosen)->group("");
+    for (CLI::Option* other : modes) {
+      step->excludes(other);
+      flag->excludes(other);
+    }
+    modes.push_back(flag);
+    return step;
+  };
+  add_step("status", "Show the replication lag", options.status);
+  CLI::App* cutover =
+      add_step("cutover", "Compare checksums, and detach if they are equal", options.cutover);
+  add_step("abort", "Detach without comparing, and delete no data", options.abort);
+  cutover
+      ->add_option("--password-file", options.password_file,
+                   "Read the server's password instead of asking")
+      ->option_text("FILE");
 }
 
 }  // namespace

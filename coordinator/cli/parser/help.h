@@ -13,7 +13,7 @@ std::string command_path(const CLI::App& command);
 /// Returns the help for the program or one command, wrapped at 80 columns.
 ///
 /// The first line of a command's description is its summary, and each further line is a paragraph.
-/// Its footer holds the examples. Commands with an empty group are not listed.
+/// Its footer holds the examples. Commands and options with an empty group are not listed.
 std::string format_help(const CLI::App& command);
 
 }  // namespace skep::coordinator

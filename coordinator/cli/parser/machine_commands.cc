@@ -42,7 +42,8 @@ void add_billing_commands(const CommandGroup& group) {
        .details =
            "A serving node is drained and leaves the cluster first. Refuses if the remaining "
            "nodes could lose transactions or quorum, unless all servers are cancelled.",
-       .examples = {"cancel sw3", "cancel sw3 --confirm \"cancel 100015 of vega\""}});
+       .examples = {"machine cancel sw3",
+                    "machine cancel sw3 --confirm \"cancel 100015 of vega\""}});
   cancel.app.add_option("NODE", cancel.options.nodes,
                         "Nodes whose servers to cancel (default: all)");
   cancel.app.add_flag("--surplus", cancel.options.surplus,
@@ -54,8 +55,8 @@ void add_billing_commands(const CommandGroup& group) {
        .summary = "Record the outcome of a server order that was never answered",
        .details = "Skep never repeats an order whose outcome is unknown. Look the order up in your "
                   "provider's portal, then tell Skep which server it created, if any.",
-       .examples = {"settle sw2", "settle sw2 --confirm \"sw2 is guest 100015\"",
-                    "settle sw2 --confirm \"sw2 was not bought\""}});
+       .examples = {"machine settle sw2", "machine settle sw2 --confirm \"sw2 is guest 100015\"",
+                    "machine settle sw2 --confirm \"sw2 was not bought\""}});
   add_node(settle.app, settle.options.node);
   add_confirm(settle.app, settle.options.confirm);
 
@@ -64,7 +65,7 @@ void add_billing_commands(const CommandGroup& group) {
        .summary = "List billed servers that Skep no longer tracks",
        .details = "Finds servers that were ordered for this cluster but are missing from Skep's "
                   "state, and checks over SSH whether they are in use.",
-       .examples = {"orphans", "orphans --cancel"}});
+       .examples = {"machine orphans", "machine orphans --cancel"}});
   orphans.app.add_flag("--cancel", orphans.options.cancel,
                        "Cancel those that have no agent, Skep disk or database");
   add_confirm(orphans.app, orphans.options.confirm);
@@ -74,7 +75,9 @@ void add_billing_commands(const CommandGroup& group) {
 
 void add_machine_commands(const CommandGroup& group) {
   add_local_commands(group);
-  add_billing_commands(group);
+  add_billing_commands(group.add_parent(
+      "machine", "Cancel billed servers, or find those that Skep has lost track of"));
+  add_billing_commands(group.hidden());
 }
 
 }  // namespace skep::coordinator

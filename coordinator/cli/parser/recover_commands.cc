@@ -126,14 +126,14 @@ void add_outage_commands(const CommandGroup& group) {
                        "Show each node's seqno and change nothing");
 }
 
-void add_lost_state_commands(const CommandGroup& group) {
+void add_adopt_command(const CommandGroup& group) {
   auto adopt = group.add<AdoptOptions>(
       {.name = "adopt",
        .summary = "Take over a cluster whose .skep directory was lost",
        .details = "Rebuilds Skep's state from the nodes, which must all be reachable over SSH and "
                   "agree with each other. Then replaces the credentials like `skep rotate all`. "
                   "The nodes stop accepting the previous coordinator.",
-       .examples = {"adopt", "adopt --confirm vega"}});
+       .examples = {"state adopt", "state adopt --confirm vega"}});
   adopt.app
       .add_option("--confirm", adopt.options.confirm,
                   "Confirm with the cluster name instead of at the prompt")
@@ -141,7 +141,9 @@ void add_lost_state_commands(const CommandGroup& group) {
   adopt.app
       .add_option("--trust", adopt.options.trust, "If the nodes disagree, use this node's state")
       ->option_text("NODE");
+}
 
+void add_lost_state_commands(const CommandGroup& group) {
   const CommandGroup state =
       group.add_parent("state", "Back up or restore Skep's records and secrets (not table data)");
   auto save = state.add<StateExportOptions>(
@@ -182,6 +184,9 @@ void add_lost_state_commands(const CommandGroup& group) {
       .add_option("--recovery-key", restore.options.recovery_key, "Key that `skep up` created")
       ->option_text("FILE")
       ->required();
+
+  add_adopt_command(state);
+  add_adopt_command(group.hidden());
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ struct CommandName {
     if (operate.abort_operation) return "operation abort";
     const std::optional<OperationParams>& params = operate.operation;
     if (!params) return "operation resume";
-    if (std::holds_alternative<RemoveParams>(*params)) return "cancel";
+    if (std::holds_alternative<RemoveParams>(*params)) return "machine cancel";
     if (std::holds_alternative<GiveDiskParams>(*params)) return "disk give";
     if (std::holds_alternative<RotatePasswordParams>(*params)) return "credentials";
     return std::string(operation_kind(*params));

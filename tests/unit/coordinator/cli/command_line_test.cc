@@ -76,6 +76,39 @@ TEST(CommandLineTest, RemovesDuplicateNodes) {
               ElementsAre("sw2", "sw1"));
 }
 
+TEST(CommandLineTest, TheOldSpellingsAreHiddenAndHaveTheSameNameInJson) {
+  using Words = std::vector<std::string>;
+  for (const auto& [old, current] : std::vector<std::pair<Words, Words>>{
+           {{"cancel", "sw1"}, {"machine", "cancel", "sw1"}},
+           {{"settle", "sw1"}, {"machine", "settle", "sw1"}},
+           {{"orphans", "--cancel"}, {"machine", "orphans", "--cancel"}},
+           {{"adopt"}, {"state", "adopt"}},
+           {{"import", "--status"}, {"import", "status"}}}) {
+    EXPECT_EQ(invocation_of(old).command, old.front());
+    EXPECT_EQ(invocation_of(current).command, old.front());
+    EXPECT_EQ(parse_command_line(old).options->index(),
+              parse_command_line(current).options->index());
+  }
+  EXPECT_THAT(parse_command_line({"--help"}).output, testing::Not(HasSubstr("\n  orphans")));
+  EXPECT_THAT(parse_command_line({"import", "--help"}).output,
+              testing::Not(HasSubstr("--cutover")));
+}
+
+TEST(CommandLineTest, ParsesTheStepsOfALiveImport) {
+  for (const char* spelling : {"cutover", "--cutover"}) {
+    const auto options = options_of<ImportOptions>({"import", spelling, "--password-file", "p"});
+    EXPECT_TRUE(options.cutover && !options.status && !options.abort && options.file.empty());
+    EXPECT_EQ(options.password_file, "p");
+    EXPECT_NE(parse_command_line({"import", spelling, "--dry-run"}).error, "");
+    EXPECT_NE(parse_command_line({"import", spelling, "--abort"}).error, "");
+    EXPECT_NE(parse_command_line({"import", "--status", spelling}).error, "");
+    EXPECT_NE(parse_command_line({"import", "all.sql", spelling}).error, "");
+  }
+  EXPECT_TRUE(options_of<ImportOptions>({"import", "abort"}).abort);
+  EXPECT_EQ(options_of<ImportOptions>({"import", "./status"}).file, "./status");
+  EXPECT_NE(parse_command_line({"import"}).error, "");
+}
+
 TEST(CommandLineTest, ParsesDiskGive) {
   const CommandLine line =
       parse_command_line({"disk", "give", "sw3", "/dev/vdb", "--serial", "SK-0007"});
@@ -197,14 +230,14 @@ TEST(CommandLineTest, EveryCommandHasHelpWithValidExamples) {
       if (row.starts_with("  skep ")) {
         const CommandLine line = parse_example(row);
         EXPECT_TRUE(line.options) << row << ": " << line.error;
-        if ("skep " + line.invocation.command == command) with_example.insert(command);
+        if (command != "skep" && row.starts_with("  " + command)) with_example.insert(command);
       } else if (row.starts_with("  ") && row[2] >= 'a' && row[2] <= 'z') {
         pending.push_back(command + " " + split_fields(row).front());
       }
     }
   }
-  // `restart` and `switchover` share StartOperationOptions.
-  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> + 1);
+  // `restart` and `switchover` share StartOperationOptions, and `import` has three subcommands.
+  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> + 4);
 }
 
 }  // namespace command_line_test

@@ -15,9 +15,11 @@
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
+#include <nlohmann/json.hpp>
 
 #include "common/descriptor.h"
 #include "common/files.h"
+#include "common/json.h"
 #include "common/processes.h"
 #include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
@@ -455,6 +457,24 @@ TEST(DiskGiveCommandTest, IdentifiesADiskWithoutASerialByItsBusPath) {
   const std::vector<Intent> given = (*ledger)->intents(IntentKind::DiskGrant);
   ASSERT_EQ(given.size(), 1U);
   EXPECT_EQ(given[0].as<DiskGrantIntent>().disk, "pci-7");
+}
+
+TEST(OldSpellingTest, GivesTheSameJsonAndExitStatus) {
+  const test::TempDirectory directory;
+  ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  const auto outcome = [&](const std::string& words) {
+    std::vector<std::string> arguments = split_fields(words);
+    arguments.insert(arguments.begin(), {"-c", directory / "skep.yaml", "-o", "json"});
+    testing::internal::CaptureStdout();
+    const int status = run_command_line(parse_command_line(arguments));
+    const Json document = Json::parse(testing::internal::GetCapturedStdout());
+    return std::tuple(status, json_string(document, "command"), document.at("error").dump());
+  };
+  EXPECT_EQ(outcome("cancel sw1"), outcome("machine cancel sw1"));
+  EXPECT_EQ(outcome("settle sw1"), outcome("machine settle sw1"));
+  EXPECT_EQ(outcome("orphans"), outcome("machine orphans"));
+  EXPECT_EQ(outcome("adopt"), outcome("state adopt"));
+  EXPECT_EQ(std::get<0>(outcome("adopt")), 4);
 }
 
 TEST(AdoptCommandTest, ExplainsHowToContinueWithoutALostNode) {
