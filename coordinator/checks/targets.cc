@@ -29,7 +29,7 @@ const NodeState* choose_partner(const PolicyInput& input, const NodeState& node)
 }  // namespace
 
 bool is_new_host(const ClusterState& state, const NodeConfig& node) {
-  // During `skep adopt`, a running node has no key until its agent has been reinstalled.
+  // During `skep state adopt`, a running node has no key until its agent has been reinstalled.
   if (state.has(fact::kAdoptionPending) || state.has(fact::kNotAdopted.of(node.name))) return false;
   return node.listing != Listing::Deleted && !is_retiring(state, node.name) &&
          !has_agent(state, host_owner(state, node));

@@ -95,7 +95,8 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
         Reason::LedgerLost,
         {.fix = {"Move any remaining ledger.db* files away.",
                  "skep state restore --recovery-key recovery.key  # if the cluster has backups",
-                 "skep state import FILE  # if you have an export", "skep adopt  # otherwise"}}};
+                 "skep state import FILE  # if you have an export",
+                 "skep state adopt  # otherwise"}}};
   }
   auto ledger = open_sqlite_ledger(ledger_path(context));
   if (!ledger) return std::move(ledger).error().within(ledger_path(context));

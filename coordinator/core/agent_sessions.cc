@@ -116,7 +116,7 @@ std::optional<Error> check_agent_state(const ClusterState& state,
     return refusal(Reason::TermConflict,
                    "another copy of this ledger (Skep's record of the cluster) already manages "
                    "the node. Use that copy. If it is lost, move .skep/ledger.db* elsewhere and "
-                   "run `skep adopt`");
+                   "run `skep state adopt`");
   }
   if (agent.restore_epoch > state.get(fact::kRestoreEpoch)) {
     return refusal(Reason::LedgerOutdated,

@@ -331,7 +331,7 @@ std::optional<RunOutcome> CompletionChecker::check_recover() {
   return failed_run(std::move(error));
 }
 
-/// Refuses a teardown if skep.yaml omits a node that `skep adopt` skipped.
+/// Refuses a teardown if skep.yaml omits a node that `skep state adopt` skipped.
 std::optional<RunOutcome> CompletionChecker::check_unlisted_nodes() const {
   if (!is_tearing_down(run_.policy_input())) return std::nullopt;
   const std::string names = unlisted_node_names(run_.policy_input());

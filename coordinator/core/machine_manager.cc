@@ -246,11 +246,12 @@ void MachineManager::on_installed(const AgentInstalled& event) {
   const ClusterId& cluster = enrolled.state.cluster;
   if (!cluster.empty() && cluster != run_.state().get(fact::kClusterId)) {
     return run_.refuse(
-        *node, {Code::Refused,
-                "the host belongs to another cluster (ID " + cluster.value +
-                    ") and was not changed. Use that cluster's ledger. If it is lost and the "
-                    "ledger here is new, move .skep/ledger.db* elsewhere and run `skep adopt`",
-                Reason::WrongCluster});
+        *node,
+        {Code::Refused,
+         "the host belongs to another cluster (ID " + cluster.value +
+             ") and was not changed. Use that cluster's ledger. If it is lost and the "
+             "ledger here is new, move .skep/ledger.db* elsewhere and run `skep state adopt`",
+         Reason::WrongCluster});
   }
   mark_call_succeeded(node->calls);
   std::vector<Entry> entries{Put{{{fact::kAgentKey.of(node->name), enrolled.agent_key},

@@ -106,7 +106,7 @@ Error missing_authority_key(TrustDomain domain) {
           fmt::format("the {} CA has no private key, so it cannot issue or renew certificates",
                       to_string(domain)),
           Reason::AuthorityKeyMissing,
-          {.cause = "No node has this key, so `skep adopt` could not restore it.",
+          {.cause = "No node has this key, so `skep state adopt` could not restore it.",
            .fix = {authority_rotation_command(domain)}}};
 }
 

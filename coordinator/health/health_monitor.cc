@@ -183,7 +183,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
   std::vector<Condition> newly_critical;
   std::map<Key, TrackedCondition> tracked;
   for (Condition& condition : conditions.take()) {
-    // A node that `skep adopt` skipped sends no samples, but may be the leader.
+    // A node that `skep state adopt` skipped sends no samples, but may be the leader.
     const bool no_leader =
         condition.reason == Reason::ConsulNoLeader || condition.reason == Reason::SwarmNoLeader;
     if (no_leader && !unlisted_node_names(input).empty()) continue;

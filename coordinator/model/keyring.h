@@ -29,7 +29,8 @@ struct Material {
   std::string public_part{};  // A CA's certificate in PEM, or the public CURVE key in Z85.
   Utc valid_from{};           // Only for a CA, like `expires_at`.
   Utc expires_at{};
-  bool can_sign = false;  // It is a CA with its key. `skep adopt` restores only the certificate.
+  bool can_sign =
+      false;  // It is a CA with its key. `skep state adopt` restores only the certificate.
 
   bool operator==(const Material&) const = default;
 };

@@ -1,4 +1,5 @@
-// Removes machines: those whose nodes were deleted from skep.yaml, and those of `skep cancel`.
+// Removes machines: those whose nodes were deleted from skep.yaml, and those of `skep machine
+// cancel`.
 
 #include <algorithm>
 

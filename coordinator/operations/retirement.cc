@@ -121,7 +121,7 @@ bool is_served_by_others(const PolicyInput& input, const NodeId& node) {
 }
 
 bool is_unused_machine(const ClusterState& state, const NodeId& node) {
-  // After `skep adopt`, a machine in use has no key until its agent has been reinstalled.
+  // After `skep state adopt`, a machine in use has no key until its agent has been reinstalled.
   return is_unenrolled(state, node) && !state.has(fact::kAdoptionPending) &&
          !state.has(fact::kNotAdopted.of(node));
 }

@@ -17,7 +17,8 @@ namespace {
 
 Result<void> require_all_nodes_online(const PolicyInput& input, RotationScope scope) {
   const std::string cause = "A node that misses a rotation cannot reach the others afterwards.";
-  // A node that `skep adopt` left out can only be added back once there are CAs that can sign.
+  // A node that `skep state adopt` left out can only be added back once there are CAs that can
+  // sign.
   const bool only_authorities = scope == RotationScope::Ca || scope == RotationScope::ClientCa;
   if (const std::string names = unlisted_node_names(input); !names.empty() && !only_authorities) {
     return refusal(Reason::NodeNotInConfig,

@@ -25,12 +25,13 @@ std::string credential_path(const std::string& directory, CredentialVersion id) 
 
 Error unusable_credential(const std::string& directory, CredentialVersion id,
                           const std::string& defect) {
-  return {Code::Refused,
-          credential_path(directory, id) + " " + defect,
-          Reason::ClusterKeysMissing,
-          {.cause = "The nodes depend on this file, so it cannot be generated again.",
-           .fix = {"Restore it from a backup, or move " + directory +
-                   "/ledger.db* elsewhere and run `skep state import FILE` or `skep adopt`."}}};
+  return {
+      Code::Refused,
+      credential_path(directory, id) + " " + defect,
+      Reason::ClusterKeysMissing,
+      {.cause = "The nodes depend on this file, so it cannot be generated again.",
+       .fix = {"Restore it from a backup, or move " + directory +
+               "/ledger.db* elsewhere and run `skep state import FILE` or `skep state adopt`."}}};
 }
 
 /// Returns what `parse` makes of the file's text. Its errors must complete "FILE ...".

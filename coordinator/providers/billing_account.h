@@ -1,4 +1,4 @@
-// What `skep cancel`, `orphans` and `settle` need from a provider that bills for machines.
+// What `skep machine cancel`, `orphans` and `settle` need from a provider that bills for machines.
 
 #pragma once
 

@@ -1,7 +1,7 @@
 // Detects whether a billed guest (virtual server) is in use: whether it has an agent, a disk
 // that Skep has set up, or a database. Pure.
 //
-// `skep orphans` never cancels a guest that is in use, even if Skep has no record of it.
+// `skep machine orphans` never cancels a guest that is in use, even if Skep has no record of it.
 
 #pragma once
 

@@ -107,7 +107,7 @@ Error wrong_cluster_error(const NodeId& node, const protocol::PersistentState& s
       {.fix = {"To manage or uninstall that cluster, run skep in the directory that has its ledger "
                "(.skep/ledger.db).",
                "If that ledger is lost and this one is new, move .skep/ledger.db* away and "
-               "run `skep adopt`.",
+               "run `skep state adopt`.",
                "If that cluster and its data are no longer needed, release the host "
                "and then run `skep up`:",
                "  skep ssh " + node.value +

@@ -15,7 +15,7 @@ struct Identity {
   /// Identifies the cluster for its whole life. It consists of 16 random hex digits.
   ClusterId cluster;
   /// Orders the coordinators that have managed the cluster. It starts at 1 and rises when another
-  /// one takes over (`skep state import`, `skep adopt`). Agents reject an older term.
+  /// one takes over (`skep state import`, `skep state adopt`). Agents reject an older term.
   Term term = 0;
   /// Identifies this copy of the ledger, so that agents can tell apart two coordinators that
   /// imported the same state and have the same term. It consists of 16 random hex digits.

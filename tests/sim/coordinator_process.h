@@ -86,7 +86,7 @@ class CoordinatorProcess {
   std::vector<const coordinator::Ledger*> ledgers() const;
   /// Counts how often the operator has changed from one copy to another.
   int ledger_switches() const { return switches_; }
-  /// Whether both ledgers were rejected repeatedly. Only `skep adopt` could fix that.
+  /// Whether both ledgers were rejected repeatedly. Only `skep state adopt` could fix that.
   bool are_both_ledgers_stale() const { return swaps_ >= kMaxLedgerSwaps; }
   /// Called with true when a requested wipe starts, and with false when a `down` finishes.
   std::function<void(bool wiping)> on_wipe = [](bool) {};

@@ -53,7 +53,7 @@ Result<void> upload_spooled_state(const std::string& directory, Repository& repo
 Result<protocol::SealedState> fetch_state(Repository& repository, const std::string& key_id) {
   ASSIGN_OR_RETURN(const auto catalog, repository.catalog());
   const std::vector<std::string> alternatives{
-      "skep adopt  # rebuilds the state from the nodes instead",
+      "skep state adopt  # rebuilds the state from the nodes instead",
       "skep restore  # without --recovery-key, if the nodes are lost too"};
   if (catalog.states.empty()) {
     return refusal(Reason::StateNotInRepository, "the backup repository contains no saved state",

@@ -1,4 +1,4 @@
-// skep adopt: rebuilds a lost ledger from the state on the nodes, and takes over the cluster.
+// skep state adopt: rebuilds a lost ledger from the state on the nodes, and takes over the cluster.
 //
 // The new ledger is written first. Every later step is idempotent, so running it again resumes.
 
@@ -112,7 +112,7 @@ Result<void> start_adoption(const Invocation& invocation, const AdoptOptions& op
     return with_fix(
         snapshots.error(),
         {"Bring the node back. If it is permanently off, remove it from " + context.file + ".",
-         "skep adopt"});
+         "skep state adopt"});
   }
   ASSIGN_OR_RETURN(auto state, reconstruct_state(context.config, *snapshots,
                                                  SystemClock().now().utc, NodeId(options.trust)));
@@ -150,7 +150,7 @@ Result<void> rotate_adopted_credentials(const Invocation& invocation, const Clus
   if (done) return {};
   ASSIGN_OR_RETURN(const auto rotated, follow_operation(invocation, context, request));
   if (!rotated.view.error) return {};
-  return with_fix(*rotated.view.error, {"skep adopt  # completes the adoption"});
+  return with_fix(*rotated.view.error, {"skep state adopt  # completes the adoption"});
 }
 
 void print_adoption(const Invocation& invocation, const ClusterContext& context, const Facts& facts,
@@ -177,7 +177,7 @@ void print_adoption(const Invocation& invocation, const ClusterContext& context,
 }
 
 Result<int> finish_adoption(const Invocation& invocation, const ClusterContext& context) {
-  const std::vector<std::string> retry{"skep adopt"};
+  const std::vector<std::string> retry{"skep state adopt"};
   ASSIGN_OR_RETURN(const auto result, run_change(invocation, context, UpRequest{}));
   const View& view = result.view;
   const int exit_code = exit_status(view, is_fully_serving(view));

@@ -1,4 +1,4 @@
-// skep cancel: takes billed virtual servers out of the cluster and cancels them.
+// skep machine cancel: takes billed virtual servers out of the cluster and cancels them.
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-// skep orphans: finds guests that were ordered for this cluster but are not in the ledger.
+// skep machine orphans: finds guests that were ordered for this cluster but are not in the ledger.
 
 #include <algorithm>
 #include <filesystem>
@@ -77,9 +77,9 @@ Result<int> cancel_orphans(const Invocation& invocation, const OrphansOptions& o
   if (!std::ranges::all_of(rechecked, &GuestRow::is_orphan)) {
     return refusal(Reason::MachineInUse,
                    "a guest is now in use or cannot be inspected; nothing was cancelled",
-                   {.fix = {"skep orphans"}});
+                   {.fix = {"skep machine orphans"}});
   }
-  RETURN_IF_ERROR(with_fix(cancel_guests(account, orphans), {"skep orphans"}));
+  RETURN_IF_ERROR(with_fix(cancel_guests(account, orphans), {"skep machine orphans"}));
   return print_guests_result(invocation, cluster, orphans, describe_cancelled(orphans.size()));
 }
 

@@ -54,10 +54,11 @@ bool is_owned_by_another_user(const std::string& path) {
 /// Returns the fixes for a ledger that cannot be opened: one for a full disk, one for damage.
 std::vector<std::string> ledger_repair_steps(const ClusterContext& context) {
   const std::string unit = service_unit_name(context.config.cluster);
-  return {"df -h " + context.state_dir + "  # if the disk is full, free space; the service retries",
-          "If the ledger is damaged: stop " + unit + ", move " + context.state_dir +
-              "/ledger.db* away, run `skep state import FILE` (or `skep adopt` if you have no "
-              "export), and start the service."};
+  return {
+      "df -h " + context.state_dir + "  # if the disk is full, free space; the service retries",
+      "If the ledger is damaged: stop " + unit + ", move " + context.state_dir +
+          "/ledger.db* away, run `skep state import FILE` (or `skep state adopt` if you have no "
+          "export), and start the service."};
 }
 
 /// Returns how the service has ended, or an error if it failed to start and should retry. The lock

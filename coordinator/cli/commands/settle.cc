@@ -1,4 +1,4 @@
-// skep settle: records the outcome of an order that the provider never confirmed.
+// skep machine settle: records the outcome of an order that the provider never confirmed.
 
 #include <cstdlib>
 

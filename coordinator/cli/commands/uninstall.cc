@@ -23,7 +23,7 @@ Result<ClusterState> read_state(const ClusterContext& context) {
   if (!has_ledger(context)) {
     return refusal(Reason::ClusterNotCreated, "this directory has no cluster to uninstall",
                    {.fix = {"Run the command in the directory where you ran `skep up`.",
-                            "skep adopt  # if that directory is lost"}});
+                            "skep state adopt  # if that directory is lost"}});
   }
   ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
   return read_cluster_state(*ledger);

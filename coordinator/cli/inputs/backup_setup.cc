@@ -144,9 +144,10 @@ Result<void> recover_backup_password(const ClusterContext& context,
       return create_backup_password(context, password);
     }
     if (Secret(trim(*file)) == password) return {};
-    return refusal(Reason::RepositoryPasswordWrong,
-                   path + " differs from the backup password that " + machine.node.value + " uses",
-                   {.fix = {"Move the file away. `skep adopt` then copies the node's password."}});
+    return refusal(
+        Reason::RepositoryPasswordWrong,
+        path + " differs from the backup password that " + machine.node.value + " uses",
+        {.fix = {"Move the file away. `skep state adopt` then copies the node's password."}});
   }
   return {};
 }

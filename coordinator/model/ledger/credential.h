@@ -111,8 +111,8 @@ struct CertificateProfile {
 struct IssuedCertificate {
   protocol::TrustDomain domain = protocol::TrustDomain::Engine;
   std::uint64_t key_version = 0;
-  /// PEM, like `authority` and `certificate`. A renewal signs it again. It is empty if `skep adopt`
-  /// found the certificate, which then stays until its CA has been rotated.
+  /// PEM, like `authority` and `certificate`. A renewal signs it again. It is empty if `skep state
+  /// adopt` found the certificate, which then stays until its CA has been rotated.
   std::string request{};
   CertificateProfile profile{};
   Utc issued_at{};

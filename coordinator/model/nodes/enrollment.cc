@@ -20,7 +20,7 @@ Result<void> check_ledger_is_current(const protocol::PersistentState& agent, Ter
                                      std::uint64_t revision) {
   if (agent.term > term) {
     return refusal(Reason::LedgerOutdated,
-                   "the node was taken over by `skep adopt` or `skep state import` elsewhere "
+                   "the node was taken over by `skep state adopt` or `skep state import` elsewhere "
                    "(its ownership term is " +
                        std::to_string(agent.term) + ", but only " + std::to_string(term) +
                        " is recorded here): " + kOutdatedLedgerAdvice);

@@ -39,6 +39,6 @@ Result<void> check_ledger_is_current(const protocol::PersistentState& agent, Ter
 
 inline constexpr const char* kOutdatedLedgerAdvice =
     "this ledger is an old copy of Skep's record of the cluster. Use the newest "
-    "copy. If that is lost, move .skep/ledger.db* elsewhere and run `skep adopt`";
+    "copy. If that is lost, move .skep/ledger.db* elsewhere and run `skep state adopt`";
 
 }  // namespace skep::coordinator

@@ -12,7 +12,7 @@ namespace {
 /// Long enough for Galera to evict a member that fails during the switchover.
 constexpr Duration kSwitchoverTimeout{20'000};
 
-/// After `skep adopt`, only the agents know the last number.
+/// After `skep state adopt`, only the agents know the last number.
 std::uint64_t next_switchover_number(const StepInput& input) {
   std::uint64_t last = input.state.get(fact::kLastSwitchover);
   for (const NodeState& node : input.fleet.nodes) {

@@ -234,11 +234,12 @@ std::optional<Gate> check_unknown_data(const BootstrapHistory& history,
   if (node == nodes.end()) return std::nullopt;
   return Gate::refuse(
       Reason::UnknownData,
-      fmt::format("cannot bootstrap: found an unknown database on {} ({}, {}). If it is this "
-                  "cluster's, use the newest ledger, or move .skep/ledger.db* away and run "
-                  "`skep adopt`. Otherwise save what you need, move the data directory away and "
-                  "run `skep up`",
-                  node->node.value, to_string(node->data), to_string(node->position)),
+      fmt::format(
+          "cannot bootstrap: found an unknown database on {} ({}, {}). If it is this "
+          "cluster's, use the newest ledger, or move .skep/ledger.db* away and run "
+          "`skep state adopt`. Otherwise save what you need, move the data directory away and "
+          "run `skep up`",
+          node->node.value, to_string(node->data), to_string(node->position)),
       node->node);
 }
 
@@ -257,7 +258,7 @@ std::string describe_unknown_primary(const NodeId& node, const std::string& uuid
   return fmt::format(
       "MariaDB on {} is Primary with state UUID {}, which the ledger does not know. The ledger is "
       "outdated or belongs to another cluster. Use the newest ledger, or move .skep/ledger.db* "
-      "away and run `skep adopt`",
+      "away and run `skep state adopt`",
       node.value, uuid);
 }
 

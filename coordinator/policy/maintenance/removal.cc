@@ -255,7 +255,7 @@ std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node
         "the cluster was never bootstrapped, so a new machine has no data to copy",
         view.capabilities.on_this_computer
             ? std::vector<std::string>{"skep local destroy", "skep up"}
-            : std::vector<std::string>{"skep cancel " + node.value, "skep up"}};
+            : std::vector<std::string>{"skep machine cancel " + node.value, "skep up"}};
   }
   if (!safely_stopped) {
     if (auto refused = check_galera_removal(view, *found, lose_after)) return refused;

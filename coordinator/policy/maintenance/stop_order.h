@@ -31,8 +31,8 @@ StopOrder stop_order(const PolicyInput& input, Tick started);
 /// Returns whether the agent has confirmed, during this operation, that its services are removed.
 bool is_torn_down(const NodeState& node);
 
-/// Returns the nodes that `skep adopt` skipped and that are still not in skep.yaml, separated by
-/// spaces. They may be running, and the coordinator cannot see or stop them.
+/// Returns the nodes that `skep state adopt` skipped and that are still not in skep.yaml, separated
+/// by spaces. They may be running, and the coordinator cannot see or stop them.
 std::string unlisted_node_names(const PolicyInput& input);
 
 /// Returns whether a node missing from skep.yaml precedes all listed nodes (see node_number.h).

@@ -12,7 +12,7 @@
 namespace skep::coordinator {
 
 /// Agents tell incarnations apart by the swarm's ID, and Docker gives a classic swarm none. The
-/// generation never repeats, not even after `skep adopt`.
+/// generation never repeats, not even after `skep state adopt`.
 std::optional<Decision> ClassicSwarmPolicy::plan_creation(const PolicyInput& input) const {
   if (!is_gate_open(input.state, fact::kQuorateGate) || is_created(input.state))
     return std::nullopt;

@@ -34,7 +34,7 @@ protocol::StoreSpec build_store_spec(const PolicyInput& input, const Keyring& ke
 void restrict_store_spec(const ClusterState& state, const NodeState& node,
                          protocol::StoreSpec& store) {
   if (store.secret.empty()) return;
-  // After `skep adopt` in the middle of a rotation, only one secret is known.
+  // After `skep state adopt` in the middle of a rotation, only one secret is known.
   const bool previous =
       engine_key_version(state, node.name) < store.version && !store.previous_secret.empty();
   store.token =

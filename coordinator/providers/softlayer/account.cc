@@ -53,7 +53,7 @@ Result<Inventory> Account::discover(std::span<const NodeConfig> nodes, Utc now) 
       return refusal(Reason::DuplicateMachine,
                      "two guests were ordered for " + target.node.value + ": " + first->second +
                          " and " + describe(target.guest),
-                     {.fix = {"skep orphans  # find the unused one, then cancel it"}});
+                     {.fix = {"skep machine orphans  # find the unused one, then cancel it"}});
     }
     RETURN_IF_ERROR(record_adopted(journal, target, now));
     inventory.machines.push_back(access_.to_machine(target.node, target.guest));

@@ -19,7 +19,7 @@ Result<std::vector<CancelTarget>> Canceller::find_guests(std::span<const NodeId>
     if (purchase->state == PurchaseState::Unknown) {
       return refusal(Reason::OrderOutcomeUnknown,
                      node.value + ": the outcome of its order is unknown",
-                     {.fix = {"skep settle " + node.value}});
+                     {.fix = {"skep machine settle " + node.value}});
     }
     ASSIGN_OR_RETURN(auto guest, api_.guest(purchase->guest));
     CancelTarget target{.node = node, .id = purchase->guest, .nonce = {}, .guest = {}};

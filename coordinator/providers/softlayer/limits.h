@@ -57,7 +57,7 @@ inline constexpr Duration kDowntimeResetGap{2 * 60'000};
 /// How long a new guest may be absent from the account's list. It usually appears immediately.
 inline constexpr Duration kListingTimeout{5 * 60'000};
 /// How long, and for at least how many polls, to look for the guest of an unanswered order before
-/// asking the operator to run `skep settle`.
+/// asking the operator to run `skep machine settle`.
 inline constexpr Duration kUnknownOrderTimeout{5 * 60'000};
 inline constexpr std::uint32_t kMinUnknownOrderPolls = 2;
 

@@ -30,8 +30,8 @@ Decision wait(std::string message) {
 }
 
 std::string settle_command(const NodeId& node) {
-  return "Check the SoftLayer portal, then record what was bought with `skep settle " + node.value +
-         "`.";
+  return "Check the SoftLayer portal, then record what was bought with `skep machine settle " +
+         node.value + "`.";
 }
 
 std::vector<Guest> guests_with_nonce(const OrderFacts& facts) {
@@ -59,7 +59,7 @@ Decision decide_new(const OrderFacts& facts) {
         {.cause = "The ledger was lost or is outdated, or the guest was abandoned. "
                   "Skep will neither touch it nor order another.",
          .evidence = {describe_all(unrecorded)},
-         .fix = {"Run `skep orphans`. If the guest is in use, run `skep adopt`."}});
+         .fix = {"Run `skep machine orphans`. If the guest is in use, run `skep state adopt`."}});
   }
   const bool owner_unknown =
       std::ranges::any_of(foreign, [](const Guest& guest) { return !guest.user_data; });
@@ -93,11 +93,12 @@ Decision decide_unknown(const OrderFacts& facts) {
   if (ours.size() == 1)
     return {.step = OrderStep::Adopt, .guest = ours.front(), .message = "found the ordered guest"};
   if (ours.size() > 1) {
-    return blocked(Reason::DuplicateMachine, "more than one guest matches the same order",
-                   {.cause = "One guest may be a copy of the other. Skep cannot tell which to use.",
-                    .evidence = {describe_all(ours)},
-                    .fix = {settle_command(facts.node), "Then cancel the other with `skep cancel " +
-                                                            facts.node.value + " --surplus`."}});
+    return blocked(
+        Reason::DuplicateMachine, "more than one guest matches the same order",
+        {.cause = "One guest may be a copy of the other. Skep cannot tell which to use.",
+         .evidence = {describe_all(ours)},
+         .fix = {settle_command(facts.node), "Then cancel the other with `skep machine cancel " +
+                                                 facts.node.value + " --surplus`."}});
   }
   const bool timed_out = facts.polls >= kMinUnknownOrderPolls && facts.age >= kUnknownOrderTimeout;
   if (!timed_out) return wait("the order's outcome is not known yet; searching for the guest");
@@ -131,7 +132,7 @@ Decision decide_active(const OrderFacts& facts) {
         {.cause = "The guest was cancelled, its provisioning failed, or the credentials are for "
                   "another account. Skep will not replace it automatically.",
          .evidence = {"guest " + id + " is in the ledger but not in the account"},
-         .fix = {"If it is really gone, run `skep cancel " + facts.node.value +
+         .fix = {"If it is really gone, run `skep machine cancel " + facts.node.value +
                  "`, then `skep up` to order a new one."}});
   }
   const Guest& guest = *found;
@@ -168,7 +169,7 @@ Decision decide_active(const OrderFacts& facts) {
          .evidence = {"guest " + id + ": " + progress + ", " + format_duration(facts.age) +
                       " after its order"},
          .fix = {"Open a SoftLayer support ticket, then run `skep up`.",
-                 "To give up on this guest, run `skep cancel " + facts.node.value + "`."}});
+                 "To give up on this guest, run `skep machine cancel " + facts.node.value + "`."}});
   }
   return {.step = OrderStep::Wait,
           .guest = guest,

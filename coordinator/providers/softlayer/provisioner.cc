@@ -31,7 +31,7 @@ Error wrong_account_error(const std::vector<Purchase>& active) {
                 "Skep will not order more.",
        .evidence = {"in the ledger: " + guests},
        .fix = {"Use the credentials of the account that owns the guests, then run `skep up`.",
-               "For each guest that is really gone, run `skep cancel NODE`."}});
+               "For each guest that is really gone, run `skep machine cancel NODE`."}});
 }
 
 OrderStatus to_status(const NodeId& node, Decision decision) {
@@ -381,7 +381,8 @@ Result<std::vector<OrderStatus>> Provisioner::statuses(std::span<const NodeConfi
     const std::vector<Guest> duplicates = duplicate_guests(facts);
     for (const Guest& guest : duplicates) {
       decision.message += (decision.message.empty() ? "" : "; ") + describe(guest) +
-                          " is a duplicate; run `skep cancel " + node.name.value + " --surplus`";
+                          " is a duplicate; run `skep machine cancel " + node.name.value +
+                          " --surplus`";
     }
     all.push_back(to_status(node.name, std::move(decision)));
     all.back().may_run = may_run(facts);

@@ -10,7 +10,7 @@ namespace {
 
 constexpr const char* kSoftLayerStarter = R"(
 ## Order virtual servers ("guests") from SoftLayer (IBM Cloud classic). This costs money.
-## `skep up` shows the price and asks before it orders; `skep cancel` stops the billing.
+## `skep up` shows the price and asks before it orders; `skep machine cancel` stops the billing.
 provider: softlayer
 
 ## The nodes' host names. Use an odd number: the cluster serves only while a majority is up.

@@ -62,12 +62,12 @@ Result<void> adopt_authority(const IdentitySpec& agreed, const std::vector<NodeS
   }
   if (in_use) state.files[credential_file({authority_of(agreed.domain)})] = agreed.authorities;
   if (!in_use || uncertified.empty()) return {};
-  return refusal(Reason::NoStoredSpec,
-                 "no valid " + std::string(protocol::to_string(agreed.domain)) +
-                     " certificate is stored on " + join_names(uncertified) +
-                     "; nothing was changed",
-                 {.cause = "The CA's key was lost, so none can be issued until the CA is replaced.",
-                  .fix = {"Delete the node from skep.yaml, run `skep adopt`, and add it again."}});
+  return refusal(
+      Reason::NoStoredSpec,
+      "no valid " + std::string(protocol::to_string(agreed.domain)) + " certificate is stored on " +
+          join_names(uncertified) + "; nothing was changed",
+      {.cause = "The CA's key was lost, so none can be issued until the CA is replaced.",
+       .fix = {"Delete the node from skep.yaml, run `skep state adopt`, and add it again."}});
 }
 
 }  // namespace

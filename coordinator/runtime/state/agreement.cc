@@ -18,7 +18,8 @@ namespace {
 constexpr std::int64_t kMaxSeqnoDifference = 1'000'000;
 
 constexpr const char* kLeaveOutAdvice =
-    "If a node may be compromised, power it off, delete it from skep.yaml and run `skep adopt`.";
+    "If a node may be compromised, power it off, delete it from skep.yaml and run `skep state "
+    "adopt`.";
 
 /// The spec of a machine that has left describes its own teardown, not the cluster.
 bool describes_cluster(const NodeSnapshot& snapshot) {
@@ -64,11 +65,12 @@ Error disagreement_error(const std::vector<NodeSnapshot>& snapshots,
   for (const NodeSnapshot& snapshot : snapshots)
     generations.push_back(fmt::format("{} {}", snapshot.node.value, snapshot.state.generation));
   differences.push_back("spec generations (higher is newer): " + join(generations, ", "));
-  return refusal(Reason::NodesDisagree, "the nodes disagree about the cluster; nothing was changed",
-                 {.cause = "A node has missed a change, or its files were tampered with.",
-                  .evidence = std::move(differences),
-                  .fix = {"skep adopt --trust NODE  # a node whose values you know to be right",
-                          kLeaveOutAdvice}});
+  return refusal(
+      Reason::NodesDisagree, "the nodes disagree about the cluster; nothing was changed",
+      {.cause = "A node has missed a change, or its files were tampered with.",
+       .evidence = std::move(differences),
+       .fix = {"skep state adopt --trust NODE  # a node whose values you know to be right",
+               kLeaveOutAdvice}});
 }
 
 /// Forgetting a recovery could lose data, and so could skipping a member's upgrade.
@@ -88,7 +90,7 @@ Result<void> check_can_override(const NodeSnapshot& reference, const NodeSnapsho
   }
   return refusal(Reason::NodesDisagree,
                  other.node.value + objection + reference.node.value + "; nothing was changed",
-                 {.fix = {"skep adopt --trust " + other.node.value + "  # if that is right",
+                 {.fix = {"skep state adopt --trust " + other.node.value + "  # if that is right",
                           kLeaveOutAdvice}});
 }
 

@@ -1,5 +1,5 @@
-// Lists what a node says about the whole cluster. Every such value that `skep adopt` takes from one
-// snapshot must be listed here, so that it is compared with the others.
+// Lists what a node says about the whole cluster. Every such value that `skep state adopt` takes
+// from one snapshot must be listed here, so that it is compared with the others.
 
 #pragma once
 

@@ -42,7 +42,7 @@ Error decryption_error() {
   return refusal(Reason::DecryptionFailed, "cannot decrypt the export; nothing was changed",
                  {.cause = "The passphrase is wrong, or the file was modified or truncated.",
                   .fix = {"Try again with the right passphrase, or with another copy of the file.",
-                          "skep adopt  # rebuilds the state from the nodes instead"}});
+                          "skep state adopt  # rebuilds the state from the nodes instead"}});
 }
 
 }  // namespace

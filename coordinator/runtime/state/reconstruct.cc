@@ -55,7 +55,7 @@ std::string describe_conflict(const Config& config, const std::vector<NodeSnapsh
       text += (text.empty() ? "" : ", ") + snapshots[i].node.value + " " + values[i];
   }
   return text + ". Remove the nodes that do not belong from " + config.path +
-         ", then run `skep adopt`";
+         ", then run `skep state adopt`";
 }
 
 Result<void> check_same_cluster(const Config& config, const std::vector<NodeSnapshot>& snapshots) {
@@ -129,10 +129,11 @@ Result<void> check_roles(Config config, const NodeSpec& agreed) {
 Result<void> check_adopted_swarm_kind(const Config& config, const NodeSpec& agreed) {
   if (config.swarm == agreed.swarm.kind) return {};
   const std::string setting = "`swarm: " + std::string(to_string(agreed.swarm.kind)) + "`";
-  return Error{Code::Refused,
-               "the nodes were set up with " + setting + "; nothing was changed",
-               Reason::ImmutableSetting,
-               {.fix = {"Set " + setting + " in " + config.path + ", then run `skep adopt`."}}};
+  return Error{
+      Code::Refused,
+      "the nodes were set up with " + setting + "; nothing was changed",
+      Reason::ImmutableSetting,
+      {.fix = {"Set " + setting + " in " + config.path + ", then run `skep state adopt`."}}};
 }
 
 class StateBuilder {

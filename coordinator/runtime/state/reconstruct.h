@@ -1,4 +1,4 @@
-// Reconstructs a lost ledger (the coordinator's database) from the nodes, for `skep adopt`.
+// Reconstructs a lost ledger (the coordinator's database) from the nodes, for `skep state adopt`.
 //
 // Each agent stores enough to keep managing the cluster: the cluster ID, the term (a counter that
 // rises when another ledger takes over), the epoch (the number of the latest Galera bootstrap

@@ -83,7 +83,7 @@ Result<StateFile> open_sealed_state(const protocol::SealedState& sealed, const R
                            binary_from_base64(key.opening_key.reveal()).data()) != 0) {
     return refusal(Reason::DecryptionFailed, "cannot decrypt the saved state; nothing was changed",
                    {.cause = "It was modified, or was not written by this cluster's coordinator.",
-                    .fix = {"skep adopt  # rebuilds the state from the nodes instead",
+                    .fix = {"skep state adopt  # rebuilds the state from the nodes instead",
                             "skep restore  # without --recovery-key, if the nodes are lost too"}});
   }
   return decode_state(std::string(plain.begin(), plain.end() - crypto_box_SEALBYTES));

@@ -325,8 +325,8 @@ class Simulation {
     }
   }
 
-  /// With the ledger, `skep orphans` must list none of our guests. Without it, it must list every
-  /// billed guest that has our marker.
+  /// With the ledger, `skep machine orphans` must list none of our guests. Without it, it must list
+  /// every billed guest that has our marker.
   void check_orphans(Tick now) {
     const auto orphans = [this](coordinator::Ledger& ledger) {
       softlayer::ApiClient service = make_service();

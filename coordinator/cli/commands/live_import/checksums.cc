@@ -87,8 +87,8 @@ Result<Compared> compare_with_source(const Members& members, const Record& recor
                  {"Somebody wrote to these tables in the cluster, or on the source with "
                   "sql_log_bin = 0.",
                   std::move(differences),
-                  {"Correct the tables in the cluster, and run `skep import --cutover` again.",
-                   "Or keep using the source, and start over after `skep import --abort`."}});
+                  {"Correct the tables in the cluster, and run `skep import cutover` again.",
+                   "Or keep using the source, and start over after `skep import abort`."}});
 }
 
 }  // namespace skep::coordinator::live_import

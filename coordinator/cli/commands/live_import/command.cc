@@ -37,7 +37,7 @@ Error import_failure(Error error) {
   return {Code::Unavailable,
           std::move(error.message),
           Reason::ImportFailed,
-          {.fix = {"Correct the problem and repeat the command, or run `skep import --abort`."}}};
+          {.fix = {"Correct the problem and repeat the command, or run `skep import abort`."}}};
 }
 
 struct LiveImport {
@@ -52,7 +52,7 @@ struct LiveImport {
     if (options.abort) return {};
     if (record && record->restored) {
       return refusal(Reason::ImportStopped, "the import cannot continue after a restore",
-                     {.fix = {"skep import --abort"}});
+                     {.fix = {"skep import abort"}});
     }
     if (options.cutover && (!record || !record->copied)) {
       return refusal(Reason::ImportNotStarted, "no server has been copied completely",
@@ -67,7 +67,7 @@ struct LiveImport {
     if (record && record->source.address() != named.address()) {
       return refusal(Reason::ImportInProgress,
                      "the cluster is already importing " + record->source.address(),
-                     {.fix = {"skep import --cutover", "skep import --abort"}});
+                     {.fix = {"skep import cutover", "skep import abort"}});
     }
     if (record) named.ca = record->source.ca;
     ASSIGN_OR_RETURN(source, complete_login(std::move(named), options, destination.state_dir));

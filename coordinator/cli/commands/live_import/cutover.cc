@@ -24,7 +24,7 @@ Result<void> check_unchanged(SqlSession& source, const GtidPosition& expected) {
                   {"Stop the applications, and run this on the source:",
                    "SET GLOBAL read_only = ON, GLOBAL event_scheduler = OFF;",
                    "Accounts with ALL PRIVILEGES on *.* can still write, so disconnect them. Then:",
-                   "skep import --cutover"}});
+                   "skep import cutover"}});
 }
 
 }  // namespace

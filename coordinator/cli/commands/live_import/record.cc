@@ -38,7 +38,7 @@ Error damaged_record() {
   return {Code::Corrupt,
           "the table skep.live_import is damaged",
           Reason::ImportFailed,
-          {.fix = {"skep import --abort"}}};
+          {.fix = {"skep import abort"}}};
 }
 
 /// The names become replication filters, and must not match the system's tables.

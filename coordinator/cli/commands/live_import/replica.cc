@@ -104,7 +104,7 @@ Result<void> check_following(const Replica& replica, const Source& source) {
         node + " cannot read the source's binary log.",
         {replica.receive_error},
         {"Make the source available, and resume:", resume,
-         "If it has deleted logs that are still needed, start over:", "skep import --abort"}};
+         "If it has deleted logs that are still needed, start over:", "skep import abort"}};
   }
   return Error{Code::Unavailable, "the cluster is not following " + source.address(),
                Reason::ImportStopped, std::move(explanation)};

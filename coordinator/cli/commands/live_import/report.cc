@@ -45,7 +45,7 @@ Report following_report(const Source& source, const Replica& replica) {
   const std::string position = replica.applied.text();
   const auto& lag = replica.lag_seconds;
   return {fmt::format("{} is following {}: lag {}{}.\n"
-                      "To finish, stop the writes on the source and run `skep import --cutover`.\n",
+                      "To finish, stop the writes on the source and run `skep import cutover`.\n",
                       node, source.address(), lag ? fmt::format("{} s", *lag) : "unknown",
                       position.empty() ? "" : ", at GTID " + position),
           {{"state", "following"},

@@ -1,5 +1,5 @@
-// Shows what `skep adopt`, which takes over a cluster whose .skep directory was lost, found on the
-// nodes and what it is about to do. Pure.
+// Shows what `skep state adopt`, which takes over a cluster whose .skep directory was lost, found
+// on the nodes and what it is about to do. Pure.
 
 #pragma once
 

@@ -31,7 +31,8 @@ Json guest_json(const GuestRow& guest) {
 }  // namespace
 
 std::string order_question(const std::vector<PlanLine>& lines, const Style& style) {
-  return plan_lines_text(lines, style) + "\nThese servers are billed until you run `skep cancel`.";
+  return plan_lines_text(lines, style) +
+         "\nThese servers are billed until you run `skep machine cancel`.";
 }
 
 std::string cancel_phrase(const std::string& cluster, const std::vector<GuestRow>& guests) {
@@ -66,10 +67,12 @@ std::vector<std::string> orphans_next_steps(const std::vector<GuestRow>& guests,
   std::vector<std::string> fix;
   if (!std::ranges::all_of(guests, &GuestRow::is_orphan)) {
     fix.emplace_back(
-        has_ledger ? "skep adopt  # if the ledger is outdated; move .skep/ledger.db* away first"
-                   : "skep adopt  # take over the running cluster");
+        has_ledger
+            ? "skep state adopt  # if the ledger is outdated; move .skep/ledger.db* away first"
+            : "skep state adopt  # take over the running cluster");
   }
-  if (std::ranges::any_of(guests, &GuestRow::is_orphan)) fix.emplace_back("skep orphans --cancel");
+  if (std::ranges::any_of(guests, &GuestRow::is_orphan))
+    fix.emplace_back("skep machine orphans --cancel");
   return fix;
 }
 

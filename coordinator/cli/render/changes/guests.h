@@ -35,7 +35,8 @@ std::string cancel_question(const std::vector<GuestRow>& guests);
 /// Returns "Cancelled 2 guests."
 std::string describe_cancelled(std::size_t guests);
 
-/// Returns the prompt of `skep settle`, which asks whether an unanswered order created a guest.
+/// Returns the prompt of `skep machine settle`, which asks whether an unanswered order created a
+/// guest.
 std::string settle_question(const std::string& node);
 
 /// Lists `guests`, which were ordered for this cluster but are not in the ledger (the coordinator's

@@ -55,7 +55,7 @@ std::string uninstall_text(const UninstallSummary& summary, const Style& style) 
   }
   if (summary.capabilities.billed && !summary.hosts.empty()) {
     text += "\n" + paint(style, Color::Warning, "The servers are still billed.") + "\n";
-    commands.emplace_back("skep cancel  # cancel them, which deletes their data");
+    commands.emplace_back("skep machine cancel  # cancel them, which deletes their data");
   }
   if (summary.capabilities.on_this_computer)
     commands.emplace_back("skep local destroy  # delete the machines and their data");

@@ -67,7 +67,8 @@ TEST(CommandLineTest, RetryCommandKeepsOptionsButDropsConfirmations) {
             "skep recover --lose-after 7 --missing sw3");
   EXPECT_EQ(retry({"replace", "sw2"}), "skep replace sw2");
   EXPECT_EQ(retry({"resume", "sw1", "sw2"}), "skep resume sw1 sw2");
-  EXPECT_EQ(retry({"cancel", "sw1", "--surplus", "--confirm", "x"}), "skep cancel sw1 --surplus");
+  EXPECT_EQ(retry({"cancel", "sw1", "--surplus", "--confirm", "x"}),
+            "skep machine cancel sw1 --surplus");
 }
 
 // With two nodes, `cancel sw2 sw2` once counted as cancelling all and skipped the safety checks.

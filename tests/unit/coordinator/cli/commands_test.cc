@@ -345,7 +345,7 @@ TEST(ServeCommandTest, KeepsRunningAndReportsADamagedLedger) {
   EXPECT_EQ(::waitpid(service, &status, 0), service);
   EXPECT_EQ(status, 0);
   EXPECT_THAT(testing::internal::GetCapturedStderr(),
-              AllOf(HasSubstr("skep state import FILE"), HasSubstr("skep adopt")));
+              AllOf(HasSubstr("skep state import FILE"), HasSubstr("skep state adopt")));
   EXPECT_EQ(read_file(directory / ".skep/ledger.db")->value_or(""), damaged);
 }
 

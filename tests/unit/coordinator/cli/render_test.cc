@@ -203,7 +203,7 @@ TEST(RenderTest, OnlyAnInspectedUnusedGuestIsAnOrphan) {
   EXPECT_TRUE(GuestRow{}.is_orphan());
   EXPECT_FALSE(GuestRow{.usage = {"an agent"}}.is_orphan());
   EXPECT_FALSE(GuestRow{.inspection_error = "ssh: no route"}.is_orphan());
-  EXPECT_THAT(orphans_next_steps({GuestRow{}}, true), ElementsAre("skep orphans --cancel"));
+  EXPECT_THAT(orphans_next_steps({GuestRow{}}, true), ElementsAre("skep machine orphans --cancel"));
   EXPECT_THAT(orphans_next_steps({}, true), IsEmpty());
 }
 

@@ -169,8 +169,9 @@ TEST_F(GateBootstrapTest, RefusesIfAnyNodeHasUnknownData) {
   EXPECT_TRUE(choice.gate.refused);
   EXPECT_THAT(choice.gate.message, HasSubstr("unknown database on sw3"));
   EXPECT_EQ(choice.gate.reason, Reason::UnknownData);
-  // `skep adopt` refuses to run while a ledger exists.
-  EXPECT_THAT(choice.gate.message, HasSubstr("move .skep/ledger.db* away and run `skep adopt`"));
+  // `skep state adopt` refuses to run while a ledger exists.
+  EXPECT_THAT(choice.gate.message,
+              HasSubstr("move .skep/ledger.db* away and run `skep state adopt`"));
 }
 
 TEST_F(GateBootstrapTest, ReportsUnknownDataEvenWhileAMemberIsRunning) {
@@ -332,7 +333,7 @@ TEST_F(GateBootstrapTest, RefusesAPrimaryWithAnotherUuid) {
   const Gate unknown = choose({running("sw1", kOther), empty("sw2")}).gate;
   EXPECT_TRUE(unknown.refused);
   EXPECT_EQ(unknown.reason, Reason::UnknownPrimary);
-  EXPECT_THAT(unknown.message, HasSubstr("move .skep/ledger.db* away and run `skep adopt`"));
+  EXPECT_THAT(unknown.message, HasSubstr("move .skep/ledger.db* away and run `skep state adopt`"));
 }
 
 TEST_F(GateBootstrapTest, WaitsForARunningNonPrimaryMember) {

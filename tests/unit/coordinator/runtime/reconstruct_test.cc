@@ -210,7 +210,7 @@ TEST_F(ReconstructTest, RefusesContradictorySnapshots) {
   nodes[1].state.cluster = ClusterId("c2");
   EXPECT_THAT(rebuild().error().message, HasSubstr("different clusters"));
   EXPECT_THAT(rebuild().error().message, HasSubstr("sw2 c2"));
-  EXPECT_THAT(rebuild().error().message, HasSubstr("then run `skep adopt`"));
+  EXPECT_THAT(rebuild().error().message, HasSubstr("then run `skep state adopt`"));
   nodes[1] = member(2);
   nodes[1].state.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-000000000002";
   EXPECT_THAT(rebuild().error().message, HasSubstr("different Galera state UUIDs"));

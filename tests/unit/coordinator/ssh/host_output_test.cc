@@ -167,7 +167,7 @@ TEST(WrongClusterError, NamesBothClustersAndFixes) {
   EXPECT_EQ(error.code, Code::Refused);
   EXPECT_THAT(error.message, HasSubstr("cluster c1 (coordinator term 3), not to c2"));
   EXPECT_THAT(full_text(error), HasSubstr("run skep in the directory that has its ledger"));
-  EXPECT_THAT(full_text(error), HasSubstr("move .skep/ledger.db* away and run `skep adopt`"));
+  EXPECT_THAT(full_text(error), HasSubstr("move .skep/ledger.db* away and run `skep state adopt`"));
   EXPECT_THAT(full_text(error), HasSubstr("no longer needed"));
   EXPECT_THAT(full_text(error), HasSubstr("skep ssh sw1 -- sh -c 'systemctl stop skep-agent"));
   // The plain layout mounts the disk there. Unless it is unmounted, it stays in use after the move.

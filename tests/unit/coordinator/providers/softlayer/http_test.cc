@@ -497,7 +497,7 @@ TEST_F(SoftLayerHttpTest, AdoptsMarkedGuestsAfterLedgerLoss) {
     ASSERT_TRUE(lost->prepare());
     const auto stopped = order(*lost, NodeId("sw1"));
     ASSERT_FALSE(stopped);
-    EXPECT_THAT(full_text(stopped.error()), HasSubstr("skep orphans"));
+    EXPECT_THAT(full_text(stopped.error()), HasSubstr("skep machine orphans"));
   }
   const auto inventory = provider_with({})->discover();
   ASSERT_TRUE(inventory);
@@ -538,7 +538,7 @@ TEST_F(SoftLayerHttpTest, DoesNotAdoptAGuestThatWasJustCancelled) {
   EXPECT_EQ(inventory->machines.front().node, NodeId("sw1"));
 }
 
-// This happens if `skep cancel` runs with another account's credentials.
+// This happens if `skep machine cancel` runs with another account's credentials.
 TEST_F(SoftLayerHttpTest, RefusesToOrderIfCancelledGuestIsStillBilled) {
   const NodeId node("sw1");
   const auto before = provider();
@@ -556,7 +556,7 @@ TEST_F(SoftLayerHttpTest, RefusesToOrderIfCancelledGuestIsStillBilled) {
   ASSERT_TRUE(after->prepare());
   const auto stopped = order(*after, node);
   ASSERT_FALSE(stopped);
-  EXPECT_THAT(full_text(stopped.error()), HasSubstr("skep orphans"));
+  EXPECT_THAT(full_text(stopped.error()), HasSubstr("skep machine orphans"));
   EXPECT_EQ(after->billing_account()->find_untracked()->size(), 1U);
   EXPECT_EQ(service.orders(), 1U);
 }

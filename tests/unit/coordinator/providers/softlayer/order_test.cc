@@ -77,7 +77,7 @@ TEST_F(OrderTest, DoesNotAssumeGuestWithUnreadableMarkerIsForeign) {
 
 TEST_F(OrderTest, BlocksOnMarkedGuestMissingFromLedger) {
   facts.candidates = {guest(5, kOther)};
-  EXPECT_THAT(printed(decide(facts)), HasSubstr("skep adopt"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("skep state adopt"));
   EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
 }
 
@@ -109,7 +109,7 @@ TEST_F(OrderTest, ReportsEvidenceForUnknownOutcome) {
   EXPECT_THAT(printed(decision), HasSubstr("order 17"));
   EXPECT_THAT(printed(decision), HasSubstr("guest 5"));
   EXPECT_THAT(printed(decision), HasSubstr("cannot be read"));
-  EXPECT_THAT(printed(decision), HasSubstr("skep settle sw1"));
+  EXPECT_THAT(printed(decision), HasSubstr("skep machine settle sw1"));
 }
 
 TEST_F(OrderTest, PollsTwiceBeforeReportingUnknownOutcome) {
