@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/reasons/providers.h"
+#include "coordinator/cli/nodes/inspect.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/policy/maintenance/removal.h"
@@ -20,15 +21,6 @@ std::vector<GuestRow> to_guest_rows(const std::vector<BilledGuest>& targets) {
 }
 
 }  // namespace
-
-GuestRow to_guest_row(const BilledGuest& target) {
-  return {.node = target.machine.node,
-          .id = target.id,
-          .description = target.description,
-          .gone = target.gone,
-          .usage = {},
-          .inspection_error = ""};
-}
 
 Result<void> refuse_if_wrong_account(const ClusterContext& context, const View& view,
                                      std::span<const NodeId> nodes) {

@@ -16,8 +16,6 @@
 
 namespace skep::coordinator {
 
-GuestRow to_guest_row(const BilledGuest& target);
-
 /// Refuses with Reason::WrongAccount if the account lacks the guest of a node that is still in the
 /// cluster. The guest then belongs to another account, which would keep paying for it.
 Result<void> refuse_if_wrong_account(const ClusterContext& context, const View& view,

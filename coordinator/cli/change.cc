@@ -11,8 +11,6 @@
 #include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/console/certificate.h"
-#include "coordinator/cli/console/documents.h"
-#include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/inputs/backup_setup.h"
 #include "coordinator/cli/inputs/certificate_inputs.h"
@@ -70,54 +68,6 @@ std::vector<std::string> unfinished_commands(const Ledger& ledger, bool aborted_
 }
 
 }  // namespace
-
-bool replaces_machines(const Request& request) {
-  return request.operation<ReplaceParams>() != nullptr;
-}
-
-bool applies_config(const Request& request, const View& view) {
-  return view.recovering || (request.kind() == RunKind::Up && !view.error && !view.rebuild.pending);
-}
-
-Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
-                             const Request& request, const RunHooks& hooks) {
-  Result<void> prepared;
-  if (request.brings_up())
-    prepared = check_config_change(context, ledger, request.options<UpRequest>().rebuild);
-  if (replaces_machines(request)) prepared = save_machine_settings(context);
-  if (prepared) prepared = check_needed_archives(context, ledger, request);
-  if (!prepared) return std::move(prepared).error();
-  ClusterContext effective = context;
-  if (request.maintains() || request.options<RecordRequest>().data_report)
-    effective.config = operating_config(context);
-  ASSIGN_OR_RETURN(effective.config.image_sources, load_image_sources(effective));
-
-  std::optional<Result<void>> saved;
-  const auto on_view = [&](const View& view) {
-    if (!saved && applies_config(request, view)) saved = save_applied_config(context);
-    lock.publish(view);
-    hooks.on_view(view);
-  };
-  const auto should_stop = [&] {
-    // A recovery is too urgent to stop for a failure to save. That is reported at the end.
-    const bool save_failed = saved && !*saved && request.kind() == RunKind::Up;
-    return hooks.should_stop() || lock.hand_over_requested() || save_failed;
-  };
-  auto view =
-      run_coordinator(effective, ledger, request, {on_view, should_stop, lock.descriptor()});
-  if (view) save_bring_up(context.state_dir, *view);
-  if (saved && !*saved) return saved->error();
-  if (!view || !view->interrupted || !lock.hand_over_requested()) return view;
-  return refusal(Reason::OperationAborted, "`skep operation abort` has taken over operation " +
-                                               std::to_string(view->followed_operation));
-}
-
-std::string describe_last_stopped(const Ledger& ledger) {
-  const auto node = ledger.get(fact::kLastStoppedNode);
-  const auto position = ledger.facts().find(fact::kLastStoppedPosition);
-  if (node.empty()) return "";
-  return node.value + (position ? " at " + to_string(*position) : "");
-}
 
 Result<CoordinatorLock> acquire_lock(const Invocation& invocation, const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;

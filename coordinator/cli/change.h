@@ -14,6 +14,8 @@
 #include "coordinator/api/control/command_file.h"
 #include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/cli/cluster_context.h"
+#include "coordinator/cli/embedded_coordinator.h"
+#include "coordinator/cli/invocation.h"
 #include "coordinator/runtime/coordinator.h"
 
 namespace skep::coordinator {
@@ -65,27 +67,6 @@ class CommandOperation {
 Result<void> run_as_operation(const Invocation& invocation, const ClusterContext& context,
                               CommandParams params,
                               const std::function<Result<void>(CommandOperation&)>& work);
-
-/// Runs `request` in this process, which must hold `lock`, and publishes its status there. Commands
-/// and the service both use this, so a request has the same effect in either.
-///
-/// Monitoring and operations use operating_config(), and other requests the current skep.yaml.
-/// Fails with Reason::OperationAborted if `skep operation abort` takes over.
-Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
-                             const Request& request, const RunHooks& hooks);
-
-/// Returns whether the request takes machine settings from the current skep.yaml.
-bool replaces_machines(const Request& request);
-
-/// Returns whether skep.yaml has to become the applied configuration (applied_config.h), given the
-/// latest status of a run. A request that is refused at its start applies nothing.
-///
-/// Recovered members run with the current skep.yaml. If the service kept using the previous one, it
-/// would restart them all to revert their settings.
-bool applies_config(const Request& request, const View& view);
-
-/// Returns the member that stopped last and its final transaction ("sw3 at UUID:10482"), or "".
-std::string describe_last_stopped(const Ledger& ledger);
 
 /// Returns the exit status for a final view. An interrupt or error in it overrides `succeeded`.
 int exit_status(const View& view, bool succeeded);

@@ -17,9 +17,9 @@
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/config/spelling.h"
+#include "coordinator/model/errors.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/runtime/service/installation.h"
@@ -111,19 +111,6 @@ std::vector<NodeConfig> read_roster(const ClusterContext& context) {
   for (const NodeView& node : view->nodes)
     roster.push_back({.name = node.name, .listing = node.listing});
   return roster;
-}
-
-Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
-                                         const ClusterContext& context,
-                                         const NodeSelection& selection) {
-  if (selection.all == !selection.names.empty()) {
-    return Error{Code::Invalid,
-                 "`skep " + invocation.command + "` requires either node names or --all"};
-  }
-  if (!selection.all) return context.machines(selection.names);
-  std::vector<NodeId> nodes;
-  for (const NodeConfig& node : context.roster) nodes.push_back(node.name);
-  return nodes;
 }
 
 std::string resolve_path(const std::string& path, const fs::path& directory) {

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "common/result.h"
-#include "coordinator/cli/invocation.h"
 #include "coordinator/config/config.h"
 
 namespace skep::coordinator {
@@ -48,12 +47,6 @@ Result<ClusterContext> load_context(
 /// Returns the cluster's machines (model/nodes/roster.h). A user who may not read the ledger gets
 /// only their names, from the service. If neither is available, returns the nodes of skep.yaml.
 std::vector<NodeConfig> read_roster(const ClusterContext& context);
-
-/// Returns the selected machines. Fails with Code::Invalid for an unknown name, and unless exactly
-/// one of a list of names and --all was given.
-Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
-                                         const ClusterContext& context,
-                                         const NodeSelection& selection);
 
 /// Makes a path from skep.yaml absolute. `directory` is the directory of that file. Under sudo,
 /// "~/" stays the home of the calling user if that user owns `directory`.

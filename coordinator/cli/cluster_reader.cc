@@ -12,13 +12,12 @@
 #include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/socket.h"
 #include "coordinator/api/control/view_codec.h"
-#include "coordinator/cli/commands/limits.h"
 #include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/model/ledger/event_json.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
 namespace {

@@ -13,6 +13,11 @@
 
 namespace skep::coordinator {
 
+/// How often `status --watch` redraws. It shows ages in whole seconds.
+inline constexpr Duration kWatchInterval{1'000};
+/// The default of -n for `logs` and `events`.
+inline constexpr std::size_t kDefaultLineCount = 200;
+
 /// Asks the running coordinator for the status. Fails with Code::Unavailable if there is none.
 Result<View> request_view(const ClusterContext& context);
 

@@ -6,6 +6,7 @@
 
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_context.h"
+#include "coordinator/cli/invocation.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {

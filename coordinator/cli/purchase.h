@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "coordinator/cli/cluster_context.h"
+#include "coordinator/cli/invocation.h"
 #include "coordinator/model/ledger/operation.h"
 #include "coordinator/model/view/view.h"
 

@@ -18,12 +18,13 @@
 #include "common/sha256.h"
 #include "coordinator/api/http/metrics.h"
 #include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/change.h"
-#include "coordinator/cli/terminal.h"
+#include "coordinator/cli/embedded_coordinator.h"
+#include "coordinator/cli/render/text.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/runtime/alerts/receivers.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
 namespace {
@@ -66,9 +67,9 @@ std::string notify_socket() {
   return path == nullptr ? "" : path;
 }
 
-Service::Service(const Invocation& invocation, const ClusterContext& context, CoordinatorLock& lock,
+Service::Service(std::string config, const ClusterContext& context, CoordinatorLock& lock,
                  Ledger& ledger, std::unique_ptr<AlertDispatcher> dispatcher)
-    : invocation_(invocation),
+    : config_(std::move(config)),
       context_(context),
       lock_(lock),
       ledger_(ledger),
@@ -326,7 +327,7 @@ Result<View> Service::load_and_run(const SubmittedRequest& submitted) {
     return run_once(context_, request, should_stop);
 
   ASSIGN_OR_RETURN(const auto context,
-                   load_context(invocation_.config, nullptr, submitted.params.server_options));
+                   load_context(config_, nullptr, submitted.params.server_options));
   if (request.kind() == RunKind::Up) {
     if (auto missing = find_missing_key(context, ledger_)) return std::move(*missing);
   }

@@ -24,9 +24,10 @@ std::string notify_socket();
 
 class Service {
  public:
-  /// All references must outlive the service. Alerts that are queued in `dispatcher` are delivered.
-  Service(const Invocation& invocation, const ClusterContext& context, CoordinatorLock& lock,
-          Ledger& ledger, std::unique_ptr<AlertDispatcher> dispatcher);
+  /// `config` is the path of skep.yaml, as for load_context(). All references must outlive the
+  /// service. Alerts that are queued in `dispatcher` are delivered.
+  Service(std::string config, const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
+          std::unique_ptr<AlertDispatcher> dispatcher);
 
   /// Runs the submitted request if there is one, and otherwise monitors, until SIGTERM or SIGINT.
   /// Fails if the ledger cannot be written.
@@ -55,7 +56,7 @@ class Service {
   Result<void> run_request(const SubmittedRequest& submitted);
   Result<View> load_and_run(const SubmittedRequest& submitted);
 
-  const Invocation& invocation_;
+  std::string config_;
   const ClusterContext& context_;
   CoordinatorLock& lock_;
   Ledger& ledger_;

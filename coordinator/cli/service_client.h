@@ -7,6 +7,7 @@
 
 #include "common/result.h"
 #include "coordinator/cli/change.h"
+#include "coordinator/cli/invocation.h"
 
 namespace skep::coordinator {
 

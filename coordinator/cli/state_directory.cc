@@ -6,8 +6,10 @@
 #include <filesystem>
 
 #include "common/files.h"
+#include "common/random.h"
 #include "common/reasons/commands.h"
 #include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/store/identity.h"
 
 namespace skep::coordinator {
 namespace {
@@ -107,6 +109,18 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
 Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& context) {
   if (has_ledger(context) || has_lost_ledger(context)) return open_ledger(context);
   return make_memory_ledger();
+}
+
+Result<std::unique_ptr<const Ledger>> read_ledger(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(auto ledger, open_ledger_or_empty(context));
+  return std::unique_ptr<const Ledger>(std::move(ledger));
+}
+
+Result<ClusterId> ensure_cluster_id(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
+  SystemRandom random;
+  ASSIGN_OR_RETURN(auto known, load_or_create_identity(*ledger, random));
+  return known.cluster;
 }
 
 }  // namespace skep::coordinator

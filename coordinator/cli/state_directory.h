@@ -44,4 +44,11 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context);
 /// Like open_ledger(), but returns an empty in-memory ledger instead of creating a file.
 Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& context);
 
+/// Like open_ledger_or_empty(), for commands, which only read.
+Result<std::unique_ptr<const Ledger>> read_ledger(const ClusterContext& context);
+
+/// Creates the ledger if necessary. Machines are labeled with the cluster ID, and `skep local
+/// start` may create one before the first `up`.
+Result<ClusterId> ensure_cluster_id(const ClusterContext& context);
+
 }  // namespace skep::coordinator

@@ -28,13 +28,6 @@ constexpr Duration kParentSettleTime{500};
 constexpr std::size_t kWidthWithoutTerminal = 100;
 constexpr std::size_t kMaxWidth = 160;  // Longer lines are hard to read.
 
-volatile std::sig_atomic_t interrupts = 0;
-
-void on_interrupt(int signal) {
-  interrupts = 1;
-  std::signal(signal, SIG_DFL);
-}
-
 std::size_t terminal_width(int descriptor) {
   winsize size{};
   if (::ioctl(descriptor, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return kWidthWithoutTerminal;
@@ -61,10 +54,6 @@ int print_or_fail(std::string_view text) {
   print_stderr("skep: the output is incomplete: " + std::string(std::strerror(errno)) + "\n");
   return static_cast<int>(Exit::Failed);
 }
-void print_stderr(std::string_view text) {
-  (void)write_all(STDERR_FILENO, text);
-}
-
 int print_result(const Invocation& invocation, const Json& json, std::string_view text,
                  int exit_code) {
   if (invocation.json) {
@@ -145,20 +134,6 @@ Error report_config_errors(const Invocation& invocation, const std::string& file
     print_stderr(config_errors_text(file, errors));
   }
   return {Code::Invalid, "", Reason::ConfigInvalid};
-}
-
-void catch_interrupts() {
-  std::signal(SIGINT, on_interrupt);
-  std::signal(SIGTERM, on_interrupt);
-  std::signal(SIGPIPE, SIG_IGN);
-}
-
-void restore_interrupts() {
-  for (const int number : {SIGINT, SIGTERM}) std::signal(number, SIG_DFL);
-}
-
-bool interrupted() {
-  return interrupts != 0;
 }
 
 bool ParentMonitor::has_exited(Tick now) {

@@ -14,6 +14,7 @@
 #include "coordinator/cli/render/errors.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/errors.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
 
@@ -22,7 +23,6 @@ bool print(std::string_view text);
 void print_json(const Json& document);
 /// Like print(), but reports a failure such as a full disk. Returns the exit status.
 int print_or_fail(std::string_view text);
-void print_stderr(std::string_view text);
 
 /// Prints `json` with -o json, and otherwise `text`. Returns `exit_code`.
 int print_result(const Invocation& invocation, const Json& json, std::string_view text,
@@ -59,12 +59,6 @@ int report_error(const Invocation& invocation, const std::string& cluster, const
 /// Prints the errors of skep.yaml. Returns an error without a message, which is not printed again.
 Error report_config_errors(const Invocation& invocation, const std::string& file,
                            const std::vector<Diagnostic>& errors);
-
-/// Makes the first SIGINT or SIGTERM only set interrupted(). Repeating the signal ends the process.
-void catch_interrupts();
-bool interrupted();
-/// Undoes catch_interrupts(), for work that has no progress to save.
-void restore_interrupts();
 
 /// Detects that the parent process has exited, even if it was killed without sending SIGHUP.
 class ParentMonitor {

@@ -5,18 +5,15 @@
 #include "coordinator/cli/render/changes/adopt.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <nlohmann/json.hpp>
-#include <thread>
 
 #include "common/machine_name.h"
-#include "common/random.h"
 #include "common/reasons/commands.h"
 #include "common/reasons/state.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/inputs/backup_setup.h"
-#include "coordinator/cli/nodes/remote.h"
+#include "coordinator/cli/nodes/inspect.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/render/changes/summary.h"
@@ -25,78 +22,16 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/pki/credential_store.h"
-#include "coordinator/runtime/state/adopted_credentials.h"
+#include "coordinator/runtime/state/adoption.h"
 #include "coordinator/runtime/state/reconstruct.h"
-#include "coordinator/runtime/state/transfer.h"
 
 namespace skep::coordinator {
 namespace {
-
-namespace fs = std::filesystem;
-
-Result<NodeSnapshot> fetch_snapshot(const ClusterContext& context, const Machine& machine) {
-  ASSIGN_OR_RETURN(auto result, run_script(context, machine, node_snapshot_script()));
-  if (result.status != 0) {
-    return Error{Code::Unavailable, machine.node.value + ": " + result.err};
-  }
-  return parse_node_snapshot(machine.node, result.out);
-}
 
 Result<Inventory> find_inventory(const ClusterContext& context) {
   RETURN_IF_ERROR(check_state_access(context));
   ASSIGN_OR_RETURN(const auto provider, make_provider(context));
   return provider->discover();
-}
-
-/// Reads all nodes in parallel. Each must respond, because any of them may have the highest term.
-Result<std::vector<NodeSnapshot>> fetch_snapshots(const ClusterContext& context,
-                                                  const std::vector<Machine>& machines) {
-  std::string off;
-  for (const NodeConfig& node : context.config.nodes) {
-    const auto runs_node = [&](const Machine& machine) {
-      return machine.running && configured_name(machine.node) == node.name;
-    };
-    if (std::ranges::none_of(machines, runs_node)) {
-      off += (off.empty() ? "" : ", ") + node.name.value;
-    }
-  }
-  if (!off.empty()) {
-    return Error{Code::Unavailable, "adoption needs every node, but these are not running: " + off};
-  }
-  std::vector<Result<NodeSnapshot>> responses(machines.size(), Error{Code::Internal, "not asked"});
-  {
-    std::vector<std::jthread> threads;
-    for (std::size_t i = 0; i < machines.size(); ++i) {
-      threads.emplace_back([&, i] { responses[i] = fetch_snapshot(context, machines[i]); });
-    }
-  }
-  std::vector<NodeSnapshot> snapshots;
-  for (Result<NodeSnapshot>& response : responses) {
-    if (!response) return std::move(response).error().within("adoption needs every node");
-    snapshots.push_back(std::move(*response));
-  }
-  return snapshots;
-}
-
-/// Whatever is left of the old secrets may be out of date.
-Result<void> set_old_keys_aside(const ClusterContext& context) {
-  for (const char* name : {"secrets", "operator", "applied.yaml"}) {
-    std::error_code ec;
-    const std::string path = context.state_dir + "/" + name;
-    if (!fs::exists(path, ec)) continue;
-    fs::remove_all(path + ".before", ec);
-    fs::rename(path, path + ".before", ec);
-    if (ec) return Error{Code::Unavailable, path + ": " + ec.message()};
-  }
-  return {};
-}
-
-Result<Term> create_adopted_ledger(const ClusterContext& context, StateFile state) {
-  state.facts.apply({{fact::kAdoptionPending, true}});
-  keep_client_authority(context.state_dir, state);
-  RETURN_IF_ERROR(set_old_keys_aside(context));
-  SystemRandom random;
-  return import_state(context.state_dir, state, random);
 }
 
 /// Asks for confirmation and creates the ledger.
@@ -127,7 +62,7 @@ Result<void> start_adoption(const Invocation& invocation, const AdoptOptions& op
   }
   ASSIGN_OR_RETURN(const auto lock, acquire_lock_for_change(invocation, context));
   RETURN_IF_ERROR(recover_backup_password(context, inventory.machines));
-  RETURN_IF_ERROR(create_adopted_ledger(context, state));
+  RETURN_IF_ERROR(create_adopted_ledger(context.state_dir, state));
   return {};
 }
 
@@ -141,7 +76,7 @@ Result<void> rotate_adopted_credentials(const Invocation& invocation, const Clus
                                         const View& view) {
   OperateRequest request;
   {
-    ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
+    ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
     request.operation = RotateParams{adoption_scope(ledger->facts())};
   }
   const bool done = std::ranges::any_of(view.operations, [&](const OperationView& operation) {
@@ -186,8 +121,8 @@ Result<int> finish_adoption(const Invocation& invocation, const ClusterContext& 
                         up_summary_text(view, result_style(invocation), retry.front()), exit_code);
   }
   RETURN_IF_ERROR(rotate_adopted_credentials(invocation, context, view));
-  ASSIGN_OR_RETURN(auto ledger, with_fix(open_ledger(context), retry));
-  RETURN_IF_ERROR(with_fix(ledger->put({{fact::kAdoptionPending, kUnset}}), retry));
+  ASSIGN_OR_RETURN(auto ledger, with_fix(read_ledger(context), retry));
+  RETURN_IF_ERROR(with_fix(complete_adoption(context.state_dir), retry));
   print_adoption(invocation, context, ledger->facts(), view.at);
   return 0;
 }
@@ -197,7 +132,7 @@ Result<int> finish_adoption(const Invocation& invocation, const ClusterContext& 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const AdoptOptions& options) {
   if (has_ledger(context)) {
-    ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
+    ASSIGN_OR_RETURN(auto ledger, read_ledger(context));
     if (!ledger->get(fact::kAdoptionPending)) {
       return refusal(Reason::LedgerExists,
                      "nothing to adopt: " + context.state_dir + " already has a ledger",

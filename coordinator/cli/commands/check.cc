@@ -32,7 +32,7 @@ CheckResult check_configuration(const ClusterContext& context) {
   if (const auto valid = check_certificate_inputs(context); !valid)
     return CheckResult::fail(Check::Config, valid.error());
   if (has_ledger(context)) {
-    const auto ledger = open_ledger(context);
+    const auto ledger = read_ledger(context);
     const auto allowed = ledger ? check_config_change(context, **ledger) : Result<void>{};
     if (!allowed) return CheckResult::fail(Check::Config, allowed.error());
   }
@@ -73,10 +73,10 @@ Result<CheckResults> run_all_checks(const ClusterContext& context) {
   // Hashing the archives takes about as long as inspecting the hosts.
   auto images = std::async(std::launch::async, check_image_inputs, std::cref(context));
   auto backups = std::async(std::launch::async, check_backups, std::cref(context));
-  for (const auto check : {check_provider, check_all_hosts}) {
-    ASSIGN_OR_RETURN(const auto more, check(context));
+  ASSIGN_OR_RETURN(const auto provider, check_provider(context));
+  ASSIGN_OR_RETURN(const auto hosts, check_hosts(context, CheckScope::AllHosts));
+  for (const CheckResults& more : {provider, hosts})
     results.insert(results.end(), more.begin(), more.end());
-  }
   results.push_back(images.get());
   results.push_back(backups.get());
   return results;

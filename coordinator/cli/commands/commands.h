@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "coordinator/cli/cluster_context.h"
-#include "coordinator/cli/commands/limits.h"
+#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/invocation.h"
 #include "coordinator/model/ledger/operation_params.h"
 #include "protocol/stage.h"

@@ -42,7 +42,7 @@ Result<RotatePasswordParams> next_rotation(const ClusterContext& context, const 
                    "the password of " + user + " comes from a file or command in skep.yaml",
                    {.fix = {"Change the password there, then run `skep up`."}});
   }
-  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
   const Facts& facts = ledger->facts();
   for (const Operation& operation : facts.get(fact::kOperations)) {
     const auto* params = std::get_if<RotatePasswordParams>(&operation.params);
@@ -52,7 +52,7 @@ Result<RotatePasswordParams> next_rotation(const ClusterContext& context, const 
 }
 
 Result<Secret> working_password(const ClusterContext& context, const std::string& user) {
-  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
   const AccountsConfig& accounts = context.config.accounts;
   ASSIGN_OR_RETURN(auto password,
                    read_applied_password(context.state_dir, ledger->facts(), accounts, user));
@@ -70,7 +70,7 @@ Result<Secret> working_password(const ClusterContext& context, const std::string
 
 /// The file is missing after `skep state import`, until a coordinator has run.
 Result<void> refresh_client_ca(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
   const std::string& directory = context.state_dir;
   Config config = context.config;
   RETURN_IF_ERROR(load_supplied_certificate(directory, config.client_tls));

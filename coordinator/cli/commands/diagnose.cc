@@ -2,16 +2,15 @@
 
 #include <cstddef>
 #include <nlohmann/json.hpp>
-#include <thread>
 #include <utility>
 
 #include "common/explanation.h"
 #include "common/json.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/limits.h"
 #include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/known_secrets.h"
+#include "coordinator/cli/nodes/inspect.h"
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/render/status/diagnosis.h"
 #include "coordinator/cli/terminal.h"
@@ -22,20 +21,6 @@ namespace {
 
 /// Enough for several runs of `up`, and small enough to attach to an email.
 constexpr std::size_t kDiagnosisEventCount = 1'000;
-
-/// Reads all agent logs in parallel. Each thread writes only its own entry.
-void read_logs(const ClusterContext& context, const std::vector<Machine>& machines,
-               Diagnosis& diagnosis) {
-  const std::string script = "journalctl --no-pager --unit=skep-agent --unit=skep-backup --lines=" +
-                             std::to_string(kDefaultLineCount) + " 2>&1\n";
-  std::vector<std::jthread> threads;
-  for (const Machine& machine : machines) {
-    std::vector<std::string>& lines = diagnosis.agent_logs[machine.node];
-    threads.emplace_back([&context, &machine, &lines, &script] {
-      lines = output_or_error_lines(run_script(context, machine, script));
-    });
-  }
-}
 
 }  // namespace
 
@@ -59,7 +44,7 @@ Result<int> execute(const Invocation&, const ClusterContext& context,
     note_missing("events", events.error());
   }
   if (const auto machines = find_machines(context)) {
-    read_logs(context, *machines, diagnosis);
+    diagnosis.agent_logs = read_agent_logs(context, *machines);
   } else {
     note_missing("agents", machines.error());
   }

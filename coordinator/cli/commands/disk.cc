@@ -4,11 +4,11 @@
 
 #include "common/reasons/storage.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/nodes/inspect.h"
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
-#include "coordinator/ssh/agent_session.h"
 #include "coordinator/ssh/host_output.h"
 
 namespace skep::coordinator {
@@ -19,18 +19,6 @@ using install::HostDisk;
 /// Returns the name by which the agent recognizes the disk, even if its device path changes.
 const std::string& disk_identifier(const HostDisk& disk) {
   return disk.serial.empty() ? disk.bus_path : disk.serial;
-}
-
-/// Asks the node's agent, so that the operator approves exactly the disk that the agent will use.
-Result<std::vector<HostDisk>> list_disks(const ClusterContext& context, const Machine& machine) {
-  ASSIGN_OR_RETURN(const auto result,
-                   run_script(context, machine, "exec /opt/skep/bin/skep-agent disks"));
-  if (result.status == 0) return install::parse_host_disks(result.out);
-  // A host that has failed its disk check has no agent yet.
-  AgentSession session({context.state_dir, installed::agent_bundle()}, machine);
-  RETURN_IF_ERROR(session.start("disks"));
-  const auto line = session.read_line();
-  return line ? install::parse_host_disks(*line) : line.error();
 }
 
 Result<HostDisk> select_disk(const DiskGiveOptions& options, const NodeConfig& node,

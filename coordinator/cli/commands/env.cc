@@ -22,7 +22,7 @@ namespace {
 
 /// Returns the port of the machine's swarm manager. In swarm mode, the engine is the manager.
 Result<std::uint16_t> swarm_api_port(const ClusterContext& context, const NodeId& machine) {
-  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
   const Facts& facts = ledger->facts();
   const bool classic = swarm_kind(context.config, facts) == protocol::SwarmKind::Classic;
   if (classic && !applied_config(context).classic.has_managers()) {

@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "common/random.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/commands/commands.h"
@@ -16,7 +15,6 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/providers/machine_control.h"
-#include "coordinator/store/identity.h"
 
 namespace skep::coordinator {
 namespace {
@@ -40,14 +38,6 @@ int print_local_result(const Invocation& invocation, const ClusterContext& conte
     print(message + "\n");
   }
   return 0;
-}
-
-/// Machines are labeled with the cluster ID, and may be created before the first `up`.
-Result<ClusterId> ensure_cluster_id(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
-  SystemRandom random;
-  ASSIGN_OR_RETURN(auto known, load_or_create_identity(*ledger, random));
-  return known.cluster;
 }
 
 }  // namespace

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
-#include <thread>
 
 #include "common/explanation.h"
 #include "common/files.h"
@@ -11,50 +10,14 @@
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/remote.h"
+#include "coordinator/cli/nodes/inspect.h"
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/providers/usage.h"
 #include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {
 namespace {
-
-/// Checks over SSH whether a guest is in use. If the check fails, the guest is not an orphan.
-GuestRow inspect_guest(const ClusterContext& context, const BilledGuest& target) {
-  GuestRow row = to_guest_row(target);
-  Machine machine = target.machine;
-  if (machine.ssh_address.empty()) {
-    row.inspection_error = "it has no address yet";
-    return row;
-  }
-  // Use a separate known_hosts file, because another machine may have this node's name now.
-  machine.node = NodeId("orphan-" + std::to_string(target.id));
-  const auto result = run_script(context, machine, usage_script(context.config.disk.mysql_path));
-  if (auto removed = remove_file(install::known_hosts_path(context.state_dir, machine.node));
-      !removed) {
-    row.inspection_error = removed.error().message;
-    return row;
-  }
-  const auto usage = result ? parse_usage(result->out) : std::optional<std::vector<std::string>>{};
-  if (usage) row.usage = *usage;
-  if (!usage) row.inspection_error = result ? "the output was truncated" : one_line(result.error());
-  return row;
-}
-
-/// Runs in parallel, because each unreachable guest takes the full timeout.
-std::vector<GuestRow> inspect_guests(const ClusterContext& context,
-                                     const std::vector<BilledGuest>& guests) {
-  std::vector<GuestRow> rows(guests.size());
-  {
-    std::vector<std::jthread> threads;
-    for (std::size_t i = 0; i < guests.size(); ++i) {
-      threads.emplace_back([&, i] { rows[i] = inspect_guest(context, guests[i]); });
-    }
-  }
-  return rows;
-}
 
 int print_orphans(const Invocation& invocation, const ClusterContext& context,
                   const std::vector<GuestRow>& rows) {

@@ -12,8 +12,8 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/inputs/certificate_inputs.h"
 #include "coordinator/cli/inputs/image_inputs.h"
-#include "coordinator/cli/nodes/host_checks.h"
 #include "coordinator/cli/nodes/workloads.h"
+#include "coordinator/cli/preflight.h"
 #include "coordinator/cli/render/changes/summary.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
@@ -26,7 +26,7 @@ namespace {
 /// Checks what the coordinator's machine has to provide.
 Result<void> check_rebuild_inputs(const ClusterContext& context) {
   RETURN_IF_ERROR(check_state_access(context));
-  ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
   RETURN_IF_ERROR(check_config_change(context, *ledger, /*rebuilds=*/true));
   RETURN_IF_ERROR(check_certificate_inputs(context));
   return check_images(context);

@@ -8,9 +8,10 @@
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
 #include "common/reasons/operations.h"
+#include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
-#include "coordinator/cli/commands/restore/database.h"
 #include "coordinator/cli/commands/restore/params.h"
 #include "coordinator/cli/commands/up.h"
 #include "coordinator/cli/inputs/backup_inputs.h"
@@ -24,6 +25,46 @@
 
 namespace skep::coordinator {
 namespace {
+
+/// Recovers one database next to the live one. That replaces nothing, so it needs no confirmation.
+Result<int> recover_database(const Invocation& invocation, const ClusterContext& context,
+                             const RestoreOptions& options, const protocol::RestoreTarget& target) {
+  const std::string& cluster = context.config.cluster;
+  if (options.as_name == options.database)
+    return Error{Code::Invalid, "--as must differ from --database"};
+  ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
+  ASSIGN_OR_RETURN(const auto point,
+                   restoring::resolve_target(client, target, cluster, options.from_cluster));
+  print_stderr("Recovering " + options.database + " as " + options.as_name + ".\n" +
+               restoring::target_text(point));
+  const protocol::BackupJobRequest job{.kind = protocol::BackupJobKind::Extract,
+                                       .target = point.target,
+                                       .from_cluster = options.from_cluster,
+                                       .database = options.database,
+                                       .as_name = options.as_name};
+  protocol::BackupJobResult result;
+  const auto extract = [&](CommandOperation& operation) -> Result<void> {
+    ASSIGN_OR_RETURN(result, client.run(job, [&] { return operation.report(""); }));
+    return {};
+  };
+  RETURN_IF_ERROR(run_as_operation(
+      invocation, context, {.title = "Recover " + options.database + " as " + options.as_name},
+      extract));
+  if (invocation.json) {
+    print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
+                             {{"database", options.as_name},
+                              {"backup", point.target.backup},
+                              {"time", format_rfc3339(point.time)},
+                              {"gtid", point.gtid},
+                              {"tables", result.tables},
+                              {"notes", result.notes}}));
+    return 0;
+  }
+  std::string text = fmt::format("Recovered {} into {}. {} was not changed.\n",
+                                 plural(result.tables, "table"), options.as_name, options.database);
+  for (const std::string& note : result.notes) text += sanitize(note) + "\n";
+  return print_or_fail(text);
+}
 
 /// Methods that return an int have printed the result, and return the exit status.
 struct ClusterRestore {
@@ -86,7 +127,7 @@ struct ClusterRestore {
   Result<int> run(const RestoreParams& params) const {
     ASSIGN_OR_RETURN(const int status, run_operation(invocation, context, {.operation = params}));
     if (status != 0 || !options.recovery_key.empty()) return status;
-    const auto ledger = open_ledger_or_empty(context);
+    const auto ledger = read_ledger(context);
     if (ledger && (*ledger)->facts().get(fact::kClusterId) != params.origin) {
       print_stderr(
           "The data comes from another cluster. Give its applications .skep/client-ca.pem, and\n"
@@ -184,7 +225,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(const auto target, restoring::parse_target(options, SystemClock().now().utc));
   RETURN_IF_ERROR(require_backups(context));
   if (!options.database.empty() && !options.dry_run)
-    return restoring::recover_database(invocation, context, options, target);
+    return recover_database(invocation, context, options, target);
 
   ASSIGN_OR_RETURN(const auto view,
                    has_ledger(context) ? read_view(context) : Result<View>(View{}));

@@ -41,7 +41,7 @@ std::optional<RotationPrompt> rotation_prompt(const ClusterContext& context,
 
 /// Spares the operator a pointless prompt. If only the service can read the ledger, it refuses.
 bool lacks_new_client_ca(const ClusterContext& context) {
-  const auto ledger = open_ledger_or_empty(context);
+  const auto ledger = read_ledger(context);
   return ledger && (*ledger)->has(fact::kClusterId) &&
          credential_state((*ledger)->facts(), Credential::ClientCa).phase == RotationPhase::Settled;
 }

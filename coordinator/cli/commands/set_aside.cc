@@ -1,6 +1,9 @@
 // skep set-aside list, export and delete: manage the copies of old data on the nodes.
+// skep acknowledge: clears the conditions about those copies, and about data that differs.
 
 #include "protocol/report/set_aside.h"
+
+#include <nlohmann/json.hpp>
 
 #include "common/machine_name.h"
 #include "coordinator/cli/change.h"
@@ -8,7 +11,10 @@
 #include "coordinator/cli/commands/set_aside/copies.h"
 #include "coordinator/cli/commands/set_aside/export.h"
 #include "coordinator/cli/nodes/remote.h"
+#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator {
 namespace {
@@ -34,12 +40,71 @@ std::string copies_text(const std::vector<set_aside::Copy>& copies) {
   return table_text(rows);
 }
 
+/// Prints `inventory` as JSON (packaging/schema/set-aside.json), or else `text` and the errors.
+/// Returns the exit status, which is a failure if a node was unreachable.
+int print_inventory(const Invocation& invocation, const ClusterContext& context,
+                    const set_aside::Inventory& inventory, const std::string& text) {
+  if (invocation.json) {
+    Json copies = Json::array();
+    for (const set_aside::Copy& copy : inventory.copies) {
+      copies.push_back({{"node", configured_name(copy.machine.node).value},
+                        {"name", copy.name},
+                        {"path", copy.path},
+                        {"bytes", copy.size.count},
+                        {"created_at", copy.created_at},
+                        {"needs_acknowledgement", copy.needs_acknowledgement}});
+    }
+    print_json(json_envelope(invocation.command, context.config.cluster, SystemClock().now().utc,
+                             {{"copies", copies}, {"unreachable", inventory.unreachable}}));
+  } else {
+    print(text);
+    for (const std::string& error : inventory.unreachable)
+      print_stderr("skep: a node was not checked: " + sanitize(error) + "\n");
+  }
+  return static_cast<int>(inventory.unreachable.empty() ? Exit::Success : Exit::Failed);
+}
+
+/// Returns a line for each condition in the ledger. They concern the whole cluster, so with the
+/// name of a node they are acknowledged only if that node's data differs.
+Result<std::string> describe_recorded_conditions(const ClusterContext& context,
+                                                 const std::string& node) {
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
+  const ClusterState state = read_cluster_state(*ledger);
+  std::string text;
+  if (!node.empty() && !has_odd_data(state, context.node(node)->name)) return text;
+  if (const auto tables = state.find(fact::kDifferingTables))
+    text = "Acknowledged: members hold different data in " + *tables + ". It was not repaired.\n";
+  for (const auto& [reason, message] : state.facts.all(fact::kLatchedCondition))
+    text += "Acknowledged: " + sanitize(message) + ".\n";
+  return text;
+}
+
 }  // namespace
+
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const AcknowledgeOptions& options) {
+  ASSIGN_OR_RETURN(auto found, set_aside::list_copies(context, options.node));
+  auto text = describe_recorded_conditions(context, options.node);
+  if (!text) return text.error();
+  if (!text->empty()) {
+    ASSIGN_OR_RETURN(const auto result, run_change(invocation, context, RecordRequest{}));
+  }
+
+  std::erase_if(found.copies, [](const auto& copy) { return !copy.needs_acknowledgement; });
+  for (set_aside::Copy& copy : found.copies) {
+    RETURN_IF_ERROR(set_aside::acknowledge_copy(context, copy));
+    copy.needs_acknowledgement = false;
+    *text += "Acknowledged: " + copy.name + " on " + copy.machine.node.value +
+             ". It is kept until you run `skep set-aside delete`.\n";
+  }
+  if (text->empty()) *text = "Nothing to acknowledge. Other conditions end with their cause.\n";
+  return print_inventory(invocation, context, found, *text);
+}
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const SetAsideListOptions& options) {
   ASSIGN_OR_RETURN(const auto found, set_aside::list_copies(context, options.node));
-  return set_aside::print_inventory(invocation, context, found, copies_text(found.copies));
+  return print_inventory(invocation, context, found, copies_text(found.copies));
 }
 
 Result<int> execute(const Invocation&, const ClusterContext& context,
@@ -70,8 +135,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   RETURN_IF_ERROR(run_as_operation(invocation, context, params, [&](CommandOperation&) {
     return set_aside::delete_copy(context, copy);
   }));
-  return set_aside::print_inventory(invocation, context, {.copies = {copy}},
-                                    "Deleted " + subject + ".\n");
+  return print_inventory(invocation, context, {.copies = {copy}}, "Deleted " + subject + ".\n");
 }
 
 }  // namespace skep::coordinator

@@ -103,7 +103,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const bool encrypt = options.encrypt || !options.passphrase_file.empty();
   ASSIGN_OR_RETURN(const auto passphrase,
                    encrypt ? read_new_passphrase(options.passphrase_file) : Secret{});
-  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
+  ASSIGN_OR_RETURN(auto ledger, read_ledger(context));
   ASSIGN_OR_RETURN(const auto state,
                    export_state(context.state_dir, cluster, *ledger, SystemClock().now().utc));
   ASSIGN_OR_RETURN(const auto bytes,

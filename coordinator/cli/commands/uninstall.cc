@@ -25,7 +25,7 @@ Result<ClusterState> read_state(const ClusterContext& context) {
                    {.fix = {"Run the command in the directory where you ran `skep up`.",
                             "skep state adopt  # if that directory is lost"}});
   }
-  ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
   return read_cluster_state(*ledger);
 }
 
@@ -63,19 +63,6 @@ Result<void> stop_cluster(const Invocation& invocation, const ClusterContext& co
   return {};
 }
 
-Result<void> record(const ClusterContext& context, CoordinatorLock& lock,
-                    const std::vector<UninstalledHost>& hosts, bool wiped) {
-  RecordRequest request{.wiped = wiped};
-  for (const UninstalledHost& host : hosts) {
-    if (host.result) request.uninstalled.push_back(host.name);
-  }
-  if (request.uninstalled.empty()) return {};
-  ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
-  RETURN_IF_ERROR(
-      execute_request(context, lock, *ledger, request, {[](const View&) {}, [] { return false; }}));
-  return {};
-}
-
 int print_summary(const Invocation& invocation, UninstallSummary summary) {
   summary.retry = retry_command(invocation);
   return print_result(invocation, uninstall_json(summary, SystemClock().now().utc),
@@ -86,7 +73,7 @@ int print_summary(const Invocation& invocation, UninstallSummary summary) {
 Result<int> uninstall_cluster(const Invocation& invocation, const UninstallOptions& options,
                               const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
-  ASSIGN_OR_RETURN(const auto hosts, find_cluster_hosts(context, options));
+  ASSIGN_OR_RETURN(const auto hosts, find_cluster_hosts(context, options.missing));
   RETURN_IF_ERROR(confirm(invocation, options, cluster));
   RETURN_IF_ERROR(stop_cluster(invocation, context));
   RETURN_IF_ERROR(remove_service(context));
@@ -95,7 +82,8 @@ Result<int> uninstall_cluster(const Invocation& invocation, const UninstallOptio
   ASSIGN_OR_RETURN(const auto state, read_state(context));
   const bool wipes = options.wipe_data.has_value();
   const auto results = uninstall_hosts(context, state, hosts, wipes);
-  RETURN_IF_ERROR(with_fix(record(context, lock, results, wipes), {retry_command(invocation)}));
+  RETURN_IF_ERROR(
+      with_fix(record_uninstalled(context, lock, results, wipes), {retry_command(invocation)}));
   return print_summary(invocation, {.cluster = cluster,
                                     .hosts = results,
                                     .whole_cluster = true,
@@ -107,14 +95,14 @@ Result<int> uninstall_cluster(const Invocation& invocation, const UninstallOptio
 Result<int> uninstall_former_host(const Invocation& invocation, const UninstallOptions& options,
                                   const ClusterContext& context, const ClusterState& state) {
   const std::string& cluster = context.config.cluster;
-  auto host = find_former_host(context, state, options);
+  auto host = find_former_host(context, state, {options.host, options.key});
   if (!host) return host.error();
   RETURN_IF_ERROR(confirm(invocation, options, cluster));
   // The host may have joined again during the prompt.
   ASSIGN_OR_RETURN(const auto current, read_state(context));
   ClusterContext refreshed = context;
   refreshed.roster = read_roster(context);
-  host = find_former_host(refreshed, current, options);
+  host = find_former_host(refreshed, current, {options.host, options.key});
   if (!host) return host.error();
 
   const auto results = uninstall_hosts(context, state, {*host}, options.wipe_data.has_value());

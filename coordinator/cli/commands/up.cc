@@ -18,7 +18,7 @@
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/inputs/certificate_inputs.h"
-#include "coordinator/cli/nodes/host_checks.h"
+#include "coordinator/cli/preflight.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/render/backup/status.h"
 #include "coordinator/cli/render/check.h"

@@ -6,8 +6,8 @@
 #include "common/x509.h"
 #include "coordinator/api/http/tls_context.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/pki/account_store.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
 namespace {

@@ -7,7 +7,7 @@
 #include "common/reasons/health.h"
 #include "coordinator/api/console/console_server.h"
 #include "coordinator/api/console/token.h"
-#include "coordinator/cli/commands/limits.h"
+#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/console/certificate.h"
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/web/assets.h"

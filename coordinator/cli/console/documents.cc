@@ -4,6 +4,7 @@
 
 #include "common/files.h"
 #include "common/log.h"
+#include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/render/changes/operation.h"
 #include "coordinator/cli/render/status/node_json.h"
 #include "coordinator/cli/render/status/problems.h"
@@ -12,8 +13,6 @@
 
 namespace skep::coordinator {
 namespace {
-
-constexpr const char* kTimelineFile = "/timeline.json";
 
 Json sample_json(const View& view) {
   Json nodes = Json::object();
@@ -27,13 +26,6 @@ Json sample_json(const View& view) {
 }
 
 }  // namespace
-
-void save_bring_up(const std::string& directory, const View& last) {
-  if (!is_bring_up(last)) return;
-  const std::string text = dump_json(bring_up_json(last, /*running=*/false));
-  if (auto saved = replace_file(directory + kTimelineFile, text, 0600); !saved)
-    log::warn("timeline_save_failed", {{"error", saved.error().message}});
-}
 
 void StatusDocuments::publish(const View& observed, const std::string& directory, ConsoleFeed& feed,
                               Tick now) {

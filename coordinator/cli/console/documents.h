@@ -10,10 +10,6 @@
 
 namespace skep::coordinator {
 
-/// Stores the timeline of a run that has ended in the state directory, if it was a bring-up. A
-/// failure is only logged.
-void save_bring_up(const std::string& directory, const View& last);
-
 class StatusDocuments {
  public:
   /// Publishes `status`, `operations`, `problems` and `timeline`, and takes a sample if one is due.

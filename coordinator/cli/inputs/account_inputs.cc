@@ -7,7 +7,7 @@
 #include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
 namespace {

@@ -11,11 +11,12 @@
 #include "coordinator/cli/nodes/backup_program.h"
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/provider_factory.h"
+#include "coordinator/cli/render/text.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/pki/random_secret.h"
 #include "coordinator/pki/repository_access.h"
 #include "coordinator/providers/machine_control.h"
+#include "coordinator/runtime/this_process.h"
 #include "protocol/backup/settings.h"
 
 namespace skep::coordinator {

@@ -8,8 +8,8 @@
 #include "common/strings.h"
 #include "coordinator/cli/console/certificate.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/pki/client_certificate.h"
+#include "coordinator/runtime/this_process.h"
 #include "protocol/limits.h"
 
 namespace skep::coordinator {

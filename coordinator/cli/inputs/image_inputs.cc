@@ -7,14 +7,13 @@
 #include "common/json.h"
 #include "common/strings.h"
 #include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/change.h"
 #include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/inputs/manager_archive.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/spec/server_settings.h"
+#include "coordinator/runtime/this_process.h"
 #include "coordinator/ssh/image_archives.h"
 
 namespace skep::coordinator {
@@ -58,7 +57,7 @@ Result<void> check_images(const ClusterContext& context) {
 
 Result<void> check_needed_archives(const ClusterContext& context, const Ledger& ledger,
                                    const Request& request) {
-  if (request.kind() != RunKind::Up && !replaces_machines(request)) return {};
+  if (request.kind() != RunKind::Up && request.operation<ReplaceParams>() == nullptr) return {};
   const std::string directory = installed::images_directory();
   const auto current =
       images_with_server(applied_config(context), ledger.get(fact::kServerSettings).image);

@@ -2,7 +2,7 @@
 
 #include "common/files.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
+#include "coordinator/runtime/this_process.h"
 #include "coordinator/ssh/saved_image.h"
 
 namespace skep::coordinator {

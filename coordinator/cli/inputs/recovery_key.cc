@@ -11,10 +11,10 @@
 #include "coordinator/cli/inputs/backup_inputs.h"
 #include "coordinator/cli/nodes/backup_program.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/pki/account_store.h"
 #include "coordinator/runtime/state/client_credentials.h"
 #include "coordinator/runtime/state/sealing.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
 namespace {

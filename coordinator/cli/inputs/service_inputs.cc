@@ -11,9 +11,9 @@
 #include "common/files.h"
 #include "common/sha256.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/runtime/service/installation.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
 namespace {

@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "coordinator/cli/invocation.h"
 #include "coordinator/cli/nodes/backup_program.h"
 #include "coordinator/model/view/view.h"
 #include "protocol/backup/job.h"

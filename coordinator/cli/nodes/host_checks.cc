@@ -10,9 +10,7 @@
 #include "coordinator/checks/targets.h"
 #include "coordinator/cli/inputs/image_inputs.h"
 #include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/render/check.h"
 #include "coordinator/cli/state_directory.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/recovery/rebuild.h"
@@ -28,8 +26,6 @@ namespace {
 using protocol::Check;
 using protocol::CheckResult;
 using protocol::CheckResults;
-
-enum class CheckScope : std::uint8_t { AllHosts, NewHosts, AfterRebuild };
 
 /// Leaves no new host key pinned, so that a host that fails can be reinstalled or exchanged.
 Result<CheckResults> inspect_without_pinning(const ClusterContext& context,
@@ -48,6 +44,8 @@ Result<CheckResults> inspect_without_pinning(const ClusterContext& context,
   }
   return results;
 }
+
+}  // namespace
 
 Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope) {
   ASSIGN_OR_RETURN(const auto ledger, open_ledger_or_empty(context));
@@ -97,42 +95,6 @@ Result<CheckResults> check_hosts(const ClusterContext& context, CheckScope scope
   auto results = inspect_without_pinning(context, targets);
   if (results) results->insert(results->end(), stopped.begin(), stopped.end());
   return results;
-}
-
-Result<void> stop_if_failed(const Invocation& invocation, const CheckResults& results) {
-  print_stderr(check_problems_text(results, progress_style(invocation)));
-  const auto passed = checks::require_passed(results);
-  if (passed) return {};
-  if (invocation.json) return passed.error();
-  return refusal(
-      passed.error().reason, "host checks failed; nothing was changed",
-      {.fix = {"Fix the problems above, then run `" + retry_command(invocation) + "` again.",
-               "To continue regardless, add --skip-checks."}});
-}
-
-}  // namespace
-
-Result<CheckResults> check_all_hosts(const ClusterContext& context) {
-  return check_hosts(context, CheckScope::AllHosts);
-}
-
-Result<void> check_new_hosts(const Invocation& invocation, const ClusterContext& context) {
-  ASSIGN_OR_RETURN(const auto results, check_hosts(context, CheckScope::NewHosts));
-  RETURN_IF_ERROR(stop_if_failed(invocation, results));
-  if (!results.empty()) print_stderr("The new hosts have passed their checks.\n");
-  return {};
-}
-
-Result<void> check_before_rebuild(const Invocation& invocation, const ClusterContext& context) {
-  ASSIGN_OR_RETURN(const auto results, check_hosts(context, CheckScope::AfterRebuild));
-  return stop_if_failed(invocation, results);
-}
-
-Result<void> check_before_buying(const Invocation& invocation, const ClusterContext& context,
-                                 std::span<const NodeConfig> machines) {
-  if (machines.empty()) return {};
-  ASSIGN_OR_RETURN(const auto provider, make_provider(context));
-  return stop_if_failed(invocation, check_machine_sizes(context.config, provider->sizes(machines)));
 }
 
 CheckResults check_machine_sizes(const Config& config, const std::map<NodeId, MachineSize>& sizes) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <future>
 #include <string>
 #include <vector>
 
@@ -64,5 +65,18 @@ Result<ProcessResult> run_script(const ClusterContext& context, const Machine& m
 
 /// Returns a script's output, followed by the error if it failed.
 std::vector<std::string> output_or_error_lines(const Result<ProcessResult>& result);
+
+/// Returns the result of `call` for each item. Each gets a thread, because an unreachable host
+/// takes a full timeout.
+template <typename Item, typename Call>
+auto in_parallel(const std::vector<Item>& items, const Call& call) {
+  using Value = std::invoke_result_t<Call, const Item&>;
+  std::vector<std::future<Value>> running;
+  for (const Item& item : items)
+    running.push_back(std::async(std::launch::async, [&] { return call(item); }));
+  std::vector<Value> results;
+  for (auto& each : running) results.push_back(each.get());
+  return results;
+}
 
 }  // namespace skep::coordinator

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <nlohmann/json.hpp>
 #include <thread>
 
 #include "common/machine_name.h"
@@ -10,8 +9,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/terminal.h"
-#include "coordinator/model/view/json_output.h"
+#include "coordinator/cli/render/text.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/ssh/argv.h"
 #include "protocol/report/set_aside.h"
@@ -160,28 +158,6 @@ Result<void> delete_copy(const ClusterContext& context, const Copy& copy) {
                                        "deleted" + kDeleteHeldScript
                                  : R"(rm -rf --one-file-system "$name" "$name$acknowledged")";
   return change_copy(context, copy, script, [](const auto&) { return true; });
-}
-
-int print_inventory(const Invocation& invocation, const ClusterContext& context,
-                    const Inventory& inventory, const std::string& text) {
-  if (invocation.json) {
-    Json copies = Json::array();
-    for (const Copy& copy : inventory.copies) {
-      copies.push_back({{"node", configured_name(copy.machine.node).value},
-                        {"name", copy.name},
-                        {"path", copy.path},
-                        {"bytes", copy.size.count},
-                        {"created_at", copy.created_at},
-                        {"needs_acknowledgement", copy.needs_acknowledgement}});
-    }
-    print_json(json_envelope(invocation.command, context.config.cluster, SystemClock().now().utc,
-                             {{"copies", copies}, {"unreachable", inventory.unreachable}}));
-  } else {
-    print(text);
-    for (const std::string& error : inventory.unreachable)
-      print_stderr("skep: a node was not checked: " + sanitize(error) + "\n");
-  }
-  return static_cast<int>(inventory.unreachable.empty() ? Exit::Success : Exit::Failed);
 }
 
 }  // namespace skep::coordinator::set_aside

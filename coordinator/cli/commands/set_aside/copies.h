@@ -37,9 +37,4 @@ Result<Copy> find_copy(const ClusterContext& context, const std::string& node,
 Result<void> acknowledge_copy(const ClusterContext& context, const Copy& copy);
 Result<void> delete_copy(const ClusterContext& context, const Copy& copy);
 
-/// Prints `inventory` as JSON (packaging/schema/set-aside.json), or else `text` and the errors.
-/// Returns the exit status, which is a failure if a node was unreachable.
-int print_inventory(const Invocation& invocation, const ClusterContext& context,
-                    const Inventory& inventory, const std::string& text);
-
 }  // namespace skep::coordinator::set_aside

@@ -1,11 +1,12 @@
 #include "coordinator/cli/commands/uninstall/hosts.h"
 
-#include <future>
-
 #include "common/strings.h"
+#include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/terminal.h"
+#include "coordinator/cli/render/text.h"
+#include "coordinator/cli/state_directory.h"
 #include "coordinator/config/installed_files.h"
+#include "coordinator/runtime/this_process.h"
 #include "coordinator/ssh/argv.h"
 #include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/host_output.h"
@@ -58,17 +59,22 @@ std::vector<UninstalledHost> uninstall_hosts(const ClusterContext& context,
   std::vector<std::string> arguments{state.get(fact::kClusterId).value,
                                      std::to_string(state.get(fact::kTerm))};
   if (wipe_data) arguments.emplace_back("--wipe-data");
-  std::vector<std::future<UninstalledHost>> running;
-  running.reserve(hosts.size());
-  for (const Machine& host : hosts) {
-    running.push_back(std::async(std::launch::async, [&] {
-      return UninstalledHost{host.node, run_uninstaller(context, host, arguments)};
-    }));
+  return in_parallel(hosts, [&](const Machine& host) {
+    return UninstalledHost{host.node, run_uninstaller(context, host, arguments)};
+  });
+}
+
+Result<void> record_uninstalled(const ClusterContext& context, CoordinatorLock& lock,
+                                const std::vector<UninstalledHost>& hosts, bool wiped) {
+  RecordRequest request{.wiped = wiped};
+  for (const UninstalledHost& host : hosts) {
+    if (host.result) request.uninstalled.push_back(host.name);
   }
-  std::vector<UninstalledHost> results;
-  results.reserve(hosts.size());
-  for (auto& each : running) results.push_back(each.get());
-  return results;
+  if (request.uninstalled.empty()) return {};
+  ASSIGN_OR_RETURN(const auto ledger, open_ledger(context));
+  RETURN_IF_ERROR(
+      execute_request(context, lock, *ledger, request, {[](const View&) {}, [] { return false; }}));
+  return {};
 }
 
 }  // namespace skep::coordinator::uninstall

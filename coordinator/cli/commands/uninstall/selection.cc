@@ -67,7 +67,7 @@ Error refuse_current_node(const ClusterContext& context, const ClusterState& sta
 }
 
 /// What `options.host` does not say is taken from `example`.
-Result<Machine> parse_host(const UninstallOptions& options, const NodeConfig& example) {
+Result<Machine> parse_host(const HostArgument& options, const NodeConfig& example) {
   Machine host{.kind = kHostKind,
                .running = true,
                .ssh_address = options.host,
@@ -90,8 +90,8 @@ Result<Machine> parse_host(const UninstallOptions& options, const NodeConfig& ex
 }  // namespace
 
 Result<std::vector<Machine>> find_cluster_hosts(const ClusterContext& context,
-                                                const UninstallOptions& options) {
-  ASSIGN_OR_RETURN(const auto missing, context.machines(options.missing));
+                                                const std::vector<std::string>& skipped) {
+  ASSIGN_OR_RETURN(const auto missing, context.machines(skipped));
   ASSIGN_OR_RETURN(auto hosts, find_machines(context));
   std::erase_if(hosts, [&](const Machine& host) { return std::ranges::count(missing, host.node); });
   for (const Machine& host : hosts) {
@@ -104,7 +104,7 @@ Result<std::vector<Machine>> find_cluster_hosts(const ClusterContext& context,
 }
 
 Result<Machine> find_former_host(const ClusterContext& context, const ClusterState& state,
-                                 const UninstallOptions& options) {
+                                 const HostArgument& options) {
   ASSIGN_OR_RETURN(auto host, parse_host(options, context.config.nodes.front()));
   const NodeId name(host.ssh_address);
   if (const NodeConfig* node = find_in_roster(context.roster, name))

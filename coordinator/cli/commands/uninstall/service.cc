@@ -8,8 +8,8 @@
 #include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/api/control/change_lock.h"
-#include "coordinator/cli/terminal.h"
 #include "coordinator/runtime/service/installation.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator::uninstall {
 namespace {

@@ -47,7 +47,7 @@ std::vector<VerifyCheck> submit_report(Invocation invocation, const ClusterConte
                                        const DataReport& report) {
   if (report.groups.empty()) {
     // With nothing to clear, the command does not need the coordinator lock.
-    const auto ledger = open_ledger_or_empty(context);
+    const auto ledger = read_ledger(context);
     if (ledger && recorded_data_groups(read_cluster_state(**ledger)).empty()) return {};
   }
   invocation.json = false;
