@@ -28,7 +28,7 @@ configure_file(${PROJECT_SOURCE_DIR}/packaging/schema/skep.yaml.json
 add_subdirectory(web)
 
 # Pure code: terminal and JSON output.
-skep_library(skep_render cli/render/*.cc cli/render/*/*.cc)
+skep_library(skep_render render/*.cc render/*/*.cc)
 target_link_libraries(skep_render PUBLIC skep_coordinator_core)
 
 skep_library(skep_providers providers/*.cc providers/*/*.cc ssh/*.cc)
@@ -48,19 +48,21 @@ read_systemd_file(skep-coordinator-local.conf SKEP_LOCAL_DROP_IN)
 read_systemd_file(skep-coordinator-credential.conf SKEP_CREDENTIAL_DROP_IN)
 read_systemd_file(skep-coordinator-credential-copy.conf SKEP_CREDENTIAL_COPY_DROP_IN)
 read_systemd_file(skep-sysusers.conf SKEP_USERS)
-configure_file(runtime/service/packaged.cc.in packaged.cc @ONLY)
+configure_file(runtime/systemd/packaged.cc.in packaged.cc @ONLY)
 
-skep_library(skep_coordinator_runtime api/*.cc api/*/*.cc pki/*.cc runtime/*.cc runtime/*/*.cc)
+skep_library(skep_coordinator_runtime api/*.cc api/*/*.cc pki/*.cc runtime/*.cc
+  runtime/alerts/*.cc runtime/state/*.cc runtime/systemd/*.cc)
 target_sources(skep_coordinator_runtime PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/packaged.cc)
 target_link_libraries(skep_coordinator_runtime
   PUBLIC skep_providers skep_store
   PRIVATE CURL::libcurl OpenSSL::SSL PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
 
-skep_library(skep_cli cli/*.cc cli/inputs/*.cc cli/console/*.cc cli/nodes/*.cc cli/parser/*.cc
-  EXCLUDE cli/main.cc)
+skep_library(skep_service context/*.cc context/*/*.cc runtime/service/*.cc runtime/service/*/*.cc)
+target_link_libraries(skep_service PUBLIC skep_coordinator_runtime skep_render PRIVATE skep_web)
+
+skep_library(skep_cli cli/*.cc cli/parser/*.cc direct/*.cc direct/*/*.cc EXCLUDE cli/main.cc)
 skep_sources(skep_cli cli/commands/*.cc cli/commands/*/*.cc)
-target_link_libraries(skep_cli PUBLIC skep_coordinator_runtime skep_dump skep_render
-  PRIVATE skep_web CLI11::CLI11)
+target_link_libraries(skep_cli PUBLIC skep_service skep_dump PRIVATE CLI11::CLI11)
 
 add_executable(skep cli/main.cc)
 target_link_libraries(skep PRIVATE skep_cli)

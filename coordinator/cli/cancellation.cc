@@ -4,9 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/reasons/providers.h"
-#include "coordinator/cli/nodes/inspect.h"
-#include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/direct/inspect.h"
 #include "coordinator/policy/maintenance/removal.h"
 
 namespace skep::coordinator {

@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "common/result.h"
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/cli/render/changes/guests.h"
+#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/providers/billing_account.h"
+#include "coordinator/render/changes/guests.h"
 
 namespace skep::coordinator {
 

@@ -13,9 +13,9 @@
 #include "coordinator/api/control/change_lock.h"
 #include "coordinator/api/control/command_file.h"
 #include "coordinator/api/control/coordinator_lock.h"
-#include "coordinator/cli/cluster_context.h"
-#include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/invocation.h"
+#include "coordinator/context/cluster_context.h"
+#include "coordinator/context/embedded_coordinator.h"
 #include "coordinator/runtime/coordinator.h"
 
 namespace skep::coordinator {

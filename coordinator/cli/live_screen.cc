@@ -12,8 +12,8 @@
 
 #include "common/mailbox.h"
 #include "common/strings.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
 #include "coordinator/model/limits.h"
 
 namespace skep::coordinator {

@@ -6,10 +6,10 @@
 #include <string>
 
 #include "common/result.h"
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/cli/render/text.h"
+#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/view/view.h"
+#include "coordinator/render/text.h"
 
 namespace skep::coordinator {
 

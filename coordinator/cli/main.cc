@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "coordinator/cli/parser/command_line.h"
-#include "coordinator/cli/render/errors.h"
 #include "coordinator/providers/registry.h"
+#include "coordinator/render/errors.h"
 
 namespace {
 

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "common/random.h"
-#include "coordinator/cli/render/changes/operation_result.h"
 #include "coordinator/cli/service_client.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/render/changes/operation_result.h"
 
 namespace skep::coordinator {
 

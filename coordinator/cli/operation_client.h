@@ -5,8 +5,8 @@
 #include <variant>
 
 #include "coordinator/cli/change.h"
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/invocation.h"
+#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {

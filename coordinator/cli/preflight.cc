@@ -2,10 +2,10 @@
 
 #include "coordinator/checks/evaluate.h"
 #include "coordinator/checks/targets.h"
-#include "coordinator/cli/nodes/host_checks.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/render/check.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/direct/host_checks.h"
+#include "coordinator/render/check.h"
 
 namespace skep::coordinator {
 namespace {

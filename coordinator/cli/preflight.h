@@ -4,8 +4,8 @@
 
 #include <span>
 
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/invocation.h"
+#include "coordinator/context/cluster_context.h"
 
 namespace skep::coordinator {
 

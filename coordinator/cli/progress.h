@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "coordinator/cli/render/changes/progress.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/view/view.h"
+#include "coordinator/render/changes/progress.h"
 
 namespace skep::coordinator {
 

@@ -4,12 +4,12 @@
 #include <nlohmann/json.hpp>
 
 #include "common/reasons/providers.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/render/changes/guests.h"
-#include "coordinator/cli/render/changes/plan.h"
-#include "coordinator/cli/render/errors.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/provider_factory.h"
 #include "coordinator/providers/billing_account.h"
+#include "coordinator/render/changes/guests.h"
+#include "coordinator/render/changes/plan.h"
+#include "coordinator/render/errors.h"
 
 namespace skep::coordinator {
 namespace {

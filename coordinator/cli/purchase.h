@@ -7,8 +7,8 @@
 #include <span>
 #include <variant>
 
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/invocation.h"
+#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/ledger/operation.h"
 #include "coordinator/model/view/view.h"
 

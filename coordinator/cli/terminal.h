@@ -11,9 +11,9 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/cli/render/errors.h"
-#include "coordinator/cli/render/text.h"
 #include "coordinator/model/errors.h"
+#include "coordinator/render/errors.h"
+#include "coordinator/render/text.h"
 #include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {

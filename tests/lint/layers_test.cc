@@ -34,7 +34,10 @@ struct Component {
 const std::vector<Component> kComponents{
     {"coordinator/", {"protocol/", "common/"}, {
         Layer{"cli/"},
-        Layer{"cli/render/"},
+        Layer{"direct/"},
+        Layer{"runtime/service/"},
+        Layer{"context/"},
+        Layer{"render/"},
         Layer{"runtime/"},
         Layer{"api/"},
         Layer{"providers/"},
@@ -177,7 +180,8 @@ TEST(LayersTest, TellsProviderNamesFromOrdinaryWords) {
 TEST(LayersTest, IncludesOnlyPointDownwards) {
   EXPECT_TRUE(may_include("coordinator/core/a.cc", "coordinator/model/b.h"));
   EXPECT_FALSE(may_include("coordinator/model/a.cc", "coordinator/core/b.h"));
-  EXPECT_FALSE(may_include("coordinator/runtime/a.cc", "coordinator/cli/render/b.h"));
+  EXPECT_FALSE(may_include("coordinator/runtime/a.cc", "coordinator/render/b.h"));
+  EXPECT_FALSE(may_include("coordinator/runtime/service/a.cc", "coordinator/cli/b.h"));
   EXPECT_FALSE(may_include("agent/health/a.cc", "agent/reconcile/runner.h"));
 }
 

@@ -6,7 +6,7 @@
 #include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
 #include "common/reasons/storage.h"
-#include "coordinator/cli/render/changes/replace.h"
+#include "coordinator/render/changes/replace.h"
 
 namespace skep::coordinator::sample {
 namespace {

@@ -2,9 +2,9 @@
 
 #pragma once
 
-#include "coordinator/cli/render/changes/guests.h"
-#include "coordinator/cli/render/verify.h"
 #include "coordinator/model/view/view.h"
+#include "coordinator/render/changes/guests.h"
+#include "coordinator/render/verify.h"
 
 namespace skep::coordinator::sample {
 

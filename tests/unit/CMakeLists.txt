@@ -24,7 +24,7 @@ coordinator_test(dump skep_dump)
 coordinator_test(pki skep_coordinator_runtime OpenSSL::Crypto)
 coordinator_test(policy skep_coordinator_fakes skep_render skep_samples)
 coordinator_test(providers skep_providers)
-coordinator_test(runtime skep_coordinator_runtime skep_coordinator_fakes skep_render skep_samples)
+coordinator_test(runtime skep_service skep_coordinator_fakes skep_samples)
 coordinator_test(ssh skep_providers)
 coordinator_test(store skep_store SQLite::SQLite3)
 add_test(NAME console_page

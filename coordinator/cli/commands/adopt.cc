@@ -2,7 +2,7 @@
 //
 // The new ledger is written first. Every later step is idempotent, so running it again resumes.
 
-#include "coordinator/cli/render/changes/adopt.h"
+#include "coordinator/render/changes/adopt.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -12,16 +12,16 @@
 #include "common/reasons/state.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/inputs/backup_setup.h"
-#include "coordinator/cli/nodes/inspect.h"
 #include "coordinator/cli/operation_client.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/render/changes/summary.h"
-#include "coordinator/cli/render/status/status.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/inputs/backup_setup.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/inspect.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/pki/credential_store.h"
+#include "coordinator/render/changes/summary.h"
+#include "coordinator/render/status/status.h"
 #include "coordinator/runtime/state/adoption.h"
 #include "coordinator/runtime/state/reconstruct.h"
 

@@ -5,13 +5,13 @@
 
 #include <nlohmann/json.hpp>
 
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/inputs/service_inputs.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/runtime/alerts/receivers.h"
-#include "coordinator/runtime/service/installation.h"
+#include "coordinator/runtime/systemd/installation.h"
 
 namespace skep::coordinator {
 namespace {

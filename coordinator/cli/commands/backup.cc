@@ -3,16 +3,16 @@
 #include <functional>
 
 #include "common/json_codec.h"
-#include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/backup_client.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/backup_client.h"
-#include "coordinator/cli/render/backup/events.h"
-#include "coordinator/cli/render/backup/job.h"
-#include "coordinator/cli/render/backup/list.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cli/time_argument.h"
+#include "coordinator/context/applied_config.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/spec/backup_spec.h"
+#include "coordinator/render/backup/events.h"
+#include "coordinator/render/backup/job.h"
+#include "coordinator/render/backup/list.h"
 
 namespace skep::coordinator {
 namespace {

@@ -1,23 +1,23 @@
 // skep check: validates skep.yaml, and checks the provider and the hosts. Changes nothing.
 
-#include "coordinator/cli/render/check.h"
+#include "coordinator/render/check.h"
 
 #include <future>
 #include <nlohmann/json.hpp>
 
 #include "common/reasons/commands.h"
 #include "common/strings.h"
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/inputs/account_inputs.h"
-#include "coordinator/cli/inputs/backup_setup.h"
-#include "coordinator/cli/inputs/certificate_inputs.h"
-#include "coordinator/cli/inputs/image_inputs.h"
-#include "coordinator/cli/nodes/host_checks.h"
-#include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/purchase.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/inputs/account_inputs.h"
+#include "coordinator/context/inputs/backup_setup.h"
+#include "coordinator/context/inputs/certificate_inputs.h"
+#include "coordinator/context/inputs/image_inputs.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/host_checks.h"
 #include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {

@@ -13,9 +13,9 @@
 #include <variant>
 #include <vector>
 
-#include "coordinator/cli/cluster_context.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/invocation.h"
+#include "coordinator/context/cluster_context.h"
+#include "coordinator/context/cluster_reader.h"
 #include "coordinator/model/ledger/operation_params.h"
 #include "protocol/stage.h"
 

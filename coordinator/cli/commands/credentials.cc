@@ -1,6 +1,6 @@
 // skep credentials: prints how to connect as a declared user, and rotates its password.
 
-#include "coordinator/cli/render/credentials.h"
+#include "coordinator/render/credentials.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -8,12 +8,12 @@
 #include "common/explanation.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
-#include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/cluster_reader.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/client_certificate.h"
 #include "coordinator/pki/credential_store.h"

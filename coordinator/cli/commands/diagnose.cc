@@ -6,14 +6,14 @@
 
 #include "common/explanation.h"
 #include "common/json.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/embedded_coordinator.h"
-#include "coordinator/cli/known_secrets.h"
-#include "coordinator/cli/nodes/inspect.h"
-#include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/render/status/diagnosis.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
+#include "coordinator/context/embedded_coordinator.h"
+#include "coordinator/context/known_secrets.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/direct/inspect.h"
+#include "coordinator/render/status/diagnosis.h"
 #include "coordinator/version.h"
 
 namespace skep::coordinator {

@@ -4,11 +4,11 @@
 
 #include "common/reasons/storage.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/inspect.h"
-#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/direct/inspect.h"
 #include "coordinator/ssh/host_output.h"
 
 namespace skep::coordinator {

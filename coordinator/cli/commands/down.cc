@@ -4,8 +4,8 @@
 
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/changes/summary.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/render/changes/summary.h"
 
 namespace skep::coordinator {
 namespace {

@@ -4,11 +4,11 @@
 #include <nlohmann/json.hpp>
 
 #include "common/machine_name.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
 #include "coordinator/model/ledger/ledger.h"
+#include "coordinator/render/lists.h"
 
 namespace skep::coordinator {
 namespace {

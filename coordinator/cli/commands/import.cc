@@ -1,6 +1,6 @@
 // skep import: loads a dump in a form that Galera replicates. For servers, see live_import/.
 
-#include "coordinator/cli/render/changes/import.h"
+#include "coordinator/render/changes/import.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,12 +10,12 @@
 #include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/import/loader.h"
 #include "coordinator/cli/commands/live_import/command.h"
-#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/direct/import/loader.h"
 #include "coordinator/dump/dump_file.h"
 #include "coordinator/model/view/json_output.h"
 

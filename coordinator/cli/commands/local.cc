@@ -7,14 +7,14 @@
 
 #include "common/json.h"
 #include "coordinator/cli/change.h"
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/render/lists.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_context.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/providers/machine_control.h"
+#include "coordinator/render/lists.h"
 
 namespace skep::coordinator {
 namespace {

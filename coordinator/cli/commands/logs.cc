@@ -10,10 +10,10 @@
 #include "common/spawn.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/known_secrets.h"
-#include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/render/redactor.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/known_secrets.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/render/redactor.h"
 
 namespace skep::coordinator {
 namespace {

@@ -1,15 +1,15 @@
 // skep operation: lists, shows, resumes and aborts operations.
 
-#include "coordinator/cli/render/changes/operation.h"
+#include "coordinator/render/changes/operation.h"
 
 #include <nlohmann/json.hpp>
 
 #include "common/reasons/operations.h"
-#include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/cluster_reader.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
 

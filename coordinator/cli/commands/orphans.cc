@@ -10,10 +10,10 @@
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/inspect.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/inspect.h"
 #include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {

@@ -4,9 +4,9 @@
 
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/status/status.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/render/status/status.h"
 
 namespace skep::coordinator {
 namespace {

@@ -1,20 +1,20 @@
 // skep plan: shows the changes that `skep up` would make.
 
-#include "coordinator/cli/render/changes/plan.h"
+#include "coordinator/render/changes/plan.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/inputs/account_inputs.h"
-#include "coordinator/cli/inputs/backup_setup.h"
-#include "coordinator/cli/inputs/certificate_inputs.h"
-#include "coordinator/cli/inputs/image_inputs.h"
-#include "coordinator/cli/inputs/manager_archive.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/cluster_reader.h"
+#include "coordinator/context/inputs/account_inputs.h"
+#include "coordinator/context/inputs/backup_setup.h"
+#include "coordinator/context/inputs/certificate_inputs.h"
+#include "coordinator/context/inputs/image_inputs.h"
+#include "coordinator/context/inputs/manager_archive.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/explain/pending_changes.h"
 #include "coordinator/policy/explain/setting_changes.h"

@@ -1,24 +1,24 @@
 // skep rebuild: erases Docker, the swarm and Consul on every node, and sets them up again.
 
-#include "coordinator/cli/render/changes/rebuild.h"
+#include "coordinator/render/changes/rebuild.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "common/random.h"
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/change.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/inputs/certificate_inputs.h"
-#include "coordinator/cli/inputs/image_inputs.h"
-#include "coordinator/cli/nodes/workloads.h"
 #include "coordinator/cli/preflight.h"
-#include "coordinator/cli/render/changes/summary.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/cluster_reader.h"
+#include "coordinator/context/inputs/certificate_inputs.h"
+#include "coordinator/context/inputs/image_inputs.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/workloads.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
+#include "coordinator/render/changes/summary.h"
 
 namespace skep::coordinator {
 namespace {

@@ -1,17 +1,17 @@
 // skep recover: restarts the cluster after a full outage.
 
-#include "coordinator/cli/render/changes/recover.h"
+#include "coordinator/render/changes/recover.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/changes/summary.h"
-#include "coordinator/cli/render/status/status.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
+#include "coordinator/render/changes/summary.h"
+#include "coordinator/render/status/status.h"
 
 namespace skep::coordinator {
 namespace {

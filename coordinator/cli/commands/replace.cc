@@ -1,6 +1,6 @@
 // skep replace: confirms, submits and follows the operation that moves nodes to new machines.
 
-#include "coordinator/cli/render/changes/replace.h"
+#include "coordinator/render/changes/replace.h"
 
 #include <algorithm>
 #include <utility>
@@ -11,17 +11,17 @@
 #include "common/reasons/providers.h"
 #include "common/strings.h"
 #include "coordinator/cli/cancellation.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/parser/command_line.h"
 #include "coordinator/cli/preflight.h"
 #include "coordinator/cli/purchase.h"
-#include "coordinator/cli/render/changes/operation.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/maintenance/removal.h"
 #include "coordinator/policy/recovery/resync.h"
+#include "coordinator/render/changes/operation.h"
 
 namespace skep::coordinator {
 namespace {

@@ -5,11 +5,11 @@
 #include <fmt/format.h>
 
 #include "common/machine_name.h"
-#include "coordinator/cli/applied_config.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/cluster_reader.h"
 #include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {

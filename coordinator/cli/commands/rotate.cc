@@ -4,11 +4,11 @@
 #include <string>
 
 #include "common/reasons/operations.h"
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/policy/security/rotation.h"
 

@@ -4,10 +4,10 @@
 
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/serve_install/install.h"
-#include "coordinator/cli/service_start.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/runtime/service/installation.h"
+#include "coordinator/direct/serve_install/install.h"
+#include "coordinator/runtime/service/start.h"
+#include "coordinator/runtime/systemd/installation.h"
 
 namespace skep::coordinator {
 namespace {

@@ -8,8 +8,8 @@
 #include <cstring>
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/remote.h"
 
 namespace skep::coordinator {
 namespace {

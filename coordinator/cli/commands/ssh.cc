@@ -1,8 +1,8 @@
 // skep ssh: opens a root shell or runs a command on a node.
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/remote.h"
 
 namespace skep::coordinator {
 

@@ -1,14 +1,14 @@
 // skep status: shows the health of the cluster and its nodes.
 
-#include "coordinator/cli/render/status/status.h"
+#include "coordinator/render/status/status.h"
 
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/live_screen.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
 
 namespace skep::coordinator {
 namespace {

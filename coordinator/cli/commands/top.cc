@@ -1,13 +1,13 @@
 // skep top: shows the load on each member and the longest-running statements.
 
-#include "coordinator/cli/render/status/top.h"
+#include "coordinator/render/status/top.h"
 
 #include <nlohmann/json.hpp>
 
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/live_screen.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
 
 namespace skep::coordinator {
 

@@ -7,14 +7,14 @@
 #include "coordinator/api/console/token.h"
 #include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/socket.h"
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/console/certificate.h"
-#include "coordinator/cli/console/console.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/listen_address.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/inputs/console_certificate.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/runtime/service/console/console.h"
 
 namespace skep::coordinator {
 namespace {

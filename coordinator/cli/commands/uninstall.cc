@@ -9,10 +9,10 @@
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/uninstall/hosts.h"
-#include "coordinator/cli/commands/uninstall/service.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/uninstall/hosts.h"
+#include "coordinator/direct/uninstall/service.h"
 #include "coordinator/providers/ssh_keys.h"
 
 namespace skep::coordinator {

@@ -4,8 +4,8 @@
 
 #include <variant>
 
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {

@@ -1,20 +1,20 @@
 // skep verify: runs end-to-end checks over SSH, and adds what the agents have found.
 
-#include "coordinator/cli/render/verify.h"
+#include "coordinator/render/verify.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/verify/health.h"
-#include "coordinator/cli/commands/verify/managers.h"
-#include "coordinator/cli/commands/verify/nodes.h"
 #include "coordinator/cli/commands/verify_data/check.h"
-#include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/verify/health.h"
+#include "coordinator/direct/verify/managers.h"
+#include "coordinator/direct/verify/nodes.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/swarm_kind.h"
 

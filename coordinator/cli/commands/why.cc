@@ -1,15 +1,15 @@
 // skep why: explains why a node is waiting or unhealthy, or lists all problems.
 
-#include "coordinator/cli/render/status/why.h"
+#include "coordinator/render/status/why.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/status/problems.h"
-#include "coordinator/cli/render/status/remedies.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
+#include "coordinator/render/status/problems.h"
+#include "coordinator/render/status/remedies.h"
 
 namespace skep::coordinator {
 namespace {

@@ -8,9 +8,9 @@
 #include "common/strings.h"
 #include "coordinator/cli/parser/command_table.h"
 #include "coordinator/cli/parser/help.h"
-#include "coordinator/cli/render/credentials.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/spelling.h"
+#include "coordinator/render/credentials.h"
 
 namespace skep::coordinator {
 namespace {

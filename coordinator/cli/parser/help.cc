@@ -3,7 +3,7 @@
 #include <cstddef>
 
 #include "common/strings.h"
-#include "coordinator/cli/render/text.h"
+#include "coordinator/render/text.h"
 
 namespace skep::coordinator {
 namespace {

@@ -9,7 +9,7 @@
 #include "common/strings.h"
 #include "coordinator/api/http/metrics.h"
 #include "coordinator/cli/parser/command_table.h"
-#include "coordinator/cli/render/errors.h"
+#include "coordinator/render/errors.h"
 #include "tests/support/golden.h"
 #include "tests/support/sample_cluster.h"
 #include "tests/unit/compatibility/interfaces.h"

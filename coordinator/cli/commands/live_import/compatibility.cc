@@ -7,7 +7,7 @@
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
-#include "coordinator/cli/render/changes/import.h"
+#include "coordinator/render/changes/import.h"
 #include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::live_import {

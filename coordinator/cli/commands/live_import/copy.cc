@@ -8,9 +8,9 @@
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
-#include "coordinator/cli/commands/import/loader.h"
-#include "coordinator/cli/commands/import/sessions.h"
 #include "coordinator/cli/commands/live_import/rows.h"
+#include "coordinator/direct/import/loader.h"
+#include "coordinator/direct/import/sessions.h"
 
 namespace skep::coordinator::live_import {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "common/files.h"
 #include "common/strings.h"
-#include "coordinator/cli/inputs/passphrase.h"
+#include "coordinator/cli/passphrase.h"
 
 namespace skep::coordinator::live_import {
 namespace {

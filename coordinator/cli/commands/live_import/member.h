@@ -9,7 +9,7 @@
 
 #include "common/ids.h"
 #include "coordinator/cli/commands/live_import/source.h"
-#include "coordinator/cli/nodes/sql_session.h"
+#include "coordinator/direct/sql_session.h"
 
 namespace skep::coordinator::live_import {
 

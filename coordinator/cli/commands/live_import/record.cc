@@ -9,7 +9,7 @@
 #include "common/json.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
-#include "coordinator/cli/commands/import/sessions.h"
+#include "coordinator/direct/import/sessions.h"
 #include "coordinator/dump/target.h"
 
 namespace skep::coordinator::live_import {

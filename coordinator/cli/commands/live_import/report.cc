@@ -6,7 +6,7 @@
 
 #include "common/machine_name.h"
 #include "common/strings.h"
-#include "coordinator/cli/render/changes/import.h"
+#include "coordinator/render/changes/import.h"
 
 namespace skep::coordinator::live_import {
 

@@ -9,8 +9,8 @@
 #include "coordinator/cli/commands/live_import/cutover.h"
 #include "coordinator/cli/commands/live_import/replica.h"
 #include "coordinator/cli/commands/live_import/server_facts.h"
-#include "coordinator/cli/render/text.h"
 #include "coordinator/dump/findings.h"
+#include "coordinator/render/text.h"
 
 namespace skep::coordinator::live_import {
 

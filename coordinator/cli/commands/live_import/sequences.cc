@@ -7,8 +7,8 @@
 #include <string>
 
 #include "common/strings.h"
-#include "coordinator/cli/commands/import/sessions.h"
 #include "coordinator/cli/commands/live_import/rows.h"
+#include "coordinator/direct/import/sessions.h"
 #include "coordinator/dump/target.h"
 
 namespace skep::coordinator::live_import {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "common/units.h"
-#include "coordinator/cli/nodes/sql_session.h"
+#include "coordinator/direct/sql_session.h"
 
 namespace skep::coordinator::live_import {
 

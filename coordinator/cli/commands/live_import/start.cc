@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "coordinator/cli/commands/import/loader.h"
 #include "coordinator/cli/commands/live_import/copy.h"
 #include "coordinator/cli/commands/live_import/follow.h"
+#include "coordinator/direct/import/loader.h"
 
 namespace skep::coordinator::live_import {
 namespace {

@@ -5,8 +5,8 @@
 #include "common/explanation.h"
 #include "common/json_codec.h"
 #include "common/reasons/backup.h"
-#include "coordinator/cli/render/text.h"
 #include "coordinator/cli/time_argument.h"
+#include "coordinator/render/text.h"
 #include "protocol/mariadb/gtid.h"
 
 namespace skep::coordinator::restoring {

@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "coordinator/cli/backup_client.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/backup_client.h"
 #include "protocol/backup/target.h"
 
 namespace skep::coordinator::restoring {

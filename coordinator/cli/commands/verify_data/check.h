@@ -4,9 +4,9 @@
 
 #include <vector>
 
-#include "coordinator/cli/cluster_context.h"
-#include "coordinator/cli/render/verify.h"
+#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/nodes/machine.h"
+#include "coordinator/render/verify.h"
 
 namespace skep::coordinator::verify_data {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "coordinator/cli/commands/verify_data/tables.h"
-#include "coordinator/cli/render/verify.h"
 #include "coordinator/model/ledger/data_report.h"
+#include "coordinator/render/verify.h"
 
 namespace skep::coordinator::verify_data {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "coordinator/cli/nodes/sql_session.h"
+#include "coordinator/direct/sql_session.h"
 
 namespace skep::coordinator::verify_data {
 

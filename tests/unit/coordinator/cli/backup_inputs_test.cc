@@ -1,10 +1,10 @@
-#include "coordinator/cli/inputs/backup_inputs.h"
+#include "coordinator/context/inputs/backup_inputs.h"
 
 #include <gmock/gmock.h>
 
 #include "common/files.h"
-#include "coordinator/cli/inputs/backup_setup.h"
-#include "coordinator/cli/known_secrets.h"
+#include "coordinator/context/inputs/backup_setup.h"
+#include "coordinator/context/known_secrets.h"
 #include "coordinator/pki/repository_access.h"
 #include "tests/support/temp_directory.h"
 

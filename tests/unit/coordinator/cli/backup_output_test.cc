@@ -1,11 +1,11 @@
 #include <gmock/gmock.h>
 
 #include "common/reasons/backup.h"
-#include "coordinator/cli/render/backup/events.h"
-#include "coordinator/cli/render/backup/job.h"
-#include "coordinator/cli/render/backup/list.h"
-#include "coordinator/cli/render/backup/status.h"
-#include "coordinator/cli/render/changes/operation_result.h"
+#include "coordinator/render/backup/events.h"
+#include "coordinator/render/backup/job.h"
+#include "coordinator/render/backup/list.h"
+#include "coordinator/render/backup/status.h"
+#include "coordinator/render/changes/operation_result.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {

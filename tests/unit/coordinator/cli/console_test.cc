@@ -1,6 +1,6 @@
 // Tests the console's settings and documents.
 
-#include "coordinator/cli/console/console.h"
+#include "coordinator/runtime/service/console/console.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,9 +9,9 @@
 
 #include "common/reasons/backup.h"
 #include "common/reasons/health.h"
-#include "coordinator/cli/console/certificate.h"
-#include "coordinator/cli/render/status/problems.h"
+#include "coordinator/context/inputs/console_certificate.h"
 #include "coordinator/providers/registry.h"
+#include "coordinator/render/status/problems.h"
 #include "coordinator/runtime/alerts/problem.h"
 #include "tests/support/golden.h"
 #include "tests/support/loopback_client.h"

@@ -1,10 +1,10 @@
 // Follows a password from its source through the state directory to `skep credentials`.
 
-#include "coordinator/cli/render/credentials.h"
+#include "coordinator/render/credentials.h"
 
 #include <gmock/gmock.h>
 
-#include "coordinator/cli/inputs/account_inputs.h"
+#include "coordinator/context/inputs/account_inputs.h"
 #include "coordinator/runtime/state/state_file.h"
 #include "tests/support/temp_directory.h"
 

@@ -6,10 +6,10 @@
 
 #include "common/files.h"
 #include "common/strings.h"
-#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/parser/command_line.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/state_directory.h"
+#include "coordinator/context/inputs/account_inputs.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/policy/spec/spec_builder.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/config.h"

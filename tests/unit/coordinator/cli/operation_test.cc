@@ -1,6 +1,6 @@
 // The commands and the output for operations.
 
-#include "coordinator/cli/render/changes/operation.h"
+#include "coordinator/render/changes/operation.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,15 +10,15 @@
 #include "common/files.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/parser/command_line.h"
-#include "coordinator/cli/render/changes/operation_result.h"
-#include "coordinator/cli/render/changes/progress.h"
-#include "coordinator/cli/render/changes/summary.h"
-#include "coordinator/cli/render/status/status.h"
-#include "coordinator/cli/state_directory.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/model/nodes/roster.h"
+#include "coordinator/render/changes/operation_result.h"
+#include "coordinator/render/changes/progress.h"
+#include "coordinator/render/changes/summary.h"
+#include "coordinator/render/status/status.h"
 #include "coordinator/runtime/service/request_tracker.h"
 #include "tests/support/golden.h"
 #include "tests/support/sample_cluster.h"

@@ -1,9 +1,9 @@
-#include "coordinator/cli/render/redactor.h"
+#include "coordinator/render/redactor.h"
 
 #include <gmock/gmock.h>
 
 #include "common/files.h"
-#include "coordinator/cli/known_secrets.h"
+#include "coordinator/context/known_secrets.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

@@ -1,4 +1,4 @@
-#include "coordinator/cli/nodes/sql_session.h"
+#include "coordinator/direct/sql_session.h"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "coordinator/cli/render/status/top.h"
+#include "coordinator/render/status/top.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

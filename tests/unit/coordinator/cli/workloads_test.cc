@@ -1,4 +1,4 @@
-#include "coordinator/cli/nodes/workloads.h"
+#include "coordinator/direct/workloads.h"
 
 #include <gmock/gmock.h>
 

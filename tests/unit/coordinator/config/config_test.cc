@@ -5,12 +5,12 @@
 
 #include "common/ipv4.h"
 #include "common/random.h"
-#include "coordinator/cli/render/errors.h"
 #include "coordinator/config/host_name.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/config/spelling.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/config.h"
+#include "coordinator/render/errors.h"
 #include "tests/support/golden.h"
 
 namespace skep::coordinator {

@@ -5,9 +5,9 @@
 #include <map>
 
 #include "common/strings.h"
-#include "coordinator/cli/render/errors.h"
 #include "coordinator/options/rules.h"
 #include "coordinator/providers/registry.h"
+#include "coordinator/render/errors.h"
 
 namespace skep::coordinator {
 namespace options_test {

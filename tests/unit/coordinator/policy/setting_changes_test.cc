@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "coordinator/cli/render/changes/plan.h"
 #include "coordinator/policy/explain/pending_changes.h"
+#include "coordinator/render/changes/plan.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

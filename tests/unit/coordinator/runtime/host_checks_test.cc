@@ -6,7 +6,7 @@
 #include "common/reasons/host.h"
 #include "coordinator/checks/evaluate.h"
 #include "coordinator/checks/targets.h"
-#include "coordinator/cli/render/check.h"
+#include "coordinator/render/check.h"
 #include "coordinator/runtime/checked_install.h"
 #include "tests/fakes/coordinator/bring_up.h"
 

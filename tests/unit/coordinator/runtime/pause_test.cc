@@ -7,8 +7,8 @@
 #include <algorithm>
 
 #include "common/reasons/health.h"
-#include "coordinator/cli/render/changes/summary.h"
-#include "coordinator/cli/render/status/status.h"
+#include "coordinator/render/changes/summary.h"
+#include "coordinator/render/status/status.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {

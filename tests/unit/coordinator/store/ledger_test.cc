@@ -6,7 +6,7 @@
 
 #include "common/files.h"
 #include "common/reasons/state.h"
-#include "coordinator/cli/render/errors.h"
+#include "coordinator/render/errors.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

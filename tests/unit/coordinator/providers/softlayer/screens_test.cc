@@ -3,13 +3,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "coordinator/cli/render/changes/guests.h"
-#include "coordinator/cli/render/changes/plan.h"
-#include "coordinator/cli/render/errors.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/catalog.h"
 #include "coordinator/providers/softlayer/price.h"
 #include "coordinator/providers/softlayer/provisioner.h"
+#include "coordinator/render/changes/guests.h"
+#include "coordinator/render/changes/plan.h"
+#include "coordinator/render/errors.h"
 #include "tests/sim/orders/faulty_transport.h"
 #include "tests/support/golden.h"
 

@@ -1,0 +1,128 @@
+#include "coordinator/context/embedded_coordinator.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "common/explanation.h"
+#include "common/files.h"
+#include "common/json_codec.h"
+#include "common/log.h"
+#include "common/reasons/operations.h"
+#include "coordinator/config/installed_files.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/backup_program.h"
+#include "coordinator/context/inputs/image_inputs.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/render/status/timeline.h"
+#include "coordinator/runtime/state/state_saver.h"
+#include "coordinator/ssh/bundle.h"
+#include "coordinator/ssh/ssh_installer.h"
+#include "coordinator/version.h"
+#include "protocol/limits.h"
+
+namespace skep::coordinator {
+namespace {
+
+Result<void> put_state(const ClusterContext& context, Provider& provider, const NodeConfig& node,
+                       const protocol::SealedState& state, const std::atomic<bool>& cancel) {
+  ASSIGN_OR_RETURN(const auto machines, provider.describe(std::span(&node, 1)));
+  const auto machine = std::ranges::find(machines, node.name, &Machine::node);
+  if (machine == machines.end()) return Error{Code::NotFound, node.name.value + " has no machine"};
+  const auto spooled = run_backup_on_node(context, *machine,
+                                          {.arguments = {"put-state"},
+                                           .input = dump_json(encode_json(state)),
+                                           .timeout = kRemoteScriptTimeout,
+                                           .cancel = &cancel});
+  return spooled ? Result<void>{} : spooled.error();
+}
+
+void save_bring_up(const std::string& directory, const View& last) {
+  if (!is_bring_up(last)) return;
+  const std::string text = dump_json(bring_up_json(last, /*running=*/false));
+  if (auto saved = replace_file(directory + kTimelineFile, text, 0600); !saved)
+    log::warn("timeline_save_failed", {{"error", saved.error().message}});
+}
+
+}  // namespace
+
+std::string agent_version() {
+  using protocol::kBuildIdDigits;
+  const auto id = install::read_build_id(installed::agent_bundle());
+  if (!id || id->size() < kBuildIdDigits) return "";
+  return std::string(kVersion) + "+" + id->substr(0, kBuildIdDigits);
+}
+
+Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, const Request& request,
+                             const RunHooks& hooks) {
+  ASSIGN_OR_RETURN(const auto provider, make_provider(context, ledger.get(fact::kClusterId)));
+  SshInstaller installer(context.state_dir, installed::agent_bundle());
+  // A read-only run installs nothing, so it accepts agents of any version.
+  const bool read_only = request.kind() == RunKind::Observe;
+  const Dependencies dependencies{.provider = *provider,
+                                  .installer = installer,
+                                  .ledger = ledger,
+                                  .directory = context.state_dir,
+                                  .agent_version = read_only ? "" : agent_version()};
+  if (read_only) return run_coordinator(context.config, request, dependencies, hooks);
+  StateSaver saver(context.config, context.state_dir, ledger,
+                   std::bind_front(put_state, std::cref(context), std::ref(*provider)));
+  RunHooks saving = hooks;
+  saving.on_view = [&](const View& view) {
+    if (hooks.on_view) hooks.on_view(view);
+    saver.observe(view, SystemClock().now());
+  };
+  auto view = run_coordinator(context.config, request, dependencies, saving);
+  if (view) saver.finish(*view, SystemClock().now());
+  return view;
+}
+
+bool replaces_machines(const Request& request) {
+  return request.operation<ReplaceParams>() != nullptr;
+}
+
+bool applies_config(const Request& request, const View& view) {
+  return view.recovering || (request.kind() == RunKind::Up && !view.error && !view.rebuild.pending);
+}
+
+Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
+                             const Request& request, const RunHooks& hooks) {
+  Result<void> prepared;
+  if (request.brings_up())
+    prepared = check_config_change(context, ledger, request.options<UpRequest>().rebuild);
+  if (replaces_machines(request)) prepared = save_machine_settings(context);
+  if (prepared) prepared = check_needed_archives(context, ledger, request);
+  if (!prepared) return std::move(prepared).error();
+  ClusterContext effective = context;
+  if (request.maintains() || request.options<RecordRequest>().data_report)
+    effective.config = operating_config(context);
+  ASSIGN_OR_RETURN(effective.config.image_sources, load_image_sources(effective));
+
+  std::optional<Result<void>> saved;
+  const auto on_view = [&](const View& view) {
+    if (!saved && applies_config(request, view)) saved = save_applied_config(context);
+    lock.publish(view);
+    hooks.on_view(view);
+  };
+  const auto should_stop = [&] {
+    // A recovery is too urgent to stop for a failure to save. That is reported at the end.
+    const bool save_failed = saved && !*saved && request.kind() == RunKind::Up;
+    return hooks.should_stop() || lock.hand_over_requested() || save_failed;
+  };
+  auto view =
+      run_coordinator(effective, ledger, request, {on_view, should_stop, lock.descriptor()});
+  if (view) save_bring_up(context.state_dir, *view);
+  if (saved && !*saved) return saved->error();
+  if (!view || !view->interrupted || !lock.hand_over_requested()) return view;
+  return refusal(Reason::OperationAborted, "`skep operation abort` has taken over operation " +
+                                               std::to_string(view->followed_operation));
+}
+
+std::string describe_last_stopped(const Ledger& ledger) {
+  const auto node = ledger.get(fact::kLastStoppedNode);
+  const auto position = ledger.facts().find(fact::kLastStoppedPosition);
+  if (node.empty()) return "";
+  return node.value + (position ? " at " + to_string(*position) : "");
+}
+
+}  // namespace skep::coordinator

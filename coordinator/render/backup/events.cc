@@ -1,0 +1,64 @@
+#include "coordinator/render/backup/events.h"
+
+#include <nlohmann/json.hpp>
+
+#include "common/strings.h"
+#include "coordinator/render/credentials.h"
+
+namespace skep::coordinator {
+namespace {
+
+std::vector<std::string> arguments_before(const protocol::ArchivedEvent& event) {
+  if (!event.before) return {};
+  if (event.before->to_gtid.empty()) return {event.before->backup};
+  return {event.before->backup, "--to-gtid", event.before->to_gtid};
+}
+
+std::string archived_event_text(const protocol::ArchivedEvent& event, const std::string& restore,
+                                const Style& style) {
+  const std::string objects = event.tables.empty() ? event.database : join(event.tables, ", ");
+  const std::string heading = format_rfc3339(event.time) + "  GTID " + event.gtid + "  " + objects;
+  const std::string statement = event.statement.empty() ? "(changed rows)" : event.statement;
+  std::string text =
+      trim_right(sanitize(heading)) + "\n" + hanging_text("  ", sanitize(statement), style);
+  if (!event.before) return text + "  No backup reaches the point just before it.\n";
+  text += "  To return to just before it: " + restore;
+  for (const std::string& argument : arguments_before(event))
+    text += " " + shell_word(sanitize(argument));
+  return text + "\n";
+}
+
+}  // namespace
+
+std::string backup_events_text(const protocol::ArchivedEvents& found, const std::string& restore,
+                               const Style& style) {
+  if (!found.archived_until) return "No transactions are archived yet.\n";
+  std::string text;
+  for (const protocol::ArchivedEvent& event : found.events)
+    text += archived_event_text(event, restore, style) + "\n";
+  text += "Found " + plural(found.events.size(), "transaction") + ". The archive ends at " +
+          format_rfc3339(*found.archived_until) + ".\n";
+  return found.more ? text + "There are older matches. Use -n or --until to see them.\n" : text;
+}
+
+Json backup_events_json(const protocol::ArchivedEvents& found) {
+  Json events = Json::array();
+  for (const protocol::ArchivedEvent& event : found.events) {
+    // Empty arguments would restore to the latest point, so they are null instead.
+    events.push_back(
+        {{"time", format_rfc3339(event.time)},
+         {"timeline", event.timeline},
+         {"gtid", event.gtid},
+         {"previous_gtid", event.before ? Json(event.before->to_gtid) : Json()},
+         {"statement", event.statement},
+         {"database", event.database},
+         {"tables", event.tables},
+         {"restore_arguments", event.before ? Json(arguments_before(event)) : Json()}});
+  }
+  const auto& end = found.archived_until;
+  return {{"events", events},
+          {"more", found.more},
+          {"archived_until", end ? Json(format_rfc3339(*end)) : Json()}};
+}
+
+}  // namespace skep::coordinator

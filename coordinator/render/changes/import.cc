@@ -1,0 +1,85 @@
+#include "coordinator/render/changes/import.h"
+
+#include <array>
+#include <nlohmann/json.hpp>
+#include <vector>
+
+#include "common/strings.h"
+#include "coordinator/render/status/transfer.h"
+
+namespace skep::coordinator {
+namespace {
+
+struct ImportList {
+  const char* key;
+  const char* label;
+  dump::Findings::Names dump::Findings::*names;
+};
+
+constexpr auto kImportLists = std::to_array<ImportList>({
+    {"databases", "Databases", &dump::Findings::databases},
+    {"read_databases", "Databases only read", &dump::Findings::read_databases},
+    {"converted", "Converted to InnoDB", &dump::Findings::converted},
+    {"uncached", "Converted to NOCACHE", &dump::Findings::uncached},
+    {"accounts", "Accounts", &dump::Findings::accounts},
+    {"protected_accounts", "Accounts not imported", &dump::Findings::protected_accounts},
+    {"skipped", "Skipped", &dump::Findings::skipped},
+    {"without_primary_key", "No primary key", &dump::Findings::without_primary_key},
+    {"needs_password", "Needs a new password", &dump::Findings::needs_password},
+    {"missing_definers", "Definer does not exist", &dump::Findings::missing_definers},
+    {"disabled_events", "Events to enable again", &dump::Findings::disabled_events},
+    {"overwritten", "Existing tables changed", &dump::Findings::overwritten},
+});
+
+}  // namespace
+
+std::string shortened_names(const dump::Findings::Names& names) {
+  constexpr std::size_t kMaxShown = 20;
+  std::vector<std::string> shown(names.begin(), names.end());
+  if (shown.size() > kMaxShown) {
+    shown.resize(kMaxShown);
+    shown.push_back("and " + std::to_string(names.size() - kMaxShown) + " more");
+  }
+  return sanitize(join(shown, ", "));
+}
+
+std::string import_lists_text(const dump::Findings& findings, const Style& style) {
+  std::vector<TableRow> rows;
+  for (const ImportList& list : kImportLists) {
+    const auto& names = findings.*list.names;
+    if (!names.empty()) rows.push_back({std::string("  ") + list.label, shortened_names(names)});
+  }
+  for (const auto& [definer, names] : findings.definers)
+    rows.push_back({"  Defined as " + sanitize(definer), sanitize(join(names, ", "))});
+  std::string text = rows.empty() ? "" : table_text(rows, style);
+  if (!findings.account_statements.empty()) text += "Statements that run as root:\n";
+  for (const std::string& sql : findings.account_statements) text += "  " + sanitize(sql) + "\n";
+  return text;
+}
+
+std::string import_findings_text(const std::string& file, const dump::Findings& findings,
+                                 const Style& style) {
+  return sanitize(file) + ": " + plural(findings.tables.size(), "table") + ", " +
+         format_bytes(findings.size) + " of SQL\n" + import_lists_text(findings, style);
+}
+
+Json import_findings_json(const dump::Findings& findings) {
+  Json document{{"statements", findings.statements}, {"bytes", findings.size.count}};
+  document["tables"] = findings.tables;
+  for (const ImportList& list : kImportLists) document[list.key] = findings.*list.names;
+  document["definers"] = findings.definers;
+  document["account_statements"] = findings.account_statements;
+  return document;
+}
+
+std::string import_progress_text(const std::string& activity, Bytes done, Bytes total,
+                                 Duration elapsed) {
+  std::string text = activity + " " + progress_bar(done, total) + " " + format_bytes(done) + " / " +
+                     format_bytes(total);
+  if (done.count == 0 || done >= total) return text;
+  const double left =
+      static_cast<double>(total.count - done.count) / static_cast<double>(done.count);
+  return text + ", " + long_age(std::chrono::duration_cast<Duration>(elapsed * left)) + " left";
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,143 @@
+#include "coordinator/render/changes/operation_result.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <vector>
+
+#include "common/machine_name.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/model/view/status_summary.h"
+#include "coordinator/render/changes/operation.h"
+#include "coordinator/render/status/node_json.h"
+
+namespace skep::coordinator {
+namespace {
+
+struct AddressChange {
+  NodeId node;
+  std::string from;  // Empty if the old machine was gone before this command started.
+  std::string to;
+};
+
+/// An operation that stopped halfway may have replaced some of its nodes.
+std::vector<AddressChange> address_changes(const View& before, const View& view) {
+  const OperationView* operation = find_operation(view, view.followed_operation);
+  if (operation == nullptr || !std::holds_alternative<ReplaceParams>(operation->params)) return {};
+  std::vector<AddressChange> changes;
+  for (const NodeId& machine : std::get<ReplaceParams>(operation->params).nodes) {
+    const NodeId name = configured_name(machine);
+    const auto current = std::ranges::find_if(view.nodes, [&](const NodeView& node) {
+      return node.listing == Listing::Current && configured_name(node.name) == name;
+    });
+    if (current == view.nodes.end() || current->address.empty()) continue;
+    const NodeView* old = find_node(before, machine);
+    if (old == nullptr ? current->name != machine : current->address != old->address)
+      changes.push_back({name, old == nullptr ? "" : old->address, current->address});
+  }
+  return changes;
+}
+
+std::string address_changes_text(const std::vector<AddressChange>& changes) {
+  std::vector<TableRow> rows;
+  for (const AddressChange& change : changes)
+    rows.push_back(
+        {"", change.node.value, (change.from.empty() ? "" : change.from + " -> ") + change.to});
+  return rows.empty() ? "" : "\nUpdate the clients that connect by address:\n" + table_text(rows);
+}
+
+std::vector<std::string> steps_after_rotation(const RotateParams& params) {
+  const std::string renew_export = "skep state export FILE  # earlier exports no longer work";
+  if (params.scope != RotationScope::ClientCa) return {renew_export};
+  if (params.finish)
+    return {"Give the applications the CA file again: it no longer has the old CA.", renew_export};
+  return {"Give every application the CA file of `skep credentials`, which now has both CAs.",
+          "skep rotate client-ca --finish  # once all of them have it", renew_export};
+}
+
+std::vector<std::string> steps_after_restore(const View& view) {
+  std::vector<std::string> steps;
+  for (const NodeView& node : view.nodes) {
+    if (node.condition != NodeCondition::Lost && node.condition != NodeCondition::Stopped) continue;
+    steps.push_back("skep up  # once " + configured_name(node.name).value +
+                    " is back: it was absent, and still has the old data");
+  }
+  steps.emplace_back("skep sql  # any scheduled events are disabled: see restoring.md");
+  steps.emplace_back("skep set-aside list  # any old data is kept until you delete it");
+  return steps;
+}
+
+std::string failed_flush_warning(const OperationView& operation, const Style& style) {
+  const bool failed = std::ranges::any_of(operation.steps, [](const Step& step) {
+    return step.kind == StepKind::FlushArchive && step.state == StepState::Failed;
+  });
+  if (!failed || operation.state != OperationState::Succeeded) return "";
+  return hanging_text("Warning: ",
+                      "The last transactions of the old data could not be archived, so they may "
+                      "exist only in the copies that are set aside. `skep events` shows why.",
+                      style);
+}
+
+/// Returns what a successful operation leaves for the operator to do.
+std::vector<std::string> remaining_steps(const View& view, const OperationView& operation) {
+  if (const auto* rotate = std::get_if<RotateParams>(&operation.params))
+    return steps_after_rotation(*rotate);
+  if (std::holds_alternative<RestoreParams>(operation.params)) return steps_after_restore(view);
+  if (std::holds_alternative<GiveDiskParams>(operation.params))
+    return {"skep up  # waits until the node is serving"};
+  if (std::holds_alternative<ResyncParams>(operation.params))
+    return {"skep verify --data",
+            "skep set-aside list  # the old data is kept until you delete it"};
+  const auto* replace = std::get_if<ReplaceParams>(&operation.params);
+  if (replace == nullptr) return {};
+  if (!view.capabilities.manages_machines && replace->addresses.empty()) {
+    const auto& loss = replace->lose_after;
+    return {"In skep.yaml, set the address of the new host, or delete the node.",
+            "skep up" + (loss ? " --lose-after " + std::to_string(*loss) : "")};
+  }
+  std::vector<std::string> steps;
+  for (const NodeView& node : view.nodes) {
+    if (node.new_address.empty()) continue;
+    steps.push_back("In skep.yaml, set the address of " + configured_name(node.name).value +
+                    " to " + node.new_address + ".");
+  }
+  return steps;
+}
+
+}  // namespace
+
+std::string operation_result_text(const View& before, const View& view, bool via_service,
+                                  const Style& style) {
+  const OperationView* operation = find_operation(view, view.followed_operation);
+  if (operation == nullptr) return view.interrupted ? "Interrupted. Nothing was changed.\n" : "";
+  std::string addresses = address_changes_text(address_changes(before, view));
+  if (view.interrupted && !is_final(operation->state))
+    return "Interrupted. " + interrupted_operation_text(view, via_service) + addresses;
+  if (view.error && !view.interrupted) return addresses;
+
+  std::vector<std::string> steps;
+  if (operation->state == OperationState::Succeeded) steps = remaining_steps(view, *operation);
+  if (operation->state == OperationState::Aborted) steps = {"skep status"};
+  if (const OperationView* suspended = current_operation(view);
+      suspended != nullptr && !std::holds_alternative<CommandParams>(suspended->params))
+    steps.push_back("skep operation resume  # " + suspended->title);
+  return operation_headline(*operation, style) + removal_advice(*operation, style) +
+         failed_flush_warning(*operation, style) + addresses +
+         (steps.empty() ? "" : next_steps(steps));
+}
+
+Json operation_result_json(const std::string& command, const View& before, const View& view,
+                           int exit_code) {
+  const OperationView* operation = find_operation(view, view.followed_operation);
+  Json addresses = Json::array();
+  for (const AddressChange& change : address_changes(before, view))
+    addresses.push_back({{"name", change.node.value}, {"old", change.from}, {"new", change.to}});
+  Json document = json_envelope(command, view.cluster, view.at);
+  document["operation"] = operation == nullptr ? Json() : operation_json(*operation);
+  document["interrupted"] = view.interrupted;
+  document["address_changes"] = std::move(addresses);
+  document["nodes"] = nodes_json(view);
+  if (exit_code != 0) document["error"] = failure_json(view, exit_code);
+  return document;
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,126 @@
+#include "coordinator/render/status/status.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "common/machine_name.h"
+#include "common/strings.h"
+#include "coordinator/model/view/availability.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/render/backup/status.h"
+#include "coordinator/render/changes/operation.h"
+#include "coordinator/render/status/database.h"
+#include "coordinator/render/status/health.h"
+#include "coordinator/render/status/node_json.h"
+#include "coordinator/render/status/security.h"
+#include "coordinator/render/status/swarm.h"
+#include "coordinator/render/status/transfer.h"
+
+namespace skep::coordinator {
+namespace {
+
+std::string galera_cell(const NodeView& node) {
+  const protocol::GaleraSample& sample = node.health->galera;
+  if (!sample.container_running) return "stopped";
+  if (node.arbitrator) return "arbitrator";
+  if (sample.answered)
+    return sample.cluster_status == "Primary" ? sample.state : sample.cluster_status;
+  const bool silent = sample.phase == protocol::GaleraPhase::None ||
+                      sample.phase == protocol::GaleraPhase::Unresponsive;
+  return silent ? "unresponsive" : describe_phase(sample);
+}
+
+std::string consul_cell(const protocol::Health& health) {
+  if (health.consul_role == protocol::ConsulRole::None) return "";
+  if (health.consul_leader) return "leader";
+  return health.consul_role == protocol::ConsulRole::Voter ? "follower" : "non-voter";
+}
+
+std::string disk_cell(const protocol::Health& health, std::initializer_list<const char*> volumes) {
+  std::optional<std::uint32_t> fullest;
+  for (const char* volume : volumes) {
+    const auto found = health.disk_percent.find(volume);
+    if (found != health.disk_percent.end()) fullest = std::max(fullest.value_or(0), found->second);
+  }
+  return fullest ? std::to_string(*fullest) + " %" : "";
+}
+
+TableRow status_row(const View& view, const NodeView& node, const Style& style) {
+  TableRow row{node.name.value, node_status_text(view, node, style)};
+  const protocol::Health health = node.health.value_or(protocol::Health{});
+  const std::int64_t seqno =
+      health.galera.last_committed >= 0 ? health.galera.last_committed : node.position.seqno;
+  for (const std::string& cell :
+       {node.health ? galera_cell(node) : "", seqno < 0 ? "" : std::to_string(seqno),
+        consul_cell(health), swarm_cell(view, node), disk_cell(health, {"mysql"}),
+        disk_cell(health, {"docker", "pool", "pool_metadata"})}) {
+    const char* prefix = node.condition == NodeCondition::Lost ? "was " : "";
+    row.push_back(cell.empty() ? "-" : prefix + cell);
+  }
+  return row;
+}
+
+/// Returns the age of the oldest data that the table shows as current.
+Duration data_age(const View& view) {
+  Duration oldest{0};
+  for (const NodeView& node : view.nodes) {
+    if (node.condition != NodeCondition::Lost && node.last_seen)
+      oldest = std::max(oldest, *node.last_seen);
+  }
+  return oldest;
+}
+
+std::string transfers_text(const View& view) {
+  std::vector<TableRow> rows;
+  for (const NodeView& node : view.nodes) {
+    if (node.transfer) rows.push_back({node.name.value, transfer_text(*node.transfer)});
+  }
+  return rows.empty() ? "" : "\n" + table_text(rows);
+}
+
+std::string writer_and_backups_text(const View& view, const Style& style) {
+  std::vector<std::string> phrases = backup_headline(view);
+  if (!view.writer.empty()) phrases.insert(phrases.begin(), "Writer " + view.writer.value);
+  return phrases.empty() ? "" : hanging_text("", join(phrases, " · "), style);
+}
+
+}  // namespace
+
+std::string status_text(const View& view, const Style& style) {
+  std::vector<TableRow> rows{
+      {"NODE", "STATUS", "GALERA", "SEQNO", "CONSUL", "SWARM", "DATA DISK", "DOCKER DISK"}};
+  for (const NodeView& node : view.nodes) rows.push_back(status_row(view, node, style));
+  const OperationView* operation = current_operation(view);
+  return append_right_aligned(
+             "Cluster " + view.cluster + ": " + cluster_status_text(view, style),
+             "updated " + short_age(data_age(view)) + " ago (" + clock_time(view.at) + " UTC)",
+             right_edge(style)) +
+         "\n" + writer_and_backups_text(view, style) +
+         (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
+         load_headline(view, style) + swarm_headline(view) + security_text(view.security, view.at) +
+         (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
+         table_text(rows) + transfers_text(view) + conditions_text(view, style);
+}
+
+Json status_json(const View& view) {
+  Json document = json_envelope("status", view.cluster, view.at);
+  document["status"] = cluster_status_name(view);
+  document["serving"] = has_usable_member(view);
+  document["down"] = view.down;
+  if (view.rebuild.unfinished) document["rebuilding"] = true;
+  document["writer"] = view.writer.empty() ? Json() : Json(configured_name(view.writer).value);
+  document["message"] = view.cluster + " " + describe_cluster(view);
+  document["state_uuid"] = view.state_uuid;
+  document["verdict"] = verdict_json(view.verdict);
+  document["provider"] = view.provider;
+  document["nodes"] = nodes_json(view);
+  document["security"] = security_json(view.security);
+  document["backup"] = backup_status_json(view.backups);
+  add_swarm_json(view, document);
+  const OperationView* operation = current_operation(view);
+  document["operation"] = operation == nullptr ? Json() : operation_json(*operation);
+  return document;
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,54 @@
+#include "coordinator/render/verify.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "common/strings.h"
+#include "coordinator/model/view/json_output.h"
+
+namespace skep::coordinator {
+
+bool Verification::passed() const {
+  return !checks.empty() &&
+         std::ranges::all_of(checks, [](const VerifyCheck& check) { return check.passed; });
+}
+
+std::string verify_text(const Verification& result, const Style& style) {
+  std::vector<TableRow> rows;
+  for (const VerifyCheck& check : result.checks) {
+    rows.push_back(
+        {check.passed ? paint(style, Color::Good, "pass") : paint(style, Color::Bad, "FAIL"),
+         check.area, sanitize(check.message)});
+    if (check.skipped) rows.back().front() = "skipped";
+  }
+  const std::string text =
+      append_right_aligned(
+          "Checked cluster " + result.cluster + " over SSH at " + clock_time(result.at) + " UTC",
+          format_duration(result.duration), right_edge(style)) +
+      "\n\n" + table_text(rows, style) + "\n";
+  const auto skipped = std::ranges::count(result.checks, true, &VerifyCheck::skipped);
+  const std::string total =
+      plural(result.checks.size() - static_cast<std::size_t>(skipped), "check");
+  const auto failed = std::ranges::count(result.checks, false, &VerifyCheck::passed);
+  if (failed == 0 && skipped > 0)
+    return text + total + " passed, " + std::to_string(skipped) + " skipped.\n";
+  if (failed == 0) return text + "All " + total + " passed.\n";
+  return text + std::to_string(failed) + " of " + total +
+         " failed. For details, run `skep status` and `skep why NODE`.\n";
+}
+
+Json verify_json(const Verification& result) {
+  Json checks = Json::array();
+  for (const VerifyCheck& check : result.checks) {
+    checks.push_back({{"area", check.area}, {"message", check.message}, {"passed", check.passed}});
+    if (check.skipped) checks.back()["skipped"] = true;
+  }
+  Json document = json_envelope("verify", result.cluster, result.at);
+  document["passed"] = result.passed();
+  document["duration_s"] = to_seconds(result.duration);
+  document["checks"] = std::move(checks);
+  return document;
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,34 @@
+// The output of `skep verify`. Pure.
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/json.h"
+#include "common/time.h"
+#include "coordinator/render/text.h"
+
+namespace skep::coordinator {
+
+struct VerifyCheck {
+  std::string area;  // "Galera", "Consul", ...
+  std::string message;
+  bool passed = false;
+  bool skipped = false;  // It does not apply to this cluster. `passed` is then true.
+};
+
+struct Verification {
+  std::string cluster;
+  Utc at;
+  Duration duration{0};
+  std::vector<VerifyCheck> checks;
+
+  /// Returns true if there is at least one check and all of them passed.
+  bool passed() const;
+};
+
+std::string verify_text(const Verification& result, const Style& style);
+Json verify_json(const Verification& result);
+
+}  // namespace skep::coordinator

@@ -1,0 +1,337 @@
+#include "coordinator/runtime/service/service.h"
+
+#include <pwd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <thread>
+#include <utility>
+
+#include "common/explanation.h"
+#include "common/files.h"
+#include "common/log.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/health.h"
+#include "common/sha256.h"
+#include "coordinator/api/http/metrics.h"
+#include "coordinator/config/limits.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/embedded_coordinator.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/view/status_summary.h"
+#include "coordinator/render/text.h"
+#include "coordinator/runtime/alerts/receivers.h"
+#include "coordinator/runtime/this_process.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// The delay before monitoring restarts after an error, such as a full disk or a port in use.
+constexpr Duration kWatchRetryInterval{5'000};
+/// Monitoring counts as recovered once it has run for this long.
+constexpr Duration kWatchStableAfter{20'000};
+/// How long a new run needs to rediscover trends, such as how fast a volume is filling.
+constexpr Duration kHealthWarmUp{600'000};
+
+std::string user_name(std::uint32_t user) {
+  const passwd* entry = ::getpwuid(user);
+  return entry != nullptr ? entry->pw_name : std::to_string(user);
+}
+
+bool has_exited(int pid) {
+  return pid > 0 && ::kill(pid, 0) != 0 && errno == ESRCH;
+}
+
+/// The service's user cannot read a new node's SSH key in the operator's home directory.
+std::optional<Error> find_missing_key(const ClusterContext& context, const Ledger& ledger) {
+  std::error_code ec;
+  for (const NodeConfig& node : context.roster) {
+    const bool known = ledger.has(fact::kAgentKey.of(node.name));
+    if (known || node.key.empty() || std::filesystem::exists(node.key, ec)) continue;
+    return Error{
+        Code::Refused,
+        node.name.value + ": the service cannot read the SSH key " + node.key,
+        Reason::SshKeyMissing,
+        {.fix = {"Stop the service and run `sudo skep serve --install`, which copies the key."}}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::string notify_socket() {
+  const char* path = std::getenv("NOTIFY_SOCKET");
+  return path == nullptr ? "" : path;
+}
+
+Service::Service(std::string config, const ClusterContext& context, CoordinatorLock& lock,
+                 Ledger& ledger, std::unique_ptr<AlertDispatcher> dispatcher)
+    : config_(std::move(config)),
+      context_(context),
+      lock_(lock),
+      ledger_(ledger),
+      tracker_(ledger.facts()),
+      alerts_(ledger.facts()),
+      notify_(notify_socket()),
+      dispatcher_(std::move(dispatcher)) {
+  lock_.set_request_handler([this](const ControlRequest& request, const Peer& peer) {
+    return handle_request(request, peer);
+  });
+  lock_.publish(ledger_);
+  configure_outputs(applied_config(context).watch);
+  console_.configure(applied_config(context).console);
+}
+
+Result<void> Service::serve() {
+  while (!interrupted()) {
+    if (tracker_.current() == nullptr) {
+      watch();
+    } else if (auto result = run_request(*tracker_.current()); !result) {
+      return result;
+    }
+  }
+  notify_.stopping();
+  return save_alerts_on_exit();
+}
+
+Json Service::handle_request(const ControlRequest& request, const Peer& peer) {
+  if (const auto* query = std::get_if<ProgressRequest>(&request))
+    return tracker_.progress(query->number);
+  if (const auto* query = std::get_if<InterruptRequest>(&request)) {
+    tracker_.interrupt(query->number);
+    return {{"accepted", true}};
+  }
+  if (std::holds_alternative<ConsoleRequest>(request)) {
+    const auto link = console_.link();
+    return link ? Json{{"url", link->reveal()}} : Json{{"failed", link.error().message}};
+  }
+  const auto* submitted = std::get_if<ChangeRequest>(&request);
+  if (submitted == nullptr) return {{"error", "unknown request"}};
+  if (tracker_.current() != nullptr) {
+    LockHolder holder = tracker_.current()->holder;
+    if (view_) holder.activity = describe_activity(*view_);
+    return {{"held", encode_holder(holder)}};
+  }
+  if (std::string message = describe_config_mismatch(*submitted); !message.empty()) {
+    return {{"refused", message}};
+  }
+  LockHolder holder = current_process_holder("", SystemClock().now().utc);
+  holder.pid = peer.pid;
+  holder.user = user_name(peer.uid);
+  auto facts = tracker_.prepare(*submitted, holder);
+  if (!facts) return {{"failed", facts.error().message}};
+  const auto synced = ledger_.put(*facts);
+  tracker_.commit(synced.has_value());
+  if (!synced) return {{"failed", "cannot write the ledger: " + synced.error().message}};
+  log::info("request_accepted", {{"number", tracker_.current()->number},
+                                 {"command", tracker_.current()->holder.command},
+                                 {"user", holder.user}});
+  return {{"number", tracker_.current()->number}};
+}
+
+/// The service applies its own skep.yaml. Returns "" if the client read the same contents.
+std::string Service::describe_config_mismatch(const ChangeRequest& submitted) const {
+  std::error_code ec;
+  const std::string file = std::filesystem::absolute(context_.file, ec).string();
+  const auto text = read_file(file, kMaxConfigSize);
+  const bool same = text && *text && sha256(**text) == submitted.config_sha256;
+  if (submitted.config_sha256.empty() || same) return {};
+  return "your configuration differs from " + file +
+         ", which the service uses; edit that file, or stop the service and run "
+         "`sudo skep serve --install` here to replace it";
+}
+
+/// Sets up alerts and metrics. A failure is logged and does not stop the service.
+void Service::configure_outputs(const WatchConfig& config) {
+  if (output_config_ && *output_config_ == config) return;
+  output_config_ = config;
+  const std::vector<std::string> waiting = dispatcher_->stop();
+  dispatcher_ = make_dispatcher(config);
+  for (const std::string& json : waiting) dispatcher_->send(json);
+  periodic_ = std::make_unique<PeriodicOutputs>(context_.config.cluster, config);
+  http_.reset();
+  if (config.metrics.empty()) return;
+  auto http = listen_http(config.metrics);
+  if (!http) return log::error("metrics_listen_failed", {{"error", http.error().message}});
+  http_ = std::move(*http);
+}
+
+HttpResponse Service::handle_http(const HttpRequest& request) const {
+  if (request.path != "/metrics") return {.status = 404, .body = "Not found. Try /metrics.\n"};
+  const ServiceMetrics state{.firing_alerts = alerts_.firing().size(),
+                             .request_in_progress = is_disrupting(),
+                             .monitoring_failed = is_watch_failing()};
+  const std::optional<View> observed = view_ && is_view_settled(*view_) ? view_ : std::nullopt;
+  return {.type = kMetricsContentType,
+          .body = render_metrics(observed, state, SystemClock().now().utc)};
+}
+
+/// Returns true if monitoring has failed and has not run for kWatchStableAfter since.
+bool Service::is_watch_failing() const {
+  return !watch_error_.empty() && tracker_.current() == nullptr;
+}
+
+void Service::show_last_view() {
+  console_.mark_stale(watch_error_);
+  if (view_) lock_.publish(unmonitored_view(*view_, watch_error_, SystemClock().now().utc));
+}
+
+/// Records the undelivered alerts too, so that the service sends them after its next start.
+Result<void> Service::save_alerts_on_exit() {
+  unsaved_alerts_.append(facts_for_undelivered(dispatcher_->stop()));
+  return unsaved_alerts_.empty() ? Result<void>{} : ledger_.put(std::exchange(unsaved_alerts_, {}));
+}
+
+/// Records an alert only after delivery, so a crash duplicates it rather than losing it. The
+/// fault that raised the alert may also cut this machine's power.
+void Service::save_delivered_alerts() {
+  if (unsaved_alerts_.empty() || !dispatcher_->is_delivered()) return;
+  if (auto saved = ledger_.put(std::exchange(unsaved_alerts_, {})); !saved) {
+    log::error("alert_save_failed", {{"error", saved.error().message}});
+  }
+}
+
+/// Such a request may disrupt any node on purpose. An operation marks the node that it works on.
+bool Service::is_disrupting() const {
+  if (tracker_.current() == nullptr) return false;
+  const Request& request = tracker_.current()->params.request;
+  const bool operating =
+      request.runs_operations() && was_serving_ && view_ && current_operation(*view_) != nullptr;
+  return !request.maintains() && !operating;
+}
+
+/// While is_disrupting(), only a cluster outage raises an alert, and during `down` or `rebuild`
+/// nothing does. The outage matters because the request may run unattended.
+void Service::send_alerts() {
+  save_delivered_alerts();
+  const Now now = SystemClock().now();
+  periodic_->report_alerts(alerts_.firing(), now);
+  const bool disrupting = is_disrupting();
+  if (disrupting && (!was_serving_ || tracker_.current()->params.request.kind() == RunKind::Down))
+    return;
+  if (disrupting && view_ && view_->rebuild.unfinished) return;
+  // Evaluate this before clearing the error: `view_` is still from before the failure.
+  const bool has_view = watch_error_.empty() && view_ && is_view_settled(*view_);
+  if (now.tick - watch_started_ > kWatchStableAfter) {
+    watch_error_.clear();
+    watch_failures_ = 0;
+  }
+  std::vector<Problem> problems;
+  if (has_view) problems = find_problems(sanitize_view(*view_));
+  if (disrupting) {
+    std::erase_if(problems, [](const Problem& problem) {
+      return problem.reason != Reason::ClusterNotServing;
+    });
+  }
+  if (watch_failures_ > 1) {
+    problems.push_back(
+        not_monitored_problem(watch_error_, {"skep status", "journalctl -u 'skep-coordinator@*'"}));
+  }
+  using Unknown = AlertTracker::Unknown;
+  const bool warming_up = has_view && view_->elapsed < kHealthWarmUp;
+  const auto update = alerts_.update(problems, now,
+                                     !has_view    ? Unknown::All
+                                     : disrupting ? Unknown::AllButAvailability
+                                     : warming_up ? Unknown::Health
+                                                  : Unknown::Nothing);
+  for (const Alert& alert : update.alerts) {
+    dispatcher_->send(dump_json(alert_document(context_.config.cluster, alert, now.utc)));
+    log::warn(alert.firing ? "alert_firing" : "alert_resolved",
+              {{"node", alert.problem.node.value}, {"message", alert.problem.message}});
+  }
+  unsaved_alerts_.append(update.facts);
+}
+
+void Service::poll() {
+  const Tick now = SystemClock().now().tick;
+  lock_.pump(now);
+  if (http_) http_->pump([this](const HttpRequest& request) { return handle_http(request); });
+}
+
+Result<View> Service::run_once(const ClusterContext& context, const Request& request,
+                               const std::function<bool()>& should_stop) {
+  was_serving_ = false;
+  following_ = false;
+  const auto on_view = [&](const View& view) {
+    // A new run reports all nodes as lost until they connect.
+    if (!view_ || (is_view_settled(view) && !is_watch_failing())) view_ = view;
+    was_serving_ = was_serving_ || view.serving;
+    following_ = view.followed_operation != 0;
+    if (is_watch_failing()) {
+      show_last_view();
+    } else if (is_view_settled(view)) {
+      console_.update(context, view, [this](std::size_t last) { return ledger_.events({}, last); });
+    }
+    if (request.kind() != RunKind::Watch) tracker_.set_view(view);
+    send_alerts();
+    if (!is_watch_failing()) periodic_->report_alive(SystemClock().now().tick);
+    notify_.ready(view.cluster + " " + describe_cluster(view));
+  };
+  const auto poll_and_check = [&] {
+    poll();
+    return interrupted() || should_stop();
+  };
+  return execute_request(context, lock_, ledger_, request, {on_view, poll_and_check});
+}
+
+void Service::watch() {
+  const auto has_request = [this] { return tracker_.current() != nullptr; };
+  configure_outputs(applied_config(context_).watch);
+  console_.configure(applied_config(context_).console);
+  watch_started_ = SystemClock().now().tick;
+  const auto view = run_once(context_, WatchRequest{}, has_request);
+  if (interrupted() || has_request()) {
+    watch_error_.clear();
+    return;
+  }
+  // Monitoring ends on its own only after an error.
+  const std::string message = !view         ? one_line(view.error())
+                              : view->error ? one_line(*view->error)
+                                            : "monitoring stopped unexpectedly";
+  ++watch_failures_;
+  if (watch_error_ != message) log::error("monitoring_failed", {{"error", message}});
+  watch_error_ = message;
+  notify_.ready("not monitoring: " + message);
+  watch_started_ = SystemClock().now().tick;
+  for (Duration waited{0}; waited < kWatchRetryInterval && !interrupted() && !has_request();
+       waited += kLoopInterval) {
+    show_last_view();
+    poll();
+    send_alerts();
+    std::this_thread::sleep_for(kLoopInterval);
+  }
+}
+
+/// If the service is stopped meanwhile, the request stays in the ledger and resumes later.
+Result<void> Service::run_request(const SubmittedRequest& submitted) {
+  auto view = load_and_run(submitted);
+  if (interrupted()) return {};
+  log::info("request_finished",
+            {{"number", submitted.number}, {"command", submitted.holder.command}});
+  if (!view) return ledger_.put(tracker_.finish({.error = std::move(view).error()}));
+  return ledger_.put(
+      tracker_.finish({.view = std::move(*view), .last_stopped = describe_last_stopped(ledger_)}));
+}
+
+Result<View> Service::load_and_run(const SubmittedRequest& submitted) {
+  const Request& request = submitted.params.request;
+  const auto should_stop = [&] {
+    // Monitoring continues the operation of a client that was killed, and another can follow it.
+    return tracker_.interrupted() ||
+           (request.kind() == RunKind::Operate && following_ && has_exited(submitted.holder.pid));
+  };
+  if (request.maintains() && !replaces_machines(request))
+    return run_once(context_, request, should_stop);
+
+  ASSIGN_OR_RETURN(const auto context,
+                   load_context(config_, nullptr, submitted.params.server_options));
+  if (request.kind() == RunKind::Up) {
+    if (auto missing = find_missing_key(context, ledger_)) return std::move(*missing);
+  }
+  return run_once(context, request, should_stop);
+}
+
+}  // namespace skep::coordinator

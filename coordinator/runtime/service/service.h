@@ -1,0 +1,80 @@
+// The main loop of `skep serve`. See coordinator/runtime/service/README.md.
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "common/systemd_notifier.h"
+#include "coordinator/api/control/coordinator_lock.h"
+#include "coordinator/api/http/http_server.h"
+#include "coordinator/context/cluster_context.h"
+#include "coordinator/runtime/alerts/alert_dispatcher.h"
+#include "coordinator/runtime/alerts/alerts.h"
+#include "coordinator/runtime/alerts/periodic_outputs.h"
+#include "coordinator/runtime/service/console/console.h"
+#include "coordinator/runtime/service/request_tracker.h"
+
+namespace skep::coordinator {
+
+/// Returns the socket on which systemd expects status messages, or "".
+std::string notify_socket();
+
+class Service {
+ public:
+  /// `config` is the path of skep.yaml, as for load_context(). All references must outlive the
+  /// service. Alerts that are queued in `dispatcher` are delivered.
+  Service(std::string config, const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
+          std::unique_ptr<AlertDispatcher> dispatcher);
+
+  /// Runs the submitted request if there is one, and otherwise monitors, until SIGTERM or SIGINT.
+  /// Fails if the ledger cannot be written.
+  Result<void> serve();
+
+ private:
+  // Clients.
+  Json handle_request(const ControlRequest& request, const Peer& peer);
+  std::string describe_config_mismatch(const ChangeRequest& submitted) const;
+  HttpResponse handle_http(const HttpRequest& request) const;
+  void show_last_view();
+  void poll();
+
+  // Alerts and metrics.
+  void configure_outputs(const WatchConfig& config);
+  bool is_watch_failing() const;
+  bool is_disrupting() const;
+  void send_alerts();
+  void save_delivered_alerts();
+  Result<void> save_alerts_on_exit();
+
+  // Runs of the coordinator.
+  Result<View> run_once(const ClusterContext& context, const Request& request,
+                        const std::function<bool()>& should_stop);
+  void watch();
+  Result<void> run_request(const SubmittedRequest& submitted);
+  Result<View> load_and_run(const SubmittedRequest& submitted);
+
+  std::string config_;
+  const ClusterContext& context_;
+  CoordinatorLock& lock_;
+  Ledger& ledger_;
+  RequestTracker tracker_;
+  AlertTracker alerts_;
+  FactUpdates unsaved_alerts_;  // Written to the ledger after delivery.
+  SystemdNotifier notify_;
+  std::optional<View> view_;
+  std::string watch_error_;   // Why monitoring last failed. Cleared once it is stable.
+  bool was_serving_ = false;  // The cluster has been serving at some point in this run.
+  bool following_ = false;    // This run has started or resumed an operation.
+  int watch_failures_ = 0;    // Consecutive failures.
+  Tick watch_started_{};
+  std::optional<WatchConfig> output_config_;
+  std::unique_ptr<AlertDispatcher> dispatcher_;  // Never null.
+  std::unique_ptr<PeriodicOutputs> periodic_;    // Never null.
+  std::unique_ptr<HttpServer> http_;
+  Console console_{context_.state_dir};
+};
+
+}  // namespace skep::coordinator
