@@ -1,4 +1,4 @@
-skep_test(layers_test layers_test.cc)
+skep_test(layers_test layers_test.cc commands_test.cc)
 
 # Pure libraries must not reference any of the system functions in deny.txt.
 set(pure_libraries skep_common_pure skep_messages skep_agent_core skep_coordinator_core skep_render
