@@ -57,7 +57,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const std::vector<GuestRow> rows = inspect_guests(context, guests);
   std::vector<BilledGuest> orphans;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (rows[i].is_orphan()) orphans.push_back((guests)[i]);
+    if (rows[i].is_orphan()) orphans.push_back(guests[i]);
   }
   if (!options.cancel || orphans.empty()) return print_orphans(invocation, context, rows);
   return cancel_orphans(invocation, options, context, account, orphans);
