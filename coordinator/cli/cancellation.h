@@ -1,7 +1,4 @@
 // What the commands that cancel billed guests (virtual servers) share.
-//
-// A function that returns std::optional<int> returns nullopt on success. On failure it prints the
-// error and returns the exit status.
 
 #pragma once
 
@@ -11,27 +8,22 @@
 #include <vector>
 
 #include "common/result.h"
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/cli/render/changes/guests.h"
+#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/providers/billing_account.h"
+#include "coordinator/render/changes/guests.h"
 
 namespace skep::coordinator {
 
-GuestRow to_guest_row(const BilledGuest& target);
-
 /// Refuses with Reason::WrongAccount if the account lacks the guest of a node that is still in the
 /// cluster. The guest then belongs to another account, which would keep paying for it.
-std::optional<int> refuse_if_wrong_account(const Invocation& invocation,
-                                           const ClusterContext& context, const View& view,
-                                           std::span<const NodeId> nodes);
+Result<void> refuse_if_wrong_account(const ClusterContext& context, const View& view,
+                                     std::span<const NodeId> nodes);
 
 /// Requires a confirmation phrase that lists the IDs of `targets`.
-std::optional<int> confirm_cancellation(const Invocation& invocation,
-                                        const Confirmation& confirmation,
-                                        const std::string& cluster,
-                                        const std::vector<BilledGuest>& targets);
+Result<void> confirm_cancellation(const Confirmation& confirmation, const std::string& cluster,
+                                  const std::vector<BilledGuest>& targets);
 
 /// Cancels `targets` in order and stops at the first error. Earlier cancellations are final.
 Result<void> cancel_guests(BillingAccount& account, const std::vector<BilledGuest>& targets);

@@ -28,13 +28,6 @@ constexpr Duration kParentSettleTime{500};
 constexpr std::size_t kWidthWithoutTerminal = 100;
 constexpr std::size_t kMaxWidth = 160;  // Longer lines are hard to read.
 
-volatile std::sig_atomic_t interrupts = 0;
-
-void on_interrupt(int signal) {
-  interrupts = 1;
-  std::signal(signal, SIG_DFL);
-}
-
 std::size_t terminal_width(int descriptor) {
   winsize size{};
   if (::ioctl(descriptor, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return kWidthWithoutTerminal;
@@ -45,17 +38,6 @@ Style terminal_style(const Invocation& invocation, int descriptor) {
   const char* no_color = std::getenv("NO_COLOR");
   const bool disabled = invocation.no_color || (no_color != nullptr && *no_color != '\0');
   return {.color = ::isatty(descriptor) == 1 && !disabled, .width = terminal_width(descriptor)};
-}
-
-int report_error(const Invocation& invocation, const std::string& cluster, Exit exit, Error error,
-                 const std::vector<std::string>& fix) {
-  error.explanation.fix.insert(error.explanation.fix.end(), fix.begin(), fix.end());
-  if (invocation.json) {
-    print_json(error_json(invocation.command, cluster, SystemClock().now().utc, exit, error));
-  } else {
-    print_stderr(error_text(error, progress_style(invocation)));
-  }
-  return static_cast<int>(exit);
 }
 
 }  // namespace
@@ -72,8 +54,14 @@ int print_or_fail(std::string_view text) {
   print_stderr("skep: the output is incomplete: " + std::string(std::strerror(errno)) + "\n");
   return static_cast<int>(Exit::Failed);
 }
-void print_stderr(std::string_view text) {
-  (void)write_all(STDERR_FILENO, text);
+int print_result(const Invocation& invocation, const Json& json, std::string_view text,
+                 int exit_code) {
+  if (invocation.json) {
+    print_json(json);
+  } else {
+    print(text);
+  }
+  return exit_code;
 }
 
 Style result_style(const Invocation& invocation) {
@@ -112,41 +100,40 @@ std::string prompt_line(const std::string& question) {
   return std::getline(std::cin, line) ? line : "";
 }
 
-int fail(const Invocation& invocation, const std::string& cluster, Exit exit,
-         const std::string& message, const std::vector<std::string>& fix) {
-  return report_error(invocation, cluster, exit, {.message = message}, fix);
-}
-
-int fail(const Invocation& invocation, const std::string& cluster, const Error& error,
-         const std::vector<std::string>& fix) {
-  return report_error(invocation, cluster, exit_for(error.code), error, fix);
-}
-
-int refuse(const Invocation& invocation, const std::string& cluster, ReasonCode reason,
-           const std::string& message, const std::vector<std::string>& fix) {
-  return fail(invocation, cluster, refusal(reason, message), fix);
-}
-
-int refuse_unconfirmed(const Invocation& invocation, const std::string& cluster,
-                       const std::string& option, const Confirmation& given) {
+Error not_confirmed(const std::string& cluster, const std::string& option,
+                    const Confirmation& given) {
   if (given && !given->empty()) {
-    return refuse(
-        invocation, cluster, Reason::ConfirmationRequired,
+    return refusal(
+        Reason::ConfirmationRequired,
         "not confirmed: expected " + option + ", but got \"" + *given + "\". Nothing was changed",
-        {"Check that this is what you mean to do to cluster " + cluster + ", then correct it."});
+        {.fix = {"Check that this is what you mean to do to cluster " + cluster +
+                 ", then correct it."}});
   }
-  return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                "not confirmed; nothing was changed", {"Confirm at the prompt, or pass " + option});
+  return refusal(Reason::ConfirmationRequired, "not confirmed; nothing was changed",
+                 {.fix = {"Confirm at the prompt, or pass " + option}});
 }
 
-void catch_interrupts() {
-  std::signal(SIGINT, on_interrupt);
-  std::signal(SIGTERM, on_interrupt);
-  std::signal(SIGPIPE, SIG_IGN);
+int report_error(const Invocation& invocation, const std::string& cluster, const Error& error,
+                 std::optional<Exit> exit) {
+  if (!exit) exit = exit_for(error);
+  if (error.message.empty() && error.reason == Reason::ConfigInvalid)
+    return static_cast<int>(*exit);
+  if (invocation.json) {
+    print_json(error_json(invocation.command, cluster, SystemClock().now().utc, *exit, error));
+  } else {
+    print_stderr(error_text(error, progress_style(invocation)));
+  }
+  return static_cast<int>(*exit);
 }
 
-bool interrupted() {
-  return interrupts != 0;
+Error report_config_errors(const Invocation& invocation, const std::string& file,
+                           const std::vector<Diagnostic>& errors) {
+  if (invocation.json) {
+    print_json(config_errors_json(invocation.command, file, errors, SystemClock().now().utc));
+  } else {
+    print_stderr(config_errors_text(file, errors));
+  }
+  return {Code::Invalid, "", Reason::ConfigInvalid};
 }
 
 bool ParentMonitor::has_exited(Tick now) {

@@ -67,7 +67,7 @@ OperationView to_view(const Operation& operation, Utc now) {
 }  // namespace
 
 Result<void> OperationRunner::check_request() const {
-  if (run_.request().kind != RunKind::Up) return {};
+  if (run_.request().kind() != RunKind::Up) return {};
   if (is_rebuild_pending(run_.policy_input())) {
     if (auto conflict = find_rebuild_conflict(run_.policy_input())) return *std::move(conflict);
   }
@@ -76,7 +76,19 @@ Result<void> OperationRunner::check_request() const {
   return {};
 }
 
+Result<void> OperationRunner::accept(const CommandRequest& request) {
+  end_commands();
+  return request.start ? submit(*request.start) : Result<void>{};
+}
+
+/// A read-only run does this too, in memory, so that it does not show a dead command as running.
+void OperationRunner::end_commands() {
+  while (auto decision = operations::end_command(run_.policy_input(), commands_))
+    record(std::move(*decision));
+}
+
 Result<void> OperationRunner::evaluate() {
+  end_commands();
   if (!run_.may_write()) return {};
   if (auto decision = operations::preempt(run_.policy_input())) record(std::move(*decision));
   if (!run_.request().runs_operations() || is_rebuild_pending(run_.policy_input())) return {};
@@ -86,7 +98,7 @@ Result<void> OperationRunner::evaluate() {
     if (!observed_) return {};
     RETURN_IF_ERROR(accept_request());
   }
-  if (run_.request().kind == RunKind::Up) {
+  if (run_.request().kind() == RunKind::Up) {
     RETURN_IF_ERROR(continue_up());
   }
   advance();
@@ -94,23 +106,22 @@ Result<void> OperationRunner::evaluate() {
 }
 
 Result<void> OperationRunner::accept_request() {
-  const Request& request = run_.request();
-  if (request.kind != RunKind::Operate) return {};
-  if (request.abort_operation) return accept_abort();
+  const auto* operate = std::get_if<OperateRequest>(&run_.request());
+  if (operate == nullptr) return {};
+  if (operate->abort_operation) return accept_abort(*operate->abort_operation);
   // A service that restarts repeats its request, whose operation may have finished already.
   const Operation* accepted =
-      find_operation(run_.state(), &Operation::request_token, request.token);
-  if (accepted != nullptr && !request.token.empty()) {
+      find_operation(run_.state(), &Operation::request_token, operate->token);
+  if (accepted != nullptr && !operate->token.empty()) {
     followed_ = accepted->id;
     return {};
   }
-  if (request.operation) return submit(*request.operation);
+  if (operate->operation) return submit(*operate->operation);
   const Operation* current = current_operation(run_.state());
   return current == nullptr ? no_operation_error() : submit(current->params);
 }
 
-Result<void> OperationRunner::accept_abort() {
-  const OperationId id = *run_.request().abort_operation;
+Result<void> OperationRunner::accept_abort(OperationId id) {
   const Operation* current = current_operation(run_.state());
   const Operation* named = find_operation(run_.state(), &Operation::id, id);
   if (named != nullptr && named->state == OperationState::Aborted) {
@@ -131,9 +142,10 @@ Result<void> OperationRunner::accept_abort() {
   return {};
 }
 
-/// `skep up` finishes any unfinished operation, then runs those that skep.yaml implies.
+/// `skep up` finishes any unfinished operation, then runs those that skep.yaml implies. It does not
+/// wait for another command.
 Result<void> OperationRunner::continue_up() {
-  if (const Operation* current = current_operation(run_.state())) {
+  if (const Operation* current = current_node_operation(run_.state())) {
     if (current->id == followed_) return {};
     // A dead node that was deleted from skep.yaml may block the operation, or keep the cluster from
     // starting. Removing it is a repair.
@@ -185,10 +197,11 @@ Result<void> OperationRunner::check_followed() const {
       error.explanation.fix.emplace_back("skep operation abort  # or stop the operation");
     return error;
   }
-  if (!is_final(operation->state) || !operation->failure || run_.request().abort_operation)
+  if (!is_final(operation->state) || !operation->failure ||
+      run_.request().options<OperateRequest>().abort_operation)
     return {};
   if (operation->state == OperationState::Aborted) {
-    if (!run_.request().operation) return {};
+    if (!run_.request().options<OperateRequest>().operation) return {};
     return refusal(Reason::OperationAborted, subject + " was aborted");
   }
   Error error = *operation->failure;
@@ -207,10 +220,10 @@ void OperationRunner::record(Decision decision) {
 
 bool OperationRunner::is_busy() const {
   const Operation* current = current_operation(run_.state());
-  if (run_.request().kind == RunKind::Operate)
+  if (run_.request().kind() == RunKind::Operate)
     return !observed_ || (current != nullptr && current->id == followed_);
-  if (run_.request().kind != RunKind::Up) return false;
-  if (current != nullptr) return true;
+  if (run_.request().kind() != RunKind::Up) return false;
+  if (current_node_operation(run_.state()) != nullptr) return true;
   const auto implied = implied_operation(run_.policy_input());
   return implied && *implied;
 }
@@ -234,6 +247,13 @@ void OperationRunner::describe(View& view) const {
       const auto aborted = operations::abort_current(run_.policy_input());
       if (!aborted) current.abort_refusal = aborted.error();
     }
+  }
+  for (OperationView& operation : view.operations) {
+    const auto* params = std::get_if<CommandParams>(&operation.params);
+    if (params == nullptr || is_final(operation.state)) continue;
+    operation.suspended = false;
+    if (commands_.contains(params->token))
+      operation.activity = commands_.at(params->token).activity;
   }
   for (NodeView& node : view.nodes)
     node.maintenance = run_.state().get(fact::kMaintenance.of(node.name));

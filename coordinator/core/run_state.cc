@@ -93,7 +93,7 @@ void RunState::save(std::vector<Entry> entries) {
   for (const CredentialVersion id : after) {
     if (std::ranges::count(before, id) == 0) request_material(CreateMaterial{id});
   }
-  emit(Save{std::move(entries)});
+  if (may_write()) emit(Save{std::move(entries)});
   for (const CredentialVersion id : before) {
     if (std::ranges::count(after, id) > 0) continue;
     keyring_.entries.erase(id);
@@ -145,7 +145,7 @@ void RunState::log_event(const NodeId& node, const std::string& reconciler, Even
                     .duration = duration};
   if (may_write()) emit(LogEvent{event});
   // Monitoring has no timeline. Other runs use the monotonic clock, as the wall clock may jump.
-  if (events_.size() >= kMaxRunEvents || request_.kind == RunKind::Watch) return;
+  if (events_.size() >= kMaxRunEvents || request_.kind() == RunKind::Watch) return;
   event.at = started_at_.utc + (now_.tick - started_at_.tick);
   events_.push_back(std::move(event));
 }

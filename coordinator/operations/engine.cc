@@ -213,11 +213,23 @@ bool has_reserved(const Operation& operation, const NodeId& node) {
 }
 
 Error in_progress_error(const Operation& operation) {
+  std::string wait = "skep operation resume  # continue it and wait for the result";
+  if (const auto* params = std::get_if<CommandParams>(&operation.params))
+    wait = fmt::format("Wait for `{}` (process {}) to finish.", params->command, params->pid);
   return refusal(Reason::OperationInProgress,
                  fmt::format("operation {} ({}) has not finished. Nothing was changed",
                              operation.id, operation.title),
-                 {.fix = {"skep operation resume  # continue it and wait for the result",
-                          "skep operation abort  # or stop it"}});
+                 {.fix = {wait, "skep operation abort  # or stop it"}});
+}
+
+Error command_failure(const CommandParams& params, const CommandReport& report) {
+  const std::string command = fmt::format("`{}` (process {})", params.command, params.pid);
+  const Explanation explanation{.cause = "What it has done so far was not undone.",
+                                .fix = {"Run the same command again."}};
+  if (report.ended)
+    return {Code::Unavailable, command + " has printed an error", report.reason, explanation};
+  return {Code::Unavailable, command + " exited before it had finished", Reason::OperationAbandoned,
+          explanation};
 }
 
 }  // namespace
@@ -226,10 +238,12 @@ Result<Decision> submit(const PolicyInput& input, const OperationParams& params)
   const Request& request = input.request;
   const Operation* current = current_operation(input.state);
   // Repeating the command of an operation that is being undone asks for a new operation.
-  if (current != nullptr && current->params == params && !(current->failure && request.operation)) {
+  if (current != nullptr && current->params == params &&
+      !(current->failure && request.options<OperateRequest>().operation)) {
     Operation resumed = *current;
-    resumed.request_token = request.token;
-    for (const auto& [node, order] : request.approved_orders) resumed.approved_orders[node] = order;
+    resumed.request_token = request.token();
+    for (const auto& [node, order] : request.approved_orders())
+      resumed.approved_orders[node] = order;
     Decision decision = Transition(input, std::move(resumed)).resume();
     // Withdrawing a task that has failed makes its step issue a new one.
     const NodeId& node = current->steps[current->current].node;
@@ -249,8 +263,8 @@ Result<Decision> submit(const PolicyInput& input, const OperationParams& params)
   Decision decision = Transition(input, {.id = id,
                                          .params = params,
                                          .title = std::move(planned.title),
-                                         .request_token = request.token,
-                                         .approved_orders = request.approved_orders,
+                                         .request_token = request.token(),
+                                         .approved_orders = request.approved_orders(),
                                          .steps = std::move(planned.steps),
                                          .started_at = input.now.utc,
                                          .step_started_at = input.now.utc})
@@ -280,6 +294,24 @@ std::optional<Decision> preempt(const PolicyInput& input) {
   return std::nullopt;
 }
 
+std::optional<Decision> end_command(const PolicyInput& input, const CommandReports& reports) {
+  for (const Operation& operation : input.state.get(fact::kOperations)) {
+    const auto* params = std::get_if<CommandParams>(&operation.params);
+    if (params == nullptr) continue;
+    const auto found = reports.find(params->token);
+    const CommandReport report =
+        found == reports.end() ? CommandReport{.at = input.now.utc} : found->second;
+    if (report.running) continue;
+    // The command may have ended long before a coordinator ran again.
+    PolicyInput then = input;
+    then.now.utc = std::max(operation.step_started_at, std::min(report.at, input.now.utc));
+    Transition transition(then, operation);
+    if (report.succeeded || operation.failure) return transition.complete_step({});
+    return *transition.start_unwinding(command_failure(*params, report));
+  }
+  return std::nullopt;
+}
+
 Progress advance(const PolicyInput& input, Duration elapsed) {
   const Operation& operation = *current_operation(input.state);
   const Step& step = operation.steps[operation.current];
@@ -291,8 +323,8 @@ Progress advance(const PolicyInput& input, Duration elapsed) {
       check_other_nodes(step_input).coming_up != nullptr) {
     return OutcomeHandler{input, operation, step}(Wait{blocked->error.message});
   }
-  const bool rechecking =
-      operation.obstacle && input.request.kind == RunKind::Watch && elapsed < kObstacleRecheckTime;
+  const bool rechecking = operation.obstacle && input.request.kind() == RunKind::Watch &&
+                          elapsed < kObstacleRecheckTime;
   if (rechecking && std::holds_alternative<Wait>(outcome)) return {};
   return std::visit(OutcomeHandler{input, operation, step}, std::move(outcome));
 }

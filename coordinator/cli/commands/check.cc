@@ -1,23 +1,23 @@
 // skep check: validates skep.yaml, and checks the provider and the hosts. Changes nothing.
 
-#include "coordinator/cli/render/check.h"
+#include "coordinator/render/check.h"
 
 #include <future>
 #include <nlohmann/json.hpp>
 
 #include "common/reasons/commands.h"
 #include "common/strings.h"
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/inputs/account_inputs.h"
-#include "coordinator/cli/inputs/backup_setup.h"
-#include "coordinator/cli/inputs/certificate_inputs.h"
-#include "coordinator/cli/inputs/image_inputs.h"
-#include "coordinator/cli/nodes/host_checks.h"
-#include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/purchase.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/inputs/account_inputs.h"
+#include "coordinator/context/inputs/backup_setup.h"
+#include "coordinator/context/inputs/certificate_inputs.h"
+#include "coordinator/context/inputs/image_inputs.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/host_checks.h"
 #include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
@@ -32,7 +32,7 @@ CheckResult check_configuration(const ClusterContext& context) {
   if (const auto valid = check_certificate_inputs(context); !valid)
     return CheckResult::fail(Check::Config, valid.error());
   if (has_ledger(context)) {
-    const auto ledger = open_ledger(context);
+    const auto ledger = read_ledger(context);
     const auto allowed = ledger ? check_config_change(context, **ledger) : Result<void>{};
     if (!allowed) return CheckResult::fail(Check::Config, allowed.error());
   }
@@ -73,10 +73,10 @@ Result<CheckResults> run_all_checks(const ClusterContext& context) {
   // Hashing the archives takes about as long as inspecting the hosts.
   auto images = std::async(std::launch::async, check_image_inputs, std::cref(context));
   auto backups = std::async(std::launch::async, check_backups, std::cref(context));
-  for (const auto check : {check_provider, check_all_hosts}) {
-    ASSIGN_OR_RETURN(const auto more, check(context));
+  ASSIGN_OR_RETURN(const auto provider, check_provider(context));
+  ASSIGN_OR_RETURN(const auto hosts, check_hosts(context, CheckScope::AllHosts));
+  for (const CheckResults& more : {provider, hosts})
     results.insert(results.end(), more.begin(), more.end());
-  }
   results.push_back(images.get());
   results.push_back(backups.get());
   return results;
@@ -84,21 +84,17 @@ Result<CheckResults> run_all_checks(const ClusterContext& context) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const CheckOptions& options) {
-  auto loaded = load_context(invocation, ConfigWarnings::Show);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const CheckOptions& options) {
   Result<CheckResults> results =
       options.config_only ? CheckResults{check_configuration(context)} : run_all_checks(context);
-  if (!results) return fail(invocation, context.config.cluster, results.error());
+  if (!results) return results.error();
   for (const CheckResult& warning : swarm_policy(context.config.swarm).warnings())
     results->push_back(warning);
-  if (invocation.json) {
-    print_json(check_json(*results, context.config.cluster, SystemClock().now().utc));
-  } else {
-    print(check_text(*results, result_style(invocation)));
-  }
-  return static_cast<int>(has_failure(*results) ? Exit::CheckFailed : Exit::Success);
+  return print_result(invocation,
+                      check_json(*results, context.config.cluster, SystemClock().now().utc),
+                      check_text(*results, result_style(invocation)),
+                      static_cast<int>(has_failure(*results) ? Exit::CheckFailed : Exit::Success));
 }
 
 }  // namespace skep::coordinator

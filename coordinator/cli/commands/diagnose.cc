@@ -2,19 +2,18 @@
 
 #include <cstddef>
 #include <nlohmann/json.hpp>
-#include <thread>
 #include <utility>
 
 #include "common/explanation.h"
 #include "common/json.h"
-#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/limits.h"
-#include "coordinator/cli/embedded_coordinator.h"
-#include "coordinator/cli/known_secrets.h"
-#include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/render/status/diagnosis.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/cluster_reader.h"
+#include "coordinator/context/embedded_coordinator.h"
+#include "coordinator/context/known_secrets.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/direct/inspect.h"
+#include "coordinator/render/status/diagnosis.h"
 #include "coordinator/version.h"
 
 namespace skep::coordinator {
@@ -23,26 +22,10 @@ namespace {
 /// Enough for several runs of `up`, and small enough to attach to an email.
 constexpr std::size_t kDiagnosisEventCount = 1'000;
 
-/// Reads all agent logs in parallel. Each thread writes only its own entry.
-void read_logs(const ClusterContext& context, const std::vector<Machine>& machines,
-               Diagnosis& diagnosis) {
-  const std::string script = "journalctl --no-pager --unit=skep-agent --unit=skep-backup --lines=" +
-                             std::to_string(kDefaultLineCount) + " 2>&1\n";
-  std::vector<std::jthread> threads;
-  for (const Machine& machine : machines) {
-    std::vector<std::string>& lines = diagnosis.agent_logs[machine.node];
-    threads.emplace_back([&context, &machine, &lines, &script] {
-      lines = output_or_error_lines(run_script(context, machine, script));
-    });
-  }
-}
-
 }  // namespace
 
-int run_command(const Invocation& invocation, const DiagnoseOptions& /*options*/) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation&, const ClusterContext& context,
+                    const DiagnoseOptions& /*options*/) {
   Diagnosis diagnosis{.cluster = context.config.cluster,
                       .at = SystemClock().now().utc,
                       .version = kVersion,
@@ -61,7 +44,7 @@ int run_command(const Invocation& invocation, const DiagnoseOptions& /*options*/
     note_missing("events", events.error());
   }
   if (const auto machines = find_machines(context)) {
-    read_logs(context, *machines, diagnosis);
+    diagnosis.agent_logs = read_agent_logs(context, *machines);
   } else {
     note_missing("agents", machines.error());
   }

@@ -4,11 +4,11 @@
 
 #include "common/reasons/storage.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
-#include "coordinator/ssh/agent_session.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/direct/inspect.h"
 #include "coordinator/ssh/host_output.h"
 
 namespace skep::coordinator {
@@ -19,18 +19,6 @@ using install::HostDisk;
 /// Returns the name by which the agent recognizes the disk, even if its device path changes.
 const std::string& disk_identifier(const HostDisk& disk) {
   return disk.serial.empty() ? disk.bus_path : disk.serial;
-}
-
-/// Asks the node's agent, so that the operator approves exactly the disk that the agent will use.
-Result<std::vector<HostDisk>> list_disks(const ClusterContext& context, const Machine& machine) {
-  ASSIGN_OR_RETURN(const auto result,
-                   run_script(context, machine, "exec /opt/skep/bin/skep-agent disks"));
-  if (result.status == 0) return install::parse_host_disks(result.out);
-  // A host that has failed its disk check has no agent yet.
-  AgentSession session({context.state_dir, installed::agent_bundle()}, machine);
-  RETURN_IF_ERROR(session.start("disks"));
-  const auto line = session.read_line();
-  return line ? install::parse_host_disks(*line) : line.error();
 }
 
 Result<HostDisk> select_disk(const DiskGiveOptions& options, const NodeConfig& node,
@@ -73,25 +61,19 @@ bool confirm_disk_grant(const DiskGiveOptions& options, const HostDisk& disk,
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const DiskGiveOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const DiskGiveOptions& options) {
   const std::string& cluster = context.config.cluster;
-  const auto node = context.node(options.node);
-  if (!node) return fail(invocation, cluster, node.error());
-  const auto machine = find_machine(context, options.node);
-  if (!machine) return fail(invocation, cluster, machine.error());
-  const auto disks = list_disks(context, *machine);
-  if (!disks) return fail(invocation, cluster, disks.error());
-  const auto disk = select_disk(options, *node, *disks);
-  if (!disk) return fail(invocation, cluster, disk.error());
-  const std::string& identifier = disk_identifier(*disk);
-  const std::string phrase = "give " + identifier + " " + format_bytes(disk->size);
-  if (!confirm_disk_grant(options, *disk, phrase)) {
-    return refuse_unconfirmed(invocation, cluster, "--serial " + identifier, options.serial);
+  ASSIGN_OR_RETURN(const auto node, context.node(options.node));
+  ASSIGN_OR_RETURN(const auto machine, find_machine(context, options.node));
+  ASSIGN_OR_RETURN(const auto disks, list_disks(context, machine));
+  ASSIGN_OR_RETURN(const auto disk, select_disk(options, node, disks));
+  const std::string& identifier = disk_identifier(disk);
+  const std::string phrase = "give " + identifier + " " + format_bytes(disk.size);
+  if (!confirm_disk_grant(options, disk, phrase)) {
+    return not_confirmed(cluster, "--serial " + identifier, options.serial);
   }
-  return run_operation(invocation, context, {.operation = GiveDiskParams{node->name, identifier}});
+  return run_operation(invocation, context, {.operation = GiveDiskParams{node.name, identifier}});
 }
 
 }  // namespace skep::coordinator

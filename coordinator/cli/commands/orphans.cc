@@ -1,9 +1,8 @@
-// skep orphans: finds guests that were ordered for this cluster but are not in the ledger.
+// skep machine orphans: finds guests that were ordered for this cluster but are not in the ledger.
 
 #include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
-#include <thread>
 
 #include "common/explanation.h"
 #include "common/files.h"
@@ -11,101 +10,54 @@
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/nodes/remote.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/providers/usage.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/inspect.h"
 #include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// Checks over SSH whether a guest is in use. If the check fails, the guest is not an orphan.
-GuestRow inspect_guest(const ClusterContext& context, const BilledGuest& target) {
-  GuestRow row = to_guest_row(target);
-  Machine machine = target.machine;
-  if (machine.ssh_address.empty()) {
-    row.inspection_error = "it has no address yet";
-    return row;
-  }
-  // Use a separate known_hosts file, because another machine may have this node's name now.
-  machine.node = NodeId("orphan-" + std::to_string(target.id));
-  const auto result = run_script(context, machine, usage_script(context.config.disk.mysql_path));
-  if (auto removed = remove_file(install::known_hosts_path(context.state_dir, machine.node));
-      !removed) {
-    row.inspection_error = removed.error().message;
-    return row;
-  }
-  const auto usage = result ? parse_usage(result->out) : std::optional<std::vector<std::string>>{};
-  if (usage) row.usage = *usage;
-  if (!usage) row.inspection_error = result ? "the output was truncated" : one_line(result.error());
-  return row;
-}
-
-/// Runs in parallel, because each unreachable guest takes the full timeout.
-std::vector<GuestRow> inspect_guests(const ClusterContext& context,
-                                     const std::vector<BilledGuest>& guests) {
-  std::vector<GuestRow> rows(guests.size());
-  {
-    std::vector<std::jthread> threads;
-    for (std::size_t i = 0; i < guests.size(); ++i) {
-      threads.emplace_back([&, i] { rows[i] = inspect_guest(context, guests[i]); });
-    }
-  }
-  return rows;
-}
-
 int print_orphans(const Invocation& invocation, const ClusterContext& context,
                   const std::vector<GuestRow>& rows) {
   const std::string& cluster = context.config.cluster;
   const std::string none = "Cluster " + cluster + " has no untracked guests.";
-  if (invocation.json) {
-    print_json(orphans_json(cluster, SystemClock().now().utc, rows,
-                            rows.empty() ? none : "Nothing was changed."));
-  } else {
-    print(rows.empty() ? none + "\n" : orphans_text(cluster, rows, has_ledger(context)));
-  }
-  return 0;
+  return print_result(
+      invocation,
+      orphans_json(cluster, SystemClock().now().utc, rows,
+                   rows.empty() ? none : "Nothing was changed."),
+      rows.empty() ? none + "\n" : orphans_text(cluster, rows, has_ledger(context)));
 }
 
 /// Inspects `orphans` again before cancelling, because they may have changed during the prompt.
-int cancel_orphans(const Invocation& invocation, const OrphansOptions& options,
-                   const ClusterContext& context, BillingAccount& account,
-                   const std::vector<BilledGuest>& orphans) {
+Result<int> cancel_orphans(const Invocation& invocation, const OrphansOptions& options,
+                           const ClusterContext& context, BillingAccount& account,
+                           const std::vector<BilledGuest>& orphans) {
   const std::string& cluster = context.config.cluster;
-  if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, orphans))
-    return *status;
+  RETURN_IF_ERROR(confirm_cancellation(options.confirm, cluster, orphans));
   const std::vector<GuestRow> rechecked = inspect_guests(context, orphans);
   if (!std::ranges::all_of(rechecked, &GuestRow::is_orphan)) {
-    return refuse(invocation, cluster, Reason::MachineInUse,
-                  "a guest is now in use or cannot be inspected; nothing was cancelled",
-                  {"skep orphans"});
+    return refusal(Reason::MachineInUse,
+                   "a guest is now in use or cannot be inspected; nothing was cancelled",
+                   {.fix = {"skep machine orphans"}});
   }
-  if (auto result = cancel_guests(account, orphans); !result) {
-    return fail(invocation, cluster, result.error(), {"skep orphans"});
-  }
+  RETURN_IF_ERROR(with_fix(cancel_guests(account, orphans), {"skep machine orphans"}));
   return print_guests_result(invocation, cluster, orphans, describe_cancelled(orphans.size()));
 }
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const OrphansOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  auto acquired = acquire_lock(invocation, context);
-  if (const int* status = std::get_if<int>(&acquired)) return *status;
-  auto provider = make_billed_provider(context);
-  if (!provider) return fail(invocation, cluster, provider.error());
-  BillingAccount& account = *(*provider)->billing_account();
-  const auto guests = account.find_untracked();
-  if (!guests) return fail(invocation, cluster, guests.error());
-  const std::vector<GuestRow> rows = inspect_guests(context, *guests);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const OrphansOptions& options) {
+  ASSIGN_OR_RETURN(const auto lock, acquire_lock(invocation, context));
+  ASSIGN_OR_RETURN(auto provider, make_billed_provider(context));
+  BillingAccount& account = *provider->billing_account();
+  ASSIGN_OR_RETURN(const auto guests, account.find_untracked());
+  const std::vector<GuestRow> rows = inspect_guests(context, guests);
   std::vector<BilledGuest> orphans;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (rows[i].is_orphan()) orphans.push_back((*guests)[i]);
+    if (rows[i].is_orphan()) orphans.push_back(guests[i]);
   }
   if (!options.cancel || orphans.empty()) return print_orphans(invocation, context, rows);
   return cancel_orphans(invocation, options, context, account, orphans);

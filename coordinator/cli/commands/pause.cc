@@ -1,15 +1,28 @@
-// skep pause: puts nodes into maintenance mode.
+// skep pause and resume: put nodes into maintenance mode, and take them out of it.
 
 #include <nlohmann/json.hpp>
 
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/render/status/status.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/render/status/status.h"
 
 namespace skep::coordinator {
 namespace {
+
+Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
+                                         const ClusterContext& context,
+                                         const NodeSelection& selection) {
+  const std::string command = "skep " + invocation.command;
+  const std::vector<std::string> fix{command + " NODE", command + " --all"};
+  if (selection.all == !selection.names.empty())
+    return with_fix({Code::Invalid, "`" + command + "` requires either node names or --all"}, fix);
+  if (!selection.all) return with_fix(context.machines(selection.names), fix);
+  std::vector<NodeId> nodes;
+  for (const NodeConfig& node : context.roster) nodes.push_back(node.name);
+  return nodes;
+}
 
 std::string paused_text(const std::vector<NodeId>& nodes) {
   const std::string names = join_names(nodes);
@@ -22,25 +35,21 @@ std::string paused_text(const std::vector<NodeId>& nodes) {
 
 }  // namespace
 
-int run_command(const Invocation& invocation, const PauseOptions& options) {
-  auto loaded = load_context(invocation);
-  if (const int* status = std::get_if<int>(&loaded)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  const std::string& cluster = context.config.cluster;
-  const auto nodes = select_nodes(invocation, context, options.nodes);
-  if (!nodes)
-    return fail(invocation, cluster, nodes.error(), {"skep pause NODE", "skep pause --all"});
-  const auto result =
-      run_change(invocation, context, Request{.kind = RunKind::Pause, .pause = *nodes});
-  if (const int* status = std::get_if<int>(&result)) return *status;
-  const View& view = std::get<ChangeResult>(result).view;
-  if (view.error) return fail(invocation, cluster, *view.error, {"skep status"});
-  if (invocation.json) {
-    print_json(status_json(view));
-  } else {
-    print(paused_text(*nodes));
-  }
-  return exit_status(view, true);
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const PauseOptions& options) {
+  ASSIGN_OR_RETURN(const auto nodes, select_nodes(invocation, context, options.nodes));
+  ASSIGN_OR_RETURN(const auto result,
+                   run_change(invocation, context, PauseRequest{.nodes = nodes}));
+  const View& view = result.view;
+  if (view.error) return with_fix(*view.error, {"skep status"});
+  return print_result(invocation, status_json(view), paused_text(nodes), exit_status(view, true));
+}
+
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const ResumeOptions& options) {
+  ASSIGN_OR_RETURN(const auto nodes, select_nodes(invocation, context, options.nodes));
+  ASSIGN_OR_RETURN(const auto result, run_change(invocation, context, UpRequest{.resume = nodes}));
+  return print_up_result(invocation, result);
 }
 
 }  // namespace skep::coordinator

@@ -4,15 +4,15 @@
 
 #include <variant>
 
-#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {
 
 /// Checks the inputs and new hosts, and has the price of new machines approved. Returns the request
-/// to run, or the exit status after an error has been printed.
-std::variant<Request, int> prepare_up(const Invocation& invocation, const ClusterContext& context,
-                                      const UpOptions& options);
+/// to run.
+Result<UpRequest> prepare_up(const Invocation& invocation, const ClusterContext& context,
+                             const UpOptions& options);
 
 }  // namespace skep::coordinator

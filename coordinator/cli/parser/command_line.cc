@@ -8,9 +8,9 @@
 #include "common/strings.h"
 #include "coordinator/cli/parser/command_table.h"
 #include "coordinator/cli/parser/help.h"
-#include "coordinator/cli/render/credentials.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/spelling.h"
+#include "coordinator/render/credentials.h"
 
 namespace skep::coordinator {
 namespace {
@@ -29,7 +29,9 @@ std::optional<std::string> unknown_command_error(const CLI::App& app) {
     if (!command->get_group().empty()) names.push_back(command->get_name());
   }
   const auto unparsed = app.remaining(/*recurse=*/true);
-  if (names.empty() || unparsed.empty() || unparsed.front().starts_with('-')) return std::nullopt;
+  if (parent.get_require_subcommand_min() == 0 || unparsed.empty() ||
+      unparsed.front().starts_with('-'))
+    return std::nullopt;
   const std::string& given = unparsed.front();
   // An abbreviation is more likely than a typo.
   const auto completed = std::ranges::find_if(
@@ -68,6 +70,11 @@ Result<void> finish_options(CommandOptions& options, std::vector<std::string> tr
   const auto* replace = std::get_if<ReplaceOptions>(&options);
   if (replace != nullptr && replace->nodes.all != replace->nodes.names.empty())
     return Error{Code::Invalid, "`skep replace` requires either node names or --all."};
+  const auto* load = std::get_if<ImportOptions>(&options);
+  if (load != nullptr && load->file.empty() && !load->is_live())
+    return Error{Code::Invalid, "FILE or --from URL is required"};
+  if (load != nullptr && load->status + load->cutover + load->abort > 1)
+    return Error{Code::Invalid, "Give only one of status, cutover and abort."};
   const auto* sql = std::get_if<SqlOptions>(&options);
   if (sql != nullptr && sql->statement && is_blank(*sql->statement)) {
     return Error{Code::Invalid,
@@ -173,7 +180,7 @@ CommandLine parse_command_line(std::vector<std::string> arguments) {
     line.error = unknown_command_error(app).value_or(error.what());
     selected.reset();
   }
-  line.invocation.command = command_path(innermost_command(app));
+  line.invocation.command = stable_name(command_path(innermost_command(app)));
   if (!selected) return line;
   if (auto finished = finish_options(*selected, std::move(trailing)); !finished) {
     line.error = finished.error().message;
@@ -185,13 +192,12 @@ CommandLine parse_command_line(std::vector<std::string> arguments) {
 }
 
 int run_command_line(const CommandLine& line) {
-  if (line.options) {
-    return std::visit([&](const auto& options) { return run_command(line.invocation, options); },
-                      *line.options);
-  }
+  if (line.options) return run_command(line.invocation, *line.options);
   if (line.error.empty()) return print_or_fail(line.output);
-  return fail(line.invocation, "", Exit::Usage, line.error,
-              {trim("skep " + line.invocation.command) + " --help"});
+  return report_error(
+      line.invocation, "",
+      with_fix({Code::Invalid, line.error},
+               {trim("skep " + current_spelling(line.invocation.command)) + " --help"}));
 }
 
 std::vector<std::string> retry_arguments(const CommandOptions& options) {

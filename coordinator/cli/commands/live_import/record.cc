@@ -9,7 +9,7 @@
 #include "common/json.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
-#include "coordinator/cli/commands/import/sessions.h"
+#include "coordinator/direct/import/sessions.h"
 #include "coordinator/dump/target.h"
 
 namespace skep::coordinator::live_import {
@@ -38,7 +38,7 @@ Error damaged_record() {
   return {Code::Corrupt,
           "the table skep.live_import is damaged",
           Reason::ImportFailed,
-          {.fix = {"skep import --abort"}}};
+          {.fix = {"skep import abort"}}};
 }
 
 /// The names become replication filters, and must not match the system's tables.

@@ -15,23 +15,25 @@
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
+#include <nlohmann/json.hpp>
 
 #include "common/descriptor.h"
 #include "common/files.h"
+#include "common/json.h"
 #include "common/processes.h"
 #include "common/strings.h"
-#include "coordinator/cli/applied_config.h"
 #include "coordinator/cli/change.h"
-#include "coordinator/cli/cluster_context.h"
-#include "coordinator/cli/commands/serve_install/move_state.h"
-#include "coordinator/cli/commands/verify/checks.h"
-#include "coordinator/cli/commands/verify/probes.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/parser/command_line.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
+#include "coordinator/context/cluster_context.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/remote.h"
+#include "coordinator/context/state_directory.h"
+#include "coordinator/direct/serve_install/move_state.h"
+#include "coordinator/direct/verify/checks.h"
+#include "coordinator/direct/verify/probes.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/ledger/ledger.h"
 #include "tests/support/temp_directory.h"
@@ -52,8 +54,8 @@ TEST(ReplaceCommandTest, ForgetsAnExistingHostAndItsKey) {
                            "  - {name: sw1, address: 10.0.8.11, private_address: 10.0.8.11}\n"));
   Invocation invocation{.command = "replace", .config = directory / "skep.yaml"};
   ReplaceOptions options{.nodes = {.names = {"sw1"}}};
-  auto loaded = load_context(invocation);
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  auto loaded = load_context(invocation.config);
+  const ClusterContext& context = *loaded;
   const NodeId node("sw1");
   const auto key = fact::kHostKey.of(node);
   const std::string pinned = context.state_dir + "/known_hosts.sw1";
@@ -193,22 +195,22 @@ TEST(ClusterContextTest, LoadsTheAppliedConfigIfTheCurrentOneIsInvalid) {
   const Invocation invocation{.command = "serve", .config = directory / "skep.yaml"};
   ASSERT_TRUE(replace_file(invocation.config, "cluster: vega\nnodes: [sw1, sw2, sw3]\n"));
   {
-    const auto written = load_context(invocation);
-    ASSERT_TRUE(save_applied_config(*std::get<std::unique_ptr<ClusterContext>>(written)));
+    const auto written = load_context(invocation.config);
+    ASSERT_TRUE(save_applied_config(*written));
   }
   ASSERT_TRUE(replace_file(invocation.config, "cluster: vega\nnodes: [sw1, sw2\n"));
-  const auto loaded = load_applied_context(invocation);
-  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<ClusterContext>>(loaded));
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const auto loaded = load_applied_context(invocation.config);
+  ASSERT_TRUE(loaded);
+  const ClusterContext& context = *loaded;
   EXPECT_EQ(context.config.nodes.size(), 3);
   EXPECT_EQ(context.state_dir, directory / ".skep");
   ASSERT_TRUE(remove_file(directory / ".skep/applied.yaml"));
-  EXPECT_TRUE(std::holds_alternative<int>(load_applied_context(invocation)));
+  EXPECT_FALSE(load_applied_context(invocation.config));
 }
 
 // Otherwise the service would revert each recovered member to the previous settings.
 TEST(ClusterContextTest, SavesTheConfigOnlyOnceRecoveryHasStarted) {
-  const Request request{.kind = RunKind::Recover};
+  const Request request = RecoverRequest{};
   View view;
   EXPECT_FALSE(applies_config(request, view));
   view.error = Error{Code::Refused, "sw1 is Primary"};
@@ -223,8 +225,8 @@ TEST(ClusterContextTest, RefusesToChangeASharedSettingThatIsInUse) {
   const auto context_with = [&](const std::string& more) {
     EXPECT_TRUE(
         replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1, sw2, sw3]\n" + more));
-    auto loaded = load_context(Invocation{.command = "up", .config = directory / "skep.yaml"});
-    return std::move(std::get<std::unique_ptr<ClusterContext>>(loaded));
+    auto loaded = load_context(directory / "skep.yaml");
+    return std::make_unique<ClusterContext>(loaded.value());
   };
   ASSERT_TRUE(save_applied_config(*context_with("")));
   const auto other = context_with("network: {subnet: 10.79.0.0/24}\n");
@@ -343,7 +345,7 @@ TEST(ServeCommandTest, KeepsRunningAndReportsADamagedLedger) {
   EXPECT_EQ(::waitpid(service, &status, 0), service);
   EXPECT_EQ(status, 0);
   EXPECT_THAT(testing::internal::GetCapturedStderr(),
-              AllOf(HasSubstr("skep state import FILE"), HasSubstr("skep adopt")));
+              AllOf(HasSubstr("skep state import FILE"), HasSubstr("skep state adopt")));
   EXPECT_EQ(read_file(directory / ".skep/ledger.db")->value_or(""), damaged);
 }
 
@@ -378,9 +380,9 @@ TEST(RecoverCommandTest, SavesTheConfigEvenIfKilledHalfway) {
       replace_file(invocation.config,
                    "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\nnodes:\n"
                    "  - {name: sw1, address: 127.0.0.1, port: 1, private_address: 10.0.8.11}\n"));
-  const auto loaded = load_context(invocation);
-  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<ClusterContext>>(loaded));
-  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  auto loaded = load_context(invocation.config);
+  ASSERT_TRUE(loaded);
+  ClusterContext& context = *loaded;
   {
     const auto ledger = open_ledger(context);
     ASSERT_TRUE(ledger);
@@ -396,7 +398,7 @@ TEST(RecoverCommandTest, SavesTheConfigEvenIfKilledHalfway) {
   const pid_t child = ::fork();
   if (child == 0) {
     ::dup2(writer.get(), STDERR_FILENO);
-    run_change(invocation, context, {.kind = RunKind::Recover});
+    (void)run_change(invocation, context, RecoverRequest{});
     std::_Exit(0);
   }
   writer.close();
@@ -455,6 +457,24 @@ TEST(DiskGiveCommandTest, IdentifiesADiskWithoutASerialByItsBusPath) {
   const std::vector<Intent> given = (*ledger)->intents(IntentKind::DiskGrant);
   ASSERT_EQ(given.size(), 1U);
   EXPECT_EQ(given[0].as<DiskGrantIntent>().disk, "pci-7");
+}
+
+TEST(OldSpellingTest, GivesTheSameJsonAndExitStatus) {
+  const test::TempDirectory directory;
+  ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  const auto outcome = [&](const std::string& words) {
+    std::vector<std::string> arguments = split_fields(words);
+    arguments.insert(arguments.begin(), {"-c", directory / "skep.yaml", "-o", "json"});
+    testing::internal::CaptureStdout();
+    const int status = run_command_line(parse_command_line(arguments));
+    const Json document = Json::parse(testing::internal::GetCapturedStdout());
+    return std::tuple(status, json_string(document, "command"), document.at("error").dump());
+  };
+  EXPECT_EQ(outcome("cancel sw1"), outcome("machine cancel sw1"));
+  EXPECT_EQ(outcome("settle sw1"), outcome("machine settle sw1"));
+  EXPECT_EQ(outcome("orphans"), outcome("machine orphans"));
+  EXPECT_EQ(outcome("adopt"), outcome("state adopt"));
+  EXPECT_EQ(std::get<0>(outcome("adopt")), 4);
 }
 
 TEST(AdoptCommandTest, ExplainsHowToContinueWithoutALostNode) {

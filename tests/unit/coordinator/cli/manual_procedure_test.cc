@@ -6,10 +6,10 @@
 
 #include "common/files.h"
 #include "common/strings.h"
-#include "coordinator/cli/inputs/account_inputs.h"
 #include "coordinator/cli/parser/command_line.h"
-#include "coordinator/cli/provider_factory.h"
-#include "coordinator/cli/state_directory.h"
+#include "coordinator/context/inputs/account_inputs.h"
+#include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/policy/spec/spec_builder.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/config.h"
@@ -71,7 +71,7 @@ protocol::NodeSpec example_spec(int count = 3) {
   ClusterState state;
   for (int i = 1; i <= count; ++i)
     state.apply(Put{{{fact::kPrivateAddress.of(node(i)), "10.1.0." + std::to_string(i)}}});
-  const Request request{.kind = RunKind::Up};
+  const Request request = UpRequest{};
   const Fleet fleet = make_fleet(config, Tick{});
   const PolicyInput input{config, request, state, fleet, Now{}};
   return build_spec(input, build_common_spec(input, {}), fleet.nodes.back());
@@ -94,7 +94,7 @@ TEST(ManualProcedureTest, TheGuideNamesOnlyExistingCommandsAndKeys) {
 
 TEST(ManualProcedureTest, TheExampleIsValidAndHasItsFiles) {
   ASSERT_EQ(messages(parse_config(kExample, contents(kExample)).errors), "");
-  const auto context = std::get<0>(load_context({.config = kExample}));
+  auto context = load_context(kExample);
   const auto inputs = read_account_inputs(context->config.accounts);
   ASSERT_TRUE(inputs) << inputs.error().message;
   EXPECT_THAT(inputs->scripts.at("01-schema.sql"), HasSubstr("CREATE TABLE"));
@@ -107,7 +107,7 @@ TEST(ManualProcedureTest, TheExampleOrdersTheSameGuests) {
   const test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", contents(kExample)));
   ASSERT_TRUE(replace_file(directory / "login", "username = skep\napi_key = k\n", 0600));
-  const auto context = std::get<0>(load_context({.config = directory / "skep.yaml"}));
+  auto context = load_context(directory / "skep.yaml");
   softlayer_config(context->config).credentials.file = directory / "login";
   softlayer_config(context->config).endpoint = server.base();
   ASSERT_TRUE(open_ledger(*context));

@@ -6,20 +6,20 @@
 #include "common/json.h"
 #include "common/reasons/health.h"
 #include "common/strings.h"
-#include "coordinator/cli/render/changes/guests.h"
-#include "coordinator/cli/render/changes/plan.h"
-#include "coordinator/cli/render/changes/progress.h"
-#include "coordinator/cli/render/changes/recover.h"
-#include "coordinator/cli/render/changes/replace.h"
-#include "coordinator/cli/render/changes/summary.h"
-#include "coordinator/cli/render/errors.h"
-#include "coordinator/cli/render/lists.h"
-#include "coordinator/cli/render/status/status.h"
-#include "coordinator/cli/render/status/timeline.h"
-#include "coordinator/cli/render/status/why.h"
-#include "coordinator/cli/render/text.h"
-#include "coordinator/cli/render/verify.h"
 #include "coordinator/model/ledger/event_json.h"
+#include "coordinator/render/changes/guests.h"
+#include "coordinator/render/changes/plan.h"
+#include "coordinator/render/changes/progress.h"
+#include "coordinator/render/changes/recover.h"
+#include "coordinator/render/changes/replace.h"
+#include "coordinator/render/changes/summary.h"
+#include "coordinator/render/errors.h"
+#include "coordinator/render/lists.h"
+#include "coordinator/render/status/status.h"
+#include "coordinator/render/status/timeline.h"
+#include "coordinator/render/status/why.h"
+#include "coordinator/render/text.h"
+#include "coordinator/render/verify.h"
 #include "tests/support/golden.h"
 #include "tests/support/sample_cluster.h"
 
@@ -132,7 +132,7 @@ TEST(RenderTest, NamesTheLockHolder) {
                           .command = "skep up",
                           .since = sample::utc("2026-11-23T02:11:40Z"),
                           .activity = "sw3, packages"};
-  golden::expect("locked.txt", locked_text("vega", holder, kPlain));
+  golden::expect("locked.txt", error_text(locked_error("vega", holder), kPlain));
   const LockHolder service{.pid = 812,
                            .user = "skep",
                            .host = "bastion1",
@@ -140,9 +140,10 @@ TEST(RenderTest, NamesTheLockHolder) {
                            .since = holder.since,
                            .activity = "",
                            .is_service = true};
-  golden::expect("locked_service.txt", locked_text("vega", service, kPlain));
+  golden::expect("locked_service.txt", error_text(locked_error("vega", service), kPlain));
   // The service may run in a terminal instead of under systemd.
-  const Json document = locked_json("adopt", "vega", service.since, service);
+  const Json document =
+      error_json("adopt", "vega", service.since, Exit::Locked, locked_error("vega", service));
   EXPECT_EQ(json_strings(document, "error.fix").at(0),
             "systemctl stop skep-coordinator@vega  # or press Ctrl-C in its terminal");
 }
@@ -202,7 +203,7 @@ TEST(RenderTest, OnlyAnInspectedUnusedGuestIsAnOrphan) {
   EXPECT_TRUE(GuestRow{}.is_orphan());
   EXPECT_FALSE(GuestRow{.usage = {"an agent"}}.is_orphan());
   EXPECT_FALSE(GuestRow{.inspection_error = "ssh: no route"}.is_orphan());
-  EXPECT_THAT(orphans_next_steps({GuestRow{}}, true), ElementsAre("skep orphans --cancel"));
+  EXPECT_THAT(orphans_next_steps({GuestRow{}}, true), ElementsAre("skep machine orphans --cancel"));
   EXPECT_THAT(orphans_next_steps({}, true), IsEmpty());
 }
 

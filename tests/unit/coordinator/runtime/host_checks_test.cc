@@ -6,7 +6,7 @@
 #include "common/reasons/host.h"
 #include "coordinator/checks/evaluate.h"
 #include "coordinator/checks/targets.h"
-#include "coordinator/cli/render/check.h"
+#include "coordinator/render/check.h"
 #include "coordinator/runtime/checked_install.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -129,7 +129,7 @@ TEST_F(HostChecksTest, OnlyANewHostIsCheckedBeforeItsInstallation) {
   EXPECT_TRUE(targets[1].network_only);
   state.apply(Put{{{fact::kAgentKey.of(node(1)), "key"}}});
   EXPECT_TRUE(targets_before_install(input(), {}, fleet.nodes[0]).empty());
-  request.skip_checks = true;
+  request = UpRequest{.skip_checks = true};
   EXPECT_TRUE(targets_before_install(input(), {}, fleet.nodes[1]).empty());
 }
 

@@ -8,13 +8,13 @@
 #include "common/reasons/commands.h"
 #include "common/reasons/providers.h"
 #include "common/reasons/state.h"
-#include "coordinator/cli/render/changes/adopt.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/pki/authority.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
+#include "coordinator/render/changes/adopt.h"
 #include "coordinator/runtime/state/adopted_credentials.h"
 #include "protocol/encoding/codec.h"
 #include "tests/fakes/coordinator/bring_up.h"
@@ -210,7 +210,7 @@ TEST_F(ReconstructTest, RefusesContradictorySnapshots) {
   nodes[1].state.cluster = ClusterId("c2");
   EXPECT_THAT(rebuild().error().message, HasSubstr("different clusters"));
   EXPECT_THAT(rebuild().error().message, HasSubstr("sw2 c2"));
-  EXPECT_THAT(rebuild().error().message, HasSubstr("then run `skep adopt`"));
+  EXPECT_THAT(rebuild().error().message, HasSubstr("then run `skep state adopt`"));
   nodes[1] = member(2);
   nodes[1].state.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-000000000002";
   EXPECT_THAT(rebuild().error().message, HasSubstr("different Galera state UUIDs"));
@@ -332,7 +332,7 @@ TEST_F(ReconstructTest, RemembersUnlistedPeerInLedger) {
   config = vega_config(2);
   nodes.pop_back();
   const ClusterState rebuilt = cluster_state(*rebuild());
-  const Request request{.kind = RunKind::Up};
+  const Request request = UpRequest{};
   const Fleet two = make_fleet(config, Tick{});
   EXPECT_EQ(unlisted_node_names({config, request, rebuilt, two, Now{}}), "sw3");
   const Fleet three = make_fleet(vega_config(3), Tick{});
