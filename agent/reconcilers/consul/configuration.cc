@@ -6,6 +6,7 @@
 #include "agent/clients/service_users.h"
 #include "agent/clients/tls_files.h"
 #include "agent/reconcilers/consul/versions.h"
+#include "agent/reconcilers/shared/recursors.h"
 #include "common/ipv4.h"
 #include "common/strings.h"
 
@@ -28,12 +29,15 @@ constexpr std::string_view kBridgeAddress = R"({{ GetInterfaceIP "^docker0$" }})
 /// or a stub resolver on this host might send a query back, which would then circle forever.
 std::vector<std::string> recursors(const Desired& desired) {
   if (!desired.consul.recursors.empty()) return desired.consul.recursors;
-  std::vector<std::string> servers = desired.name_servers;
-  std::erase_if(servers, [&](const std::string& server) {
-    return !parse_ipv4(server) || server.starts_with("127.") || server == "0.0.0.0" ||
-           std::ranges::count(desired.peers, server, &protocol::Peer::private_address) > 0;
-  });
-  return servers;
+  std::vector<std::string> ipv4;
+  std::vector<std::string> ipv6;
+  for (const std::string& server : desired.name_servers) {
+    if (std::ranges::count(desired.peers, server, &protocol::Peer::private_address) > 0) continue;
+    if (is_ipv4_recursor(server)) ipv4.push_back(server);
+    if (is_ipv6_recursor(server)) ipv6.push_back("[" + server + "]:53");
+  }
+  // Many hosts are told of IPv6 servers that they have no route to.
+  return ipv4.empty() ? ipv6 : ipv4;
 }
 
 nlohmann::json tls_settings(const Desired& desired) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "agent/reconcilers/shared/recursors.h"
+
 namespace skep::agent::resolv {
 namespace {
 
@@ -29,6 +31,15 @@ void add(std::vector<std::string>& to, const std::vector<std::string>& more, std
     if (to.size() < limit && std::find(to.begin(), to.end(), entry) == to.end())
       to.push_back(entry);
   }
+}
+
+/// Consul takes its recursors from the file, so the limit must not cut off the only suitable one.
+void keep_a_recursor(std::vector<std::string>& servers, std::vector<std::string> upstream) {
+  std::erase(upstream, servers.front());
+  auto recursor = std::ranges::find_if(upstream, is_ipv4_recursor);
+  if (recursor == upstream.end()) recursor = std::ranges::find_if(upstream, is_ipv6_recursor);
+  if (recursor != upstream.end() && std::ranges::count(servers, *recursor) == 0)
+    servers.back() = *recursor;
 }
 
 Change write(std::string description, const char* path, std::string text) {
@@ -115,6 +126,7 @@ std::string desired_text(const Facts& facts, const Desired& desired) {
   }
   std::vector<std::string> servers{desired.address};
   add(servers, upstream, kMaxNameServers);
+  keep_a_recursor(servers, upstream);
   std::vector<std::string> search;
   add(search, desired.resolv.search, kMaxSearchDomains);
   add(search, original.search, kMaxSearchDomains);

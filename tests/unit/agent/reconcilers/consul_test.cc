@@ -191,6 +191,15 @@ TEST_F(ConsulTest, ForwardsToTheHostsNameServersAndDoesNotRestartForThem) {
   EXPECT_EQ(host.docker.containers.at("consul").id, id);
 }
 
+TEST(ConsulDecideTest, ForwardsOverIpv6OnlyIfThereIsNoIpv4Server) {
+  const auto config = [](std::vector<std::string> servers) {
+    return complete({.name_servers = std::move(servers)}).config;
+  };
+  EXPECT_THAT(config({"2001:db8::1", "192.0.2.1"}), HasSubstr("[\n    \"192.0.2.1\"\n  ]"));
+  EXPECT_THAT(config({"::1", "2001:db8::1"}), HasSubstr("[\n    \"[2001:db8::1]:53\"\n  ]"));
+  EXPECT_THAT(config({"fe80::1%eth0", "2001::db8::1"}), Not(HasSubstr("recursors")));
+}
+
 TEST(ConsulDecideTest, UsesNewSettingsOnlyForReleasesThatKnowThem) {
   const auto config = [](const char* image) {
     return complete({.consul = {.image = image}}).config;

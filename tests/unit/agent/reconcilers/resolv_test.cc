@@ -32,6 +32,18 @@ TEST_F(ResolvTest, ListsAtMostThreeServers) {
   EXPECT_THAT(text(), HasSubstr("10.77.0.11\nnameserver 192.0.2.1\nnameserver 192.0.2.2\nsearch"));
 }
 
+TEST_F(ResolvTest, KeepsAServerThatConsulCanForwardTo) {
+  for (const auto& [first, second, third] : {std::tuple{"2001:db8::1", "2001:db8::2", "192.0.2.1"},
+                                             std::tuple{"127.0.0.1", "::1", "192.0.2.1"},
+                                             std::tuple{"fe80::1%eth0", "::1", "fd00::53"}}) {
+    const std::string line = "\nnameserver ";
+    host = support::bare_host();
+    host->files.put("/etc/resolv.conf", line + first + line + second + line + third);
+    ASSERT_TRUE(run<ResolvReconciler>());
+    EXPECT_THAT(text(), HasSubstr("10.77.0.11" + line + first + line + third + "\noptions"));
+  }
+}
+
 TEST_F(ResolvTest, IsIdempotent) {
   ASSERT_TRUE(run<ResolvReconciler>());
   const auto before = host->changes();
