@@ -5,6 +5,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -194,6 +195,11 @@ struct Disk {
   bool in_use = false;  // Mounted, used as swap, held by another device, or holds / or /boot.
   std::vector<Signature> signatures;
   std::vector<std::string> partitions;  // Device nodes, such as "/dev/vdb1".
+  std::vector<std::string> aliases{};   // Its other paths, such as "/dev/disk/by-id/wwn-0x5002".
+
+  bool has_path(const std::string& path) const {
+    return path == device || std::ranges::count(aliases, path) > 0;
+  }
 };
 
 struct DiskListing {

@@ -131,6 +131,12 @@ Result<std::vector<HostDisk>> parse_host_disks(std::string_view text) {
     const auto eligible = item.find("eligible");
     disk.eligible = eligible != item.end() && eligible->is_boolean() && eligible->get<bool>();
     disk.description = text_at(item, "description");
+    disk.paths = {disk.device};
+    if (const auto aliases = item.find("aliases"); aliases != item.end()) {
+      for (const Json& alias : *aliases) {
+        if (alias.is_string()) disk.paths.push_back(alias.get<std::string>());
+      }
+    }
     if (disk.device.empty())
       return Error{Code::Corrupt, "`skep-agent disks` listed a disk without a device"};
     disks.push_back(std::move(disk));

@@ -63,8 +63,9 @@ struct HostDisk {
   std::string serial;    // Empty if the disk has none.
   std::string bus_path;  // Such as "pci-0000:00:07.0".
   Bytes size;
-  bool eligible = false;    // Whether the operator may choose it as the node's data disk.
-  std::string description;  // A summary for display.
+  bool eligible = false;             // Whether the operator may choose it as the node's data disk.
+  std::string description;           // A summary for display.
+  std::vector<std::string> paths{};  // `device` and its aliases, such as those in /dev/disk/by-id.
 };
 
 /// Parses the output of `skep-agent disks`.

@@ -443,7 +443,9 @@ agent::Disk FakeDisks::to_disk(const std::string& device, const FakeDisk& disk) 
 
 agent::DiskListing FakeDisks::list() const {
   agent::DiskListing all;
-  for (const auto& [device, disk] : disks) all.disks.push_back(to_disk(device, disk));
+  for (const auto& [device, disk] : disks) {
+    all.disks.emplace_back(to_disk(device, disk)).aliases = disk.aliases;
+  }
   return all;
 }
 

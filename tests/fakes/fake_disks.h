@@ -37,6 +37,7 @@ struct FakeDisk {
   std::string table;  // The output of `sfdisk --dump`. Empty if there is no table.
   std::vector<std::string> partitions;  // Those known to the kernel.
   int writes = 0;                       // The number of tool runs that wrote to the disk.
+  std::vector<std::string> aliases{};
 };
 
 class FakeDisks {

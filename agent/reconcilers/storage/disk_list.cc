@@ -14,7 +14,8 @@ std::string disks_to_json(const std::vector<Disk>& disks) {
                     {"bus_path", disk.bus},
                     {"size_bytes", disk.size.count},
                     {"eligible", is_eligible(disk)},
-                    {"description", describe(disk)}});
+                    {"description", describe(disk)},
+                    {"aliases", disk.aliases}});
   }
   // Serial numbers and labels can contain invalid UTF-8.
   return list.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);

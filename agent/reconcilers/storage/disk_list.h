@@ -10,7 +10,7 @@
 namespace skep::agent {
 
 /// Returns a JSON array on one line. Each object has the keys device, serial, bus_path, size_bytes,
-/// eligible and description.
+/// eligible, description and aliases.
 std::string disks_to_json(const std::vector<Disk>& disks);
 
 }  // namespace skep::agent

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
+#include <map>
 
 #include "agent/runtime/executor/block_device.h"
 #include "agent/runtime/executor/mounted.h"
@@ -64,6 +65,25 @@ std::vector<Signature> device_signatures(const std::string& device) {
   auto signatures = read_signatures(opened.get());
   if (!signatures) return {Signature{.probe_error = signatures.error().message}};
   return std::move(*signatures);
+}
+
+using DevicePaths = std::map<dev_t, std::vector<std::string>>;
+
+/// Collects the nodes of block devices and the links to them. Besides /dev/disk, the udev rules of
+/// cloud images use paths such as /dev/sdf and /dev/oracleoci/oraclevdb.
+void find_device_paths(const std::string& directory, DevicePaths& paths) {
+  const auto names = list_directory(directory);
+  if (!names || !*names) return;
+  for (const std::string& name : **names) {
+    const std::string path = directory + "/" + name;
+    struct stat info {};
+    if (::lstat(path.c_str(), &info) == 0 && S_ISDIR(info.st_mode)) {
+      // Any user can create links in directories such as /dev/shm.
+      if ((info.st_mode & S_IWOTH) == 0) find_device_paths(path, paths);
+    } else if (::stat(path.c_str(), &info) == 0 && S_ISBLK(info.st_mode)) {
+      paths[info.st_rdev].push_back(path);
+    }
+  }
 }
 
 Disk inspect_device(const BlockDevice& node, const DeviceUsage& usage) {
@@ -129,6 +149,8 @@ Result<DiskListing> list_disks() {
   ASSIGN_OR_RETURN(auto names, list_directory("/dev"));
   ASSIGN_OR_RETURN(auto usage, read_device_usage());
   DiskListing result;
+  DevicePaths paths;
+  find_device_paths("/dev", paths);
   for (const auto& name : names.value_or(std::vector<std::string>{})) {
     if (is_ignored_device(name)) continue;
     struct stat info {};
@@ -137,7 +159,9 @@ Result<DiskListing> list_disks() {
     if (::lstat(path.c_str(), &info) != 0 || !S_ISBLK(info.st_mode)) continue;
     const auto node = find_block_device(path);
     if (!node || !node->is_whole_disk() || device_size(*node).count == 0) continue;
-    result.disks.push_back(inspect_device(*node, usage));
+    Disk& disk = result.disks.emplace_back(inspect_device(*node, usage));
+    disk.aliases = paths[node->number];
+    std::erase(disk.aliases, path);
   }
   return result;
 }

@@ -9,7 +9,7 @@
 namespace skep::agent::executor {
 
 /// Returns every disk directly in /dev, without partitions and virtual devices. README.md describes
-/// the rules, including those for containers.
+/// the rules, including those for containers. Only this function fills in Disk::aliases.
 Result<DiskListing> list_disks();
 
 /// Inspects one disk or partition. Fails with Code::NotFound if it is not a block device.

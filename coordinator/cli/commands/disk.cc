@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/reasons/storage.h"
+#include "common/strings.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/nodes/remote.h"
 #include "coordinator/cli/operation_client.h"
@@ -35,16 +36,17 @@ Result<std::vector<HostDisk>> list_disks(const ClusterContext& context, const Ma
 
 Result<HostDisk> select_disk(const DiskGiveOptions& options, const NodeConfig& node,
                              const std::vector<HostDisk>& disks) {
-  if (!node.disk.empty() && node.disk != options.disk) {
-    return Error{Code::Invalid, "skep.yaml sets the disk of " + options.node + " to " + node.disk +
-                                    "; change that to " + options.disk + " first"};
-  }
-  const auto found = std::ranges::find(disks, options.disk, &HostDisk::device);
+  const auto found = std::ranges::find_if(
+      disks, [&](const HostDisk& disk) { return contains(disk.paths, options.disk); });
   if (found == disks.end()) {
     std::string names;
     for (const HostDisk& disk : disks) names += " " + disk.device;
     return Error{Code::Invalid, options.node + " has no disk " + options.disk +
                                     (names.empty() ? "" : "; its disks are" + names)};
+  }
+  if (!node.disk.empty() && !contains(found->paths, node.disk)) {
+    return Error{Code::Invalid, "skep.yaml sets the disk of " + options.node + " to " + node.disk +
+                                    "; change that to " + options.disk + " first"};
   }
   if (!found->eligible) {
     return Error{

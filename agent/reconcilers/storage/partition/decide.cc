@@ -15,9 +15,14 @@ bool is_verified_empty(const DiskProbeResult& probed) {
   return may_be_empty(probed.disk) && !probed.first_nonzero;
 }
 
+/// A device name alone could have passed to another disk between two probes.
+bool is_same_disk(const Disk& a, const Disk& b) {
+  return a.device == b.device && disk_identifier(a) == disk_identifier(b);
+}
+
 bool is_verified_empty(const Facts& facts, const Disk& disk) {
   return std::any_of(facts.probed.begin(), facts.probed.end(), [&](const DiskProbeResult& probed) {
-    return probed.disk.device == disk.device && is_verified_empty(probed);
+    return is_same_disk(probed.disk, disk) && is_verified_empty(probed);
   });
 }
 
@@ -31,8 +36,7 @@ std::vector<std::string> fix_hints(const Facts& facts, const Desired& desired) {
   }
   std::vector<std::string> hints;
   for (const Disk& disk : facts.disks) {
-    const bool named = desired.disk.device.empty() || desired.disk.device == disk.device;
-    if (!is_eligible(disk) || !named) continue;
+    if (!is_eligible(disk) || !is_allowed(disk, desired.disk.device)) continue;
     hints.push_back(disk.serial.empty() && !is_verified_empty(facts, disk)
                         ? erase_disk_hint(desired.node, disk.device)
                         : "If its data is not needed, approve the disk: skep disk give " + node +
@@ -82,7 +86,7 @@ Change claim_disk(const Disk& disk, const Desired& desired, bool given) {
 Result<Decision> claim_given_disk(const Facts& facts, const Desired& desired) {
   const auto is_given = [&desired](const Disk& disk) {
     return disk_identifier(disk) == *desired.disk.approved_disk &&
-           (desired.disk.device.empty() || desired.disk.device == disk.device);
+           is_allowed(disk, desired.disk.device);
   };
   const auto found = std::ranges::find_if(facts.disks, is_given);
   if (std::ranges::count_if(facts.disks, is_given) > 1) {
@@ -114,10 +118,15 @@ Result<Decision> claim_given_disk(const Facts& facts, const Desired& desired) {
 }
 
 Result<Decision> claim_empty_disk(const Facts& facts, const Desired& desired) {
+  const std::string& path = desired.disk.device;
+  const auto allowed = [&path](const Disk& disk) { return is_allowed(disk, path); };
+  if (!path.empty() && std::ranges::none_of(facts.disks, allowed)) {
+    return refused(facts, desired, Reason::NoUsableDisk, "no disk has the path " + path,
+                   "The disk is not attached, or this is not a whole disk. Nothing was written.");
+  }
   std::vector<const Disk*> empty;
-  for (const DiskProbeResult& probed : facts.probed) {
-    if (!desired.disk.device.empty() && probed.disk.device != desired.disk.device) continue;
-    if (is_verified_empty(probed)) empty.push_back(&probed.disk);
+  for (const Disk& disk : facts.disks) {
+    if (allowed(disk) && is_verified_empty(facts, disk)) empty.push_back(&disk);
   }
   if (empty.size() == 1) return claim_disk(*empty.front(), desired, /*given=*/false);
   if (empty.size() > 1) {

@@ -9,7 +9,7 @@
 namespace skep::agent::partition {
 namespace {
 
-/// Limits the disks probed in one observation. Each probe reads up to 96 MiB.
+/// Limits the disks probed besides the one in the spec. Each probe reads up to 96 MiB.
 constexpr std::size_t kMaxDiskProbes = 8;
 constexpr int kSfdiskRewriteMinor = 26;
 
@@ -29,7 +29,8 @@ std::vector<Effect> probes() {
   return {probe_claim(), ListDisks{}, ListDirectory{.path = "/dev"}};
 }
 
-std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
+                                     const std::string& path) {
   auto claim = claim_from_result(results[kClaim]);
   auto disks = as<DiskListing>(results[kDisks]);
   if (!claim || !disks) return {};
@@ -45,7 +46,8 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
     return more;
   }
   for (const Disk& disk : disks->disks) {
-    if (may_be_empty(disk) && more.size() < kMaxDiskProbes) more.push_back(ProbeDisk{disk.device});
+    const bool wanted = more.size() < kMaxDiskProbes || disk.has_path(path);
+    if (may_be_empty(disk) && wanted) more.push_back(ProbeDisk{disk.device});
   }
   if (*claim) more.push_back(ReadFile{.path = "/proc/mounts"});
   return more;

@@ -30,12 +30,19 @@ struct Facts {
 };
 
 std::vector<Effect> probes();
-std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
+/// `path` is DiskSpec::device.
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
+                                     const std::string& path);
 
 /// Fails if a probe failed, or with Code::Corrupt if the claim is malformed.
 Result<Facts> read(std::span<const EffectResult> results);
 
 /// Returns whether the disk is eligible and has no signature or partition, so is worth probing.
 bool may_be_empty(const Disk& disk);
+
+/// Returns whether `path`, which is DiskSpec::device, allows the disk. An empty path allows any.
+inline bool is_allowed(const Disk& disk, const std::string& path) {
+  return path.empty() || disk.has_path(path);
+}
 
 }  // namespace skep::agent::partition

@@ -21,7 +21,7 @@ class PartitionReconciler : public Reconciler {
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> probes() const override { return partition::probes(); }
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
-    return partition::follow_up_probes(results);
+    return partition::follow_up_probes(results, desired_.disk.device);
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 

@@ -121,9 +121,30 @@ TEST_F(PartitionTest, ClaimsTheDiskNamedInTheSpec) {
   EXPECT_EQ(claim().serial, "SK-0002");
 }
 
+TEST_F(PartitionTest, FindsADiskByAStablePathAndPartitionsItByItsKernelName) {
+  // More candidates than are probed come before it.
+  for (char letter = 'a'; letter <= 'j'; ++letter)
+    host->disks.add(std::string("/dev/hd") + letter, gib(8), std::string(1, letter));
+  host->disks.add("/dev/nvme1n1", gib(8), "vol0a");
+  context.spec.disk.device = "/dev/disk/by-id/nvme-vol0a";
+  host->disks.disks["/dev/nvme1n1"].aliases = {context.spec.disk.device};
+  ASSERT_TRUE(run<PartitionReconciler>());
+  EXPECT_EQ(claim().serial, "vol0a");
+  EXPECT_THAT(host->disks.disks["/dev/nvme1n1"].table, HasSubstr("/dev/nvme1n1p1 : start="));
+}
+
+TEST_F(PartitionTest, AcceptsAnApprovalForADiskWithAStablePath) {
+  disk().content.signatures = {{.type = "ext4"}};
+  context.spec.disk.device = "/dev/disk/by-path/pci-0000:00:05.0";
+  disk().aliases = {context.spec.disk.device};
+  context.spec.disk.approved_disk = "SK-0001";
+  ASSERT_TRUE(run<PartitionReconciler>());
+  EXPECT_TRUE(claim().approved);
+}
+
 TEST_F(PartitionTest, RefusesIfTheNamedDiskIsMissing) {
   context.spec.disk.device = "/dev/vdx";
-  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk, "/dev/vdx"));
 }
 
 TEST_F(PartitionTest, OverwritesAnApprovedDisk) {

@@ -174,6 +174,15 @@ TEST(WrongClusterError, NamesBothClustersAndFixes) {
   EXPECT_THAT(full_text(error), HasSubstr("/opt/mysql /var/lib/skep/disk; vgchange"));
 }
 
+TEST(HostDisks, HaveTheirDeviceAndAliasesAsPaths) {
+  const auto disks = parse_host_disks(
+      R"([{"device": "/dev/vdb", "aliases": ["/dev/sdf", 7]}, {"device": "/dev/vdc"}])");
+
+  ASSERT_TRUE(disks);
+  EXPECT_THAT(disks->at(0).paths, testing::ElementsAre("/dev/vdb", "/dev/sdf"));
+  EXPECT_THAT(disks->at(1).paths, testing::ElementsAre("/dev/vdc"));
+}
+
 TEST(SshError, RefusesWrongHostKey) {
   const Error error = ssh_error(machine(), 255, "Host key verification failed.\r\n");
 
