@@ -6,6 +6,7 @@
 #include <array>
 #include <cctype>
 #include <nlohmann/json.hpp>
+#include <tuple>
 #include <utility>
 
 #include "agent/clients/json.h"
@@ -45,6 +46,14 @@ std::optional<std::map<std::string, Progress>> parse_steps(const JsonView& json)
   return steps;
 }
 
+/// Returns whether the disk has the partition table or file system that the claim records.
+bool has_our_signature(const Claim& claim, const Disk& disk) {
+  const PlannedVolume volume = planned_volumes(claim, disk.device).front();
+  const bool formatted = claim.layout == Layout::Plain && claim.step(volume.step) == Progress::Done;
+  const std::string& id = formatted ? volume.uuid : claim.table_id;
+  return !id.empty() && std::ranges::count(disk.signatures, id, &Signature::uuid) > 0;
+}
+
 }  // namespace
 
 Progress Claim::step(const std::string& step_name) const {
@@ -73,6 +82,7 @@ std::string encode_claim(const Claim& claim) {
   json["node"] = claim.node.value;
   json["bus"] = claim.bus;
   json["serial"] = claim.serial;
+  if (!claim.table_id.empty()) json["table_id"] = claim.table_id;
   json["size"] = claim.size.count;
   if (claim.grown_to.count != 0) json["grown_to"] = claim.grown_to.count;
   json["layout"] = claim.layout == Layout::Lvm ? "lvm" : "plain";
@@ -114,6 +124,7 @@ Result<Claim> decode_claim(std::string_view text) {
   claim.node = NodeId(json["node"].text());
   claim.bus = json["bus"].text();
   claim.serial = json["serial"].text();
+  claim.table_id = json["table_id"].text();
   claim.size = {static_cast<std::uint64_t>(size)};
   claim.grown_to = {static_cast<std::uint64_t>(json["grown_to"].number().value_or(0))};
   claim.layout = layout == "lvm" ? Layout::Lvm : Layout::Plain;
@@ -150,13 +161,14 @@ Change record_step(const Claim& claim, const std::string& step, Progress progres
 bool is_claimed(const Claim& claim, const Disk& disk) {
   const bool grew = claim.has_completed_step() && disk.size > claim.size;
   if ((claim.size != disk.size && !grew) || claim.serial != disk.serial) return false;
-  return !claim.serial.empty() || claim.bus == disk.bus;
+  return !claim.serial.empty() || claim.bus == disk.bus || has_our_signature(claim, disk);
 }
 
 const Disk* claimed_disk(const Claim& claim, const std::vector<Disk>& disks) {
-  // NVMe namespaces and LUNs can share a serial number. Size and bus path tell them apart.
+  // NVMe namespaces and LUNs can share a serial number, and a clone has the same signature.
   const auto similarity = [&claim](const Disk& disk) {
-    return std::pair(disk.size == claim.size, disk.bus == claim.bus);
+    return std::tuple(has_our_signature(claim, disk), disk.size == claim.size,
+                      disk.bus == claim.bus);
   };
   const Disk* found = nullptr;
   for (const Disk& disk : disks) {

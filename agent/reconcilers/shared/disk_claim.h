@@ -49,6 +49,8 @@ struct Claim {
   Bytes grown_to{};  // The size of the disk when its volumes were last extended, or 0.
   /// The driver that Docker's images are stored with. Automatic follows the file system.
   protocol::StorageDriver storage_driver = protocol::StorageDriver::Automatic;
+  /// The ID of the partition table that Skep created, or empty if it has none.
+  std::string table_id{};
 
   Progress step(const std::string& name) const;
   bool has_completed_step() const;
@@ -84,8 +86,9 @@ Result<std::optional<Claim>> claim_from_result(const EffectResult& result);
 /// Returns the change that writes the claim with `step` set to `progress`.
 Change record_step(const Claim& claim, const std::string& step, Progress progress);
 
-/// Returns whether `disk` matches the claim by size and serial number, or by size and bus path if
-/// it has no serial number. Once a step is done, a disk that has been enlarged also matches.
+/// Returns whether `disk` matches the claim by size and serial number. Without a serial number, it
+/// must be at the same bus path or hold Skep's partition table or file system. Once a step is done,
+/// a disk that has been enlarged also matches.
 bool is_claimed(const Claim& claim, const Disk& disk);
 /// Returns the element of `disks` that best matches the claim, or null if none matches.
 const Disk* claimed_disk(const Claim& claim, const std::vector<Disk>& disks);

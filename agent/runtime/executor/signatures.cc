@@ -34,7 +34,8 @@ bool is_unfinished_xfs(int descriptor) {
 
 Signature current_signature(blkid_probe probe) {
   const std::string table = value(probe, "PTTYPE");
-  if (!table.empty()) return {.type = table, .partition_table = true};
+  if (!table.empty())
+    return {.type = table, .uuid = value(probe, "PTUUID"), .partition_table = true};
   const std::string type = value(probe, "TYPE");
   return {.type = type,
           .label = value(probe, "LABEL"),

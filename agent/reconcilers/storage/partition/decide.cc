@@ -184,8 +184,12 @@ Result<Decision> expose_partition(const Facts& facts, const Claim& claim, const 
     return Change{.description = "wait for " + node,
                   .effect = RunTool{.argv = {"udevadm", "settle", "--timeout=30"}}};
   }
-  if (claim.step(kPartitionStep) != Progress::Done) {
-    return record_step(claim, kPartitionStep, Progress::Done);
+  Claim next = claim;
+  for (const Signature& signature : disk.signatures) {
+    if (signature.partition_table && next.table_id.empty()) next.table_id = signature.uuid;
+  }
+  if (claim.step(kPartitionStep) != Progress::Done || next != claim) {
+    return record_step(next, kPartitionStep, Progress::Done);
   }
   return Satisfied{};
 }

@@ -22,9 +22,31 @@ TEST(Claim, RoundTrips) {
   claim.layout = protocol::Layout::Plain;
   claim.file_system = protocol::FileSystem::Xfs;
   claim.approved = true;
+  claim.table_id = "5c1e0a7b";
   const auto read = decode_claim(encode_claim(claim));
   ASSERT_TRUE(read) << read.error().message;
   EXPECT_EQ(*read, claim);
+}
+
+TEST(Claim, FindsADiskWithoutASerialNumberAfterItHasMoved) {
+  Claim lvm = some_claim();
+  lvm.serial = "";
+  Claim plain = lvm;
+  lvm.table_id = "5c1e0a7b";
+  plain.layout = protocol::Layout::Plain;
+  plain.steps = {{"disk", Progress::Done}};
+  for (const auto& [claim, id] :
+       {std::pair(lvm, lvm.table_id), std::pair(plain, planned_volumes(plain, "").front().uuid)}) {
+    // Another disk of the same size has taken its place.
+    std::vector<Disk> disks{
+        {.device = "/dev/sdb", .bus = claim.bus, .size = claim.size},
+        {.device = "/dev/sdc", .bus = "other", .size = claim.size, .signatures = {{.uuid = id}}}};
+    EXPECT_EQ(claimed_disk(claim, disks), &disks[1]);
+    disks[0].signatures = disks[1].signatures;
+    EXPECT_EQ(claimed_disk(claim, disks), disks.data()) << "the other one is a clone";
+    disks[1].signatures = {{.uuid = "foreign"}};
+    EXPECT_FALSE(is_claimed(claim, disks[1]));
+  }
 }
 
 TEST(Claim, RejectsMalformedText) {

@@ -52,6 +52,15 @@ TEST_F(PartitionTest, IsIdempotent) {
   EXPECT_EQ(host->changes(), before);
 }
 
+TEST_F(PartitionTest, RecordsTheIdOfItsTableOnce) {
+  ASSERT_TRUE(run<PartitionReconciler>());
+  for (const char* id : {"5c1e0a7b", "ffffffff"}) {
+    disk().content.signatures.at(0).uuid = id;
+    ASSERT_TRUE(run<PartitionReconciler>());
+    EXPECT_EQ(claim().table_id, "5c1e0a7b");
+  }
+}
+
 TEST_F(PartitionTest, OnlyClaimsInLayoutPlain) {
   context.host.device_mapper = false;
   ASSERT_TRUE(run<PartitionReconciler>());
