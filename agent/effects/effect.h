@@ -209,6 +209,10 @@ struct DiskListing {
 struct DiskProbeResult {
   Disk disk;
   std::optional<std::uint64_t> first_nonzero;  // Offset of the first nonzero byte found.
+  bool random = false;  // It has no signature, and what was read looks like ciphertext.
+
+  /// Returns whether nothing seems to have been written, if random bytes count as nothing.
+  bool is_blank(bool accept_random) const { return !first_nonzero || (accept_random && random); }
 };
 
 struct HttpResult {

@@ -139,6 +139,7 @@ void read_disks(Section section, const ProviderSchema& provider, Config& config)
                       [&](std::size_t n) { disk.layout = static_cast<protocol::Layout>(n); });
   read_file_system(section, provider.os_without_btrfs(config), disk.file_system);
   read_autodefrag(section, disk);
+  section.read_bool("erase_random", disk.erase_random);
   read_docker_share(section, disk);
   section.read_bytes("mysql", mib(512), disk.mysql);
   read_path(section, "data_path", disk.mysql_path);

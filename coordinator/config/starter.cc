@@ -70,6 +70,7 @@ constexpr const char* kGaleraAndDisks = R"(
 #   docker: 60%                    # space for Docker: a percentage, or a size such as 40GiB
 #   mysql: 20GiB                   # example; by default MariaDB gets the rest of the disk
 #   data_path: /opt/mysql
+#   erase_random: false            # true also takes a disk of random bytes for an empty one
 )";
 
 constexpr const char* kCommon = R"(

@@ -551,6 +551,7 @@ void fields(M& m, F&& f) {
   f("approved_disk", m.approved_disk);
   f("autodefrag", m.autodefrag);
   f("storage_driver", m.storage_driver);
+  f("erase_random", m.erase_random);
 }
 
 template <Is<ResolvSpec> M, typename F>

@@ -52,6 +52,8 @@ struct DiskSpec {
   bool autodefrag = false;  // A mount option for Docker's logical volume, if that has btrfs.
   /// Btrfs requires FileSystem::Btrfs, and DeviceMapper requires Layout::Lvm.
   StorageDriver storage_driver = StorageDriver::Automatic;
+  /// A new disk counts as empty if it holds only random bytes, as a new encrypted volume does.
+  bool erase_random = false;
   bool operator==(const DiskSpec&) const = default;
 };
 

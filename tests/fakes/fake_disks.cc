@@ -33,6 +33,10 @@ std::string mount_source(const std::string& device) {
   return "/dev/mapper/" + device.substr(5, slash - 5) + "-" + device.substr(slash + 1);
 }
 
+agent::DiskProbeResult scan_content(const agent::Disk& disk, const FakeContent& content) {
+  return {disk, content.first_nonzero, content.random && content.signatures.empty()};
+}
+
 }  // namespace
 
 FakeDisk& FakeDisks::add(const std::string& device, Bytes size, const std::string& serial) {
@@ -451,8 +455,7 @@ agent::DiskListing FakeDisks::list() const {
 
 agent::EffectResult FakeDisks::probe(const std::string& device) const {
   if (const auto disk = disks.find(device); disk != disks.end()) {
-    return agent::DiskProbeResult{to_disk(device, disk->second),
-                                  disk->second.content.first_nonzero};
+    return scan_content(to_disk(device, disk->second), disk->second.content);
   }
   const auto part = parts.find(resolve_link(device));
   if (part == parts.end() || is_hidden(part->first)) {
@@ -461,7 +464,7 @@ agent::EffectResult FakeDisks::probe(const std::string& device) const {
   agent::Disk disk{.device = device, .size = part->second.size};
   disk.signatures = part->second.signatures;
   disk.in_use = is_busy(device);
-  return agent::DiskProbeResult{disk, part->second.first_nonzero};
+  return scan_content(disk, part->second);
 }
 
 std::vector<std::string> FakeDisks::nodes() const {

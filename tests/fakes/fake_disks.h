@@ -25,7 +25,8 @@ struct FakeContent {
   std::optional<std::uint64_t> first_nonzero;
   std::string type;  // The file system type, if any.
   std::string uuid;
-  Bytes formatted{};  // The size of the file system or physical volume.
+  Bytes formatted{};    // The size of the file system or physical volume.
+  bool random = false;  // The nonzero bytes look like ciphertext.
 };
 
 struct FakeDisk {

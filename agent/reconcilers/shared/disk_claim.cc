@@ -90,6 +90,7 @@ std::string encode_claim(const Claim& claim) {
   if (claim.storage_driver != StorageDriver::Automatic)
     json["storage_driver"] = protocol::to_string(claim.storage_driver);
   json["approved"] = claim.approved;
+  if (claim.random) json["random"] = true;
   // Never read back. They let the operator compare the claim with the output of blkid.
   json["uuids"] = OrderedJson::object();
   for (const auto& volume : planned_volumes(claim, "")) json["uuids"][volume.step] = volume.uuid;
@@ -135,6 +136,7 @@ Result<Claim> decode_claim(std::string_view text) {
     claim.storage_driver = *known;
   }
   claim.approved = json["approved"].flag().value_or(false);
+  claim.random = json["random"].flag().value_or(false);
   claim.steps = std::move(*steps);
   return claim;
 }

@@ -51,6 +51,7 @@ struct Claim {
   protocol::StorageDriver storage_driver = protocol::StorageDriver::Automatic;
   /// The ID of the partition table that Skep created, or empty if it has none.
   std::string table_id{};
+  bool random = false;  // The disk was claimed with random bytes, which therefore count as empty.
 
   Progress step(const std::string& name) const;
   bool has_completed_step() const;

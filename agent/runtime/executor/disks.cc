@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
@@ -24,6 +25,9 @@ namespace {
 constexpr Bytes kScanEdgeSize = mib(16);
 constexpr Bytes kScanSampleSize = kib(64);
 constexpr std::uint64_t kScanSamples = 1'024;
+constexpr std::size_t kScanSectorSize = 512;
+/// LVM zeroes the start of a new volume, so this part of a random device may also have zeros.
+constexpr Bytes kZeroedHead = mib(1);
 
 struct DeviceUsage {
   MountedDevices mounted;
@@ -105,26 +109,33 @@ Disk inspect_device(const BlockDevice& node, const DeviceUsage& usage) {
   return disk;
 }
 
-Result<std::optional<std::uint64_t>> first_nonzero(int descriptor, std::uint64_t from,
-                                                   std::uint64_t length, std::string& buffer) {
-  for (std::uint64_t done = 0; done < length;) {
-    const auto to_read = std::min<std::uint64_t>(buffer.size(), length - done);
-    const ssize_t bytes_read =
-        ::pread(descriptor, buffer.data(), to_read, static_cast<off_t>(from + done));
-    if (bytes_read < 0 && errno == EINTR) continue;
-    if (bytes_read <= 0) {
-      return Error{Code::Unavailable,
-                   "read at " + std::to_string(from + done) + ": " +
-                       (bytes_read < 0 ? std::strerror(errno) : "unexpected end of disk")};
-    }
-    const std::string_view chunk(buffer.data(), static_cast<std::size_t>(bytes_read));
-    // All bytes are zero if the first is zero and each equals its predecessor.
-    const bool zero =
-        chunk.front() == '\0' && std::memcmp(chunk.data(), chunk.data() + 1, chunk.size() - 1) == 0;
-    if (!zero) return std::optional(from + done + chunk.find_first_not_of('\0'));
-    done += chunk.size();
+bool is_zero(std::string_view bytes) {
+  // All bytes are zero if the first is zero and each equals its predecessor.
+  return bytes.front() == '\0' &&
+         std::memcmp(bytes.data(), bytes.data() + 1, bytes.size() - 1) == 0;
+}
+
+/// Pearson's chi-squared test of the byte values. A random sector scores 255, with a standard
+/// deviation of 23. Text scores thousands, and 40 equal bytes are enough to exceed the limit.
+bool is_random(std::string_view sector) {
+  constexpr int kExpected = kScanSectorSize / 256;
+  constexpr int kMaxScore = 640;
+  std::array<int, 256> counts{};
+  for (const char byte : sector) ++counts[static_cast<unsigned char>(byte)];
+  int squares = 0;
+  for (const int count : counts) squares += (count - kExpected) * (count - kExpected);
+  return squares / kExpected <= kMaxScore;
+}
+
+/// Updates `probed` with the bytes that were read at `offset`.
+void classify_bytes(std::string_view bytes, std::uint64_t offset, DiskProbeResult& probed) {
+  if (!probed.first_nonzero && !is_zero(bytes))
+    probed.first_nonzero = offset + bytes.find_first_not_of('\0');
+  for (std::size_t at = 0; probed.random && at + kScanSectorSize <= bytes.size();
+       at += kScanSectorSize) {
+    const std::string_view sector = bytes.substr(at, kScanSectorSize);
+    probed.random = is_zero(sector) ? offset + at < kZeroedHead.count : is_random(sector);
   }
-  return std::optional<std::uint64_t>{};
 }
 
 struct ByteRange {
@@ -173,6 +184,29 @@ Result<Disk> inspect_disk(const std::string& device) {
   return inspect_device(*node, usage);
 }
 
+Result<DiskProbeResult> scan_disk(int descriptor, Disk disk) {
+  DiskProbeResult probed{.disk = std::move(disk)};
+  probed.random = probed.disk.signatures.empty();
+  std::string buffer(kScanSampleSize.count, '\0');
+  for (auto [offset, length] : ranges_to_scan(probed.disk.size.count)) {
+    while (length > 0 && (probed.random || !probed.first_nonzero)) {
+      const auto to_read = std::min<std::uint64_t>(buffer.size(), length);
+      const ssize_t count = ::pread(descriptor, buffer.data(), to_read, static_cast<off_t>(offset));
+      if (count < 0 && errno == EINTR) continue;
+      if (count <= 0) {
+        return Error{Code::Unavailable,
+                     probed.disk.device + ": read at " + std::to_string(offset) + ": " +
+                         (count < 0 ? std::strerror(errno) : "unexpected end of disk")};
+      }
+      const std::string_view bytes(buffer.data(), static_cast<std::size_t>(count));
+      classify_bytes(bytes, offset, probed);
+      offset += bytes.size();
+      length -= bytes.size();
+    }
+  }
+  return probed;
+}
+
 Result<DiskProbeResult> probe_disk(const std::string& device) {
   ASSIGN_OR_RETURN(auto disk, inspect_disk(device));
   const Descriptor opened(::open(device.c_str(), O_RDONLY | O_CLOEXEC));
@@ -181,14 +215,7 @@ Result<DiskProbeResult> probe_disk(const std::string& device) {
   ::posix_fadvise(opened.get(), 0, 0, POSIX_FADV_DONTNEED);
   // Read-ahead would read a third of a small disk: 7 s instead of 0.3 s for 8 GiB.
   ::posix_fadvise(opened.get(), 0, 0, POSIX_FADV_RANDOM);
-  DiskProbeResult probed{std::move(disk), std::nullopt};
-  std::string buffer(kScanSampleSize.count, '\0');
-  for (const ByteRange& range : ranges_to_scan(probed.disk.size.count)) {
-    auto found = first_nonzero(opened.get(), range.offset, range.length, buffer);
-    if (!found) return std::move(found).error().within(device);
-    probed.first_nonzero = *found;
-    if (*found) break;
-  }
+  auto probed = scan_disk(opened.get(), std::move(disk));
   ::posix_fadvise(opened.get(), 0, 0, POSIX_FADV_DONTNEED);
   return probed;
 }

@@ -185,6 +185,7 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
   add("disks.docker", ApplyBy::NewSpace,
       disk.docker.count == 0 ? std::to_string(disk.docker_percent) + "%" : exact_size(disk.docker));
   add("disks.mysql", ApplyBy::NewSpace, exact_size(disk.mysql));
+  add("disks.erase_random", ApplyBy::NewDisk, disk.erase_random ? "true" : "false");
   add("disks.autodefrag", ApplyBy::NextMount, disk.autodefrag ? "true" : "false");
   add("disks.data_path", ApplyBy::RestartMariaDb, disk.mysql_path);
 

@@ -58,7 +58,7 @@ Result<Decision> decide_volume(const Claim& claim, const PlannedVolume& volume,
     return refused(Reason::DeviceInUse, " is in use",
                    "The device is mounted, held by another device or read-only.");
   const bool started = progress == Progress::Started;
-  const bool empty = is_half_created(disk, volume) && !probed.first_nonzero;
+  const bool empty = is_half_created(disk, volume) && probed.is_blank(claim.random);
   if (!empty && !claim.approved && !(started && is_half_created(disk, volume))) {
     return refused(Reason::DeviceNotEmpty, " is not empty",
                    "The device may contain data that is still needed.");

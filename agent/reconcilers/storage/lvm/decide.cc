@@ -28,8 +28,8 @@ std::string describe_tags(const std::vector<std::string>& tags) {
   return line.empty() ? "none" : line;
 }
 
-bool is_empty(const DiskProbeResult& probed) {
-  return probed.disk.signatures.empty() && !probed.first_nonzero && !probed.disk.in_use;
+bool is_empty(const DiskProbeResult& probed, const Claim& claim) {
+  return probed.disk.signatures.empty() && probed.is_blank(claim.random) && !probed.disk.in_use;
 }
 
 /// An interrupted pvcreate leaves either no signature or LVM's own.
@@ -52,7 +52,7 @@ Result<Decision> make_physical(const Facts& facts, const Claim& claim) {
   if (progress == Progress::Done)
     return refused(Reason::PhysicalVolumeLost, " is no longer an LVM physical volume");
   const bool started = progress == Progress::Started;
-  const bool writable = is_empty(facts.partition) || (started && is_half_created(disk)) ||
+  const bool writable = is_empty(facts.partition, claim) || (started && is_half_created(disk)) ||
                         (claim.approved && !disk.in_use);
   if (!writable) return refused(Reason::DeviceNotEmpty, " is not empty");
   if (!started) return record_step(claim, kPhysicalStep, Progress::Started);
@@ -61,7 +61,7 @@ Result<Decision> make_physical(const Facts& facts, const Claim& claim) {
                {"wipefs", "--all", facts.device});
   }
   const std::string what = "create physical volume " + facts.device;
-  if (is_empty(facts.partition)) return run(what, {"pvcreate", facts.device});
+  if (is_empty(facts.partition, claim)) return run(what, {"pvcreate", facts.device});
   return run(what, {"pvcreate", "--yes", "--force", facts.device});
 }
 

@@ -11,8 +11,8 @@ namespace {
 
 using protocol::Layout;
 
-bool is_verified_empty(const DiskProbeResult& probed) {
-  return may_be_empty(probed.disk) && !probed.first_nonzero;
+bool is_verified_empty(const DiskProbeResult& probed, bool accept_random = false) {
+  return may_be_empty(probed.disk) && probed.is_blank(accept_random);
 }
 
 /// A device name alone could have passed to another disk between two probes.
@@ -20,9 +20,9 @@ bool is_same_disk(const Disk& a, const Disk& b) {
   return a.device == b.device && disk_identifier(a) == disk_identifier(b);
 }
 
-bool is_verified_empty(const Facts& facts, const Disk& disk) {
+bool is_verified_empty(const Facts& facts, const Disk& disk, bool accept_random = false) {
   return std::any_of(facts.probed.begin(), facts.probed.end(), [&](const DiskProbeResult& probed) {
-    return is_same_disk(probed.disk, disk) && is_verified_empty(probed);
+    return is_same_disk(probed.disk, disk) && is_verified_empty(probed, accept_random);
   });
 }
 
@@ -43,6 +43,9 @@ std::vector<std::string> fix_hints(const Facts& facts, const Desired& desired) {
                               " " + disk.device);
   }
   if (hints.empty()) hints.push_back(release_disk_hint(desired.node));
+  if (!desired.disk.erase_random && std::ranges::any_of(facts.probed, &DiskProbeResult::random))
+    hints.emplace_back(
+        "If new volumes are always like this, see disks.erase_random in `man skep.yaml`");
   hints.push_back("Or choose another disk with nodes." + node + ".disk in skep.yaml");
   return hints;
 }
@@ -54,7 +57,9 @@ Error refused(const Facts& facts, const Desired& desired, ReasonCode reason, std
     std::string text = describe(disk);
     for (const DiskProbeResult& probed : facts.probed) {
       if (probed.disk.device != disk.device || !probed.first_nonzero) continue;
-      if (disk.signatures.empty()) {
+      if (probed.random) {
+        text += "  random bytes: a new encrypted volume, or encrypted data";
+      } else if (disk.signatures.empty()) {
         text += "  unrecognized data at byte " + std::to_string(*probed.first_nonzero);
       }
     }
@@ -64,7 +69,10 @@ Error refused(const Facts& facts, const Desired& desired, ReasonCode reason, std
   return refusal(reason, std::move(message), std::move(explanation));
 }
 
-Change claim_disk(const Disk& disk, const Desired& desired, bool given) {
+/// Why a disk may be claimed.
+enum class Basis : std::uint8_t { Empty, Random, Approved };
+
+Change claim_disk(const Disk& disk, const Desired& desired, Basis basis) {
   Claim claim;
   claim.cluster = desired.cluster;
   claim.node = desired.node;
@@ -77,9 +85,12 @@ Change claim_disk(const Disk& disk, const Desired& desired, bool given) {
   }
   claim.file_system = desired.disk.file_system;
   claim.storage_driver = desired.disk.storage_driver;
-  claim.approved = given;
-  return {.description = "claim " + describe(disk) +
-                         (given ? " (approved by the operator)" : " (verified empty)"),
+  claim.approved = basis == Basis::Approved;
+  claim.random = basis == Basis::Random;
+  const char* why =
+      claim.random ? "only random bytes; disks.erase_random is set" : "verified empty";
+  return {.description = "claim " + describe(disk) + " (" +
+                         (claim.approved ? "approved by the operator" : why) + ")",
           .effect = ReplaceFile{.path = kClaimPath, .text = encode_claim(claim), .mode = 0600}};
 }
 
@@ -114,7 +125,20 @@ Result<Decision> claim_given_disk(const Facts& facts, const Desired& desired) {
                    "A disk without a serial number must be empty, because it could have been "
                    "swapped since the approval. Nothing was written.");
   }
-  return claim_disk(*found, desired, /*given=*/identifiable);
+  return claim_disk(*found, desired, identifiable ? Basis::Approved : Basis::Empty);
+}
+
+/// Encrypted data without a header also looks random. The operator's consent therefore covers only
+/// a disk that cannot be confused with another. Kernel names can be swapped at any boot.
+Result<Decision> claim_random_disk(const Facts& facts, const Desired& desired, const Disk& disk) {
+  const bool has_stable_path = contains(disk.aliases, desired.disk.device);
+  if (has_stable_path || std::ranges::count_if(facts.disks, may_be_empty) == 1)
+    return claim_disk(disk, desired, Basis::Random);
+  return refused(
+      facts, desired, Reason::AmbiguousDisk,
+      disk.device + " holds random bytes, and is not the only disk without a signature",
+      "In this case, disks.erase_random applies only to a disk that skep.yaml names by a "
+      "stable path, such as one in /dev/disk/by-id. Nothing was written.");
 }
 
 Result<Decision> claim_empty_disk(const Facts& facts, const Desired& desired) {
@@ -126,9 +150,14 @@ Result<Decision> claim_empty_disk(const Facts& facts, const Desired& desired) {
   }
   std::vector<const Disk*> empty;
   for (const Disk& disk : facts.disks) {
-    if (allowed(disk) && is_verified_empty(facts, disk)) empty.push_back(&disk);
+    if (allowed(disk) && is_verified_empty(facts, disk, desired.disk.erase_random))
+      empty.push_back(&disk);
   }
-  if (empty.size() == 1) return claim_disk(*empty.front(), desired, /*given=*/false);
+  if (empty.size() == 1) {
+    const Disk& disk = *empty.front();
+    return is_verified_empty(facts, disk) ? claim_disk(disk, desired, Basis::Empty)
+                                          : claim_random_disk(facts, desired, disk);
+  }
   if (empty.size() > 1) {
     std::string names;
     for (const Disk* disk : empty) names += (names.empty() ? "" : " and ") + disk->device;
@@ -217,7 +246,7 @@ Result<Decision> make_table(const Facts& facts, const Desired& desired, const Cl
         facts, desired, Reason::DeviceInUse, disk.device + " is in use or read-only",
         "The disk became unavailable after it was claimed. Skep has stopped writing to it.");
   }
-  const bool writable = is_verified_empty(probed) || claim.approved ||
+  const bool writable = is_verified_empty(probed, claim.random) || claim.approved ||
                         (started && is_half_created(disk, facts.table));
   if (!writable) {
     return refused(
@@ -278,7 +307,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   const DiskProbeResult& probed = facts.probed.front();
   // Start over if the operator has erased or swapped the disk and approved it.
   if (given == disk_identifier(claim) && claim.has_completed_step() && is_verified_empty(probed)) {
-    return claim_disk(probed.disk, desired, /*given=*/false);
+    return claim_disk(probed.disk, desired, Basis::Empty);
   }
   if (claim.layout == Layout::Plain) return Satisfied{};
   return make_table(facts, desired, claim, probed);

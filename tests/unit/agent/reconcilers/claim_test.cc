@@ -22,6 +22,7 @@ TEST(Claim, RoundTrips) {
   claim.layout = protocol::Layout::Plain;
   claim.file_system = protocol::FileSystem::Xfs;
   claim.approved = true;
+  claim.random = true;
   claim.table_id = "5c1e0a7b";
   const auto read = decode_claim(encode_claim(claim));
   ASSERT_TRUE(read) << read.error().message;

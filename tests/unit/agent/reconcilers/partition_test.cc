@@ -26,6 +26,11 @@ class PartitionTest : public support::HostFixture {
     disk().partitions = {"/dev/vdb1"};
   }
 
+  void randomize(const std::string& device) {
+    host->disks.disks[device].content.first_nonzero = 0;
+    host->disks.disks[device].content.random = true;
+  }
+
   Error refused() {
     const auto outcome = run<PartitionReconciler>();
     EXPECT_FALSE(outcome);
@@ -103,6 +108,43 @@ TEST_F(PartitionTest, RefusesADiskWithUnrecognizedData) {
   disk().content.first_nonzero = 3'000'000'000;
   EXPECT_THAT(support::outcome_of(refused()), HasSubstr("unrecognized data at byte 3000000000"));
   EXPECT_THAT(host->changes(), IsEmpty());
+}
+
+TEST_F(PartitionTest, UsesARandomDiskOnlyWithConsent) {
+  randomize("/dev/vdb");
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk, "erase_random"));
+  EXPECT_THAT(host->changes(), IsEmpty());
+
+  context.spec.disk.erase_random = true;
+  ASSERT_TRUE(run<PartitionReconciler>());
+  EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
+  EXPECT_FALSE(claim().approved);
+}
+
+TEST_F(PartitionTest, ConsentDoesNotCoverOtherData) {
+  context.spec.disk.erase_random = true;
+  disk().content.first_nonzero = 0;
+  EXPECT_EQ(refused().reason, Reason::NoUsableDisk);
+  randomize("/dev/vdb");
+  disk().content.signatures = {{.type = "crypto_LUKS"}};
+  EXPECT_EQ(refused().reason, Reason::NoUsableDisk);
+  EXPECT_THAT(host->changes(), IsEmpty());
+}
+
+TEST_F(PartitionTest, ChoosesAmongRandomDisksOnlyByAStablePath) {
+  context.spec.disk.erase_random = true;
+  host->disks.add("/dev/vdc", gib(8), "SK-0002");
+  randomize("/dev/vdb");
+  randomize("/dev/vdc");
+  EXPECT_EQ(refused().reason, Reason::AmbiguousDisk);
+  context.spec.disk.device = "/dev/vdb";
+  EXPECT_EQ(refused().reason, Reason::AmbiguousDisk);
+  EXPECT_THAT(host->changes(), IsEmpty());
+
+  context.spec.disk.device = "/dev/disk/by-id/virtio-SK-0001";
+  disk().aliases = {context.spec.disk.device};
+  ASSERT_TRUE(run<PartitionReconciler>());
+  EXPECT_EQ(claim().serial, "SK-0001");
 }
 
 TEST_F(PartitionTest, RefusesADiskInUseReadOnlyPartitionedOrTooSmall) {

@@ -8,6 +8,7 @@
 #include "agent/reconcilers/storage/lvm/reconciler.h"
 #include "agent/reconcilers/storage/mount/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
+#include "common/reasons/storage.h"
 #include "tests/support/host_fixture.h"
 
 namespace skep::agent {
@@ -31,6 +32,29 @@ int cut_all(List<Each...> /*reconcilers*/, const Context& context) {
 TEST(Prepare, ConvergesAfterAnyPowerCut) {
   auto context = support::host_context();
   EXPECT_GT(cut_all(HostReconcilers{}, context), 200);
+}
+
+TEST(Prepare, FormatsARandomDiskUnlessSomethingWasWrittenToItSince) {
+  auto context = support::host_context();
+  context.spec.disk.erase_random = true;
+  support::Reconcilers storage;
+  storage.push_back(std::make_unique<packages::PackagesReconciler>(context));
+  storage.push_back(std::make_unique<partition::PartitionReconciler>(context));
+  storage.push_back(std::make_unique<lvm::LvmReconciler>(context));
+  storage.push_back(std::make_unique<filesystem::FilesystemReconciler>(context));
+  for (const std::string written : {"", "/dev/vdb1", "/dev/skep/mysql"}) {
+    const auto host = support::bare_host();
+    host->disks.disks["/dev/vdb"].content.first_nonzero = 0;
+    host->disks.disks["/dev/vdb"].content.random = true;
+    for (const char* part : {"/dev/vdb1", "/dev/skep/docker", "/dev/skep/mysql"})
+      host->disks.parts[part] = {.first_nonzero = 0, .random = part != written};
+
+    const auto outcome = support::converge(storage, *host);
+
+    EXPECT_EQ(outcome ? Reason::None : outcome.error().reason,
+              written.empty() ? Reason::None : Reason::DeviceNotEmpty)
+        << written;
+  }
 }
 
 TEST(Prepare, NoReconcilerChangesAPreparedHost) {
