@@ -57,6 +57,11 @@ std::string search_path(const Command& command) {
   return inherited != nullptr ? inherited : kDefaultPath;
 }
 
+/// Returns the program for messages, which in `env NAME=VALUE PROGRAM` is not the first word.
+const std::string& program_name(const std::vector<std::string>& argv) {
+  return argv.size() > 2 && argv[0] == "env" ? argv[2] : argv[0];
+}
+
 /// Blocks SIGPIPE in this thread, so that a child that closes its stdin cannot kill the parent.
 class SigpipeBlocker {
  public:
@@ -238,7 +243,7 @@ Result<ProcessResult> ChildProcess::finish() {
   out_.lines.finish(command_.on_line);
   err_.lines.finish(command_.on_line);
   if (!termination_cause_.empty()) {
-    std::string message = command_.argv[0] + ": " + termination_cause_;
+    std::string message = program_name(command_.argv) + ": " + termination_cause_;
     const std::string last = err_.lines.last().empty() ? out_.lines.last() : err_.lines.last();
     if (!last.empty()) message += "; last output: " + last;
     return Error{Code::TimedOut, std::move(message)};

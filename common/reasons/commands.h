@@ -25,11 +25,13 @@ REASON(LedgerExists)  // The command would overwrite an existing ledger.
 REASON(FileExists)  // The command would overwrite an existing file.
 REASON(InstallInterrupted)  // `skep serve --install` has only half moved the state.
 REASON(ServiceNotSupported)  // The service needs systemd 232 or later.
-REASON(SshKeyMissing)  // The service has no SSH key for a node.
+REASON(SshKeyMissing)  // The service has no usable SSH key for a node or the jump host.
 REASON(SshKeyPathAmbiguous)  // A key path starts with "~/", which differs under sudo.
 REASON(SshHostKeyMismatch)  // A host presented a key other than the pinned one.
 REASON(SshHostKeyNotPinned)  // skep.yaml has `host_keys`, but none for a new host.
 REASON(SshLoginRefused)  // A host rejected the SSH login.
+REASON(JumpHostUnreachable)  // The jump host does not accept SSH connections.
+REASON(JumpHostRefusesForwarding)  // The jump host's sshd does not forward the connection.
 REASON(AgentBundleMissing)  // The archive that installs the agent is missing or damaged.
 REASON(EnrollmentRefused)  // The agent refused to enroll with this coordinator.
 REASON(CertificateRequestInvalid)  // A signing request is malformed or has a bad signature.

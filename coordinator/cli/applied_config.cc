@@ -106,6 +106,7 @@ Config operating_config(const ClusterContext& context) {
   const auto machines = read_config_copy(context, machine_settings_path(context));
   if (!machines || machines->provider != config.provider) return config;
   config.provider_settings = machines->provider_settings;
+  config.jump_host = machines->jump_host;
   for (const auto& [address, key] : machines->host_keys) config.host_keys[address] = key;
   for (NodeConfig& node : config.nodes) {
     const auto found = std::ranges::find(machines->nodes, node.name, &NodeConfig::name);

@@ -145,6 +145,7 @@ void resolve_paths(Config& config, const fs::path& directory) {
     const std::string path = copied_key_path((directory / ".skep").string(), node.name);
     node.key = fs::exists(path, ec) ? path : resolve_path(node.key, directory);
   }
+  if (config.jump_host) config.jump_host->key = resolve_path(config.jump_host->key, directory);
   config.classic.manager_archive = resolve_path(config.classic.manager_archive, directory);
   ClientTlsConfig& tls = config.client_tls;
   for (std::string* path : {&tls.certificate_file, &tls.key_file, &tls.ca_file,

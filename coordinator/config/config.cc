@@ -113,6 +113,7 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   const Tree* nodes = top.find("nodes");
   config::read_nodes(errors, nodes, provider, config);
   config::read_host_keys(top, config);
+  config::read_ssh(top.section("ssh"), config);
   config::read_security(top.section("security"), config);
   config::read_network(top.section("network"), config, subnets);
   config::read_disks(top.section("disks"), provider, config);

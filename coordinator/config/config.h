@@ -16,6 +16,7 @@
 #include "coordinator/config/classic.h"
 #include "coordinator/config/client_tls.h"
 #include "coordinator/config/host_keys.h"
+#include "coordinator/config/jump_host.h"
 #include "coordinator/config/provider_capabilities.h"
 #include "coordinator/config/security.h"
 #include "protocol/spec/node_spec.h"
@@ -49,7 +50,7 @@ struct NodeConfig {
   std::string private_address;  // The address in network.private.
   std::string user = "root";
   std::uint16_t port = 22;
-  std::string key;   // The path of the SSH private key.
+  std::string key;   // The path of the SSH key, or of its public half if ssh-agent has it.
   std::string disk;  // Such as "/dev/vdb". If empty, the only empty disk is used.
   int line = 0;      // The node's line in skep.yaml, for messages.
   /// The machine to order, in a type that only the provider knows. May be empty.
@@ -123,6 +124,7 @@ struct Config {
   /// All available archives, and the logins of `registries`. Set when a run starts.
   protocol::ImageSources image_sources{};
   HostKeys host_keys{};
+  std::optional<JumpHost> jump_host{};
   ClassicConfig classic{};
   std::size_t max_servers = 5;      // consul.servers; see model/nodes/servers.h.
   std::vector<std::string> motd{};  // One item for each line.

@@ -90,5 +90,7 @@ void check_subnets(Diagnostics& errors, const Config& config, const Subnets& sub
 
 /// Call this after read_nodes(). If `host_keys` is present, it must cover every node.
 void read_host_keys(Section& top, Config& config);
+/// Call this after read_host_keys().
+void read_ssh(Section section, Config& config);
 
 }  // namespace skep::coordinator::config

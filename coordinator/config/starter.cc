@@ -18,6 +18,16 @@ constexpr const char* kHeader =
 
 )";
 
+constexpr const char* kStarterJumpHost = R"(
+## A host through which Skep makes all SSH connections, if it cannot reach the nodes directly.
+# ssh:
+#   jump_host:
+#     address: bastion.example.com # example
+#     user: root
+#     port: 22
+#     key: ~/.ssh/id_ed25519       # example; by default ssh-agent and ssh's usual keys
+)";
+
 constexpr const char* kStarterAccounts = R"(
 ## Databases and users for your applications. `skep credentials app` shows how to connect.
 ## Deleting an entry never drops data.
@@ -141,9 +151,10 @@ constexpr const char* kCommon = R"(
 
 std::string starter_config(const ProviderSchema& provider, const std::string& cluster) {
   const Starter starter = provider.starter();
-  const char* backups = provider.capabilities().on_this_computer ? kPlaygroundBackups : kNoBackups;
-  return kHeader + ("cluster: " + cluster + "\n") + starter.text + kStarterAccounts + backups +
-         kStarterBackups + kGaleraAndDisks + kCommon;
+  const bool local = provider.capabilities().on_this_computer;
+  const char* backups = local ? kPlaygroundBackups : kNoBackups;
+  return kHeader + ("cluster: " + cluster + "\n") + starter.text + (local ? "" : kStarterJumpHost) +
+         kStarterAccounts + backups + kStarterBackups + kGaleraAndDisks + kCommon;
 }
 
 }  // namespace skep::coordinator::config

@@ -13,8 +13,9 @@ namespace {
 
 /// A machine that has just booted may still be setting up its addresses, clock and sources.
 bool is_lasting_failure(const protocol::CheckResult& result) {
-  constexpr ReasonCode kTransient[] = {Reason::HostUnreachable, Reason::PrivateAddressMissing,
-                                       Reason::ClockSkew, Reason::PackageMirrorUnreachable};
+  constexpr ReasonCode kTransient[] = {Reason::HostUnreachable, Reason::JumpHostUnreachable,
+                                       Reason::PrivateAddressMissing, Reason::ClockSkew,
+                                       Reason::PackageMirrorUnreachable};
   return result.status == protocol::CheckStatus::Fail &&
          std::ranges::count(kTransient, result.reason) == 0;
 }

@@ -53,12 +53,7 @@ fi
 Error session_error(const Machine& machine, int status, const std::string& output) {
   Error error = install::ssh_error(machine, status, output);
   const std::string& user = machine.ssh_user;
-  if (error.reason == Reason::SshLoginRefused && error.explanation.fix.empty()) {
-    error.explanation.fix = {
-        "Correct the node's `user` and `key` in skep.yaml, or add the key to " + user +
-        "'s authorized_keys on the host."};
-  }
-  if (error.code == Code::Refused) return error;
+  if (error.reason != Reason::None) return error;
   if (error.code == Code::Unavailable) {
     return {Code::Unavailable,
             "cannot connect over SSH",
@@ -86,7 +81,7 @@ Result<void> AgentSession::connect(const std::string& command) {
   ASSIGN_OR_RETURN(auto argv, install::pinned_ssh_argv(options_.state_directory, machine_));
   argv.push_back(install::root_command(
       machine_, std::string(install::kBundleFunctions) + kSessionScript, {build, command}));
-  ASSIGN_OR_RETURN(const auto program, find_program("ssh", kSessionPath));
+  ASSIGN_OR_RETURN(const auto program, find_program(argv.front(), kSessionPath));
   ASSIGN_OR_RETURN(auto errors, make_pipe());
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
@@ -161,7 +156,7 @@ int AgentSession::close() {
   for (Duration waited{0}; ::waitpid(process_, &status, WNOHANG) == 0;
        waited += kSessionPollInterval) {
     const bool cancelled = options_.cancel != nullptr && *options_.cancel;
-    if (cancelled || waited >= kSessionCloseTimeout) ::kill(process_, SIGKILL);
+    if (cancelled || waited >= kSessionCloseTimeout) ::kill(-process_, SIGKILL);
     std::this_thread::sleep_for(kSessionPollInterval);
   }
   process_ = -1;

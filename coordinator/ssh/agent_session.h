@@ -23,8 +23,8 @@ struct SessionOptions {
   const std::atomic<bool>* cancel = nullptr;  // Setting this makes all calls fail.
 };
 
-/// All methods block, and any error ends the session. A problem of the host has the reason
-/// HostUnreachable, SshLoginRefused, SshHostKeyMismatch, SudoUnavailable or AgentCannotRun.
+/// All methods block, and any error ends the session. A problem of the host has a reason from
+/// ssh_error(), or else HostUnreachable, SudoUnavailable or AgentCannotRun.
 class AgentSession {
  public:
   AgentSession(SessionOptions options, Machine machine)

@@ -1,13 +1,32 @@
 #include "coordinator/ssh/argv.h"
 
+#include <algorithm>
+
+#include "common/strings.h"
+
 namespace skep::coordinator::install {
 namespace {
 
-/// Formats a path for -o, where ssh splits at spaces and expands percent signs.
+// Runs its arguments after the first, which is a prefix for their error messages. sshd drops some
+// connections while more than ten are logging in (MaxStartups), so those are repeated after a
+// random pause, for about ten seconds in all. This is one line, because it goes into an option.
+constexpr const char* kTunnelScript =
+    R"sh(prefix=$1; shift; exec 3>&1; for try in 1 2 3 4 5 6 7 8; do )sh"
+    R"sh(errors=$("$@" 2>&1 >&3) && exit; case $errors in )sh"
+    R"sh(*_exchange_identification* | *"Connection closed by"* | *"Connection reset by"*) )sh"
+    R"sh(sleep $((try / 4)).$(($$ * try % 97));; *) break;; esac; done; )sh"
+    R"sh(printf "%s\n" "$errors" | sed "s/^/$prefix/" >&2; exit 255)sh";
+
+/// ssh expands percent signs in paths and in ProxyCommand.
+std::string escape_percent(const std::string& text) {
+  std::string escaped;
+  for (const char c : text) escaped += c == '%' ? "%%" : std::string(1, c);
+  return escaped;
+}
+
+/// Formats a path for -o, where ssh splits at spaces.
 std::string path_option(const std::string& name, const std::string& path) {
-  std::string value;
-  for (const char c : path) value += c == '%' ? "%%" : std::string(1, c);
-  return name + "=\"" + value + "\"";
+  return name + "=\"" + escape_percent(path) + "\"";
 }
 
 /// A host may have several keys, so request the type that is pinned.
@@ -16,18 +35,18 @@ std::string host_key_algorithms(const std::string& host_key) {
   return kind == "ssh-rsa" ? "rsa-sha2-512,rsa-sha2-256" : kind;
 }
 
-}  // namespace
-
-std::vector<std::string> ssh_argv(const Machine& machine, const std::string& known_hosts,
-                                  bool pinned) {
+/// Returns the ssh invocation for one hop. Options in `first` take precedence.
+std::vector<std::string> login_argv(const Machine& machine, const SshFiles& files,
+                                    const std::vector<std::string>& first) {
   std::vector<std::string> argv{"ssh", "-F", "/dev/null", "-T"};
+  argv.insert(argv.end(), first.begin(), first.end());
   const auto option = [&argv](const std::string& text) {
     argv.emplace_back("-o");
     argv.push_back(text);
   };
   option("BatchMode=yes");
-  option(pinned ? "StrictHostKeyChecking=yes" : "StrictHostKeyChecking=accept-new");
-  option(path_option("UserKnownHostsFile", known_hosts));
+  option(files.pinned ? "StrictHostKeyChecking=yes" : "StrictHostKeyChecking=accept-new");
+  option(path_option("UserKnownHostsFile", files.known_hosts));
   option("GlobalKnownHostsFile=/dev/null");
   option("HashKnownHosts=no");
   option("UpdateHostKeys=no");
@@ -39,12 +58,50 @@ std::vector<std::string> ssh_argv(const Machine& machine, const std::string& kno
   option("ServerAliveInterval=5");
   option("ServerAliveCountMax=3");
   option("LogLevel=ERROR");
+  // Named here, because not every caller passes its environment on.
+  if (!files.agent_socket.empty()) option(path_option("IdentityAgent", files.agent_socket));
+  option("ForwardAgent=no");
   if (!machine.ssh_key.empty()) {
-    option("IdentitiesOnly=yes");
+    option("IdentitiesOnly=yes");  // The agent is asked for this key only.
     argv.insert(argv.end(), {"-i", machine.ssh_key});
   }
   argv.insert(argv.end(), {"-p", std::to_string(machine.ssh_port), "-l", machine.ssh_user, "--",
                            machine.ssh_address});
+  return argv;
+}
+
+}  // namespace
+
+std::vector<std::string> ssh_argv(const Machine& machine, const SshFiles& files,
+                                  const std::vector<std::string>& tunnel) {
+  if (tunnel.empty()) return login_argv(machine, files, {});
+  // ProxyJump would not apply our options, such as the pinned key, to the jump host.
+  std::string proxy = "ProxyCommand=";
+  for (const std::string& word : tunnel) proxy += escape_percent(shell_quote(word)) + " ";
+  const std::string timeout = "ConnectTimeout=" + std::to_string(kTunnelTimeout.count() / 1000);
+  std::vector<std::string> argv = login_argv(machine, files, {"-o", proxy, "-o", timeout});
+  // ssh gives ProxyCommand to $SHELL, which may be fish or, for the service, nologin.
+  argv.insert(argv.begin(), {"env", "SHELL=/bin/sh"});
+  return argv;
+}
+
+Machine jump_machine(const JumpHost& jump) {
+  std::string name = "jump_" + jump.address + "_" + std::to_string(jump.port);
+  std::ranges::replace(name, ':', '-');
+  return {.node = NodeId(to_lower(name)),
+          .ssh_address = jump.address,
+          .ssh_port = jump.port,
+          .ssh_user = jump.user,
+          .ssh_key = jump.key,
+          .host_key = jump.host_key};
+}
+
+std::vector<std::string> tunnel_argv(const Machine& machine, const SshFiles& files) {
+  const std::string target = "[" + machine.ssh_address + "]:" + std::to_string(machine.ssh_port);
+  // Only this level says why forwarding has failed.
+  std::vector<std::string> argv =
+      login_argv(jump_machine(*machine.jump_host), files, {"-W", target, "-o", "LogLevel=INFO"});
+  argv.insert(argv.begin(), {"sh", "-c", kTunnelScript, "skep", std::string(kJumpHostPrefix)});
   return argv;
 }
 

@@ -5,10 +5,13 @@
 #include <cstddef>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <optional>
 
+#include "common/explanation.h"
 #include "common/reasons/agent.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
+#include "coordinator/ssh/argv.h"
 #include "protocol/encoding/state_file.h"
 
 namespace skep::coordinator::install {
@@ -36,6 +39,78 @@ Number number_at(const Json& object, const char* key, Number fallback) {
 
 Json parse(std::string_view text) {
   return Json::parse(text, nullptr, false);
+}
+
+std::string describe_login(const Machine& machine) {
+  return machine.ssh_user + "@" + machine.ssh_address + ":" + std::to_string(machine.ssh_port);
+}
+
+std::string last_output(std::string_view output) {
+  const std::string last = last_bytes(trim(output), kMaxErrorBytes);
+  // LogLevel=ERROR suppresses ssh's own "Connection closed by" message.
+  return last.empty() ? "the connection was closed" : last;
+}
+
+bool is_host_key_mismatch(std::string_view output) {
+  return contains(output, "Host key verification failed") ||
+         contains(output, "HOST IDENTIFICATION HAS CHANGED") ||
+         contains(output, "no matching host key type");
+}
+
+Error host_key_error(const std::string& problem, std::vector<std::string> fix) {
+  return refusal(
+      Reason::SshHostKeyMismatch, "the host key of " + problem,
+      {.cause = "The machine or its keys changed, or the connection is being intercepted.",
+       .fix = std::move(fix)});
+}
+
+/// Returns nullopt unless `output` says that `target` has rejected the login.
+std::optional<Error> login_error(const Machine& login, const std::string& target,
+                                 std::string_view output) {
+  if (contains(output, "Too many authentication failures")) {
+    return refusal(
+        Reason::SshLoginRefused, target + " has rejected too many keys in a row",
+        {.cause = "ssh offers every key in ssh-agent, and sshd allows only a few attempts.",
+         .fix = {"Save the right line of `ssh-add -L` in a file, and name that file as "
+                 "`key` in skep.yaml."}});
+  }
+  if (!contains(output, "Permission denied (")) return std::nullopt;
+  std::string message = target + " does not accept ";
+  message += login.ssh_key.empty() ? "any of the default SSH keys" : "the key " + login.ssh_key;
+  if (contains(output, "not accessible: No such file")) message += ", which does not exist";
+  return refusal(
+      Reason::SshLoginRefused, std::move(message),
+      {.fix = {"Correct the user and key in skep.yaml, or add the key to " + login.ssh_user +
+                   "'s authorized_keys on that host.",
+               "If the key needs ssh-agent, check that `ssh-add -l` lists it. With sudo, "
+               "add --preserve-env=SSH_AUTH_SOCK."}});
+}
+
+/// `output` is from the ssh that logs in to the jump host of `machine`.
+Error jump_host_error(const Machine& machine, const std::string& output) {
+  const Machine jump = jump_machine(*machine.jump_host);
+  const std::string target = "the jump host " + describe_login(jump);
+  const std::string destination = machine.ssh_address + ":" + std::to_string(machine.ssh_port);
+  if (is_host_key_mismatch(output)) {
+    return host_key_error(target + " does not match the one that is pinned",
+                          {"Read /etc/ssh/ssh_host_ed25519_key.pub on its console. If the key has "
+                           "changed, set ssh.jump_host.host_key in skep.yaml and run `skep up`."});
+  }
+  if (contains(output, "open failed: administratively prohibited")) {
+    return refusal(Reason::JumpHostRefusesForwarding,
+                   target + " does not forward to " + destination,
+                   {.fix = {"Allow it with AllowTcpForwarding and PermitOpen in its sshd_config, "
+                            "and in the options of the key in authorized_keys."}});
+  }
+  if (contains(output, "open failed: ")) {
+    return {Code::Unavailable, target + " cannot connect to " + destination + ": " +
+                                   std::string(text_between(output, "open failed: ", "\n"))};
+  }
+  if (auto refused = login_error(jump, target, output)) return *refused;
+  return {Code::Unavailable,
+          "cannot connect to " + target + ": " + last_output(output),
+          Reason::JumpHostUnreachable,
+          {.fix = {"Start it, or correct ssh.jump_host in skep.yaml."}}};
 }
 
 }  // namespace
@@ -145,36 +220,32 @@ Result<std::vector<HostDisk>> parse_host_disks(std::string_view text) {
 }
 
 Error ssh_error(const Machine& machine, int status, std::string_view output) {
-  const std::string target =
-      machine.ssh_user + "@" + machine.ssh_address + ":" + std::to_string(machine.ssh_port);
-  if (status == kSshFailureStatus && (contains(output, "Host key verification failed") ||
-                                      contains(output, "HOST IDENTIFICATION HAS CHANGED") ||
-                                      contains(output, "no matching host key type"))) {
-    return Error{
-        Code::Refused,
-        "the host key of " + target + " does not match the one pinned for " + machine.node.value,
-        Reason::SshHostKeyMismatch,
-        {.cause = "The machine or its keys changed, or the connection is being intercepted.",
-         .fix = {machine.kind == kHostKind
-                     ? "Read /etc/ssh/ssh_host_ed25519_key.pub on the host's console. If only the "
-                       "key has changed, put it under `host_keys` in skep.yaml and run `skep up`."
-                     : "If only the host keys were regenerated, restore the old ones.",
-                 "If this is meant to be a new machine, run `skep replace " + machine.node.value +
-                     "`."}}};
+  std::string target = describe_login(machine);
+  if (status != kSshFailureStatus) {
+    return Error{Code::Internal, target + ": the command exited with status " +
+                                     std::to_string(status) + ": " +
+                                     last_bytes(trim(output), kMaxErrorBytes)};
   }
-  if (status == kSshFailureStatus && contains(output, "Permission denied")) {
-    std::string message = target + " does not accept ";
-    message +=
-        machine.ssh_key.empty() ? "any of the default SSH keys" : "the key " + machine.ssh_key;
-    if (contains(output, "not accessible: No such file")) message += ", which does not exist";
-    return Error{Code::Refused, std::move(message), Reason::SshLoginRefused};
+  if (machine.jump_host) {
+    std::string jump_output;
+    for (const std::string& line : split_crlf_lines(output)) {
+      if (line.starts_with(kJumpHostPrefix))
+        jump_output += line.substr(kJumpHostPrefix.size()) + "\n";
+    }
+    if (!jump_output.empty()) return jump_host_error(machine, jump_output);
   }
-  std::string last = last_bytes(trim(output), kMaxErrorBytes);
-  // LogLevel=ERROR suppresses ssh's own "Connection closed by" message.
-  if (status == kSshFailureStatus && last.empty()) last = "the connection was closed";
-  if (status == kSshFailureStatus) return Error{Code::Unavailable, target + ": " + last};
-  return Error{Code::Internal,
-               target + ": the command exited with status " + std::to_string(status) + ": " + last};
+  if (is_host_key_mismatch(output)) {
+    return host_key_error(
+        target + " does not match the one pinned for " + machine.node.value,
+        {machine.kind == kHostKind
+             ? "Read /etc/ssh/ssh_host_ed25519_key.pub on the host's console. If only the "
+               "key has changed, put it under `host_keys` in skep.yaml and run `skep up`."
+             : "If only the host keys were regenerated, restore the old ones.",
+         "If this is meant to be a new machine, run `skep replace " + machine.node.value + "`."});
+  }
+  if (auto refused = login_error(machine, target, output)) return *refused;
+  if (machine.jump_host) target += ", behind the jump host " + machine.jump_host->address;
+  return Error{Code::Unavailable, target + ": " + last_output(output)};
 }
 
 }  // namespace skep::coordinator::install

@@ -72,9 +72,10 @@ struct HostDisk {
 /// Fails with Code::Corrupt unless `text` is a JSON list of at most 256 disks.
 Result<std::vector<HostDisk>> parse_host_disks(std::string_view text);
 
-/// Classifies a failed ssh run by its exit status and stderr: Code::Refused for a wrong host key or
-/// a rejected login, Code::Unavailable for a connection failure, and Code::Internal if the remote
-/// command failed.
+/// Classifies a failed ssh run by its exit status and stderr: Code::Refused for a wrong host key, a
+/// rejected login or prohibited forwarding, Code::Unavailable for a connection failure, and
+/// Code::Internal if the remote command failed. The message names the hop that failed. The error
+/// has a reason if it is a refusal, or if the jump host is unreachable.
 Error ssh_error(const Machine& machine, int status, std::string_view output);
 
 }  // namespace skep::coordinator::install

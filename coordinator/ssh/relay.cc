@@ -67,7 +67,7 @@ Result<Relay> Relay::open(const std::string& state, const Machine& machine,
                           const std::string& endpoint) {
   ASSIGN_OR_RETURN(auto argv, install::pinned_ssh_argv(state, machine));
   argv.push_back(install::root_command(machine, "exec /opt/skep/bin/skep-agent relay", {}));
-  ASSIGN_OR_RETURN(auto program, find_program("ssh", kPath));
+  ASSIGN_OR_RETURN(auto program, find_program(argv.front(), kPath));
   auto router = endpoint.starts_with("ipc://") ? connect_unix(endpoint) : connect_tcp(endpoint);
   if (!router) return std::move(router).error();
   ASSIGN_OR_RETURN(auto process, spawn({.program = program,
@@ -86,7 +86,7 @@ bool Relay::is_running() {
 Relay::~Relay() {
   if (!is_running()) return;
   // SIGKILL keeps the wait short. The remote relay exits when sshd closes its pipes.
-  ::kill(process_, SIGKILL);
+  ::kill(-process_, SIGKILL);  // The group includes the connection to a jump host.
   ::waitpid(process_, nullptr, 0);
 }
 

@@ -1,5 +1,9 @@
 #include "coordinator/ssh/ssh_installer.h"
 
+#include <unistd.h>
+
+#include <cstdlib>
+
 #include "common/files.h"
 #include "common/reason.h"
 #include "common/strings.h"
@@ -72,6 +76,32 @@ systemctl "$verb" skep-agent.service || {
 rm -f /opt/skep/restart
 )";
 
+Result<install::SshFiles> pin_host_key(const std::string& state, const Machine& machine) {
+  const std::string path = install::known_hosts_path(state, machine.node);
+  ASSIGN_OR_RETURN(const auto known, read_file(path));
+  const std::string line = install::known_hosts_line(machine.node, machine.host_key);
+  if (!machine.host_key.empty() && known != line) {
+    RETURN_IF_ERROR(replace_file(path, line));
+  }
+  const char* agent = std::getenv("SSH_AUTH_SOCK");
+  return install::SshFiles{.known_hosts = path,
+                           .pinned = !machine.host_key.empty() || (known && !known->empty()),
+                           .agent_socket = agent == nullptr ? "" : agent};
+}
+
+/// If only the public half of a key is in a file, ssh-agent may have the other.
+std::string existing_half(const std::string& key) {
+  const auto exists = [](const std::string& path) { return ::access(path.c_str(), F_OK) == 0; };
+  return !key.empty() && !exists(key) && exists(key + ".pub") ? key + ".pub" : key;
+}
+
+Result<std::vector<std::string>> pinned_tunnel_argv(const std::string& state, Machine machine) {
+  JumpHost& jump = *machine.jump_host;
+  jump.key = existing_half(jump.key);
+  ASSIGN_OR_RETURN(const auto files, pin_host_key(state, install::jump_machine(jump)));
+  return install::tunnel_argv(machine, files);
+}
+
 }  // namespace
 
 namespace install {
@@ -80,18 +110,12 @@ std::string known_hosts_path(const std::string& state, const NodeId& node) {
   return state + "/known_hosts." + node.value;
 }
 
-Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, const Machine& machine) {
-  const std::string path = known_hosts_path(state, machine.node);
-  ASSIGN_OR_RETURN(auto known, read_file(path));
-  bool pinned = known && !known->empty();
-  if (!machine.host_key.empty()) {
-    const std::string line = known_hosts_line(machine.node, machine.host_key);
-    pinned = true;
-    if (!known || *known != line) {
-      RETURN_IF_ERROR(replace_file(path, line));
-    }
-  }
-  return ssh_argv(machine, path, pinned);
+Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, Machine machine) {
+  ASSIGN_OR_RETURN(const auto files, pin_host_key(state, machine));
+  machine.ssh_key = existing_half(machine.ssh_key);
+  if (!machine.jump_host) return ssh_argv(machine, files);
+  ASSIGN_OR_RETURN(const auto tunnel, pinned_tunnel_argv(state, machine));
+  return ssh_argv(machine, files, tunnel);
 }
 
 }  // namespace install
@@ -115,9 +139,13 @@ Result<void> SshInstaller::check_reachable(const Machine& machine) {
   // Wait for a machine that may be booting, to notice its sshd immediately. For an existing host,
   // report any problem without delay.
   const bool may_be_booting = machine.kind != kHostKind;
-  RETURN_IF_ERROR(install::wait_for_banner(
-      machine.ssh_address, machine.ssh_port, may_be_booting ? install::kBannerTimeout : Duration{0},
-      may_be_booting ? install::kBannerAttemptTimeout : install::kSshConnectTimeout));
+  // Polling through a jump host would take a login for each attempt.
+  if (!machine.jump_host) {
+    RETURN_IF_ERROR(install::wait_for_banner(
+        machine.ssh_address, machine.ssh_port,
+        may_be_booting ? install::kBannerTimeout : Duration{0},
+        may_be_booting ? install::kBannerAttemptTimeout : install::kSshConnectTimeout));
+  }
   RETURN_IF_ERROR(run_as_root(machine, "exit 0", {}));
   return {};
 }

@@ -45,9 +45,10 @@ namespace install {
 /// Returns the file in which the node's host key is pinned: STATE/known_hosts.NODE.
 std::string known_hosts_path(const std::string& state, const NodeId& node);
 
-/// Pins `machine.host_key` if it is set, and returns the ssh invocation up to the remote command.
+/// Pins the host keys of the machine and its jump host if they are set, and returns the invocation
+/// up to the remote command. It uses this process's ssh-agent, whatever environment it is run with.
 /// Every SSH connection to a node must use this.
-Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, const Machine& machine);
+Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, Machine machine);
 
 }  // namespace install
 }  // namespace skep::coordinator

@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/ids.h"
+#include "coordinator/config/jump_host.h"
 
 namespace skep::coordinator {
 
@@ -30,6 +32,7 @@ struct Machine {
   /// Tells this machine from others that had or will have its name. Empty if not known yet.
   std::string id{};
   bool missing = false;  // It was bought, but the provider's account does not have it.
+  std::optional<JumpHost> jump_host{};  // If set, `ssh_address` is reached through it.
 };
 
 /// What all machines of a cluster share. It is known before any of them exists.

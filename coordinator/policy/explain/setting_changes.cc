@@ -68,11 +68,19 @@ bool may_be_secret(const std::string& option) {
   return std::ranges::any_of(kMarkers, [&](const char* marker) { return contains(lower, marker); });
 }
 
-/// Keys of one type begin alike, so only their ends are shown.
-void add_host_keys(const HostKeys& keys, Settings& all) {
-  constexpr std::size_t kShownBytes = 16;
-  for (const auto& [address, key] : keys)
-    all["host_keys." + address] = {ApplyBy::Online, "..." + last_bytes(key, kShownBytes)};
+void add_ssh_settings(const Config& config, Settings& all) {
+  // Keys of one type begin alike, so only their ends are shown.
+  const auto add_key = [&all](const std::string& name, const std::string& key) {
+    constexpr std::size_t kShownBytes = 16;
+    if (!key.empty()) all[name] = {ApplyBy::Online, "..." + last_bytes(key, kShownBytes)};
+  };
+  for (const auto& [address, key] : config.host_keys) add_key("host_keys." + address, key);
+  const auto& jump = config.jump_host;
+  if (!jump) return;
+  all["ssh.jump_host"] = {ApplyBy::Online,
+                          jump->user + "@" + jump->address + ":" + std::to_string(jump->port)};
+  if (!jump->key.empty()) all["ssh.jump_host.key"] = {ApplyBy::Online, jump->key};
+  add_key("ssh.jump_host.host_key", jump->host_key);
 }
 
 void add_daemon_settings(const protocol::EngineSpec& engine, Settings& all) {
@@ -191,7 +199,7 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
 
   for (const auto& [host, account] : config.registries)
     all["registries." + host + ".user"] = {ApplyBy::Online, account.user};
-  add_host_keys(config.host_keys, all);
+  add_ssh_settings(config, all);
   for (const auto& [key, value] : list_backup_settings(config.backup))
     all[key] = {ApplyBy::Online, value};
   add("motd", ApplyBy::Online, join(config.motd, "\\n"));

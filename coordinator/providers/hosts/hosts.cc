@@ -5,7 +5,7 @@
 namespace skep::coordinator {
 namespace {
 
-Machine to_machine(const NodeConfig& node, const HostKeys& host_keys) {
+Machine to_machine(const NodeConfig& node, const Config& config) {
   return {.node = node.name,
           .kind = kHostKind,
           .running = true,
@@ -13,9 +13,10 @@ Machine to_machine(const NodeConfig& node, const HostKeys& host_keys) {
           .ssh_port = node.port,
           .ssh_user = node.user,
           .ssh_key = node.key,
-          .host_key = find_host_key(host_keys, node.address, node.port),
+          .host_key = find_host_key(config.host_keys, node.address, node.port),
           .private_address = node.private_address,
-          .id = node.address + ":" + std::to_string(node.port)};
+          .id = node.address + ":" + std::to_string(node.port),
+          .jump_host = config.jump_host};
 }
 
 }  // namespace
@@ -28,12 +29,12 @@ Result<Machine> HostsProvider::order(const NodeConfig& node, const std::string& 
   if (node.address.empty()) {
     return Error{Code::NotFound, node.name.value + " has no address in " + config_.path};
   }
-  return to_machine(node, config_.host_keys);
+  return to_machine(node, config_);
 }
 
 Result<std::vector<Machine>> HostsProvider::describe(std::span<const NodeConfig> nodes) {
   std::vector<Machine> result;
-  for (const NodeConfig& node : nodes) result.push_back(to_machine(node, config_.host_keys));
+  for (const NodeConfig& node : nodes) result.push_back(to_machine(node, config_));
   return result;
 }
 

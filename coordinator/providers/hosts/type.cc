@@ -18,7 +18,7 @@ nodes:
 #     private_address: 10.0.8.11   # needed if `address` is not in network.private
 #     user: root                   # any other user needs sudo without a password
 #     port: 22
-#     key: ~/.ssh/id_ed25519       # example; by default ssh tries its usual keys
+#     key: ~/.ssh/id_ed25519       # example; by default ssh-agent and ssh's usual keys
 #     disk: /dev/vdb               # example; by default the only empty disk
   - name: sw2
     address: 10.0.8.12

@@ -42,7 +42,8 @@ Machine GuestAccess::to_machine(const NodeId& node, const Guest& guest) const {
           .ssh_user = "root",
           .ssh_key = private_key_path(),
           .private_address = guest.private_address,
-          .id = guest.id == 0 ? "" : std::to_string(guest.id)};
+          .id = guest.id == 0 ? "" : std::to_string(guest.id),
+          .jump_host = config_.jump_host};
 }
 
 }  // namespace skep::coordinator::softlayer

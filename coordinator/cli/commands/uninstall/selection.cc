@@ -114,6 +114,7 @@ Result<Machine> find_former_host(const ClusterContext& context, const ClusterSta
       host.ssh_address = peer.private_address;
   }
   host.node = NodeId(host.ssh_address);
+  host.jump_host = context.config.jump_host;
   host.host_key = find_host_key(context.config.host_keys, host.ssh_address, host.ssh_port);
 
   const auto output = survey(context, host, "Or give its login: USER@ADDRESS:PORT --key FILE");

@@ -62,6 +62,38 @@ TEST(Hosts, PinsTheHostKeysOfTheConfiguration) {
   EXPECT_EQ(parse("10.0.8.11: SHA256:fingerprint").errors.size(), 1U);
 }
 
+ParsedConfig parse_with_jump_host(const std::string& value) {
+  return parse_config("skep.yaml",
+                      "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
+                      "nodes: [{name: sw1, address: 10.0.8.11}]\nssh:\n  jump_host: " +
+                          value);
+}
+
+TEST(Hosts, AreReachedThroughTheJumpHost) {
+  const ParsedConfig parsed =
+      parse_with_jump_host("{address: '2001:db8::1', user: anna@corp, port: 2222, key: /k}");
+  ASSERT_TRUE(parsed.errors.empty());
+
+  const auto jump = HostsProvider(parsed.config, "").discover()->machines.at(0).jump_host;
+
+  ASSERT_TRUE(jump);
+  EXPECT_EQ(std::tie(jump->address, jump->user, jump->port, jump->key),
+            std::tuple("2001:db8::1", "anna@corp", 2222, "/k"));
+}
+
+TEST(Hosts, RejectAnInvalidJumpHost) {
+  for (const char* value :
+       {"anna@bastion", "{user: anna}", "{address: 'bastion:22'}", "{address: -oProxyCommand=x}",
+        "{address: '$(id)'}", "{address: 'a b'}", "{address: a, user: '-l'}",
+        "{address: a, user: '%u;'}", "{address: a, port: 0}", "{address: a, host_key: 'SHA256:x'}",
+        "{address: a}\nhost_keys: {10.0.8.11: ssh-ed25519 "
+        "AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl}"}) {
+    const auto errors = parse_with_jump_host(value).errors;
+    ASSERT_EQ(errors.size(), 1U) << value;
+    EXPECT_TRUE(errors[0].key.starts_with("ssh.jump_host")) << value;
+  }
+}
+
 TEST(Hosts, UsesRelay) {
   const Config config = two_hosts();
 

@@ -22,7 +22,7 @@ Machine machine() {
 }
 
 TEST(SshArgv, AcceptsOnlyPinnedKey) {
-  const auto argv = ssh_argv(machine(), "/s/known_hosts.sw1", true);
+  const auto argv = ssh_argv(machine(), {"/s/known_hosts.sw1", true});
 
   EXPECT_THAT(argv, testing::IsSupersetOf({"StrictHostKeyChecking=yes", "HostKeyAlias=sw1",
                                            "UserKnownHostsFile=\"/s/known_hosts.sw1\"",
@@ -34,28 +34,28 @@ TEST(SshArgv, AcceptsNewKeyOnlyOnFirstUse) {
   Machine fresh = machine();
   fresh.host_key.clear();
 
-  EXPECT_THAT(ssh_argv(fresh, "/k", false), Contains("StrictHostKeyChecking=accept-new"));
-  EXPECT_THAT(ssh_argv(fresh, "/k", true), Contains("StrictHostKeyChecking=yes"));
+  EXPECT_THAT(ssh_argv(fresh, {"/k", false}), Contains("StrictHostKeyChecking=accept-new"));
+  EXPECT_THAT(ssh_argv(fresh, {"/k", true}), Contains("StrictHostKeyChecking=yes"));
 }
 
 TEST(SshArgv, RequestsSha2SignaturesForRsaKey) {
   Machine old = machine();
   old.host_key = "ssh-rsa AAAA";
 
-  EXPECT_THAT(ssh_argv(old, "/k", true), Contains("HostKeyAlgorithms=rsa-sha2-512,rsa-sha2-256"));
+  EXPECT_THAT(ssh_argv(old, {"/k", true}), Contains("HostKeyAlgorithms=rsa-sha2-512,rsa-sha2-256"));
 }
 
 TEST(SshArgv, DoesNotTreatAddressAsOption) {
   Machine hostile = machine();
   hostile.ssh_address = "-oProxyCommand=x";
 
-  const auto argv = ssh_argv(hostile, "/k", true);
+  const auto argv = ssh_argv(hostile, {"/k", true});
 
   EXPECT_EQ(argv[argv.size() - 2], "--");
 }
 
 TEST(SshArgv, EscapesPercentSignInPath) {
-  EXPECT_THAT(ssh_argv(machine(), "/s/100%/k", true),
+  EXPECT_THAT(ssh_argv(machine(), {"/s/100%/k", true}),
               Contains("UserKnownHostsFile=\"/s/100%%/k\""));
 }
 
