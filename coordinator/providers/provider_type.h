@@ -34,6 +34,8 @@ class ProviderType : public config::ProviderSchema {
 
   /// Returns the files of the operator that the service needs a copy of, other than credentials.
   virtual std::vector<std::string> service_files(const Config& /*config*/) const { return {}; }
+  /// Returns which of those files is the private SSH key for the machines, or "".
+  virtual std::string ssh_key_file(const Config& /*config*/) const { return ""; }
   /// Returns the account's credential as the text of a file, or an empty one if none is needed.
   /// Fails with Reason::CredentialsUnavailable.
   virtual Result<Secret> read_credential(const Config& /*config*/) const { return Secret(); }

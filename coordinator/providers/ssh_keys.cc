@@ -2,8 +2,10 @@
 
 #include <unistd.h>
 
+#include "common/explanation.h"
 #include "common/files.h"
 #include "common/processes.h"
+#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/ssh/ssh_installer.h"
 
@@ -34,6 +36,25 @@ Result<void> ensure_ssh_key(const std::string& path, const std::string& comment)
     RETURN_IF_ERROR(remove_file(temporary + suffix));
   }
   return {};
+}
+
+Result<void> check_service_can_use_key(const std::string& path, const std::string& owner) {
+  std::string problem = owner + " has no `key`";
+  if (!path.empty()) {
+    if (::access(path.c_str(), F_OK) != 0 && ::access((path + ".pub").c_str(), F_OK) != 0)
+      return {};
+    if (run_ssh_keygen({"-y", "-P", "", "-f", path})) return {};
+    problem = "the key of " + owner + ", " + path + ", is not a private key without a passphrase";
+  }
+  return refusal(
+      Reason::SshKeyMissing,
+      problem + ", and the service cannot use your ssh-agent or default keys",
+      {.cause = "The service runs as the user skep, also while you are logged out.",
+       .fix = {
+           "ssh-keygen -t ed25519 -N '' -f service.key  # a key for the service",
+           "Add service.key.pub to authorized_keys on each host, name service.key as its key in "
+           "skep.yaml, and try again.",
+           "skep serve  # or run it in your own session, with your agent"}});
 }
 
 Result<void> forget_host_key(const std::string& state_directory, const NodeId& node) {

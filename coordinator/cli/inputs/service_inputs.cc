@@ -13,6 +13,7 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/providers/registry.h"
+#include "coordinator/providers/ssh_keys.h"
 #include "coordinator/runtime/service/installation.h"
 
 namespace skep::coordinator {
@@ -38,6 +39,22 @@ Result<void> copy_owner(const std::string& from, const std::string& to) {
   return Error{Code::Unavailable, "cannot set the owner of " + to + ": " + std::strerror(errno)};
 }
 
+/// Copies the file that skep.yaml calls `path`. For an SSH key, `key_owner` says whom it is for.
+Result<void> copy_service_file(const ClusterContext& context, const std::string& target,
+                               const std::string& path, const std::string& key_owner) {
+  const std::string original = resolve_path(path, fs::path(context.state_dir).parent_path());
+  const std::string copy = provider_file_copy(target, path);
+  ASSIGN_OR_RETURN(const auto text, read_file(original));
+  if (!text && can_read(copy)) return {};
+  if (!key_owner.empty()) {
+    RETURN_IF_ERROR(check_service_can_use_key(original, key_owner));
+  }
+  if (!text) return Error{Code::NotFound, original + ": no such file"};
+  if (const auto old = read_file(copy); old && *old == text) return {};
+  RETURN_IF_ERROR(replace_file(copy, *text, 0600));
+  return copy_owner(target, copy);
+}
+
 /// Returns the copy of the credential that this process can read, or "".
 std::string credential_copy(const std::string& cluster, const std::string& state_dir) {
   if (const char* directory = std::getenv("CREDENTIALS_DIRECTORY")) {
@@ -57,17 +74,13 @@ bool belongs_to_service(const std::string& cluster, const std::string& state_dir
 
 Result<void> copy_provider_files(const ClusterContext& context, const std::string& target) {
   const Config written = parse_config(context.file, context.text).config;
-  for (const std::string& path : provider_type(written.provider).service_files(written)) {
-    const std::string original = resolve_path(path, fs::path(context.state_dir).parent_path());
-    const std::string copy = provider_file_copy(target, path);
-    ASSIGN_OR_RETURN(const auto text, read_file(original));
-    if (!text && can_read(copy)) continue;
-    if (!text) return Error{Code::NotFound, original + ": no such file"};
-    if (const auto old = read_file(copy); old && *old == text) continue;
-    RETURN_IF_ERROR(replace_file(copy, *text, 0600));
-    RETURN_IF_ERROR(copy_owner(target, copy));
+  const ProviderType& provider = provider_type(written.provider);
+  for (const std::string& path : provider.service_files(written)) {
+    const bool is_key = path == provider.ssh_key_file(written);
+    RETURN_IF_ERROR(copy_service_file(context, target, path, is_key ? "the nodes" : ""));
   }
-  return {};
+  if (!written.jump_host) return {};
+  return copy_service_file(context, target, written.jump_host->key, "the jump host");
 }
 
 Result<void> refresh_provider_files(const ClusterContext& context) {
@@ -96,7 +109,9 @@ Result<bool> store_provider_credential(const ClusterContext& context) {
 
 void use_service_inputs(Config& config, const std::string& state_dir) {
   const ProviderType& provider = provider_type(config.provider);
-  for (std::string* path : provider.paths(config)) {
+  std::vector<std::string*> paths = provider.paths(config);
+  if (config.jump_host) paths.push_back(&config.jump_host->key);
+  for (std::string* path : paths) {
     if (const std::string copy = provider_file_copy(state_dir, *path); can_read(copy)) *path = copy;
   }
   const std::string credential = credential_copy(config.cluster, state_dir);

@@ -16,8 +16,9 @@ namespace skep::coordinator {
 /// Returns whether `skep serve --install` has moved `state_dir` to the service's directory.
 bool belongs_to_service(const std::string& cluster, const std::string& state_dir);
 
-/// Copies the provider's files into the state directory `target`, for the owner of that directory.
-/// If an original is gone, keeps its earlier copy, or else fails with Code::NotFound.
+/// Copies the provider's files and the jump host's key into the state directory `target`, for the
+/// owner of that directory. If an original is gone, keeps its earlier copy, or else fails with
+/// Code::NotFound. Fails with Reason::SshKeyMissing for a key that needs ssh-agent.
 Result<void> copy_provider_files(const ClusterContext& context, const std::string& target);
 
 /// Updates those copies, if the service is installed and this user may write them.

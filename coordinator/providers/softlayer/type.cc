@@ -102,6 +102,10 @@ class SoftLayerType : public ProviderType {
     return files;
   }
 
+  std::string ssh_key_file(const Config& config) const override {
+    return softlayer::private_key_of(softlayer_config(config).ssh_key);
+  }
+
   Result<Secret> read_credential(const Config& config) const override {
     ASSIGN_OR_RETURN(const auto credentials,
                      softlayer::load_credentials(softlayer_config(config).credentials));

@@ -7,6 +7,7 @@
 #include "coordinator/cli/commands/serve_install/filesystem.h"
 #include "coordinator/cli/inputs/service_inputs.h"
 #include "coordinator/cli/state_directory.h"
+#include "coordinator/providers/ssh_keys.h"
 #include "coordinator/runtime/service/installation.h"
 
 namespace skep::coordinator {
@@ -40,16 +41,11 @@ Result<void> copy_inputs(const ClusterContext& context, const fs::path& state) {
   if (context.config.capabilities.manages_machines) return {};  // The provider has the key.
   RETURN_IF_ERROR(check_key_paths_under_sudo(context));
   for (const NodeConfig& node : nodes_as_written(context)) {
-    if (node.key.empty()) {
-      return Error{Code::Refused,
-                   context.file + ":" + std::to_string(node.line) + ": " + node.name.value +
-                       " has no `key`, and the service cannot use your default SSH keys",
-                   Reason::SshKeyMissing,
-                   {.fix = {"Add an absolute path, such as `key: /home/anna/.ssh/id_ed25519`."}}};
-    }
     ASSIGN_OR_RETURN(auto text, read_file(node.key));
     const std::string copy = copied_key_path(state.string(), node.name);
-    if (!text && fs::exists(copy, ec)) continue;  // An earlier installation copied it.
+    // An earlier installation may have copied it.
+    if (!text && !node.key.empty() && fs::exists(copy, ec)) continue;
+    RETURN_IF_ERROR(check_service_can_use_key(node.key, node.name.value));
     if (!text) return Error{Code::NotFound, node.key + ": no such file"};
     RETURN_IF_ERROR(replace_file(copy, *text, 0600));
   }

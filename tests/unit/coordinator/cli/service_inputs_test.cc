@@ -5,9 +5,11 @@
 #include <cstdlib>
 
 #include "common/files.h"
+#include "common/reasons/commands.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/access.h"
 #include "coordinator/providers/softlayer/credentials.h"
+#include "coordinator/providers/ssh_keys.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {
@@ -37,12 +39,31 @@ TEST_F(ServiceInputsTest, CopiesBothHalvesOfTheKey) {
   configure("ssh_key: keys/id.pub");
   ASSERT_TRUE(replace_file(home / "keys/id.pub", "public"));
   EXPECT_FALSE(copy());
-  ASSERT_TRUE(replace_file(home / "keys/id", "private"));
+  ASSERT_TRUE(remove_file(home / "keys/id.pub"));
+  ASSERT_TRUE(ensure_ssh_key(home / "keys/id", ""));
   ASSERT_TRUE(copy());
 
   const std::string key = as_the_service_sees_it().ssh_key;
-  EXPECT_EQ(*read_file(key), "public");
-  EXPECT_EQ(*read_file(softlayer::private_key_of(key)), "private");
+  EXPECT_EQ(*read_file(key), *read_file(home / "keys/id.pub"));
+  EXPECT_EQ(*read_file(softlayer::private_key_of(key)), *read_file(home / "keys/id"));
+}
+
+TEST_F(ServiceInputsTest, CopiesTheKeyOfTheJumpHostUnlessItNeedsAnAgent) {
+  ASSERT_TRUE(ensure_ssh_key(home / "plain", ""));
+  ASSERT_TRUE(run_ssh_keygen({"-q", "-t", "ed25519", "-N", "secret", "-f", home / "locked"}));
+  const auto copy_with = [this](const std::string& key) {
+    configure("cores: 2");
+    context.text += "ssh: {jump_host: {address: bastion" + key + "}}\n";
+    const auto copied = copy();
+    return copied ? Reason::None : copied.error().reason;
+  };
+  for (const char* key : {"", ", key: plain.pub", ", key: locked"})
+    EXPECT_EQ(copy_with(key), Reason::SshKeyMissing) << key;
+  ASSERT_EQ(copy_with(", key: plain"), Reason::None);
+
+  Config config = parse_config(context.file, context.text).config;
+  resolve_paths(config, service.path());
+  EXPECT_EQ(*read_file(config.jump_host->key), *read_file(home / "plain"));
 }
 
 TEST_F(ServiceInputsTest, UpdatesACopyAndKeepsItOnlyForTheSamePath) {
