@@ -18,6 +18,7 @@ REASON(MachineStartTimedOut)  // A provisioned guest did not power on in time.
 REASON(MachineProvisioningTimedOut)  // An ordered guest did not become ready in time.
 REASON(LocalFormatUnsupported)  // The local machines were created by an incompatible version.
 REASON(OrderNotApproved)  // The operator has not approved this order at this price.
+REASON(NoRouteToMachines)  // Nothing is ordered, because the private network cannot be reached.
 REASON(OrderOutcomeUnknown)  // The provider may or may not have filled an order.
 REASON(NoOrderToSettle)  // The node has no order with an unknown outcome.
 REASON(WrongAccount)  // The credentials are not those of the account that owns the machines.

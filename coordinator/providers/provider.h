@@ -67,6 +67,10 @@ class Provider {
   /// Returns the sizes of the machines that quote() prices, by machine name.
   virtual std::map<NodeId, MachineSize> sizes(std::span<const NodeConfig> /*nodes*/) { return {}; }
 
+  /// Succeeds if this computer could reach a machine that it bought now. order() checks this too.
+  /// Fails with Reason::NoRouteToMachines, or with an error of the jump host.
+  virtual Result<void> check_route() { return {}; }
+
   /// Creates the node's machine if it does not exist, and starts it if it is off. Idempotent. If
   /// the result is not `running`, the machine is still being provisioned: call again later.
   ///

@@ -18,6 +18,9 @@ inline constexpr Duration kBannerAttemptTimeout{1'000};
 /// The pause between attempts. It is short because a container boots in 1.4 s.
 inline constexpr Duration kBannerRetryInterval{50};
 
+/// Succeeds if the IPv4 `address` accepts a TCP connection, whatever it then sends.
+Result<void> check_port_is_open(const std::string& address, std::uint16_t port, Duration timeout);
+
 /// Connects at least once, and retries until a banner arrives. After `timeout`, fails with
 /// Code::Unavailable and the last error. Succeeds immediately unless `address` is an IPv4 address,
 /// leaving DNS names to ssh.

@@ -118,6 +118,17 @@ Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, Machi
   return ssh_argv(machine, files, tunnel);
 }
 
+Result<void> check_route(const std::string& state, const Machine& machine) {
+  if (!machine.jump_host)
+    return check_port_is_open(machine.ssh_address, machine.ssh_port, kSshConnectTimeout);
+  RETURN_IF_ERROR(make_directory(state, 0700));  // For the jump host's key.
+  ASSIGN_OR_RETURN(auto argv, pinned_tunnel_argv(state, machine));
+  // The input is empty, so the server closes the connection.
+  const auto result = run({.argv = std::move(argv), .timeout = kTunnelTimeout});
+  if (result && result->status == 0) return {};
+  return ssh_error(machine, kSshFailureStatus, result ? result->err : "connection timed out");
+}
+
 }  // namespace install
 
 Result<std::string> SshInstaller::run_as_root(const Machine& machine, const std::string& script,

@@ -50,5 +50,9 @@ std::string known_hosts_path(const std::string& state, const NodeId& node);
 /// Every SSH connection to a node must use this.
 Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, Machine machine);
 
+/// Succeeds if the machine's SSH address, which must be IPv4, accepts a TCP connection, directly or
+/// from its jump host. Any server will do. An error has a reason only if it is the jump host's.
+Result<void> check_route(const std::string& state, const Machine& machine);
+
 }  // namespace install
 }  // namespace skep::coordinator

@@ -46,6 +46,8 @@ Result<CheckResults> check_provider(const ClusterContext& context) {
   ASSIGN_OR_RETURN(const auto prerequisites, provider->check());
   ASSIGN_OR_RETURN(const auto machines, machines_to_buy(context));
   CheckResults results = check_machine_sizes(context.config, provider->sizes(machines));
+  if (const auto route = machines.empty() ? Result<void>{} : provider->check_route(); !route)
+    results.push_back(CheckResult::fail(Check::Provider, route.error()));
   for (const Prerequisite& item : prerequisites) {
     const std::string message = item.name + ": " + item.message;
     results.push_back(

@@ -138,6 +138,8 @@ std::optional<int> check_before_buying(const Invocation& invocation, const Clust
   if (machines.empty()) return std::nullopt;
   const auto provider = make_provider(context);
   if (!provider) return fail(invocation, context.config.cluster, provider.error());
+  if (const auto route = (*provider)->check_route(); !route)
+    return fail(invocation, context.config.cluster, route.error());
   return stop_if_failed(invocation, context.config.cluster,
                         check_machine_sizes(context.config, (*provider)->sizes(machines)));
 }

@@ -176,6 +176,15 @@ void read_extra(Section& section, SoftLayerConfig& config) {
   }
 }
 
+void read_route_check(Section& section, SoftLayerConfig& config) {
+  const Tree* value = section.find("route_check");
+  if (value == nullptr) return;
+  config.route_check = parse_listen_address(value->text);
+  if (!config.route_check && value->text != "off")
+    section.add_error(*value, "route_check",
+                      "expected ADDRESS:PORT, such as 10.0.80.11:53, or `off`");
+}
+
 void read_endpoint(Section& section, SoftLayerConfig& config) {
   section.read_string("endpoint", config.endpoint);
   section.read_string("token_endpoint", config.token_endpoint);
@@ -245,6 +254,7 @@ void read_softlayer(Section section, Config& config) {
   section.read_choice("ssh_over", {"private", "public"},
                       [&](std::size_t n) { softlayer.ssh_over_public = n == 1; });
   section.read_bool("trust_first_use", softlayer.trust_first_use);
+  read_route_check(section, softlayer);
   read_extra(section, softlayer);
   section.report_unknown_keys();
 }

@@ -4,10 +4,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/units.h"
+#include "coordinator/config/listen_address.h"
 #include "coordinator/config/readers.h"
 #include "coordinator/providers/settings.h"
 
@@ -58,7 +60,10 @@ struct SoftLayerConfig {
   std::string ssh_key_label;  // For a key that Skep adds to the account. Default: "skep CLUSTER".
   std::vector<std::string> tags;
   bool ssh_over_public = false;
-  bool trust_first_use = false;              // Accept an unverified host key on the public network.
+  bool trust_first_use = false;  // Accept an unverified host key on the public network.
+  /// A TCP server that answers only if the private network is reachable. IBM's instructions for the
+  /// VPN test it with this name server. Unset if the check is off.
+  std::optional<ListenAddress> route_check = ListenAddress{"10.0.80.11", 53};
   std::map<std::string, std::string> extra;  // Additional order properties, as JSON text.
   /// The line of each key in skep.yaml.
   std::map<std::string, int> lines;

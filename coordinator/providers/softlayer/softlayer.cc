@@ -9,12 +9,14 @@
 #include "common/files.h"
 #include "common/json.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
 #include "common/reasons/providers.h"
 #include "common/strings.h"
 #include "coordinator/providers/softlayer/approval.h"
 #include "coordinator/providers/softlayer/catalog.h"
 #include "coordinator/providers/softlayer/curl_client.h"
 #include "coordinator/providers/ssh_keys.h"
+#include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {
 namespace {
@@ -144,6 +146,37 @@ Result<PriceQuote> SoftLayerProvider::quote(std::span<const NodeConfig> nodes) {
   return result;
 }
 
+Result<void> SoftLayerProvider::check_route() {
+  constexpr std::size_t kMaxGuestsTried = 3;
+  const SoftLayerConfig& settings = softlayer_config(config_);
+  if (!settings.route_check || (settings.ssh_over_public && !config_.jump_host)) return {};
+  // The routing table cannot tell, because a default route may or may not lead there.
+  const auto probed =
+      install::check_route(state_directory_, {.ssh_address = settings.route_check->address,
+                                              .ssh_port = settings.route_check->port,
+                                              .jump_host = config_.jump_host});
+  if (probed) return {};
+  const ReasonCode reason = probed.error().reason;
+  // A jump host may forward to port 22 only.
+  if (reason != Reason::None && reason != Reason::JumpHostRefusesForwarding) return probed;
+  if (settings.ssh_over_public) return {};
+  std::vector<NodeConfig> nodes;
+  for (const NodeId& name : journal_.purchased_nodes()) nodes.push_back({.name = name});
+  ASSIGN_OR_RETURN(const auto guests, describe(nodes));
+  std::size_t tried = 0;
+  for (const Machine& guest : guests) {
+    if (guest.running && tried++ < kMaxGuestsTried && install::check_route(state_directory_, guest))
+      return {};
+  }
+  return refusal(
+      Reason::NoRouteToMachines, "cannot reach SoftLayer's private network, so nothing is ordered",
+      {.cause = "Skep logs in to the guests at their private addresses.",
+       .evidence = {probed.error().message},
+       .fix = {"Connect to the account's VPN, or set ssh.jump_host to a host on that network.",
+               "If only this test is blocked, set softlayer.route_check to ADDRESS:22 of one of "
+               "your servers there, or to `off`."}});
+}
+
 /// Reads the user data and uploads the SSH key unless the account has it. The key's ID is never
 /// cached: anybody with access to the account can delete the key between two orders.
 Result<OrderOptions> SoftLayerProvider::order_options() {
@@ -172,6 +205,7 @@ Result<OrderOptions> SoftLayerProvider::authorize(const NodeConfig& node,
   if (approval != approval_digest(config_, node, prices.front(), bought)) {
     return softlayer::not_approved_error(true);
   }
+  RETURN_IF_ERROR(check_route());
   auto options = order_options();
   if (options) options->default_os = prices.front().shape.os;
   return options;

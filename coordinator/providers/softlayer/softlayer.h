@@ -32,6 +32,8 @@ class SoftLayerProvider : public Provider {
   Result<ProviderEnvironment> prepare() override;
   Result<PriceQuote> quote(std::span<const NodeConfig> nodes) override;
   std::map<NodeId, MachineSize> sizes(std::span<const NodeConfig> nodes) override;
+  /// Connects to softlayer.route_check or, failing that, to one of the cluster's guests.
+  Result<void> check_route() override;
   /// Does not wait for provisioning: the machine is not `running` until its guest is ready.
   Result<Machine> order(const NodeConfig& node, const std::string& approval) override;
   Result<std::vector<Machine>> describe(std::span<const NodeConfig> nodes) override;

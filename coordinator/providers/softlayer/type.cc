@@ -34,6 +34,7 @@ softlayer:
 #   private_only: false            # true orders guests without a public address
 #   tags: []
 #   ssh_over: private              # or public, which needs `trust_first_use: true`
+#   route_check: 10.0.80.11:53     # must answer before anything is ordered; or off
 #   endpoint: public               # the API endpoint: public, private or a URL
   ## Examples of settings that have no default:
 #   private_vlan: 7654321          # the VLAN's ID, not its number

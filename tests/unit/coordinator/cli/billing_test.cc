@@ -90,7 +90,8 @@ class BillingTest : public testing::Test {
     ASSERT_TRUE(replace_file(directory / "skep.yaml",
                              "cluster: vega\nprovider: softlayer\nnodes: [" + nodes +
                                  "]\nsoftlayer:\n  credentials: {file: cred}\n"
-                                 "  domain: example.com\n  datacenter: tor01\n  endpoint: \"" +
+                                 "  domain: example.com\n  datacenter: tor01\n  route_check: off\n"
+                                 "  endpoint: \"" +
                                  server.base() + "\"\n"));
   }
   std::string guest_id(const NodeId& node) {

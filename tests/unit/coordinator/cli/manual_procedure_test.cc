@@ -110,6 +110,7 @@ TEST(ManualProcedureTest, TheExampleOrdersTheSameGuests) {
   const auto context = std::get<0>(load_context({.config = directory / "skep.yaml"}));
   softlayer_config(context->config).credentials.file = directory / "login";
   softlayer_config(context->config).endpoint = server.base();
+  softlayer_config(context->config).route_check.reset();
   ASSERT_TRUE(open_ledger(*context));
   const auto provider = std::move(*make_provider(*context));
 

@@ -14,7 +14,9 @@
 #include "common/files.h"
 #include "common/log.h"
 #include "common/processes.h"
+#include "common/reasons/commands.h"
 #include "common/reasons/providers.h"
+#include "common/strings.h"
 #include "coordinator/providers/softlayer/approval.h"
 #include "coordinator/providers/softlayer/curl_client.h"
 #include "coordinator/providers/softlayer/softlayer.h"
@@ -39,6 +41,7 @@ class SoftLayerHttpTest : public testing::Test {
     config.provider = "softlayer";
     softlayer_config(config).domain = "example.com";
     softlayer_config(config).endpoint = server.base();
+    softlayer_config(config).route_check.reset();
     softlayer_config(config).credentials.file = directory.path() + "/cred";
     softlayer_config(config).shape.datacenter = "tor01";
     for (const char* name : {"sw1", "sw2"}) {
@@ -469,6 +472,29 @@ TEST_F(SoftLayerHttpTest, OrdersOnlyApprovedGuests) {
   EXPECT_EQ(service.orders(), 0U);
   ASSERT_TRUE(order(*cloud, NodeId("sw1")));
   EXPECT_EQ(service.orders(), 1U);
+}
+
+TEST_F(SoftLayerHttpTest, OrdersOnlyWithARouteToThePrivateNetwork) {
+  auto& route_check = softlayer_config(config).route_check;
+  const auto refusal_of = [this](const char* node) {
+    const auto ordered = order(*provider(), NodeId(node));
+    return ordered ? Reason::None : ordered.error().reason;
+  };
+  route_check = ListenAddress{"127.0.0.1", 1};
+  EXPECT_EQ(refusal_of("sw1"), Reason::NoRouteToMachines);
+
+  route_check = parse_listen_address(std::string(text_between(server.base(), "//", "/")));
+  config.jump_host = JumpHost{.address = "127.0.0.1", .port = 1};
+  EXPECT_EQ(refusal_of("sw1"), Reason::JumpHostUnreachable);
+  EXPECT_EQ(service.orders(), 0U);
+
+  config.jump_host.reset();
+  EXPECT_EQ(refusal_of("sw1"), Reason::None);
+
+  route_check = ListenAddress{"127.0.0.1", 1};
+  softlayer_config(config).ssh_over_public = true;
+  EXPECT_EQ(refusal_of("sw2"), Reason::None);
+  EXPECT_EQ(service.orders(), 2U);
 }
 
 TEST_F(SoftLayerHttpTest, OrdersNothingIfPriceChanged) {
