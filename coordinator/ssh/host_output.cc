@@ -226,15 +226,16 @@ Error ssh_error(const Machine& machine, int status, std::string_view output) {
                                      std::to_string(status) + ": " +
                                      last_bytes(trim(output), kMaxErrorBytes)};
   }
-  if (machine.jump_host) {
-    std::string jump_output;
-    for (const std::string& line : split_crlf_lines(output)) {
-      if (line.starts_with(kJumpHostPrefix))
-        jump_output += line.substr(kJumpHostPrefix.size()) + "\n";
+  std::string own;
+  std::string of_jump_host;
+  for (const std::string& line : split_crlf_lines(output)) {
+    if (machine.jump_host && line.starts_with(kJumpHostPrefix)) {
+      of_jump_host += line.substr(kJumpHostPrefix.size()) + "\n";
+    } else {
+      own += line + "\n";
     }
-    if (!jump_output.empty()) return jump_host_error(machine, jump_output);
   }
-  if (is_host_key_mismatch(output)) {
+  if (is_host_key_mismatch(own)) {
     return host_key_error(
         target + " does not match the one pinned for " + machine.node.value,
         {machine.kind == kHostKind
@@ -243,9 +244,10 @@ Error ssh_error(const Machine& machine, int status, std::string_view output) {
              : "If only the host keys were regenerated, restore the old ones.",
          "If this is meant to be a new machine, run `skep replace " + machine.node.value + "`."});
   }
-  if (auto refused = login_error(machine, target, output)) return *refused;
+  if (auto refused = login_error(machine, target, own)) return *refused;
+  if (!of_jump_host.empty()) return jump_host_error(machine, of_jump_host);
   if (machine.jump_host) target += ", behind the jump host " + machine.jump_host->address;
-  return Error{Code::Unavailable, target + ": " + last_output(output)};
+  return Error{Code::Unavailable, target + ": " + last_output(own)};
 }
 
 }  // namespace skep::coordinator::install
