@@ -31,7 +31,8 @@ Json file_for(const Key& key) {
       "nodes": [{"name": "sw1", "address": "10.0.8.11"}]})"));
   } else if (key.name.starts_with("ssh")) {
     file.update(Json::parse(R"({"provider": "hosts", "network": {"private": "10.0.8.0/24"},
-      "nodes": [{"name": "sw1", "address": "10.0.8.11"}], "ssh": {"jump_host": {"address": "a"}}})"));
+      "nodes": [{"name": "sw1", "address": "10.0.8.11"}],
+      "ssh": {"jump_host": {"address": "a"}}})"));
   } else if (key.name.starts_with("softlayer") || key.name.starts_with("nodes")) {
     file.update(Json::parse(R"({"provider": "softlayer", "softlayer":
       {"credentials": {"file": "secret"}, "domain": "example.com", "datacenter": "tor01"}})"));
