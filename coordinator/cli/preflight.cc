@@ -39,6 +39,7 @@ Result<void> check_before_buying(const Invocation& invocation, const ClusterCont
                                  std::span<const NodeConfig> machines) {
   if (machines.empty()) return {};
   ASSIGN_OR_RETURN(const auto provider, make_provider(context));
+  RETURN_IF_ERROR(provider->check_route());
   return stop_if_failed(invocation, check_machine_sizes(context.config, provider->sizes(machines)));
 }
 

@@ -63,17 +63,19 @@ struct HostDisk {
   std::string serial;    // Empty if the disk has none.
   std::string bus_path;  // Such as "pci-0000:00:07.0".
   Bytes size;
-  bool eligible = false;    // Whether the operator may choose it as the node's data disk.
-  std::string description;  // A summary for display.
+  bool eligible = false;             // Whether the operator may choose it as the node's data disk.
+  std::string description;           // A summary for display.
+  std::vector<std::string> paths{};  // `device` and its aliases, such as those in /dev/disk/by-id.
 };
 
 /// Parses the output of `skep-agent disks`.
 /// Fails with Code::Corrupt unless `text` is a JSON list of at most 256 disks.
 Result<std::vector<HostDisk>> parse_host_disks(std::string_view text);
 
-/// Classifies a failed ssh run by its exit status and stderr: Code::Refused for a wrong host key or
-/// a rejected login, Code::Unavailable for a connection failure, and Code::Internal if the remote
-/// command failed.
+/// Classifies a failed ssh run by its exit status and stderr: Code::Refused for a wrong host key, a
+/// rejected login or prohibited forwarding, Code::Unavailable for a connection failure, and
+/// Code::Internal if the remote command failed. The message names the hop that failed. The error
+/// has a reason if it is a refusal, or if the jump host is unreachable.
 Error ssh_error(const Machine& machine, int status, std::string_view output);
 
 }  // namespace skep::coordinator::install

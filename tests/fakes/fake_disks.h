@@ -25,7 +25,8 @@ struct FakeContent {
   std::optional<std::uint64_t> first_nonzero;
   std::string type;  // The file system type, if any.
   std::string uuid;
-  Bytes formatted{};  // The size of the file system or physical volume.
+  Bytes formatted{};    // The size of the file system or physical volume.
+  bool random = false;  // The nonzero bytes look like ciphertext.
 };
 
 struct FakeDisk {
@@ -37,6 +38,7 @@ struct FakeDisk {
   std::string table;  // The output of `sfdisk --dump`. Empty if there is no table.
   std::vector<std::string> partitions;  // Those known to the kernel.
   int writes = 0;                       // The number of tool runs that wrote to the disk.
+  std::vector<std::string> aliases{};
 };
 
 class FakeDisks {

@@ -26,6 +26,11 @@ class PartitionTest : public support::HostFixture {
     disk().partitions = {"/dev/vdb1"};
   }
 
+  void randomize(const std::string& device) {
+    host->disks.disks[device].content.first_nonzero = 0;
+    host->disks.disks[device].content.random = true;
+  }
+
   Error refused() {
     const auto outcome = run<PartitionReconciler>();
     EXPECT_FALSE(outcome);
@@ -50,6 +55,15 @@ TEST_F(PartitionTest, IsIdempotent) {
   const auto before = host->changes();
   ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(host->changes(), before);
+}
+
+TEST_F(PartitionTest, RecordsTheIdOfItsTableOnce) {
+  ASSERT_TRUE(run<PartitionReconciler>());
+  for (const char* id : {"5c1e0a7b", "ffffffff"}) {
+    disk().content.signatures.at(0).uuid = id;
+    ASSERT_TRUE(run<PartitionReconciler>());
+    EXPECT_EQ(claim().table_id, "5c1e0a7b");
+  }
 }
 
 TEST_F(PartitionTest, OnlyClaimsInLayoutPlain) {
@@ -96,6 +110,43 @@ TEST_F(PartitionTest, RefusesADiskWithUnrecognizedData) {
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
+TEST_F(PartitionTest, UsesARandomDiskOnlyWithConsent) {
+  randomize("/dev/vdb");
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk, "erase_random"));
+  EXPECT_THAT(host->changes(), IsEmpty());
+
+  context.spec.disk.erase_random = true;
+  ASSERT_TRUE(run<PartitionReconciler>());
+  EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
+  EXPECT_FALSE(claim().approved);
+}
+
+TEST_F(PartitionTest, ConsentDoesNotCoverOtherData) {
+  context.spec.disk.erase_random = true;
+  disk().content.first_nonzero = 0;
+  EXPECT_EQ(refused().reason, Reason::NoUsableDisk);
+  randomize("/dev/vdb");
+  disk().content.signatures = {{.type = "crypto_LUKS"}};
+  EXPECT_EQ(refused().reason, Reason::NoUsableDisk);
+  EXPECT_THAT(host->changes(), IsEmpty());
+}
+
+TEST_F(PartitionTest, ChoosesAmongRandomDisksOnlyByAStablePath) {
+  context.spec.disk.erase_random = true;
+  host->disks.add("/dev/vdc", gib(8), "SK-0002");
+  randomize("/dev/vdb");
+  randomize("/dev/vdc");
+  EXPECT_EQ(refused().reason, Reason::AmbiguousDisk);
+  context.spec.disk.device = "/dev/vdb";
+  EXPECT_EQ(refused().reason, Reason::AmbiguousDisk);
+  EXPECT_THAT(host->changes(), IsEmpty());
+
+  context.spec.disk.device = "/dev/disk/by-id/virtio-SK-0001";
+  disk().aliases = {context.spec.disk.device};
+  ASSERT_TRUE(run<PartitionReconciler>());
+  EXPECT_EQ(claim().serial, "SK-0001");
+}
+
 TEST_F(PartitionTest, RefusesADiskInUseReadOnlyPartitionedOrTooSmall) {
   for (int fault = 0; fault < 4; ++fault) {
     host = support::bare_host();
@@ -121,9 +172,30 @@ TEST_F(PartitionTest, ClaimsTheDiskNamedInTheSpec) {
   EXPECT_EQ(claim().serial, "SK-0002");
 }
 
+TEST_F(PartitionTest, FindsADiskByAStablePathAndPartitionsItByItsKernelName) {
+  // More candidates than are probed come before it.
+  for (char letter = 'a'; letter <= 'j'; ++letter)
+    host->disks.add(std::string("/dev/hd") + letter, gib(8), std::string(1, letter));
+  host->disks.add("/dev/nvme1n1", gib(8), "vol0a");
+  context.spec.disk.device = "/dev/disk/by-id/nvme-vol0a";
+  host->disks.disks["/dev/nvme1n1"].aliases = {context.spec.disk.device};
+  ASSERT_TRUE(run<PartitionReconciler>());
+  EXPECT_EQ(claim().serial, "vol0a");
+  EXPECT_THAT(host->disks.disks["/dev/nvme1n1"].table, HasSubstr("/dev/nvme1n1p1 : start="));
+}
+
+TEST_F(PartitionTest, AcceptsAnApprovalForADiskWithAStablePath) {
+  disk().content.signatures = {{.type = "ext4"}};
+  context.spec.disk.device = "/dev/disk/by-path/pci-0000:00:05.0";
+  disk().aliases = {context.spec.disk.device};
+  context.spec.disk.approved_disk = "SK-0001";
+  ASSERT_TRUE(run<PartitionReconciler>());
+  EXPECT_TRUE(claim().approved);
+}
+
 TEST_F(PartitionTest, RefusesIfTheNamedDiskIsMissing) {
   context.spec.disk.device = "/dev/vdx";
-  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk, "/dev/vdx"));
 }
 
 TEST_F(PartitionTest, OverwritesAnApprovedDisk) {
