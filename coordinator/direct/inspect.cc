@@ -7,6 +7,7 @@
 #include "coordinator/config/installed_files.h"
 #include "coordinator/context/cluster_reader.h"
 #include "coordinator/context/remote.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/providers/usage.h"
 #include "coordinator/ssh/agent_session.h"
 #include "coordinator/ssh/host_output.h"

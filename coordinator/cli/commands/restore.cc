@@ -11,6 +11,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/restore/params.h"
+#include "coordinator/cli/commands/restore/target.h"
 #include "coordinator/cli/commands/up.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"

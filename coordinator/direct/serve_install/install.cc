@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <map>
 
+#include "common/explanation.h"
 #include "common/files.h"
 #include "common/processes.h"
 #include "common/reasons/commands.h"
