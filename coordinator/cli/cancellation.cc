@@ -57,10 +57,10 @@ Result<void> cancel_guests(BillingAccount& account, const std::vector<BilledGues
 
 int print_guests_result(const Invocation& invocation, const std::string& cluster,
                         const std::vector<BilledGuest>& cancelled, const std::string& message) {
-  return print_result(invocation,
-                      guests_json(invocation.command, cluster, SystemClock().now().utc,
-                                  to_guest_rows(cancelled), message),
-                      message + "\n");
+  return print_result(
+      invocation,
+      command_json(invocation, cluster, guests_fields, to_guest_rows(cancelled), message),
+      message + "\n");
 }
 
 }  // namespace skep::coordinator

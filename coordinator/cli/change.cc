@@ -204,7 +204,7 @@ int exit_status(const View& view, bool succeeded) {
 
 int print_up_result(const Invocation& invocation, const ChangeResult& changed) {
   const int exit_code = exit_status(changed.view, has_reached_target(changed.view));
-  return print_result(invocation, up_json(changed.view, exit_code),
+  return print_result(invocation, render_json(up_fields, changed.view, exit_code),
                       up_summary_text(changed.view, result_style(invocation),
                                       retry_command(invocation), changed.via_service),
                       exit_code);

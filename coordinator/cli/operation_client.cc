@@ -30,7 +30,7 @@ int print_operation_result(const Invocation& invocation, const ChangeResult& res
   const View& view = result.view;
   const int exit_code = exit_status(view, true);
   if (invocation.json) {
-    print_json(operation_result_json(invocation.command, before, view, exit_code));
+    print_json(render_json(operation_result_fields, invocation.command, before, view, exit_code));
     return exit_code;
   }
   if (view.error && !view.interrupted)

@@ -12,6 +12,7 @@
 #include "common/time.h"
 #include "coordinator/cli/invocation.h"
 #include "coordinator/model/errors.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/errors.h"
 #include "coordinator/render/text.h"
 #include "coordinator/runtime/this_process.h"
@@ -27,6 +28,14 @@ int print_or_fail(std::string_view text);
 /// Prints `json` with -o json, and otherwise `text`. Returns `exit_code`.
 int print_result(const Invocation& invocation, const Json& json, std::string_view text,
                  int exit_code = 0);
+
+/// Returns the document of this command: the envelope, and what `table` makes of `arguments`.
+template <typename... Parameters>
+Json command_json(const Invocation& invocation, const std::string& cluster,
+                  FieldTable<Parameters...> table, std::type_identity_t<Parameters>... arguments) {
+  return json_envelope(invocation.command, cluster, SystemClock().now().utc,
+                       render_json(table, arguments...));
+}
 
 /// Return the style for stdout and stderr. Color needs a terminal, and no --no-color or NO_COLOR.
 Style result_style(const Invocation& invocation);

@@ -39,7 +39,7 @@ Result<void> put_state(const ClusterContext& context, Provider& provider, const 
 
 void save_bring_up(const std::string& directory, const View& last) {
   if (!is_bring_up(last)) return;
-  const std::string text = dump_json(bring_up_json(last, /*running=*/false));
+  const std::string text = dump_json(render_json(bring_up_fields, last, /*running=*/false));
   if (auto saved = replace_file(directory + kTimelineFile, text, 0600); !saved)
     log::warn("timeline_save_failed", {{"error", saved.error().message}});
 }

@@ -1,10 +1,8 @@
 #include "coordinator/render/check.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -82,22 +80,17 @@ std::string check_text(const CheckResults& results, const Style& style) {
          std::to_string(count(CheckStatus::Fail)) + " failed.\n";
 }
 
-Json check_json(const CheckResults& results, const std::string& cluster, Utc at) {
-  Json checks = Json::array();
-  for (const CheckResult& result : results) {
-    checks.push_back({{"name", protocol::to_string(result.check)},
-                      {"node", result.node.value},
-                      {"status", protocol::to_string(result.status)},
-                      {"message", result.message},
-                      {"reason", to_string(result.reason)},
-                      {"cause", result.explanation.cause},
-                      {"evidence", result.explanation.evidence},
-                      {"fix", result.explanation.fix}});
-  }
-  Json document = json_envelope("check", cluster, at);
-  document["passed"] = !has_failure(results);
-  document["checks"] = std::move(checks);
-  return document;
+void check_fields(Fields& f, const protocol::CheckResults& results) {
+  f("passed", !has_failure(results));
+  f.nested("checks", results, [](Fields& c, const CheckResult& result) {
+    c("name", result.check);
+    c("node", result.node,
+      "The machine, or empty for the whole cluster. For tcp, udp and mtu, the receiver.");
+    c("status", result.status);
+    c("message", result.message);
+    c("reason", to_string(result.reason));
+    c.explain(result.explanation);
+  });
 }
 
 }  // namespace skep::coordinator

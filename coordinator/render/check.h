@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 #include "protocol/report/check_result.h"
 
@@ -19,6 +19,6 @@ std::string check_problems_text(const protocol::CheckResults& results, const Sty
 std::string check_text(const protocol::CheckResults& results, const Style& style);
 
 /// Returns the document that packaging/schema/check.json describes.
-Json check_json(const protocol::CheckResults& results, const std::string& cluster, Utc at);
+void check_fields(Fields& f, const protocol::CheckResults& results);
 
 }  // namespace skep::coordinator

@@ -3,12 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/security/client_tls.h"
 
 namespace skep::coordinator {
@@ -106,16 +104,20 @@ std::string credentials_text(const ClientLogin& login, const Secret& password) {
       connect_heading(login), mariadb_command(login, shell_word(password.reveal())));
 }
 
-Json credentials_json(const View& view, const ClientLogin& login, const Secret& password) {
-  return json_envelope("credentials", view.cluster, view.at,
-                       {{"user", login.user},
-                        {"password", password.reveal()},
-                        {"hosts", login.hosts},
-                        {"port", login.port},
-                        {"reader_port", login.reader_port},
-                        {"database", login.database},
-                        {"ca_file", login.ca_file},
-                        {"url", login_url(login, password)}});
+void credentials_fields(Fields& f, const View& view, const ClientLogin& login,
+                        const Secret& password) {
+  f.envelope("credentials", view.cluster, view.at);
+  f("user", login.user);
+  f("password", password.reveal());
+  f("hosts", login.hosts,
+    "The virtual IP, the serving nodes, then the others. With a supplied certificate, "
+    "client.tls.names.");
+  f("port", login.port, "The writer port.");
+  f("reader_port", login.reader_port);
+  f("database", login.database, "Empty if the user has no grant on a declared database.");
+  f("ca_file", login.ca_file,
+    "The absolute path of the CA certificates to trust. Empty if TLS is off.");
+  f("url", login_url(login, password));
 }
 
 std::string connect_hint_text(const Config& config, const View& view, const std::string& ca_file,

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
 #include "common/secret.h"
 #include "coordinator/config/config.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
@@ -31,7 +31,8 @@ Result<ClientLogin> client_login(const Config& config, const View& view,
 
 /// Return the output of `skep credentials`, which reveals `password`.
 std::string credentials_text(const ClientLogin& login, const Secret& password);
-Json credentials_json(const View& view, const ClientLogin& login, const Secret& password);
+void credentials_fields(Fields& f, const View& view, const ClientLogin& login,
+                        const Secret& password);
 
 /// Returns the end of the summary of `skep up`: a command that connects as the first user. It
 /// fetches the password when it runs, because that summary often ends up in a log. `skep` is how

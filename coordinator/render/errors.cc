@@ -57,22 +57,15 @@ std::string config_warnings_text(const std::string& file, const std::vector<Diag
 }
 
 Json config_errors_json(const std::string& command, const std::string& file,
-                        const std::vector<Diagnostic>& errors, Utc at) {
-  Json list = Json::array();
-  for (const Diagnostic& error : errors) {
-    list.push_back({{"file", error.file.empty() ? file : error.file},
-                    {"line", error.line},
-                    {"column", error.column},
-                    {"key", error.key},
-                    {"message", error.message}});
+                        std::vector<Diagnostic> errors, Utc at) {
+  for (Diagnostic& error : errors) {
+    if (error.file.empty()) error.file = file;
   }
-  Json document = error_json(command, "", at, Exit::Usage,
-                             {Code::Invalid,
-                              plural(errors.size(), "error") + " in " + file,
-                              Reason::ConfigInvalid,
-                              {.fix = {"Correct " + file + " and try again."}}});
-  document["config_errors"] = std::move(list);
-  return document;
+  const Error summary{Code::Invalid,
+                      plural(errors.size(), "error") + " in " + file,
+                      Reason::ConfigInvalid,
+                      {.fix = {"Correct " + file + " and try again."}}};
+  return json_envelope(command, "", at, render_json(error_fields, Exit::Usage, summary, errors));
 }
 
 Error locked_error(const std::string& cluster, const LockHolder& holder) {
@@ -103,15 +96,34 @@ std::string error_text(const Error& error, const Style& style) {
 
 Json error_json(const std::string& command, const std::string& cluster, Utc at, Exit exit,
                 const Error& error) {
-  Json details = {{"code", static_cast<int>(exit)},
-                  {"reason", to_string(error.reason)},
-                  {"node", ""},
-                  {"stage", ""},
-                  {"message", error.message},
-                  {"cause", error.explanation.cause},
-                  {"evidence", error.explanation.evidence},
-                  {"fix", error.explanation.fix}};
-  return json_envelope(command, cluster, at, {{"error", std::move(details)}});
+  return json_envelope(command, cluster, at, render_json(error_fields, exit, error, {}));
+}
+
+void error_fields(Fields& f, Exit exit, const Error& error, const std::vector<Diagnostic>& config) {
+  f.nested("error", Failure{.code = static_cast<int>(exit), .error = error}, failure_fields);
+  f.when(!config.empty(), [&] {
+    f.nested("config_errors", config, [](Fields& e, const Diagnostic& diagnostic) {
+      e("file", diagnostic.file);
+      e("line", diagnostic.line);
+      e("column", diagnostic.column);
+      e("key", diagnostic.key);
+      e("message", diagnostic.message);
+    });
+  });
+}
+
+void failure_fields(Fields& f, const Failure& failure) {
+  f.share("error");
+  f("code", failure.code);
+  f("node", failure.node);
+  f("stage", failure.stage);
+  f("reason", failure.error.reason);
+  f("message", failure.error.message);
+  f.explain(failure.error.explanation);
+  f.when(failure.lose_after.has_value(), [&] {
+    f("lose_after", failure.lose_after.value_or(0),
+      "With BelowHighWaterMark: the --lose-after value that accepts the loss.");
+  });
 }
 
 }  // namespace skep::coordinator

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
 #include "common/result.h"
 #include "coordinator/config/config.h"
 #include "coordinator/model/lock_holder.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator {
@@ -34,7 +34,7 @@ std::string config_errors_text(const std::string& file, const std::vector<Diagno
 /// Like config_errors_text(), without the count.
 std::string config_warnings_text(const std::string& file, const std::vector<Diagnostic>& warnings);
 Json config_errors_json(const std::string& command, const std::string& file,
-                        const std::vector<Diagnostic>& errors, Utc at);
+                        std::vector<Diagnostic> errors, Utc at);
 
 /// Describes the process that holds the coordinator lock, and how to proceed.
 Error locked_error(const std::string& cluster, const LockHolder& holder);
@@ -44,5 +44,16 @@ std::string error_text(const Error& error, const Style& style);
 /// Returns a document that matches packaging/schema/error.json.
 Json error_json(const std::string& command, const std::string& cluster, Utc at, Exit exit,
                 const Error& error);
+void error_fields(Fields& f, Exit exit, const Error& error, const std::vector<Diagnostic>& config);
+
+/// The key "error" of a document.
+struct Failure {
+  int code = 0;  // The exit status.
+  Error error;
+  std::string node{};
+  std::string_view stage{};
+  std::optional<std::int64_t> lose_after{};
+};
+void failure_fields(Fields& f, const Failure& failure);
 
 }  // namespace skep::coordinator

@@ -1,10 +1,6 @@
 #include "coordinator/render/lists.h"
 
-#include <nlohmann/json.hpp>
-
-#include "common/json.h"
 #include "coordinator/model/ledger/event_json.h"
-#include "coordinator/model/view/json_output.h"
 #include "protocol/encoding/enum_names.h"
 
 namespace skep::coordinator {
@@ -32,8 +28,8 @@ std::string events_text(const std::vector<LedgerEvent>& events) {
   return table_text(rows);
 }
 
-Json events_json(const std::string& cluster, Utc at, const std::vector<LedgerEvent>& events) {
-  return json_envelope("events", cluster, at, {{"events", encode_events(events)}});
+void events_fields(Fields& f, const std::vector<LedgerEvent>& events) {
+  f.nested("events", events, event_fields);
 }
 
 std::string machines_text(const std::vector<Machine>& machines) {
@@ -48,23 +44,19 @@ std::string machines_text(const std::vector<Machine>& machines) {
   return table_text(rows);
 }
 
-Json machines_json(const std::string& cluster, Utc at, const ProviderEnvironment& environment,
-                   const std::vector<Machine>& machines) {
-  Json list = Json::array();
-  for (const Machine& machine : machines) {
-    list.push_back({{"name", machine.node.value},
-                    {"kind", machine.kind},
-                    {"running", machine.running},
-                    {"private_address", machine.private_address},
-                    {"ssh_address", machine.ssh_address},
-                    {"ssh_port", static_cast<std::uint32_t>(machine.ssh_port)},
-                    {"ssh_user", machine.ssh_user},
-                    {"message", machine.message}});
-  }
-  Json document = json_envelope("local list", cluster, at);
-  document["subnet"] = environment.private_subnet;
-  document["machines"] = std::move(list);
-  return document;
+void machines_fields(Fields& f, const ProviderEnvironment& environment,
+                     const std::vector<Machine>& machines) {
+  f("subnet", environment.private_subnet);
+  f.nested("machines", machines, [](Fields& m, const Machine& machine) {
+    m("name", machine.node);
+    m("kind", machine.kind);
+    m("running", machine.running);
+    m("private_address", machine.private_address);
+    m("ssh_address", machine.ssh_address);
+    m("ssh_port", machine.ssh_port);
+    m("ssh_user", machine.ssh_user);
+    m("message", machine.message);
+  });
 }
 
 }  // namespace skep::coordinator

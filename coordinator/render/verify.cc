@@ -1,11 +1,8 @@
 #include "coordinator/render/verify.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 
@@ -38,17 +35,16 @@ std::string verify_text(const Verification& result, const Style& style) {
          " failed. For details, run `skep status` and `skep why NODE`.\n";
 }
 
-Json verify_json(const Verification& result) {
-  Json checks = Json::array();
-  for (const VerifyCheck& check : result.checks) {
-    checks.push_back({{"area", check.area}, {"message", check.message}, {"passed", check.passed}});
-    if (check.skipped) checks.back()["skipped"] = true;
-  }
-  Json document = json_envelope("verify", result.cluster, result.at);
-  document["passed"] = result.passed();
-  document["duration_s"] = to_seconds(result.duration);
-  document["checks"] = std::move(checks);
-  return document;
+void verify_fields(Fields& f, const Verification& result) {
+  f.envelope("verify", result.cluster, result.at);
+  f("passed", result.passed());
+  f("duration_s", result.duration);
+  f.nested("checks", result.checks, [](Fields& c, const VerifyCheck& check) {
+    c("area", check.area);
+    c("message", check.message);
+    c("passed", check.passed);
+    c.flag("skipped", check.skipped);
+  });
 }
 
 }  // namespace skep::coordinator

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
 #include "common/time.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator {
@@ -29,6 +29,6 @@ struct Verification {
 };
 
 std::string verify_text(const Verification& result, const Style& style);
-Json verify_json(const Verification& result);
+void verify_fields(Fields& f, const Verification& result);
 
 }  // namespace skep::coordinator

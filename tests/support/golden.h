@@ -20,12 +20,17 @@ inline std::string read(const std::string& path) {
   return text.str();
 }
 
-inline void expect(const std::string& name, const std::string& text) {
-  const std::string path = std::string(SOURCE_ROOT) + "/tests/unit/golden/" + name;
+/// `name` is relative to the source root.
+inline void expect_file(const std::string& name, const std::string& text) {
+  const std::string path = SOURCE_ROOT "/" + name;
   if (std::getenv("SKEP_WRITE_GOLDEN") != nullptr && read(path) != text) {
     std::ofstream(path, std::ios::binary) << text;
   }
-  EXPECT_EQ(text, read(path)) << "in tests/unit/golden/" << name;
+  EXPECT_EQ(text, read(path)) << "in " << name;
+}
+
+inline void expect(const std::string& name, const std::string& text) {
+  expect_file("tests/unit/golden/" + name, text);
 }
 
 }  // namespace skep::golden

@@ -5,7 +5,6 @@
 #include "coordinator/render/changes/adopt.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/machine_name.h"
 #include "common/reasons/commands.h"
@@ -21,6 +20,7 @@
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/render/changes/summary.h"
+#include "coordinator/render/results.h"
 #include "coordinator/render/status/status.h"
 #include "coordinator/runtime/state/adoption.h"
 #include "coordinator/runtime/state/reconstruct.h"
@@ -88,8 +88,8 @@ Result<void> rotate_adopted_credentials(const Invocation& invocation, const Clus
   return with_fix(*rotated.view.error, {"skep state adopt  # completes the adoption"});
 }
 
-void print_adoption(const Invocation& invocation, const ClusterContext& context, const Facts& facts,
-                    Utc now) {
+void print_adoption(const Invocation& invocation, const ClusterContext& context,
+                    const Facts& facts) {
   std::string message = "Adopted cluster " + context.config.cluster + " (coordinator term " +
                         std::to_string(facts.get(fact::kTerm)) + ") and replaced its ";
   std::vector<std::string> next;
@@ -105,7 +105,7 @@ void print_adoption(const Invocation& invocation, const ClusterContext& context,
     next.emplace_back("skep rotate all  # once the missing nodes are back or replaced");
   next.insert(next.end(), {"skep verify", "skep state export FILE"});
   if (invocation.json) {
-    print_json(json_envelope("adopt", context.config.cluster, now, {{"message", message}}));
+    print_json(command_json(invocation, context.config.cluster, message_fields, message));
   } else {
     print(hanging_text("", message, result_style(invocation)) + next_steps(next));
   }
@@ -117,13 +117,13 @@ Result<int> finish_adoption(const Invocation& invocation, const ClusterContext& 
   const View& view = result.view;
   const int exit_code = exit_status(view, is_fully_serving(view));
   if (exit_code != 0) {
-    return print_result(invocation, up_json(view, exit_code),
+    return print_result(invocation, render_json(up_fields, view, exit_code),
                         up_summary_text(view, result_style(invocation), retry.front()), exit_code);
   }
   RETURN_IF_ERROR(rotate_adopted_credentials(invocation, context, view));
   ASSIGN_OR_RETURN(auto ledger, with_fix(read_ledger(context), retry));
   RETURN_IF_ERROR(with_fix(complete_adoption(context.state_dir), retry));
-  print_adoption(invocation, context, ledger->facts(), view.at);
+  print_adoption(invocation, context, ledger->facts());
   return 0;
 }
 

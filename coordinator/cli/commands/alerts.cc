@@ -3,13 +3,12 @@
 #include <grp.h>
 #include <unistd.h>
 
-#include <nlohmann/json.hpp>
-
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/inputs/service_inputs.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/render/results.h"
 #include "coordinator/runtime/alerts/receivers.h"
 #include "coordinator/runtime/systemd/installation.h"
 
@@ -46,17 +45,14 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   }
   const Style style = result_style(invocation);
   Exit exit = Exit::Success;
-  Json receivers = Json::array();
   std::vector<TableRow> rows;
   for (const auto& [name, sent] : outcomes) {
     const std::string error = sent ? "" : sent.error().message;
-    receivers.push_back({{"name", name}, {"delivered", sent.has_value()}, {"error", error}});
     rows.push_back({"watch." + name, sent ? paint(style, Color::Good, "delivered")
                                           : paint(style, Color::Bad, "failed") + ": " + error});
     if (!sent) exit = Exit::CheckFailed;
   }
-  return print_result(invocation,
-                      json_envelope(invocation.command, cluster, now, {{"receivers", receivers}}),
+  return print_result(invocation, command_json(invocation, cluster, alerts_test_fields, outcomes),
                       table_text(rows, style), static_cast<int>(exit));
 }
 

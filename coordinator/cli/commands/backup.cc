@@ -72,7 +72,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const auto create = [](const BackupClient& client, const Config&) -> Result<BackupOutput> {
     ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Create}));
     return BackupOutput{backup_created_text(client.node(), result),
-                        backup_job_json(client.node(), result)};
+                        render_json(backup_job_fields, client.node(), result)};
   };
   return with_backup_client(invocation, context, options.node, create);
 }
@@ -83,7 +83,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Verify,
                                                     .target = {.backup = options.backup}}));
     return BackupOutput{backup_verified_text(client.node(), result),
-                        backup_job_json(client.node(), result)};
+                        render_json(backup_job_fields, client.node(), result)};
   };
   return with_backup_client(invocation, context, options.node, check);
 }
@@ -93,7 +93,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const auto prune = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
     ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Prune,
                                                     .dry_run = options.dry_run}));
-    return BackupOutput{prune_text(result.pruned), prune_json(result.pruned)};
+    return BackupOutput{prune_text(result.pruned), render_json(prune_fields, result.pruned)};
   };
   return with_backup_client(invocation, context, "", prune);
 }
@@ -105,7 +105,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                      flush_and_query<protocol::BackupList>(client, {.arguments = {"list"}}));
     const Utc now = SystemClock().now().utc;
     return BackupOutput{backup_list_text(list, config.cluster, now, result_style(invocation)),
-                        backup_list_json(list)};
+                        render_json(backup_list_fields, list)};
   };
   return with_backup_client(invocation, context, "", read);
 }
@@ -119,7 +119,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                      flush_and_query<protocol::ArchivedEvents>(
                          client, {{"events"}, dump_json(encode_json(query)), kEventSearchTimeout}));
     return BackupOutput{backup_events_text(found, restore, result_style(invocation)),
-                        backup_events_json(found)};
+                        render_json(backup_events_fields, found)};
   };
   return with_backup_client(invocation, context, "", search);
 }

@@ -3,7 +3,6 @@
 #include "coordinator/render/check.h"
 
 #include <future>
-#include <nlohmann/json.hpp>
 
 #include "common/reasons/commands.h"
 #include "common/strings.h"
@@ -94,7 +93,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   for (const CheckResult& warning : swarm_policy(context.config.swarm).warnings())
     results->push_back(warning);
   return print_result(invocation,
-                      check_json(*results, context.config.cluster, SystemClock().now().utc),
+                      command_json(invocation, context.config.cluster, check_fields, *results),
                       check_text(*results, result_style(invocation)),
                       static_cast<int>(has_failure(*results) ? Exit::CheckFailed : Exit::Success));
 }

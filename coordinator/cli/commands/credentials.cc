@@ -3,7 +3,6 @@
 #include "coordinator/render/credentials.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
 #include "common/reasons/operations.h"
@@ -101,7 +100,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(const auto login, client_login(context.config, sanitize_view(*view), user,
                                                   client_ca_path(context.state_dir)));
   if (!invocation.json) return print_or_fail(credentials_text(login, password));
-  print_json(credentials_json(*view, login, password));
+  print_json(render_json(credentials_fields, *view, login, password));
   return 0;
 }
 

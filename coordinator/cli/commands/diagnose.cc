@@ -48,7 +48,7 @@ Result<int> execute(const Invocation&, const ClusterContext& context,
   } else {
     note_missing("agents", machines.error());
   }
-  const Json document = redact(diagnosis_json(diagnosis), known_secrets(context));
+  const Json document = redact(render_json(diagnosis_fields, diagnosis), known_secrets(context));
   return print_or_fail(dump_json(document, 2) + "\n");
 }
 

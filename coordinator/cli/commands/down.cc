@@ -1,7 +1,5 @@
 // skep down: stops MariaDB cleanly, then Consul, the swarm and Docker.
 
-#include <nlohmann/json.hpp>
-
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
@@ -38,7 +36,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const DownSummary summary{
       .last_stopped = changed.last_stopped, .purged = request.purge, .wiped = request.wipe_data};
   return print_result(
-      invocation, down_json(changed.view, summary, exit_code),
+      invocation, render_json(down_fields, changed.view, summary, exit_code),
       down_summary_text(changed.view, summary, result_style(invocation), retry_command(invocation)),
       exit_code);
 }

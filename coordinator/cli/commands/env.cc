@@ -2,10 +2,8 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
-#include "common/json.h"
 #include "common/reasons/health.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
@@ -14,6 +12,7 @@
 #include "coordinator/context/state_directory.h"
 #include "coordinator/model/swarm_kind.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/render/results.h"
 #include "coordinator/ssh/argv.h"
 #include "protocol/spec/manager.h"
 
@@ -57,12 +56,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                    options.swarm ? swarm_api_port(context, machine.node) : protocol::kEnginePort);
   const std::string host = "tcp://" + machine.private_address + ":" + std::to_string(port);
   if (invocation.json) {
-    Json document = json_envelope("env", context.config.cluster, SystemClock().now().utc);
-    document["node"] = options.node;
-    document["DOCKER_HOST"] = host;
-    document["DOCKER_TLS_VERIFY"] = "1";
-    document["DOCKER_CERT_PATH"] = certificates;
-    print_json(document);
+    print_json(command_json(invocation, context.config.cluster, env_fields, options.node, host,
+                            certificates));
     return 0;
   }
   print("export DOCKER_HOST=" + install::shell_quote(host) + "\nexport DOCKER_TLS_VERIFY=1\n" +

@@ -1,7 +1,6 @@
 // skep events: lists recent events from the ledger.
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/machine_name.h"
 #include "coordinator/cli/commands/commands.h"
@@ -39,7 +38,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                                           ? read_events(context, {}, last)
                                           : read_node_events(context, NodeId(options.node), last));
   return print_result(invocation,
-                      events_json(context.config.cluster, SystemClock().now().utc, events),
+                      command_json(invocation, context.config.cluster, events_fields, events),
                       events_text(events));
 }
 

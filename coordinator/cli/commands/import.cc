@@ -4,9 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
@@ -160,10 +158,8 @@ struct DumpImport {
 
   int report(const dump::Findings& findings) const {
     if (invocation.json) {
-      Json document = json_envelope("import", context.config.cluster, SystemClock().now().utc);
-      document["dry_run"] = options.dry_run;
-      document.update(import_findings_json(findings));
-      print_json(document);
+      print_json(command_json(invocation, context.config.cluster, import_fields, findings,
+                              options.dry_run));
       return 0;
     }
     if (options.dry_run) return print_or_fail("The scan found no obstacle. Nothing was changed.\n");

@@ -5,7 +5,6 @@
 
 #include <cerrno>
 #include <cstring>
-#include <nlohmann/json.hpp>
 
 #include "common/reasons/commands.h"
 #include "common/spawn.h"
@@ -14,6 +13,7 @@
 #include "coordinator/config/installed_files.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/providers/registry.h"
+#include "coordinator/render/results.h"
 
 namespace skep::coordinator {
 namespace {
@@ -52,7 +52,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext&,
                     {"Free some disk space and try again."});
   }
   if (invocation.json) {
-    print_json(json_envelope("init", options.cluster, SystemClock().now().utc, {{"file", path}}));
+    print_json(command_json(invocation, options.cluster, file_fields, path));
   } else {
     print("Created " + path + ".\n");
     if (const std::string hint = provider.starter().edit_hint; !hint.empty()) print(hint + "\n");

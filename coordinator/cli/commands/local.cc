@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
@@ -15,6 +13,7 @@
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/providers/machine_control.h"
 #include "coordinator/render/lists.h"
+#include "coordinator/render/results.h"
 
 namespace skep::coordinator {
 namespace {
@@ -28,16 +27,10 @@ Result<std::unique_ptr<Provider>> make_local_provider(const ClusterContext& cont
 
 int print_local_result(const Invocation& invocation, const ClusterContext& context,
                        const std::string& node, const std::string& message) {
-  if (invocation.json) {
-    Json document =
-        json_envelope(invocation.command, context.config.cluster, SystemClock().now().utc);
-    document["node"] = node;
-    document["message"] = message;
-    print_json(document);
-  } else {
-    print(message + "\n");
-  }
-  return 0;
+  return print_result(
+      invocation,
+      command_json(invocation, context.config.cluster, local_machine_fields, node, message),
+      message + "\n");
 }
 
 }  // namespace
@@ -47,8 +40,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(const auto local, make_local_provider(context));
   ASSIGN_OR_RETURN(const auto machines, local->machine_control()->list());
   return print_result(invocation,
-                      machines_json(context.config.cluster, SystemClock().now().utc,
-                                    local->machine_control()->saved_environment(), machines),
+                      command_json(invocation, context.config.cluster, machines_fields,
+                                   local->machine_control()->saved_environment(), machines),
                       machines_text(machines));
 }
 

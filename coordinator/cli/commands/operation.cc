@@ -2,8 +2,6 @@
 
 #include "coordinator/render/changes/operation.h"
 
-#include <nlohmann/json.hpp>
-
 #include "common/reasons/operations.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
@@ -31,7 +29,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const OperationListOptions&) {
   ASSIGN_OR_RETURN(const View view, read_operations(context));
   if (!invocation.json) return print_or_fail(operations_text(view, result_style(invocation)));
-  print_json(operation_list_json(view));
+  print_json(render_json(operation_list_fields, view));
   return 0;
 }
 
@@ -45,8 +43,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     return missing_operation("there is no record of operation " + std::to_string(id));
   if (!invocation.json)
     return print_or_fail(operation_text(view, *operation, result_style(invocation)));
-  print_json(json_envelope(invocation.command, view.cluster, view.at,
-                           {{"operation", operation_json(*operation)}}));
+  print_json(command_json(invocation, view.cluster, operation_show_fields, *operation));
   return 0;
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
 #include "common/files.h"
@@ -25,7 +24,7 @@ int print_orphans(const Invocation& invocation, const ClusterContext& context,
   const std::string none = "Cluster " + cluster + " has no untracked guests.";
   return print_result(
       invocation,
-      orphans_json(cluster, SystemClock().now().utc, rows,
+      command_json(invocation, cluster, orphans_fields, rows,
                    rows.empty() ? none : "Nothing was changed."),
       rows.empty() ? none + "\n" : orphans_text(cluster, rows, has_ledger(context)));
 }

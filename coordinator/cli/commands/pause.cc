@@ -1,7 +1,5 @@
 // skep pause and resume: put nodes into maintenance mode, and take them out of it.
 
-#include <nlohmann/json.hpp>
-
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
@@ -42,7 +40,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                    run_change(invocation, context, PauseRequest{.nodes = nodes}));
   const View& view = result.view;
   if (view.error) return with_fix(*view.error, {"skep status"});
-  return print_result(invocation, status_json(view), paused_text(nodes), exit_status(view, true));
+  return print_result(invocation, render_json(status_fields, view), paused_text(nodes),
+                      exit_status(view, true));
 }
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,

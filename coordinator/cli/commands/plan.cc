@@ -3,7 +3,6 @@
 #include "coordinator/render/changes/plan.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/purchase.h"
@@ -53,7 +52,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   RETURN_IF_ERROR(add_prices_to_plan(invocation, context, priced));
   const View view = sanitize_view(priced);
   if (invocation.json) {
-    print_json(plan_json(view));
+    print_json(render_json(plan_fields, view));
   } else {
     print(plan_text(view, result_style(invocation)));
   }

@@ -3,7 +3,6 @@
 #include "coordinator/render/changes/rebuild.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/random.h"
 #include "coordinator/cli/change.h"
@@ -81,11 +80,9 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const RebuildOptions& options) {
   const std::string& cluster = context.config.cluster;
   ASSIGN_OR_RETURN(const auto plan, plan_rebuild(invocation, options, context));
-  Json document = json_envelope("rebuild", cluster, SystemClock().now().utc,
-                                {{"dry_run", options.dry_run}, {"plan", rebuild_plan_json(plan)}});
   if (options.dry_run) {
     return print_result(
-        invocation, document,
+        invocation, command_json(invocation, cluster, rebuild_fields, plan, nullptr, 0),
         rebuild_plan_text(plan, cluster, result_style(invocation)) + "\nNothing was changed.\n");
   }
   print_stderr(rebuild_plan_text(plan, cluster, progress_style(invocation)) + "\n");
@@ -101,9 +98,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     return print_or_fail("The rebuild is complete. Cluster " + cluster + " " +
                          describe_cluster(changed.view) + ".\n");
   }
-  document["result"] = up_json(changed.view, exit_code);
-  if (exit_code != 0) document["error"] = document["result"]["error"];
-  print_json(document);
+  print_json(command_json(invocation, cluster, rebuild_fields, plan, &changed.view, exit_code));
   return exit_code;
 }
 

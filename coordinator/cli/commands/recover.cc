@@ -3,7 +3,6 @@
 #include "coordinator/render/changes/recover.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
@@ -47,7 +46,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const std::vector<NodeId>& missing = excluded;
   if (options.dry_run) {
     return print_result(
-        invocation, recover_json(before, missing, false, 0),
+        invocation, render_json(recover_fields, before, missing, false, 0),
         recover_table(before, missing, result_style(invocation)) + "\nNothing was changed.\n");
   }
   if (!invocation.json)
@@ -60,7 +59,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(const auto changed, run_change(invocation, context, request));
   const View& view = changed.view;
   const int exit_code = exit_status(view, are_remaining_nodes_serving(view, missing));
-  return print_result(invocation, recover_json(view, missing, exit_code == 0, exit_code),
+  return print_result(invocation,
+                      render_json(recover_fields, view, missing, exit_code == 0, exit_code),
                       recover_summary_text(view, result_style(invocation),
                                            retry_command(invocation), changed.via_service),
                       exit_code);

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
@@ -22,6 +21,7 @@
 #include "coordinator/context/state_directory.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/render/backup/status.h"
+#include "coordinator/render/results.h"
 #include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator {
@@ -52,13 +52,8 @@ Result<int> recover_database(const Invocation& invocation, const ClusterContext&
       invocation, context, {.title = "Recover " + options.database + " as " + options.as_name},
       extract));
   if (invocation.json) {
-    print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
-                             {{"database", options.as_name},
-                              {"backup", point.target.backup},
-                              {"time", format_rfc3339(point.time)},
-                              {"gtid", point.gtid},
-                              {"tables", result.tables},
-                              {"notes", result.notes}}));
+    print_json(command_json(invocation, cluster, recovered_database_fields, options.as_name, point,
+                            result));
     return 0;
   }
   std::string text = fmt::format("Recovered {} into {}. {} was not changed.\n",
@@ -146,10 +141,7 @@ struct ClusterRestore {
       return print_or_fail("Restore point:\n" + restoring::target_text(point) +
                            "\nNothing was changed.\n");
     }
-    print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
-                             {{"backup", point.target.backup},
-                              {"time", format_rfc3339(point.time)},
-                              {"gtid", point.gtid}}));
+    print_json(command_json(invocation, cluster, restore_point_fields, point));
     return 0;
   }
 

@@ -3,8 +3,6 @@
 
 #include "protocol/report/set_aside.h"
 
-#include <nlohmann/json.hpp>
-
 #include "common/machine_name.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
@@ -45,17 +43,8 @@ std::string copies_text(const std::vector<set_aside::Copy>& copies) {
 int print_inventory(const Invocation& invocation, const ClusterContext& context,
                     const set_aside::Inventory& inventory, const std::string& text) {
   if (invocation.json) {
-    Json copies = Json::array();
-    for (const set_aside::Copy& copy : inventory.copies) {
-      copies.push_back({{"node", configured_name(copy.machine.node).value},
-                        {"name", copy.name},
-                        {"path", copy.path},
-                        {"bytes", copy.size.count},
-                        {"created_at", copy.created_at},
-                        {"needs_acknowledgement", copy.needs_acknowledgement}});
-    }
-    print_json(json_envelope(invocation.command, context.config.cluster, SystemClock().now().utc,
-                             {{"copies", copies}, {"unreachable", inventory.unreachable}}));
+    print_json(
+        command_json(invocation, context.config.cluster, set_aside::inventory_fields, inventory));
   } else {
     print(text);
     for (const std::string& error : inventory.unreachable)

@@ -4,7 +4,6 @@
 
 #include <filesystem>
 #include <functional>
-#include <nlohmann/json.hpp>
 
 #include "common/files.h"
 #include "common/random.h"
@@ -16,6 +15,7 @@
 #include "coordinator/context/inputs/recovery_key.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/render/results.h"
 #include "coordinator/runtime/state/encryption.h"
 #include "coordinator/runtime/state/state_file.h"
 #include "coordinator/runtime/state/transfer.h"
@@ -27,8 +27,7 @@ int print_state_result(const Invocation& invocation, const std::string& file,
                        const std::string& cluster, const std::string& message,
                        const std::string& next) {
   return print_result(invocation,
-                      json_envelope(invocation.command, cluster, SystemClock().now().utc,
-                                    {{"file", file}, {"message", message}}),
+                      command_json(invocation, cluster, state_file_fields, file, message),
                       message + "\n" + next_steps({next}));
 }
 

@@ -2,9 +2,6 @@
 
 #include "coordinator/render/status/status.h"
 
-#include <nlohmann/json.hpp>
-
-#include "common/json.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/live_screen.h"
 #include "coordinator/cli/terminal.h"
@@ -31,7 +28,7 @@ Result<int> watch_status(const Invocation& invocation, const StatusOptions& opti
   const auto watched = watch_view(context, [&](const View& observed) {
     const View view = sanitize_view(observed);
     status = status_exit_code(options, view);
-    if (invocation.json) return print(dump_json(status_json(view)) + "\n");
+    if (invocation.json) return print(dump_json(render_json(status_fields, view)) + "\n");
     return print(status_text(view, result_style(invocation)) + "\n");
   });
   if (watched || interrupted()) return status;
@@ -45,8 +42,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   if (options.watch) return watch_status(invocation, options, context);
   ASSIGN_OR_RETURN(const auto observed, read_view(context));
   const View view = sanitize_view(observed);
-  return print_result(invocation, status_json(view), status_text(view, result_style(invocation)),
-                      status_exit_code(options, view));
+  return print_result(invocation, render_json(status_fields, view),
+                      status_text(view, result_style(invocation)), status_exit_code(options, view));
 }
 
 }  // namespace skep::coordinator

@@ -2,8 +2,6 @@
 
 #include "coordinator/render/status/top.h"
 
-#include <nlohmann/json.hpp>
-
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/live_screen.h"
 #include "coordinator/cli/terminal.h"
@@ -19,7 +17,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   }
   ASSIGN_OR_RETURN(const auto observed, read_view(context));
   const View view = sanitize_view(observed);
-  return print_result(invocation, top_json(view), top_text(view, result_style(invocation)));
+  return print_result(invocation, render_json(top_fields, view),
+                      top_text(view, result_style(invocation)));
 }
 
 }  // namespace skep::coordinator

@@ -1,6 +1,5 @@
 // skep ui: prints the link to the service's web console, or else serves one.
 
-#include <nlohmann/json.hpp>
 #include <thread>
 
 #include "common/explanation.h"
@@ -14,6 +13,7 @@
 #include "coordinator/context/inputs/console_certificate.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/render/results.h"
 #include "coordinator/runtime/service/console/console.h"
 
 namespace skep::coordinator {
@@ -35,8 +35,7 @@ std::string request_service_link(const ClusterContext& context) {
 void print_link(const Invocation& invocation, const std::string& cluster, const std::string& url,
                 bool service) {
   if (invocation.json) {
-    return print_json(json_envelope("ui", cluster, SystemClock().now().utc,
-                                    {{"url", url}, {"service", service}}));
+    return print_json(command_json(invocation, cluster, ui_fields, url, service));
   }
   print_stderr(service ? "The service is serving the console of " + cluster + ". Open this link:\n"
                        : "Serving the console of " + cluster + " until Ctrl-C. Open this link:\n");

@@ -1,7 +1,6 @@
 // skep uninstall: removes Skep from the cluster's hosts, or from one host that has left it.
 
 #include <csignal>
-#include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
@@ -65,7 +64,7 @@ Result<void> stop_cluster(const Invocation& invocation, const ClusterContext& co
 
 int print_summary(const Invocation& invocation, UninstallSummary summary) {
   summary.retry = retry_command(invocation);
-  return print_result(invocation, uninstall_json(summary, SystemClock().now().utc),
+  return print_result(invocation, render_json(uninstall_fields, summary, SystemClock().now().utc),
                       uninstall_text(summary, result_style(invocation)),
                       static_cast<int>(uninstall_exit(summary)));
 }

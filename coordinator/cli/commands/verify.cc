@@ -3,7 +3,6 @@
 #include "coordinator/render/verify.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
 #include "coordinator/cli/commands/commands.h"
@@ -63,7 +62,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& loaded,
                       .checks = std::move(checks)};
   result.checks.insert(result.checks.end(), health_checks.begin(), health_checks.end());
   result.checks.insert(result.checks.end(), data_checks.begin(), data_checks.end());
-  return print_result(invocation, verify_json(result),
+  return print_result(invocation, render_json(verify_fields, result),
                       verify_text(result, result_style(invocation)),
                       static_cast<int>(result.passed() ? Exit::Success : Exit::CheckFailed));
 }

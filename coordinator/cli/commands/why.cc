@@ -3,7 +3,6 @@
 #include "coordinator/render/status/why.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
@@ -18,7 +17,7 @@ Result<int> explain_all_problems(const Invocation& invocation, const ClusterCont
   ASSIGN_OR_RETURN(const auto observed, read_view(context));
   const View view = sanitize_view(observed);
   if (!invocation.json) return print_or_fail(problems_text(view, result_style(invocation)));
-  print_json(problems_json(view));
+  print_json(render_json(problems_fields, view));
   return 0;
 }
 
@@ -45,7 +44,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   }
   add_usual_remedy(node->why.reason, node->name, node->why.explanation);
   suggest_replacement(view, *node, node->why.explanation.fix);
-  return print_result(invocation, why_json(view, *node),
+  return print_result(invocation, render_json(why_fields, view, *node),
                       why_text(view, *node, result_style(invocation)));
 }
 

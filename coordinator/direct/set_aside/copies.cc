@@ -160,4 +160,16 @@ Result<void> delete_copy(const ClusterContext& context, const Copy& copy) {
   return change_copy(context, copy, script, [](const auto&) { return true; });
 }
 
+void inventory_fields(Fields& f, const Inventory& inventory) {
+  f.nested("copies", inventory.copies, [](Fields& c, const Copy& copy) {
+    c("node", configured_name(copy.machine.node));
+    c("name", copy.name);
+    c("path", copy.path);
+    c("bytes", copy.size);
+    c("created_at", copy.created_at);
+    c("needs_acknowledgement", copy.needs_acknowledgement);
+  });
+  f("unreachable", inventory.unreachable, "One error for each node that was not checked.");
+}
+
 }  // namespace skep::coordinator::set_aside

@@ -8,6 +8,7 @@
 #include "common/units.h"
 #include "coordinator/context/cluster_context.h"
 #include "coordinator/model/nodes/machine.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator::set_aside {
 
@@ -24,6 +25,8 @@ struct Inventory {
   std::vector<Copy> copies;
   std::vector<std::string> unreachable;  // For each node that could not be asked, the error.
 };
+
+void inventory_fields(Fields& f, const Inventory& inventory);
 
 /// Lists the copies on `node`, or on all nodes if it is empty. Fails for an unknown node.
 Result<Inventory> list_copies(const ClusterContext& context, const std::string& node);

@@ -2,23 +2,25 @@
 
 #include <nlohmann/json.hpp>
 
-#include "coordinator/model/view/json_output.h"
 #include "protocol/encoding/enum_names.h"
 
 namespace skep::coordinator {
 
+void event_fields(Fields& f, const LedgerEvent& event) {
+  f.share("event");
+  f("number", event.number);
+  f("at", event.at);
+  f("at_ms", event.at.time_since_epoch().count());
+  f("node", event.node);
+  f("reconciler", event.reconciler);
+  f("kind", protocol::to_string(event.kind));
+  f("message", event.message);
+  f("duration_s", event.duration);
+}
+
 Json encode_events(const std::vector<LedgerEvent>& events) {
   Json list = Json::array();
-  for (const LedgerEvent& event : events) {
-    list.push_back({{"number", event.number},
-                    {"at", format_rfc3339(event.at)},
-                    {"at_ms", static_cast<std::int64_t>(event.at.time_since_epoch().count())},
-                    {"node", event.node.value},
-                    {"reconciler", event.reconciler},
-                    {"kind", protocol::to_string(event.kind)},
-                    {"message", event.message},
-                    {"duration_s", to_seconds(event.duration)}});
-  }
+  for (const LedgerEvent& event : events) list.push_back(render_json(event_fields, event));
   return list;
 }
 

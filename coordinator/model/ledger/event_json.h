@@ -6,10 +6,13 @@
 
 #include "common/json.h"
 #include "coordinator/model/ledger/ledger.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 
-/// Returns an array of objects that match "event" in packaging/schema/common.json.
+void event_fields(Fields& f, const LedgerEvent& event);
+
+/// Returns an array of such objects.
 Json encode_events(const std::vector<LedgerEvent>& events);
 
 /// The inverse of encode_events(). Missing or malformed values read as their defaults.

@@ -1,7 +1,5 @@
 #include "coordinator/render/backup/events.h"
 
-#include <nlohmann/json.hpp>
-
 #include "common/strings.h"
 #include "coordinator/render/credentials.h"
 
@@ -41,24 +39,21 @@ std::string backup_events_text(const protocol::ArchivedEvents& found, const std:
   return found.more ? text + "There are older matches. Use -n or --until to see them.\n" : text;
 }
 
-Json backup_events_json(const protocol::ArchivedEvents& found) {
-  Json events = Json::array();
-  for (const protocol::ArchivedEvent& event : found.events) {
+void backup_events_fields(Fields& f, const protocol::ArchivedEvents& found) {
+  f.nested("events", found.events, [](Fields& e, const protocol::ArchivedEvent& event) {
+    e("time", event.time);
+    e("timeline", event.timeline);
+    e("gtid", event.gtid);
+    e("previous_gtid", event.before ? std::optional(event.before->to_gtid) : std::nullopt);
+    e("statement", event.statement);
+    e("database", event.database);
+    e("tables", event.tables);
     // Empty arguments would restore to the latest point, so they are null instead.
-    events.push_back(
-        {{"time", format_rfc3339(event.time)},
-         {"timeline", event.timeline},
-         {"gtid", event.gtid},
-         {"previous_gtid", event.before ? Json(event.before->to_gtid) : Json()},
-         {"statement", event.statement},
-         {"database", event.database},
-         {"tables", event.tables},
-         {"restore_arguments", event.before ? Json(arguments_before(event)) : Json()}});
-  }
-  const auto& end = found.archived_until;
-  return {{"events", events},
-          {"more", found.more},
-          {"archived_until", end ? Json(format_rfc3339(*end)) : Json()}};
+    e("restore_arguments", event.before ? std::optional(arguments_before(event)) : std::nullopt,
+      "For `skep restore`, to return to just before it. Null if impossible.");
+  });
+  f("more", found.more);
+  f("archived_until", found.archived_until);
 }
 
 }  // namespace skep::coordinator

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 #include "protocol/backup/events.h"
 
@@ -16,6 +16,6 @@ std::string backup_events_text(const protocol::ArchivedEvents& found, const std:
                                const Style& style);
 
 /// Returns the members of packaging/schema/backup-events.json.
-Json backup_events_json(const protocol::ArchivedEvents& found);
+void backup_events_fields(Fields& f, const protocol::ArchivedEvents& found);
 
 }  // namespace skep::coordinator

@@ -2,10 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
-
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/status/transfer.h"
 #include "coordinator/render/text.h"
 
@@ -63,36 +60,34 @@ std::string prune_text(const protocol::PruneReport& report) {
                      plural(report.segments, "binlog segment"));
 }
 
-Json backup_job_json(const NodeId& node, const protocol::BackupJobResult& result) {
-  Json phases = Json::array();
-  for (const protocol::BackupJobPhase& phase : result.phases)
-    phases.push_back({{"name", phase.name}, {"elapsed_s", to_seconds(phase.elapsed)}});
-  return {{"backup", result.backup},
-          {"node", node.value},
-          {"time", format_rfc3339(result.time)},
-          {"gtid", result.gtid},
-          {"series", result.series},
-          {"size_bytes", result.size.count},
-          {"stored_bytes", result.stored.count},
-          {"tables", result.tables},
-          {"phases", phases},
-          {"notes", result.notes}};
+void backup_job_fields(Fields& f, const NodeId& node, const protocol::BackupJobResult& result) {
+  f("backup", result.backup);
+  f("node", node);
+  f("time", result.time);
+  f("gtid", result.gtid);
+  f("series", result.series);
+  f("size_bytes", result.size);
+  f("stored_bytes", result.stored);
+  f("tables", result.tables);
+  f.nested("phases", result.phases, [](Fields& p, const protocol::BackupJobPhase& phase) {
+    p("name", phase.name);
+    p("elapsed_s", phase.elapsed);
+  });
+  f("notes", result.notes);
 }
 
-Json prune_json(const protocol::PruneReport& report) {
-  Json removed = Json::array();
-  Json kept = Json::array();
-  for (const protocol::PrunedBackup& backup : report.backups) {
-    if (backup.kept_as.empty()) {
-      removed.push_back(backup.id);
-    } else {
-      kept.push_back({{"id", backup.id}, {"kept_as", backup.kept_as}});
-    }
-  }
-  return {{"dry_run", report.dry_run},
-          {"removed", removed},
-          {"kept", kept},
-          {"segments", report.segments}};
+void prune_fields(Fields& f, const protocol::PruneReport& report) {
+  std::vector<std::string> removed;
+  std::vector<protocol::PrunedBackup> kept;
+  for (const protocol::PrunedBackup& backup : report.backups)
+    backup.kept_as.empty() ? removed.push_back(backup.id) : kept.push_back(backup);
+  f("dry_run", report.dry_run);
+  f("removed", removed);
+  f.nested("kept", kept, [](Fields& k, const protocol::PrunedBackup& backup) {
+    k("id", backup.id);
+    k("kept_as", backup.kept_as);
+  });
+  f("segments", report.segments);
 }
 
 }  // namespace skep::coordinator

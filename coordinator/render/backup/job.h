@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "protocol/backup/job.h"
 
 namespace skep::coordinator {
@@ -18,7 +18,7 @@ std::string backup_verified_text(const NodeId& node, const protocol::BackupJobRe
 std::string prune_text(const protocol::PruneReport& report);
 
 /// These return the members of packaging/schema/backup-create.json and backup-prune.json.
-Json backup_job_json(const NodeId& node, const protocol::BackupJobResult& result);
-Json prune_json(const protocol::PruneReport& report);
+void backup_job_fields(Fields& f, const NodeId& node, const protocol::BackupJobResult& result);
+void prune_fields(Fields& f, const protocol::PruneReport& report);
 
 }  // namespace skep::coordinator

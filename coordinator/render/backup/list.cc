@@ -1,7 +1,5 @@
 #include "coordinator/render/backup/list.h"
 
-#include <nlohmann/json.hpp>
-
 #include "common/strings.h"
 
 namespace skep::coordinator {
@@ -40,22 +38,20 @@ std::string ranges_table(const protocol::BackupList& list) {
   return table_text(rows);
 }
 
-Json listed_backup_json(const protocol::ListedBackup& backup) {
-  Json verification;
-  if (backup.verification) {
-    verification = {{"time", format_rfc3339(backup.verification->time)},
-                    {"passed", backup.verification->passed},
-                    {"message", backup.verification->message}};
-  }
-  return {{"id", backup.id},
-          {"time", format_rfc3339(backup.time)},
-          {"node", backup.node.value},
-          {"timeline", backup.timeline},
-          {"gtid", backup.gtid},
-          {"series", backup.series},
-          {"size_bytes", backup.size.count},
-          {"stored_bytes", backup.stored.count},
-          {"verification", verification}};
+void listed_backup_fields(Fields& f, const protocol::ListedBackup& backup) {
+  f("id", backup.id);
+  f("time", backup.time);
+  f("node", backup.node);
+  f("timeline", backup.timeline);
+  f("gtid", backup.gtid);
+  f("series", backup.series);
+  f("size_bytes", backup.size);
+  f("stored_bytes", backup.stored);
+  f.nested("verification", backup.verification, [](Fields& v, const auto& verification) {
+    v("time", verification.time);
+    v("passed", verification.passed);
+    v("message", verification.message);
+  });
 }
 
 }  // namespace
@@ -74,23 +70,18 @@ std::string backup_list_text(const protocol::BackupList& list, const std::string
          ".\n";
 }
 
-Json backup_list_json(const protocol::BackupList& list) {
-  Json backups = Json::array();
-  for (const protocol::ListedBackup& backup : list.backups)
-    backups.push_back(listed_backup_json(backup));
-  Json ranges = Json::array();
-  for (const protocol::ListedRange& range : list.ranges) {
-    ranges.push_back({{"timeline", range.timeline},
-                      {"from", format_rfc3339(range.from)},
-                      {"to", format_rfc3339(range.to)},
-                      {"from_gtid", range.from_gtid},
-                      {"to_gtid", range.to_gtid}});
-  }
-  return {{"owner", list.owner_name},
-          {"state_time", list.state_time ? Json(format_rfc3339(*list.state_time)) : Json()},
-          {"binlog_bytes", list.binlog_size.count},
-          {"backups", backups},
-          {"ranges", ranges}};
+void backup_list_fields(Fields& f, const protocol::BackupList& list) {
+  f("owner", list.owner_name);
+  f("state_time", list.state_time);
+  f("binlog_bytes", list.binlog_size);
+  f.nested("backups", list.backups, listed_backup_fields);
+  f.nested("ranges", list.ranges, [](Fields& r, const protocol::ListedRange& range) {
+    r("timeline", range.timeline);
+    r("from", range.from);
+    r("to", range.to);
+    r("from_gtid", range.from_gtid);
+    r("to_gtid", range.to_gtid);
+  });
 }
 
 }  // namespace skep::coordinator

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 #include "protocol/backup/list.h"
 
@@ -15,6 +15,6 @@ std::string backup_list_text(const protocol::BackupList& list, const std::string
                              const Style& style);
 
 /// Returns the members of packaging/schema/backup-list.json.
-Json backup_list_json(const protocol::BackupList& list);
+void backup_list_fields(Fields& f, const protocol::BackupList& list);
 
 }  // namespace skep::coordinator

@@ -1,11 +1,9 @@
 #include "coordinator/render/backup/status.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator {
@@ -28,19 +26,6 @@ std::string last_backup_phrase(const protocol::RepositorySummary& repository, Ut
   if (!verified) return text + " (not verified)";
   if (verified->id == last->id) return text + " (verified)";
   return text + " (last verified: " + time_ago(verified->time, now) + ")";
-}
-
-Json time_or_null(std::optional<Utc> time) {
-  return time ? Json(format_rfc3339(*time)) : Json();
-}
-
-Json backup_or_null(const std::optional<protocol::ListedBackup>& backup) {
-  return backup ? Json{{"id", backup->id}, {"time", format_rfc3339(backup->time)}} : Json();
-}
-
-Json period_or_null(const auto& period) {
-  if (!period) return {};
-  return {{"from", format_rfc3339(period->from)}, {"to", time_or_null(period->to)}};
 }
 
 }  // namespace
@@ -74,26 +59,32 @@ std::string unarchived_data_warning(const View& view) {
          "return to that data with `skep restore`, run `skep backup create` first.\n\n";
 }
 
-Json backup_status_json(const BackupView& backups) {
+void backup_status_fields(Fields& f, const BackupView& backups) {
+  const auto backup = [](Fields& b, const protocol::ListedBackup& listed) {
+    b("id", listed.id);
+    b("time", listed.time);
+  };
+  const auto period = [](Fields& p, const auto& times) {
+    p("from", times.from);
+    p("to", std::optional<Utc>(times.to));
+  };
   const auto repository = backups.repository.value_or(protocol::RepositorySummary{});
-  Json warnings = Json::array();
-  for (const ActiveCondition& warning : backups.warnings) {
-    warnings.push_back({{"reason", to_string(warning.reason)},
-                        {"message", warning.message},
-                        {"duration_s", to_seconds(warning.duration)},
-                        {"fix", warning.explanation.fix}});
-  }
-  return {{"configured", backups.configured},
-          {"node", backups.node.empty() ? Json() : Json(configured_name(backups.node).value)},
-          {"job", backups.job ? Json(protocol::to_string(backups.job->kind)) : Json()},
-          {"last_backup", backup_or_null(repository.last_backup)},
-          {"last_verified", backup_or_null(repository.last_verified)},
-          {"next_backup", time_or_null(repository.next_backup)},
-          {"restorable", period_or_null(repository.range)},
-          {"last_gap", period_or_null(repository.last_gap)},
-          {"archive_lag_s", backups.archive_lag ? Json(to_seconds(*backups.archive_lag)) : Json()},
-          {"state_saved_at", time_or_null(repository.state_time)},
-          {"warnings", std::move(warnings)}};
+  f("configured", backups.configured);
+  f("node", configured_name_if_any(backups.node));
+  f("job", backups.job ? std::optional(protocol::to_string(backups.job->kind)) : std::nullopt);
+  f.nested("last_backup", repository.last_backup, backup);
+  f.nested("last_verified", repository.last_verified, backup);
+  f("next_backup", repository.next_backup);
+  f.nested("restorable", repository.range, period);
+  f.nested("last_gap", repository.last_gap, period);
+  f("archive_lag_s", backups.archive_lag);
+  f("state_saved_at", repository.state_time);
+  f.nested("warnings", backups.warnings, [](Fields& w, const ActiveCondition& warning) {
+    w("reason", to_string(warning.reason));
+    w("message", warning.message);
+    w("duration_s", warning.duration);
+    w("fix", warning.explanation.fix);
+  });
 }
 
 }  // namespace skep::coordinator

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
@@ -21,6 +21,6 @@ std::string backup_warnings_text(const BackupView& backups);
 std::string unarchived_data_warning(const View& view);
 
 /// Returns the object "backup" of packaging/schema/status.json.
-Json backup_status_json(const BackupView& backups);
+void backup_status_fields(Fields& f, const BackupView& backups);
 
 }  // namespace skep::coordinator

@@ -1,11 +1,8 @@
 #include "coordinator/render/changes/guests.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/changes/plan.h"
 
 namespace skep::coordinator {
@@ -24,8 +21,9 @@ std::string describe_guest_status(const GuestRow& guest) {
   return "in use; will not be cancelled";
 }
 
-Json guest_json(const GuestRow& guest) {
-  return Json{{"node", guest.node.value}, {"guest", guest.id}};
+void guest_fields(Fields& f, const GuestRow& guest) {
+  f("node", guest.node);
+  f("guest", guest.id);
 }
 
 }  // namespace
@@ -88,31 +86,23 @@ std::string orphans_text(const std::string& cluster, const std::vector<GuestRow>
   return text + "\nNothing was changed.\n" + next_steps(orphans_next_steps(guests, has_ledger));
 }
 
-Json guests_json(const std::string& command, const std::string& cluster, Utc at,
-                 const std::vector<GuestRow>& guests, const std::string& message) {
-  Json list = Json::array();
-  for (const GuestRow& guest : guests) list.push_back(guest_json(guest));
-  Json document = json_envelope(command, cluster, at);
-  document["guests"] = std::move(list);
-  document["message"] = message;
-  return document;
+void guests_fields(Fields& f, const std::vector<GuestRow>& guests, const std::string& message) {
+  f.nested("guests", guests, guest_fields);
+  f("message", message);
 }
 
-Json orphans_json(const std::string& cluster, Utc at, const std::vector<GuestRow>& guests,
-                  const std::string& message) {
-  Json list = Json::array();
-  for (const GuestRow& row : guests) {
-    Json guest = guest_json(row);
-    guest["orphan"] = row.is_orphan();
-    guest["usage"] = row.usage;
-    guest["evidence"] = describe_usage(row);
-    guest["status"] = describe_guest_status(row);
-    list.push_back(std::move(guest));
-  }
-  Json document = json_envelope("orphans", cluster, at);
-  document["guests"] = std::move(list);
-  document["message"] = message;
-  return document;
+void orphans_fields(Fields& f, const std::vector<GuestRow>& guests, const std::string& message) {
+  f.nested("guests", guests, [](Fields& g, const GuestRow& guest) {
+    guest_fields(g, guest);
+    // After a cancellation, the command prints guests_fields() instead, which lacks these.
+    g.when(true, [&] {
+      g("orphan", guest.is_orphan());
+      g("usage", guest.usage);
+      g("evidence", describe_usage(guest));
+      g("status", describe_guest_status(guest));
+    });
+  });
+  f("message", message);
 }
 
 }  // namespace skep::coordinator

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -46,9 +46,7 @@ std::string orphans_text(const std::string& cluster, const std::vector<GuestRow>
 std::vector<std::string> orphans_next_steps(const std::vector<GuestRow>& guests, bool has_ledger);
 
 /// Returns the result of `cancel`, `settle` or `orphans --cancel`.
-Json guests_json(const std::string& command, const std::string& cluster, Utc at,
-                 const std::vector<GuestRow>& guests, const std::string& message);
-Json orphans_json(const std::string& cluster, Utc at, const std::vector<GuestRow>& guests,
-                  const std::string& message);
+void guests_fields(Fields& f, const std::vector<GuestRow>& guests, const std::string& message);
+void orphans_fields(Fields& f, const std::vector<GuestRow>& guests, const std::string& message);
 
 }  // namespace skep::coordinator

@@ -1,7 +1,6 @@
 #include "coordinator/render/changes/import.h"
 
 #include <array>
-#include <nlohmann/json.hpp>
 #include <vector>
 
 #include "common/strings.h"
@@ -63,13 +62,18 @@ std::string import_findings_text(const std::string& file, const dump::Findings& 
          format_bytes(findings.size) + " of SQL\n" + import_lists_text(findings, style);
 }
 
-Json import_findings_json(const dump::Findings& findings) {
-  Json document{{"statements", findings.statements}, {"bytes", findings.size.count}};
-  document["tables"] = findings.tables;
-  for (const ImportList& list : kImportLists) document[list.key] = findings.*list.names;
-  document["definers"] = findings.definers;
-  document["account_statements"] = findings.account_statements;
-  return document;
+void import_fields(Fields& f, const dump::Findings& findings, bool dry_run) {
+  f("dry_run", dry_run);
+  findings_fields(f, findings);
+}
+
+void findings_fields(Fields& f, const dump::Findings& findings) {
+  f("statements", findings.statements);
+  f("bytes", findings.size);
+  f("tables", findings.tables);
+  for (const ImportList& list : kImportLists) f(list.key, findings.*list.names);
+  f("definers", findings.definers);
+  f("account_statements", findings.account_statements);
 }
 
 std::string import_progress_text(const std::string& activity, Bytes done, Bytes total,

@@ -4,10 +4,10 @@
 
 #include <string>
 
-#include "common/json.h"
 #include "common/time.h"
 #include "common/units.h"
 #include "coordinator/dump/findings.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator {
@@ -24,7 +24,8 @@ std::string import_findings_text(const std::string& file, const dump::Findings& 
                                  const Style& style);
 
 /// Returns the complete lists, as in packaging/schema/import.json.
-Json import_findings_json(const dump::Findings& findings);
+void findings_fields(Fields& f, const dump::Findings& findings);
+void import_fields(Fields& f, const dump::Findings& findings, bool dry_run);
 
 /// Returns "Loading [#######-------] 1.0 GiB / 2.0 GiB, 40s left".
 std::string import_progress_text(const std::string& activity, Bytes done, Bytes total,

@@ -3,11 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/reasons/operations.h"
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/render/status/transfer.h"
 
@@ -39,13 +37,11 @@ std::string operation_start_time(const OperationView& operation) {
   return time.substr(0, time.find('T')) + " " + clock_time(operation.started_at);
 }
 
-Json operation_problem_json(const std::optional<Error>& error) {
-  if (!error) return nullptr;
-  return {{"reason", to_string(error->reason)},
-          {"message", error->message},
-          {"cause", error->explanation.cause},
-          {"evidence", error->explanation.evidence},
-          {"fix", error->explanation.fix}};
+void operation_problem_fields(Fields& f, const Error& error) {
+  f.share("problem", Fields::Nullable::Yes);
+  f("reason", error.reason);
+  f("message", error.message);
+  f.explain(error.explanation);
 }
 
 }  // namespace
@@ -174,37 +170,35 @@ std::vector<OperationView> operations_ended_in_run(const View& view) {
   return ended;
 }
 
-Json operation_json(const OperationView& operation) {
-  Json steps = Json::array();
-  for (const Step& step : operation.steps) {
-    steps.push_back({{"name", protocol::to_string(step.kind)},
-                     {"title", step_title(step.kind)},
-                     {"machine", step.node.value},
-                     {"state", protocol::to_string(step.state)},
-                     {"duration_s", to_seconds(step.duration)}});
-  }
-  return {{"id", operation.id},
-          {"kind", operation.kind},
-          {"title", operation.title},
-          {"state", protocol::to_string(operation.state)},
-          {"suspended", operation.suspended},
-          {"started_at", format_rfc3339(operation.started_at)},
-          {"duration_s", to_seconds(operation.duration)},
-          {"activity", operation.activity},
-          {"steps", std::move(steps)},
-          {"obstacle", operation_problem_json(operation.obstacle)},
-          {"failure", operation_problem_json(operation.failure)}};
+void operation_fields(Fields& f, const OperationView& operation) {
+  f.share("operation", Fields::Nullable::Yes);
+  f("id", operation.id);
+  f("kind", operation.kind);
+  f("title", operation.title);
+  f("state", operation.state);
+  f("suspended", operation.suspended,
+    "Whether it is unfinished and no coordinator is advancing it.");
+  f("started_at", operation.started_at);
+  f("duration_s", operation.duration);
+  f("activity", operation.activity);
+  f.nested("steps", operation.steps, [](Fields& s, const Step& step) {
+    s("name", protocol::to_string(step.kind));
+    s("title", step_title(step.kind));
+    s("machine", step.node, "Empty if the step concerns the whole cluster.");
+    s("state", step.state);
+    s("duration_s", step.duration);
+  });
+  f.nested("obstacle", operation.obstacle, operation_problem_fields);
+  f.nested("failure", operation.failure, operation_problem_fields);
 }
 
-Json operations_json(const std::vector<OperationView>& operations) {
-  Json list = Json::array();
-  for (const OperationView& operation : operations) list.push_back(operation_json(operation));
-  return list;
+void operation_show_fields(Fields& f, const OperationView& operation) {
+  f.nested("operation", operation, operation_fields);
 }
 
-Json operation_list_json(const View& view) {
-  return json_envelope("operation list", view.cluster, view.at,
-                       {{"operations", operations_json(view.operations)}});
+void operation_list_fields(Fields& f, const View& view) {
+  f.envelope("operation list", view.cluster, view.at);
+  f.nested("operations", view.operations, operation_fields);
 }
 
 }  // namespace skep::coordinator

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -41,10 +41,10 @@ std::string interrupted_operation_text(const View& view, bool via_service);
 std::vector<OperationView> operations_ended_in_run(const View& view);
 
 /// See "operation" in packaging/schema/common.json.
-Json operation_json(const OperationView& operation);
-Json operations_json(const std::vector<OperationView>& operations);
+void operation_fields(Fields& f, const OperationView& operation);
+void operation_show_fields(Fields& f, const OperationView& operation);
 
 /// Returns the output of `skep -o json operation list`.
-Json operation_list_json(const View& view);
+void operation_list_fields(Fields& f, const View& view);
 
 }  // namespace skep::coordinator

@@ -1,11 +1,9 @@
 #include "coordinator/render/changes/operation_result.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <vector>
 
 #include "common/machine_name.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/status/node_json.h"
@@ -125,19 +123,18 @@ std::string operation_result_text(const View& before, const View& view, bool via
          (steps.empty() ? "" : next_steps(steps));
 }
 
-Json operation_result_json(const std::string& command, const View& before, const View& view,
-                           int exit_code) {
-  const OperationView* operation = find_operation(view, view.followed_operation);
-  Json addresses = Json::array();
-  for (const AddressChange& change : address_changes(before, view))
-    addresses.push_back({{"name", change.node.value}, {"old", change.from}, {"new", change.to}});
-  Json document = json_envelope(command, view.cluster, view.at);
-  document["operation"] = operation == nullptr ? Json() : operation_json(*operation);
-  document["interrupted"] = view.interrupted;
-  document["address_changes"] = std::move(addresses);
-  document["nodes"] = nodes_json(view);
-  if (exit_code != 0) document["error"] = failure_json(view, exit_code);
-  return document;
+void operation_result_fields(Fields& f, const std::string& command, const View& before,
+                             const View& view, int exit_code) {
+  f.envelope(command, view.cluster, view.at);
+  f.nested("operation", find_operation(view, view.followed_operation), operation_fields);
+  f("interrupted", view.interrupted);
+  f.nested("address_changes", address_changes(before, view), [](Fields& a, const auto& change) {
+    a("name", change.node);
+    a("old", change.from, "Empty if the old machine was gone before the command started.");
+    a("new", change.to);
+  });
+  add_nodes(f, view);
+  add_failure(f, view, exit_code);
 }
 
 }  // namespace skep::coordinator

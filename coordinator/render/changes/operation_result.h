@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -17,7 +17,7 @@ std::string operation_result_text(const View& before, const View& view, bool via
                                   const Style& style);
 
 /// Returns a document that matches packaging/schema/operation.json.
-Json operation_result_json(const std::string& command, const View& before, const View& view,
-                           int exit_code);
+void operation_result_fields(Fields& f, const std::string& command, const View& before,
+                             const View& view, int exit_code);
 
 }  // namespace skep::coordinator

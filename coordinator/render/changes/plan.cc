@@ -1,11 +1,8 @@
 #include "coordinator/render/changes/plan.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/render/changes/operation.h"
 
@@ -96,21 +93,18 @@ std::string plan_text(const View& view, const Style& style) {
          (changes == 1 ? "it.\n" : "them.\n");
 }
 
-Json plan_json(const View& view) {
-  Json lines = Json::array();
-  for (const PlanLine& line : view.plan) {
-    lines.push_back({{"action", to_string(line.action)},
-                     {"target", line.target},
-                     {"detail", line.detail},
-                     {"consequence", line.consequence},
-                     {"disruptive", line.disruptive}});
-    if (line.refused) lines.back()["refused"] = true;
-  }
-  Json document = json_envelope("plan", view.cluster, view.at);
-  document["provider"] = view.provider;
-  document["changes"] = plan_has_changes(view);
-  document["plan"] = std::move(lines);
-  return document;
+void plan_fields(Fields& f, const View& view) {
+  f.envelope("plan", view.cluster, view.at);
+  f("provider", view.provider);
+  f("changes", plan_has_changes(view));
+  f.nested("plan", view.plan, [](Fields& l, const PlanLine& line) {
+    l("action", to_string(line.action));
+    l("target", line.target);
+    l("detail", line.detail);
+    l("consequence", line.consequence);
+    l("disruptive", line.disruptive);
+    l.flag("refused", line.refused, "Present if `skep up` would refuse the change.");
+  });
 }
 
 }  // namespace skep::coordinator

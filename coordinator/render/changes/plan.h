@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/errors.h"
 #include "coordinator/render/text.h"
@@ -22,6 +22,6 @@ Exit plan_exit(const View& view, bool settings_compared);
 std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& style);
 std::string plan_text(const View& view, const Style& style);
 /// Returns a document that matches packaging/schema/plan.json.
-Json plan_json(const View& view);
+void plan_fields(Fields& f, const View& view);
 
 }  // namespace skep::coordinator

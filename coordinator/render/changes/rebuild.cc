@@ -1,8 +1,8 @@
 #include "coordinator/render/changes/rebuild.h"
 
-#include <nlohmann/json.hpp>
-
 #include "common/strings.h"
+#include "coordinator/render/changes/summary.h"
+#include "coordinator/render/status/node_json.h"
 
 namespace skep::coordinator {
 namespace {
@@ -43,16 +43,24 @@ std::string rebuild_plan_text(const RebuildPlan& plan, const std::string& cluste
          "\n" + lost_workloads_text(plan.lost, style);
 }
 
-Json rebuild_plan_json(const RebuildPlan& plan) {
-  Json lost = Json::array();
-  for (const Workloads& found : plan.lost) {
-    lost.push_back({{"node", found.node.value},
-                    {"containers", found.containers},
-                    {"volumes", found.volumes},
-                    {"services", found.services},
-                    {"error", found.error.empty() ? Json() : Json(found.error)}});
-  }
-  return {{"resumes", plan.resumes}, {"changes", plan.changes}, {"lost", lost}};
+void rebuild_fields(Fields& f, const RebuildPlan& plan, const View* result, int exit_code) {
+  f("dry_run", result == nullptr);
+  f.nested("plan", plan, [&](Fields& p, const RebuildPlan&) {
+    p("resumes", plan.resumes, "An earlier rebuild is finished instead. The lists are then empty.");
+    p("changes", plan.changes);
+    p.nested("lost", plan.lost, [](Fields& l, const Workloads& found) {
+      l("node", found.node);
+      l("containers", found.containers);
+      l("volumes", found.volumes);
+      l("services", found.services);
+      l("error", found.error.empty() ? nullptr : &found.error, "Why the lists may be incomplete.");
+    });
+  });
+  const View view = result != nullptr ? *result : View{};
+  f.when(result != nullptr, [&] {
+    f("result", render_json(up_fields, view, exit_code), "A document as in up.json.");
+  });
+  add_failure(f, view, exit_code);
 }
 
 }  // namespace skep::coordinator

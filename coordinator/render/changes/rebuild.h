@@ -6,7 +6,8 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator {
@@ -34,6 +35,7 @@ std::string rebuild_plan_text(const RebuildPlan& plan, const std::string& cluste
                               const Style& style);
 
 /// Returns the member "plan" of packaging/schema/rebuild.json.
-Json rebuild_plan_json(const RebuildPlan& plan);
+/// `result` is null after a dry run.
+void rebuild_fields(Fields& f, const RebuildPlan& plan, const View* result, int exit_code);
 
 }  // namespace skep::coordinator

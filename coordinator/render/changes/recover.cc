@@ -1,14 +1,11 @@
 #include "coordinator/render/changes/recover.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/config/config.h"
 #include "coordinator/model/nodes/servers.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/status/node_json.h"
 
 namespace skep::coordinator {
@@ -139,27 +136,26 @@ std::string recover_table(const View& view, const std::vector<NodeId>& missing,
   return text;
 }
 
-Json recover_json(const View& view, const std::vector<NodeId>& missing, bool done, int exit_code) {
-  Json nodes = Json::array();
-  for (const NodeView& node : view.nodes) {
-    nodes.push_back({{"name", configured_name(node.name).value},
-                     {"machine", node.name.value},
-                     {"source", to_string(node.position.source)},
-                     {"uuid", node.position.uuid},
-                     {"seqno", node.position.seqno},
-                     {"excluded", is_missing(missing, node)},
-                     {"action", describe_recovery_action(view, missing, node)}});
-  }
-  Json document = json_envelope("recover", view.cluster, view.at);
-  document["done"] = done;
-  document["serving"] = view.serving;
-  document["state_uuid"] = view.state_uuid;
-  document["highest_seqno"] = view.highest_seqno;
-  document["duration_s"] = to_seconds(view.elapsed);
-  document["quorum_recovery_node"] = quorum_recovery_source(view, missing);
-  document["nodes"] = std::move(nodes);
-  if (exit_code != 0) document["error"] = failure_json(view, exit_code);
-  return document;
+void recover_fields(Fields& f, const View& view, const std::vector<NodeId>& missing, bool done,
+                    int exit_code) {
+  f.envelope("recover", view.cluster, view.at);
+  f("done", done);
+  f("serving", view.serving);
+  f("state_uuid", view.state_uuid);
+  f("highest_seqno", view.highest_seqno);
+  f("duration_s", view.elapsed);
+  f("quorum_recovery_node", quorum_recovery_source(view, missing),
+    "The node from which Consul and the swarm are rebuilt. Empty if they keep their quorum.");
+  f.nested("nodes", view.nodes, [&](Fields& n, const NodeView& node) {
+    n("name", configured_name(node.name));
+    n("machine", node.name);
+    n("source", to_string(node.position.source));
+    n("uuid", node.position.uuid);
+    n("seqno", node.position.seqno);
+    n("excluded", is_missing(missing, node));
+    n("action", describe_recovery_action(view, missing, node));
+  });
+  add_failure(f, view, exit_code);
 }
 
 }  // namespace skep::coordinator

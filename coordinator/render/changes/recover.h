@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -18,6 +18,7 @@ std::string recover_table(const View& view, const std::vector<NodeId>& missing, 
 
 /// Returns the output of `skep recover -o json`.
 /// `done` is true if the recovery succeeded and `view` is its result.
-Json recover_json(const View& view, const std::vector<NodeId>& missing, bool done, int exit_code);
+void recover_fields(Fields& f, const View& view, const std::vector<NodeId>& missing, bool done,
+                    int exit_code);
 
 }  // namespace skep::coordinator

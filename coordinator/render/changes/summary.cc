@@ -1,14 +1,11 @@
 #include "coordinator/render/changes/summary.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "common/strings.h"
 #include "coordinator/config/config.h"
 #include "coordinator/health/health_monitor.h"
 #include "coordinator/model/nodes/managers.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/status/node_json.h"
 #include "coordinator/render/status/status.h"
@@ -165,21 +162,19 @@ std::string recover_summary_text(const View& view, const Style& style, const std
          latched_conditions_text(view, style);
 }
 
-Json up_json(const View& view, int exit_code) {
-  Json document = json_envelope("up", view.cluster, view.at);
-  document["serving"] = is_fully_serving(view);
-  document["duration_s"] = to_seconds(view.elapsed);
-  document["changes"] = view.changes;
-  document["probes"] = view.observations;
-  document["oldest_probe_age_s"] = to_seconds(view.oldest_observation);
-  document["state_uuid"] = view.state_uuid;
-  document["interrupted"] = view.interrupted;
-  document["nodes"] = nodes_json(view);
-  document["operations"] = operations_json(operations_ended_in_run(view));
-  document["timeline"] = timeline_json(view);
-  document["critical_path"] = critical_path_json(view);
-  if (exit_code != 0) document["error"] = failure_json(view, exit_code);
-  return document;
+void up_fields(Fields& f, const View& view, int exit_code) {
+  f.envelope("up", view.cluster, view.at);
+  f("serving", is_fully_serving(view));
+  f("duration_s", view.elapsed);
+  f("changes", view.changes);
+  f("probes", view.observations);
+  f("oldest_probe_age_s", view.oldest_observation);
+  f("state_uuid", view.state_uuid);
+  f("interrupted", view.interrupted);
+  add_nodes(f, view);
+  f.nested("operations", operations_ended_in_run(view), operation_fields);
+  add_timeline(f, view);
+  add_failure(f, view, exit_code);
 }
 
 std::string down_summary_text(const View& view, const DownSummary& summary, const Style& style,
@@ -206,18 +201,18 @@ std::string down_summary_text(const View& view, const DownSummary& summary, cons
   return text + suggest_commands(view, commands) + latched_conditions_text(view, style);
 }
 
-Json down_json(const View& view, const DownSummary& summary, int exit_code) {
-  Json document = json_envelope("down", view.cluster, view.at);
-  document["down"] = view.down;
-  document["duration_s"] = to_seconds(view.elapsed);
-  document["changes"] = view.changes;
-  document["last_stopped"] = summary.last_stopped;
-  document["purged"] = summary.purged;
-  document["wiped"] = summary.wiped;
-  document["interrupted"] = view.interrupted;
-  document["nodes"] = nodes_json(view);
-  if (exit_code != 0) document["error"] = failure_json(view, exit_code);
-  return document;
+void down_fields(Fields& f, const View& view, const DownSummary& summary, int exit_code) {
+  f.envelope("down", view.cluster, view.at);
+  f("down", view.down);
+  f("duration_s", view.elapsed);
+  f("changes", view.changes);
+  f("last_stopped", summary.last_stopped);
+  f("purged", summary.purged,
+    "Whether --purge was given. The packages are removed once `down` is true.");
+  f("wiped", summary.wiped);
+  f("interrupted", view.interrupted);
+  add_nodes(f, view);
+  add_failure(f, view, exit_code);
 }
 
 }  // namespace skep::coordinator

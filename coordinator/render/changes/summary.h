@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -23,7 +23,7 @@ std::string up_summary_text(const View& view, const Style& style,
 std::string recover_summary_text(const View& view, const Style& style, const std::string& retry,
                                  bool via_service);
 /// Returns the output of `skep up -o json`, with an "error" object unless `exit_code` is 0.
-Json up_json(const View& view, int exit_code);
+void up_fields(Fields& f, const View& view, int exit_code);
 
 /// What `skep down` did, beyond what the status snapshot shows.
 struct DownSummary {
@@ -40,6 +40,6 @@ struct DownSummary {
 std::string down_summary_text(const View& view, const DownSummary& summary, const Style& style,
                               const std::string& retry = "skep down");
 /// Returns the output of `skep down -o json`, with an "error" object unless `exit_code` is 0.
-Json down_json(const View& view, const DownSummary& summary, int exit_code);
+void down_fields(Fields& f, const View& view, const DownSummary& summary, int exit_code);
 
 }  // namespace skep::coordinator

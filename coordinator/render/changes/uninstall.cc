@@ -1,10 +1,8 @@
 #include "coordinator/render/changes/uninstall.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -62,16 +60,31 @@ std::string uninstall_text(const UninstallSummary& summary, const Style& style) 
   return commands.empty() ? text : text + next_steps(commands);
 }
 
-Json uninstall_json(const UninstallSummary& summary, Utc at) {
-  Json hosts = Json::array();
-  for (const UninstalledHost& host : summary.hosts) {
-    hosts.push_back(parse_json(protocol::encode_uninstall_result(host.result)).value());
-    hosts.back()["name"] = host.name.value;
-  }
-  return json_envelope("uninstall", summary.cluster, at,
-                       {{"hosts", hosts},
-                        {"skipped", summary.skipped},
-                        {"still_billed", summary.capabilities.billed && !hosts.empty()}});
+void uninstall_fields(Fields& f, const UninstallSummary& summary, Utc at) {
+  const auto host_fields = [](Fields& h, const UninstalledHost& host) {
+    const auto report = host.result.value_or(protocol::UninstallReport{});
+    const Error error = host.result ? Error{} : host.result.error();
+    h("name", host.name);
+    h("uninstalled", host.result.has_value());
+    h.when(host.result.has_value(), [&] {
+      h("kept_disk", report.kept_disk);
+      h("erased_disk", report.erased_disk);
+      h("mount_command", report.mount_command);
+      h("data_path", report.data_path);
+      h("kept_packages", report.kept_packages);
+    });
+    h.when(!host.result, [&] {
+      h("refused", error.code == Code::Refused);
+      h("message", error.message);
+      h("reason", to_string(error.reason));
+      h.explain(error.explanation);
+    });
+  };
+  f.envelope("uninstall", summary.cluster, at);
+  f.nested("hosts", summary.hosts, host_fields,
+           "What is kept or erased if `uninstalled` is true, and otherwise the error.");
+  f("skipped", summary.skipped);
+  f("still_billed", summary.capabilities.billed && !summary.hosts.empty());
 }
 
 }  // namespace skep::coordinator

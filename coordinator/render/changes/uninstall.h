@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/errors.h"
 #include "coordinator/render/text.h"
 #include "protocol/report/uninstall_report.h"
@@ -33,6 +33,6 @@ Exit uninstall_exit(const UninstallSummary& summary);
 std::string uninstall_text(const UninstallSummary& summary, const Style& style);
 
 /// Returns a document that matches packaging/schema/uninstall.json.
-Json uninstall_json(const UninstallSummary& summary, Utc at);
+void uninstall_fields(Fields& f, const UninstallSummary& summary, Utc at);
 
 }  // namespace skep::coordinator

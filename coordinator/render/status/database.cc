@@ -2,22 +2,16 @@
 
 #include <cmath>
 #include <cstdint>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
 
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {
 
-Json figure_json(std::optional<double> number) {
-  return number ? Json(std::round(*number * 1e4) / 1e4) : Json();
-}
-
-Json figure_json(std::optional<Duration> duration) {
-  return duration ? Json(to_seconds(*duration)) : Json();
+std::optional<double> rounded_figure(std::optional<double> number) {
+  return number ? std::optional(std::round(*number * 1e4) / 1e4) : std::nullopt;
 }
 
 }  // namespace
@@ -40,31 +34,37 @@ std::string load_headline(const View& view, const Style& style) {
                       style);
 }
 
-Json database_json(const DatabaseView& database) {
-  Json statements = Json::array();
-  for (const protocol::RunningStatement& statement : database.statements) {
-    statements.push_back({{"id", statement.id},
-                          {"user", statement.user},
-                          {"database", statement.database},
-                          {"duration_s", to_seconds(statement.duration)},
-                          {"state", statement.state},
-                          {"text", statement.text}});
-  }
-  return {{"queries_per_second", figure_json(database.queries_per_second)},
-          {"commits_per_second", figure_json(database.commits_per_second)},
-          {"connections", database.connections},
-          {"max_connections", database.max_connections ? Json(*database.max_connections) : Json()},
-          {"running_threads", database.running_threads},
-          {"flow_control_paused", figure_json(database.flow_control_paused)},
-          {"slow", database.slow},
-          {"receive_queue", database.receive_queue},
-          {"send_queue", database.send_queue},
-          {"conflicts_per_second", figure_json(database.conflicts_per_second)},
-          {"buffer_pool_used", figure_json(database.buffer_pool_used)},
-          {"buffer_pool_hit_ratio", figure_json(database.buffer_pool_hit_ratio)},
-          {"longest_transaction_s", figure_json(database.longest_transaction)},
-          {"ist_window_s", figure_json(database.ist_window)},
-          {"statements", std::move(statements)}};
+void database_fields(Fields& f, const DatabaseView& database) {
+  const auto statement_fields = [](Fields& s, const protocol::RunningStatement& statement) {
+    s("id", statement.id);
+    s("user", statement.user);
+    s("database", statement.database);
+    s("duration_s", statement.duration);
+    s("state", statement.state);
+    s("text", statement.text);
+  };
+  f.share("database", Fields::Nullable::Yes,
+          "MariaDB's work in the last ten seconds. Null means unknown.");
+  f("queries_per_second", rounded_figure(database.queries_per_second),
+    "Includes Skep's own probes.");
+  f("commits_per_second", rounded_figure(database.commits_per_second),
+    "Write transactions that originated on this member.");
+  f("connections", database.connections);
+  f("max_connections", database.max_connections);
+  f("running_threads", database.running_threads);
+  f("flow_control_paused", rounded_figure(database.flow_control_paused),
+    "The fraction of the time in which writes were paused, from 0 to 1.");
+  f("slow", database.slow, "Whether the others are waiting for this member (MemberSlow).");
+  f("receive_queue", database.receive_queue);
+  f("send_queue", database.send_queue);
+  f("conflicts_per_second", rounded_figure(database.conflicts_per_second));
+  f("buffer_pool_used", rounded_figure(database.buffer_pool_used), "From 0 to 1.");
+  f("buffer_pool_hit_ratio", rounded_figure(database.buffer_pool_hit_ratio), "From 0 to 1.");
+  f("longest_transaction_s", database.longest_transaction);
+  f("ist_window_s", database.ist_window,
+    "How long another member could be away and rejoin by IST. At most 86400.");
+  f.nested("statements", database.statements, statement_fields,
+           "The ten longest-running statements, without literals and comments.");
 }
 
 }  // namespace skep::coordinator

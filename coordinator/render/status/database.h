@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -14,6 +14,6 @@ namespace skep::coordinator {
 std::string load_headline(const View& view, const Style& style);
 
 /// Returns the value of `nodes[].database`. Numbers have at most four decimals.
-Json database_json(const DatabaseView& database);
+void database_fields(Fields& f, const DatabaseView& database);
 
 }  // namespace skep::coordinator

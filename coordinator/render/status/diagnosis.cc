@@ -1,11 +1,8 @@
 #include "coordinator/render/status/diagnosis.h"
 
-#include <nlohmann/json.hpp>
 #include <string_view>
 
-#include "common/json.h"
 #include "coordinator/model/ledger/event_json.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/lists.h"
 #include "coordinator/render/redactor.h"
 #include "coordinator/render/status/status.h"
@@ -30,17 +27,17 @@ void redact_strings(Json& value, Redactor& redactor) {
 
 }  // namespace
 
-Json diagnosis_json(const Diagnosis& diagnosis) {
-  Json agents = Json::object();
-  for (const auto& [node, lines] : diagnosis.agent_logs) agents[node.value] = lines;
-  Json document = json_envelope("diagnose", diagnosis.cluster, diagnosis.at);
-  document["version"] = diagnosis.version;
-  document["agent_version"] = diagnosis.agent_version;
-  document["missing"] = diagnosis.missing;
-  document["status"] = diagnosis.view ? status_json(*diagnosis.view) : Json();
-  document["events"] = encode_events(diagnosis.events);
-  document["agent_logs"] = std::move(agents);
-  return document;
+void diagnosis_fields(Fields& f, const Diagnosis& diagnosis) {
+  std::optional<Json> status;
+  if (diagnosis.view) status = render_json(status_fields, *diagnosis.view);
+  f.envelope("diagnose", diagnosis.cluster, diagnosis.at);
+  f("version", diagnosis.version);
+  f("agent_version", diagnosis.agent_version,
+    "The agent version that this program installs. Empty if it has no agent archive.");
+  f("missing", diagnosis.missing, "What could not be collected, and why.");
+  f("status", status, "See status.json.");
+  f.nested("events", diagnosis.events, event_fields);
+  f("agent_logs", diagnosis.agent_logs, "The last lines of each agent's log, by node.");
 }
 
 Json redact(Json document, const std::vector<Secret>& secrets) {

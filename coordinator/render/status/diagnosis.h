@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
 #include "common/secret.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
@@ -24,7 +24,7 @@ struct Diagnosis {
   std::vector<std::string> missing;  // What could not be collected, and why.
 };
 
-Json diagnosis_json(const Diagnosis& diagnosis);
+void diagnosis_fields(Fields& f, const Diagnosis& diagnosis);
 
 /// Passes all strings in `document` through a Redactor, and also removes quoted SQL statements.
 Json redact(Json document, const std::vector<Secret>& secrets);

@@ -1,14 +1,11 @@
 #include "coordinator/render/status/health.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <utility>
 
-#include "common/json.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/model/view/availability.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {
@@ -151,22 +148,25 @@ std::string conditions_text(const View& view, const Style& style) {
   return text;
 }
 
-Json verdict_json(const Verdict& verdict) {
-  Json conditions = Json::array();
-  for (const ActiveCondition& condition : verdict.conditions) {
-    conditions.push_back({{"node", condition.node.value},
-                          {"severity", to_string(condition.severity)},
-                          {"reason", to_string(condition.reason)},
-                          {"subject", condition.subject},
-                          {"message", condition.message},
-                          {"duration_s", to_seconds(condition.duration)}});
-  }
-  return {{"severity", to_string(verdict.severity)},
-          {"reason", to_string(verdict.reason)},
-          {"message", verdict.message},
-          {"duration_s", to_seconds(verdict.duration)},
-          {"age_s", to_seconds(verdict.age)},
-          {"conditions", std::move(conditions)}};
+void verdict_fields(Fields& f, const Verdict& verdict) {
+  const auto severity = [](Severity value) {
+    return Shared{"severity", Choice{to_string(value), {"ok", "info", "warning", "critical"}}};
+  };
+  f.share("verdict");
+  f("severity", severity(verdict.severity));
+  f("reason", verdict.reason);
+  f("message", verdict.message);
+  f("duration_s", verdict.duration);
+  f("age_s", verdict.age);
+  f.nested("conditions", verdict.conditions, [&](Fields& c, const ActiveCondition& condition) {
+    c("node", condition.node);
+    c("severity", severity(condition.severity));
+    c("reason", condition.reason);
+    c("subject", condition.subject,
+      "Tells apart conditions with the same node and reason, such as two volumes. Usually empty.");
+    c("message", condition.message);
+    c("duration_s", condition.duration);
+  });
 }
 
 }  // namespace skep::coordinator

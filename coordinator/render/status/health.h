@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -32,6 +32,6 @@ std::string describe_condition(const ActiveCondition& condition);
 std::string conditions_text(const View& view, const Style& style);
 
 /// Returns the overall assessment of the cluster's health as a JSON object.
-Json verdict_json(const Verdict& verdict);
+void verdict_fields(Fields& f, const Verdict& verdict);
 
 }  // namespace skep::coordinator

@@ -1,10 +1,7 @@
 #include "coordinator/render/status/node_json.h"
 
-#include <nlohmann/json.hpp>
-
-#include "common/json.h"
 #include "common/machine_name.h"
-#include "coordinator/model/view/json_output.h"
+#include "coordinator/render/errors.h"
 #include "coordinator/render/status/database.h"
 #include "coordinator/render/status/health.h"
 #include "coordinator/render/status/transfer.h"
@@ -29,124 +26,125 @@ std::string_view stage_name(const NodeView& node) {
   return "";
 }
 
-Json transfer_sample_json(const protocol::GaleraTransfer& transfer) {
-  return {{"in_progress", transfer.in_progress},
-          {"bytes", transfer.bytes.count},
-          {"stalled_s", to_seconds(transfer.stalled)}};
+void galera_fields(Fields& f, const protocol::GaleraSample& sample) {
+  f.share("galera");
+  f("running", sample.container_running);
+  f("responding", sample.answered);
+  f("state", sample.state);
+  f("cluster_status", sample.cluster_status);
+  f("state_uuid", sample.state_uuid);
+  f("size", sample.size);
+  f("last_committed", sample.last_committed);
+  f("ready", sample.ready);
+  f("phase", sample.phase);
+  f("probe_error", sample.probe_error);
+  f("view", std::to_string(sample.view));
+  f("fault", sample.fault);
+  f("receive_queue", sample.load.receive_queue);
+  f.nested("transfer", sample.transfer, [](Fields& t, const protocol::GaleraTransfer& transfer) {
+    t("in_progress", transfer.in_progress);
+    t("bytes", transfer.bytes);
+    t("stalled_s", transfer.stalled);
+  });
+  f.nested("sentinel", sample.sentinel, [](Fields& s, const protocol::Sentinel& sentinel) {
+    s("heartbeat", sentinel.heartbeat);
+    s("rows", sentinel.rows);
+    s("digest", sentinel.digest);
+    s("committed", sentinel.committed);
+    s("age_s", sentinel.age);
+  });
 }
 
-Json sentinel_json(const protocol::Sentinel& sample) {
-  return {{"heartbeat", sample.heartbeat},
-          {"rows", sample.rows},
-          {"digest", sample.digest},
-          {"committed", sample.committed},
-          {"age_s", to_seconds(sample.age)}};
+void health_fields(Fields& f, const protocol::Health& health) {
+  f.share("health", Fields::Nullable::Yes);
+  f("age_s", health.age);
+  f.nested("galera", health.galera, galera_fields);
+  f("consul", health.consul_role);
+  f("consul_leader", health.consul_leader);
+  f("swarm", health.swarm_role);
+  f("swarm_leader", health.swarm_leader);
+  f("disk_percent", health.disk_percent);
+  f("clock_offset_s", health.clock_offset);
+  f.nested("volumes", health.volumes, [](Fields& v, const auto& volume) {
+    v("size_bytes", volume.size);
+    v("used_bytes", volume.used);
+  });
+  f("engine_responding", health.engine_responsive);
+  f("engine_fault", health.engine_fault);
+  f("drift", health.drift);
 }
 
-Json health_json(const protocol::Health& health) {
-  const protocol::GaleraSample& sample = health.galera;
-  Json galera = {{"running", sample.container_running},
-                 {"responding", sample.answered},
-                 {"state", sample.state},
-                 {"cluster_status", sample.cluster_status},
-                 {"state_uuid", sample.state_uuid},
-                 {"size", sample.size},
-                 {"last_committed", sample.last_committed},
-                 {"ready", sample.ready},
-                 {"phase", protocol::to_string(sample.phase)},
-                 {"probe_error", sample.probe_error},
-                 {"view", std::to_string(sample.view)},
-                 {"fault", sample.fault},
-                 {"receive_queue", sample.load.receive_queue},
-                 {"transfer", transfer_sample_json(sample.transfer)},
-                 {"sentinel", sample.sentinel ? sentinel_json(*sample.sentinel) : Json()}};
-  Json disks = Json::object();
-  for (const auto& [disk, percent] : health.disk_percent) disks[disk] = percent;
-  Json document = {{"age_s", to_seconds(health.age)},
-                   {"galera", std::move(galera)},
-                   {"consul", protocol::to_string(health.consul_role)},
-                   {"consul_leader", health.consul_leader},
-                   {"swarm", protocol::to_string(health.swarm_role)},
-                   {"swarm_leader", health.swarm_leader},
-                   {"disk_percent", std::move(disks)},
-                   {"clock_offset_s", to_seconds(health.clock_offset)}};
-  Json volumes = Json::object();
-  for (const auto& [name, volume] : health.volumes) {
-    volumes[name] = {{"size_bytes", volume.size.count}, {"used_bytes", volume.used.count}};
-  }
-  document["volumes"] = std::move(volumes);
-  document["engine_responding"] = health.engine_responsive;
-  document["engine_fault"] = health.engine_fault;
-  document["drift"] = health.drift;
-  return document;
-}
-
-Json reconcilers_json(const std::vector<ReconcilerView>& reconcilers) {
-  Json list = Json::array();
-  for (const ReconcilerView& reconciler : reconcilers) {
-    list.push_back({{"name", reconciler.name},
-                    {"stage", protocol::to_string(reconciler.stage)},
-                    {"state", protocol::to_string(reconciler.state)},
-                    {"reason", to_string(reconciler.reason)},
-                    {"message", reconciler.message},
-                    {"cause", reconciler.explanation.cause},
-                    {"evidence", reconciler.explanation.evidence},
-                    {"fix", reconciler.explanation.fix},
-                    {"changes", reconciler.changes},
-                    {"age_s", to_seconds(reconciler.age)}});
-  }
-  return list;
+void reconciler_fields(Fields& f, const ReconcilerView& reconciler) {
+  f.share("reconciler");
+  f("name", reconciler.name);
+  f("stage", Shared{"reached_stage", reconciler.stage});
+  f("state", reconciler.state);
+  f("reason", reconciler.reason);
+  f("message", reconciler.message);
+  f.explain(reconciler.explanation);
+  f("changes", reconciler.changes);
+  f("age_s", reconciler.age);
 }
 
 }  // namespace
 
-Json node_json(const View& view, const NodeView& node) {
-  return {{"name", configured_name(node.name).value},
-          {"machine", node.name.value},
-          {"role", node.arbitrator ? "arbitrator" : "data"},
-          {"status", node_status_name(view, node)},
-          {"stage", stage_name(node)},
-          {"reached_stage", protocol::to_string(node.stage)},
-          {"message", node.condition_message},
-          {"activity", node.activity},
-          {"waiting", node.gate.has_value()},
-          {"reason", to_string(node.why.reason)},
-          {"state_duration_s", to_seconds(node.since)},
-          {"last_seen_s", node.last_seen ? Json(to_seconds(*node.last_seen)) : Json()},
-          {"address", node.address},
-          {"machine_kind", node.machine_kind},
-          {"maintenance", node.in_maintenance},
-          {"transfer", node.transfer ? transfer_json(*node.transfer) : Json()},
-          {"health", node.health ? health_json(*node.health) : Json()},
-          {"database", node.database ? database_json(*node.database) : Json()},
-          {"verdict", verdict_json(node.verdict)},
-          {"reconcilers", reconcilers_json(node.reconcilers)}};
+void add_stage(Fields& f, const NodeView& node) {
+  Choice stage{stage_name(node), {"lost", "stopped", "paused", "refused"}};
+  const auto& stages = protocol::kEnumNames<protocol::Stage>;
+  stage.names.insert(stage.names.begin(), stages.begin(), stages.end());
+  f("stage", Shared{"stage", stage,
+                    "The reached stage, unless the node is lost, stopped, paused or refused."});
 }
 
-Json nodes_json(const View& view) {
-  Json list = Json::array();
-  for (const NodeView& node : view.nodes) list.push_back(node_json(view, node));
-  return list;
+void node_fields(Fields& f, const View& view, const NodeView& node) {
+  f.share("node");
+  f("name", configured_name(node.name),
+    "The name in skep.yaml. It appears twice while a replacement runs beside the old machine.");
+  f("machine", node.name, "The unique name of the machine, such as sw2 or sw2-gen2.");
+  f("role", Choice{node.arbitrator ? "arbitrator" : "data", {"data", "arbitrator"}});
+  f("status",
+    Choice{node_status_name(view, node),
+           {"serving", "blocked", "degraded", "down", "in_maintenance", "lost", "paused", "pending",
+            "starting", "stopped"}},
+    "The label that skep status shows.");
+  add_stage(f, node);
+  f("reached_stage", Shared{"reached_stage", node.stage});
+  f("message", node.condition_message,
+    "Why the node is lost, stopped, paused or refused. Otherwise empty.");
+  f("activity", node.activity);
+  f("waiting", node.gate.has_value(), "Whether the node is waiting for other nodes.");
+  f("reason", node.why.reason);
+  f("state_duration_s", node.since);
+  f("last_seen_s", node.last_seen,
+    "Time since the last message from the agent. Null if it has never connected.");
+  f("address", node.address);
+  f("machine_kind", node.machine_kind);
+  f("maintenance", node.in_maintenance,
+    "Whether an operation has taken the node out of service or is setting it up.");
+  f.nested("transfer", node.transfer, transfer_fields,
+           "The SST that the node is receiving. The total and the remaining time are estimates.");
+  f.nested("health", node.health, health_fields);
+  f.nested("database", node.database, database_fields);
+  f.nested("verdict", node.verdict, verdict_fields);
+  f.nested("reconcilers", node.reconcilers, reconciler_fields);
 }
 
-Json failure_json(const View& view, int code) {
-  Error error = view.error.value_or(Error{});
-  std::string_view stage;
+void add_nodes(Fields& f, const View& view) {
+  f.nested("nodes", view.nodes,
+           [&](Fields& n, const NodeView& node) { node_fields(n, view, node); });
+}
+
+void add_failure(Fields& f, const View& view, int exit_code) {
+  Failure failure{.code = exit_code,
+                  .error = view.error.value_or(Error{}),
+                  .node = view.failed_node,
+                  .lose_after = view.lose_after};
   for (const NodeView& node : view.nodes) {
     if (node.name.value != view.failed_node) continue;
-    stage = protocol::to_string(node.stage);
-    error.explanation = node.why.explanation;
+    failure.stage = protocol::to_string(node.stage);
+    failure.error.explanation = node.why.explanation;
   }
-  Json document = {{"code", code},
-                   {"node", view.failed_node},
-                   {"stage", stage},
-                   {"reason", to_string(error.reason)},
-                   {"message", error.message},
-                   {"cause", error.explanation.cause},
-                   {"evidence", error.explanation.evidence},
-                   {"fix", error.explanation.fix}};
-  if (view.lose_after) document["lose_after"] = *view.lose_after;
-  return document;
+  f.when(exit_code != 0, [&] { f.nested("error", failure, failure_fields); });
 }
 
 }  // namespace skep::coordinator

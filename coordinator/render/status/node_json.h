@@ -2,15 +2,16 @@
 
 #pragma once
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
 
-Json node_json(const View& view, const NodeView& node);
-Json nodes_json(const View& view);
+void node_fields(Fields& f, const View& view, const NodeView& node);
 
-/// Returns the "error" object for a run that ended with exit status `code`.
-Json failure_json(const View& view, int code);
+/// Each adds one key to an object: "stage", "nodes", and "error" unless `exit_code` is 0.
+void add_stage(Fields& f, const NodeView& node);
+void add_nodes(Fields& f, const View& view);
+void add_failure(Fields& f, const View& view, int exit_code);
 
 }  // namespace skep::coordinator

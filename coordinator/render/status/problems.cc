@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <nlohmann/json.hpp>
 #include <vector>
 
 #include "common/reasons/commands.h"
@@ -10,7 +9,6 @@
 #include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/render/status/health.h"
 #include "coordinator/render/status/remedies.h"
@@ -141,20 +139,18 @@ std::string problems_text(const View& view, const Style& style) {
   return blocks.empty() ? "Cluster " + view.cluster + " has no problems.\n" : join(blocks, "\n");
 }
 
-Json problems_json(const View& view) {
-  Json problems = Json::array();
-  for (const auto& [condition, impact] : list_problems(view)) {
-    problems.push_back({{"node", condition.node.value},
-                        {"severity", to_string(condition.severity)},
-                        {"reason", to_string(condition.reason)},
-                        {"summary", condition.message},
-                        {"duration_s", to_seconds(condition.duration)},
-                        {"cause", condition.explanation.cause},
-                        {"evidence", condition.explanation.evidence},
-                        {"impact", impact},
-                        {"fix", condition.explanation.fix}});
-  }
-  return json_envelope("why", view.cluster, view.at, {{"problems", std::move(problems)}});
+void problems_fields(Fields& f, const View& view) {
+  f.envelope("why", view.cluster, view.at);
+  f.nested("problems", list_problems(view), [](Fields& p, const ListedProblem& problem) {
+    const ActiveCondition& condition = problem.condition;
+    p("node", condition.node, "The machine's name. Empty for the whole cluster.");
+    p("severity", Choice{to_string(condition.severity), {"info", "warning", "critical"}});
+    p("reason", condition.reason);
+    p("summary", condition.message);
+    p("duration_s", condition.duration);
+    p("impact", problem.impact);
+    p.explain(condition.explanation);
+  });
 }
 
 }  // namespace skep::coordinator

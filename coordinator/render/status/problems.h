@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -14,6 +14,6 @@ namespace skep::coordinator {
 /// Both list the worst problem first. `view` must have passed through sanitize_view().
 std::string problems_text(const View& view, const Style& style);
 /// Returns a document that matches packaging/schema/problems.json.
-Json problems_json(const View& view);
+void problems_fields(Fields& f, const View& view);
 
 }  // namespace skep::coordinator

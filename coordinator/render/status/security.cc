@@ -1,7 +1,6 @@
 #include "coordinator/render/status/security.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/strings.h"
 
@@ -20,16 +19,6 @@ std::string validity_text(Duration left) {
                             : plural(left / seconds(1), "second");
 }
 
-Json expiries_json(const std::vector<CertificateView>& certificates) {
-  Json list = Json::array();
-  for (const CertificateView& certificate : certificates) {
-    list.push_back({{"domain", to_string(certificate.domain)},
-                    {"expires_at", format_rfc3339(certificate.expires_at)}});
-    if (!certificate.node.empty()) list.back()["node"] = certificate.node.value;
-  }
-  return list;
-}
-
 }  // namespace
 
 std::string security_text(const SecurityView& security, Utc now) {
@@ -45,11 +34,18 @@ std::string security_text(const SecurityView& security, Utc now) {
   return text + ", CAs for " + validity_text(authority_left) + "\n";
 }
 
-Json security_json(const SecurityView& security) {
-  return {{"tls", security.tls},
-          {"consul_acls", security.consul_acls},
-          {"certificates", expiries_json(security.certificates)},
-          {"authorities", expiries_json(security.authorities)}};
+void security_fields(Fields& f, const SecurityView& security) {
+  const auto expiry_fields = [](Fields& e, const CertificateView& certificate) {
+    e("domain", certificate.domain);
+    e("expires_at", certificate.expires_at);
+  };
+  f("tls", security.tls);
+  f("consul_acls", security.consul_acls);
+  f.nested("certificates", security.certificates, [&](Fields& c, const CertificateView& issued) {
+    expiry_fields(c, issued);
+    c("node", issued.node);
+  });
+  f.nested("authorities", security.authorities, expiry_fields);
 }
 
 }  // namespace skep::coordinator

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/security_view.h"
 
 namespace skep::coordinator {
@@ -14,6 +14,6 @@ namespace skep::coordinator {
 std::string security_text(const SecurityView& security, Utc now);
 
 /// Returns the member "security" of packaging/schema/status.json.
-Json security_json(const SecurityView& security);
+void security_fields(Fields& f, const SecurityView& security);
 
 }  // namespace skep::coordinator

@@ -1,13 +1,10 @@
 #include "coordinator/render/status/status.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "common/json.h"
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/model/view/availability.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/backup/status.h"
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/status/database.h"
@@ -103,24 +100,28 @@ std::string status_text(const View& view, const Style& style) {
          table_text(rows) + transfers_text(view) + conditions_text(view, style);
 }
 
-Json status_json(const View& view) {
-  Json document = json_envelope("status", view.cluster, view.at);
-  document["status"] = cluster_status_name(view);
-  document["serving"] = has_usable_member(view);
-  document["down"] = view.down;
-  if (view.rebuild.unfinished) document["rebuilding"] = true;
-  document["writer"] = view.writer.empty() ? Json() : Json(configured_name(view.writer).value);
-  document["message"] = view.cluster + " " + describe_cluster(view);
-  document["state_uuid"] = view.state_uuid;
-  document["verdict"] = verdict_json(view.verdict);
-  document["provider"] = view.provider;
-  document["nodes"] = nodes_json(view);
-  document["security"] = security_json(view.security);
-  document["backup"] = backup_status_json(view.backups);
-  add_swarm_json(view, document);
-  const OperationView* operation = current_operation(view);
-  document["operation"] = operation == nullptr ? Json() : operation_json(*operation);
-  return document;
+void status_fields(Fields& f, const View& view) {
+  f.envelope("status", view.cluster, view.at);
+  f("status",
+    Choice{cluster_status_name(view),
+           {"healthy", "degraded", "down", "maintenance", "not_started", "paused", "rebuilding",
+            "stopped"}},
+    "The label that skep status shows.");
+  f("serving", has_usable_member(view), "Whether applications can use at least one member.");
+  f("down", view.down);
+  f.flag("rebuilding", view.rebuild.unfinished,
+         "Present while `skep rebuild` is running or interrupted.");
+  f("writer", configured_name_if_any(view.writer));
+  f("message", view.cluster + " " + describe_cluster(view));
+  f("state_uuid", view.state_uuid);
+  f("provider", view.provider);
+  add_nodes(f, view);
+  f.nested("verdict", view.verdict, verdict_fields);
+  f.nested("security", view.security, security_fields);
+  f.nested("backup", view.backups, backup_status_fields);
+  f.nested("operation", current_operation(view), operation_fields);
+  f.when(view.swarm_kind == protocol::SwarmKind::Classic,
+         [&] { f.nested("classic_swarm", view, classic_swarm_fields); });
 }
 
 }  // namespace skep::coordinator

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
@@ -14,6 +14,6 @@ namespace skep::coordinator {
 /// Returns a headline, a table of the nodes and the current health problems. Pass the status
 /// snapshot `view` through sanitize_view() first, because it contains untrusted text.
 std::string status_text(const View& view, const Style& style);
-Json status_json(const View& view);
+void status_fields(Fields& f, const View& view);
 
 }  // namespace skep::coordinator

@@ -1,7 +1,5 @@
 #include "coordinator/render/status/swarm.h"
 
-#include <nlohmann/json.hpp>
-
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/render/text.h"
@@ -26,10 +24,9 @@ std::string classic_cell(const View& view, const NodeView& node) {
   return cell + ", " + std::string(protocol::to_string(*health));
 }
 
-Json configured_names_json(const std::vector<NodeId>& machines) {
-  Json names = Json::array();
-  for (const NodeId& machine : machines) names.push_back(configured_name(machine).value);
-  return names;
+std::vector<NodeId> to_configured_names(std::vector<NodeId> machines) {
+  for (NodeId& machine : machines) machine = configured_name(machine);
+  return machines;
 }
 
 }  // namespace
@@ -60,20 +57,16 @@ std::string swarm_headline(const View& view) {
   return "Classic swarm: " + describe_managers(summarize_managers(view)) + "\n";
 }
 
-void add_swarm_json(const View& view, Json& status) {
-  if (view.swarm_kind != protocol::SwarmKind::Classic) return;
+void classic_swarm_fields(Fields& f, const View& view) {
   const ManagerSummary managers = summarize_managers(view);
-  const Json primaries = configured_names_json(managers.primaries);
-  Json engines = Json::array();
-  for (const NodeView& node : view.nodes) {
-    const auto health = managers.health_of(node.name);
-    engines.push_back({{"name", configured_name(node.name).value},
-                       {"health", health ? Json(protocol::to_string(*health)) : Json()}});
-  }
-  status["classic_swarm"] = {{"primary", primaries.size() == 1 ? primaries[0] : Json()},
-                             {"replicas", configured_names_json(managers.replicas)},
-                             {"down", configured_names_json(managers.down)},
-                             {"engines", engines}};
+  const std::vector<NodeId> primaries = to_configured_names(managers.primaries);
+  f("primary", primaries.size() == 1 ? &primaries.front() : nullptr);
+  f("replicas", to_configured_names(managers.replicas));
+  f("down", to_configured_names(managers.down));
+  f.nested("engines", view.nodes, [&](Fields& e, const NodeView& node) {
+    e("name", configured_name(node.name));
+    e("health", managers.health_of(node.name));
+  });
 }
 
 }  // namespace skep::coordinator

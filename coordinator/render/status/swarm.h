@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "common/json.h"
 #include "coordinator/model/nodes/managers.h"
+#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 
@@ -19,6 +19,6 @@ std::string describe_managers(const ManagerSummary& managers);
 std::string swarm_headline(const View& view);
 
 /// Adds the key classic_swarm to `status` if the cluster has such a swarm.
-void add_swarm_json(const View& view, Json& status);
+void classic_swarm_fields(Fields& f, const View& view);
 
 }  // namespace skep::coordinator

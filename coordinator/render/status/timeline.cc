@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <nlohmann/json.hpp>
-
-#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -172,44 +169,35 @@ std::vector<std::string> critical_path_lines(const View& view, const Style& styl
   return lines;
 }
 
-Json critical_path_json(const View& view) {
-  Json path = Json::array();
-  for (const Span& span : view.critical_path) {
-    path.push_back({{"node", span.node.value},
-                    {"activity", to_string(span.activity)},
-                    {"from_s", to_seconds(span.from)},
-                    {"duration_s", to_seconds(span.to - span.from)}});
-  }
-  return path;
-}
-
-Json timeline_json(const View& view) {
-  Json all = Json::array();
-  for (const NodeView& node : view.nodes) {
-    Json spans = Json::array();
-    for (const Span& span : node.spans) {
-      spans.push_back({{"activity", to_string(span.activity)},
-                       {"from_s", to_seconds(span.from)},
-                       {"to_s", to_seconds(span.to)}});
-    }
-    all.push_back({{"name", node.name.value}, {"spans", std::move(spans)}});
-  }
-  return all;
+void add_timeline(Fields& f, const View& view) {
+  f.nested("timeline", view.nodes, [](Fields& n, const NodeView& node) {
+    n("name", node.name);
+    n.nested("spans", node.spans, [](Fields& s, const Span& span) {
+      s.share("span");
+      s("activity", to_string(span.activity));
+      s("from_s", span.from);
+      s("to_s", span.to);
+    });
+  });
+  f.nested("critical_path", view.critical_path, [](Fields& s, const Span& span) {
+    s("node", span.node);
+    s("activity", to_string(span.activity));
+    s("from_s", span.from);
+    s("duration_s", span.to - span.from);
+  });
 }
 
 bool is_bring_up(const View& view) {
   return !view.critical_path.empty() && view.changes > view.accounts.changes.size();
 }
 
-Json bring_up_json(const View& view, bool running) {
-  return json_envelope(
-      "up", view.cluster, view.at,
-      {{"running", running},
-       {"started_at", format_rfc3339(view.at - view.elapsed)},
-       {"duration_s", to_seconds(view.elapsed)},
-       {"remaining_s", running && view.remaining ? Json(to_seconds(*view.remaining)) : Json()},
-       {"timeline", timeline_json(view)},
-       {"critical_path", critical_path_json(view)}});
+void bring_up_fields(Fields& f, const View& view, bool running) {
+  f.envelope("up", view.cluster, view.at);
+  f("running", running);
+  f("started_at", view.at - view.elapsed);
+  f("duration_s", view.elapsed);
+  f("remaining_s", running ? view.remaining : std::nullopt, "Estimated from an earlier run.");
+  add_timeline(f, view);
 }
 
 }  // namespace skep::coordinator

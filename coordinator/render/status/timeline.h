@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -19,12 +19,11 @@ std::vector<std::string> timeline_lines(const View& view, const Style& style);
 std::vector<std::string> critical_path_lines(const View& view, const Style& style);
 
 /// Return the arrays of these names in packaging/schema/up.json.
-Json timeline_json(const View& view);
-Json critical_path_json(const View& view);
+void add_timeline(Fields& f, const View& view);
 
 /// Returns whether `view` is from a run that brings nodes up, and that has changed one.
 bool is_bring_up(const View& view);
 /// Returns a document that matches packaging/schema/timeline.json.
-Json bring_up_json(const View& view, bool running);
+void bring_up_fields(Fields& f, const View& view, bool running);
 
 }  // namespace skep::coordinator

@@ -6,14 +6,13 @@
 #include <cmath>
 #include <functional>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <numeric>
 
 #include "common/machine_name.h"
 #include "common/reasons/health.h"
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
+#include "coordinator/render/status/database.h"
 #include "coordinator/render/status/health.h"
 #include "coordinator/render/status/node_json.h"
 
@@ -156,15 +155,15 @@ std::string top_text(const View& view, const Style& style) {
   return has_figures ? text + "\n" + statements_text(view, style) : text;
 }
 
-Json top_json(const View& view) {
-  Json nodes = Json::array();
-  for (const Json& node : nodes_json(view)) {
-    Json& brief = nodes.emplace_back();
-    for (const char* key : {"name", "machine", "stage", "database"})
-      brief[key] = json_at(node, key);
-  }
-  const Json writer = view.writer.empty() ? Json() : Json(configured_name(view.writer).value);
-  return json_envelope("top", view.cluster, view.at, {{"writer", writer}, {"nodes", nodes}});
+void top_fields(Fields& f, const View& view) {
+  f.envelope("top", view.cluster, view.at);
+  f("writer", configured_name_if_any(view.writer));
+  f.nested("nodes", view.nodes, [](Fields& n, const NodeView& node) {
+    n("name", Shared{"name", configured_name(node.name), "A node's name in skep.yaml."});
+    n("machine", Shared{"machine", node.name, "The unique name of a machine."});
+    add_stage(n, node);
+    n.nested("database", node.database, database_fields);
+  });
 }
 
 }  // namespace skep::coordinator

@@ -1,10 +1,8 @@
 #include "coordinator/render/status/transfer.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "common/units.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator {
@@ -29,12 +27,12 @@ std::string transfer_text(const TransferView& transfer) {
   return text;
 }
 
-Json transfer_json(const TransferView& transfer) {
-  return {{"donor", transfer.donor.value},
-          {"copied_bytes", transfer.copied.count},
-          {"total_bytes", transfer.total ? Json(transfer.total->count) : Json()},
-          {"bytes_per_second", transfer.rate.count},
-          {"remaining_s", transfer.remaining ? Json(to_seconds(*transfer.remaining)) : Json()}};
+void transfer_fields(Fields& f, const TransferView& transfer) {
+  f("donor", transfer.donor);
+  f("copied_bytes", transfer.copied);
+  f("total_bytes", transfer.total);
+  f("bytes_per_second", transfer.rate);
+  f("remaining_s", transfer.remaining);
 }
 
 }  // namespace skep::coordinator

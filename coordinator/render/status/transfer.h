@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 
 namespace skep::coordinator {
@@ -16,6 +16,6 @@ std::string progress_bar(Bytes done, Bytes total);
 /// parts that are unknown.
 std::string transfer_text(const TransferView& transfer);
 
-Json transfer_json(const TransferView& transfer);
+void transfer_fields(Fields& f, const TransferView& transfer);
 
 }  // namespace skep::coordinator

@@ -1,11 +1,7 @@
 #include "coordinator/render/status/why.h"
 
-#include <nlohmann/json.hpp>
-
-#include "common/json.h"
 #include "common/machine_name.h"
 #include "common/strings.h"
-#include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/maintenance/removal.h"
 #include "coordinator/render/changes/replace.h"
 #include "coordinator/render/status/health.h"
@@ -63,17 +59,14 @@ std::string why_text(const View& view, const NodeView& node, const Style& style)
   return node_headline(view, node, style) + (details.empty() ? "" : "\n" + details);
 }
 
-Json why_json(const View& view, const NodeView& node) {
-  Json document = json_envelope("why", view.cluster, view.at);
-  document["node"] = node_json(view, node);
-  document["reason"] = to_string(node.why.reason);
-  document["summary"] = node.why.summary;
-  document["duration_s"] = to_seconds(node.why.duration);
-  document["evidence"] = node.why.explanation.evidence;
-  document["cause"] = node.why.explanation.cause;
-  document["impact"] = node.why.impact;
-  document["fix"] = node.why.explanation.fix;
-  return document;
+void why_fields(Fields& f, const View& view, const NodeView& node) {
+  f.envelope("why", view.cluster, view.at);
+  f.nested("node", node, [&](Fields& n, const NodeView&) { node_fields(n, view, node); });
+  f("reason", node.why.reason);
+  f("summary", node.why.summary);
+  f("duration_s", node.why.duration);
+  f("impact", node.why.impact);
+  f.explain(node.why.explanation);
 }
 
 }  // namespace skep::coordinator

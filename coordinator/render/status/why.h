@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 
@@ -24,6 +24,6 @@ void suggest_replacement(const View& view, const NodeView& node, std::vector<std
 
 /// Returns the headline, followed by the cause, evidence, impact and fix.
 std::string why_text(const View& view, const NodeView& node, const Style& style);
-Json why_json(const View& view, const NodeView& node);
+void why_fields(Fields& f, const View& view, const NodeView& node);
 
 }  // namespace skep::coordinator

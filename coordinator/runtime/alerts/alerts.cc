@@ -3,32 +3,28 @@
 #include <algorithm>
 #include <ctime>
 #include <iomanip>
-#include <nlohmann/json.hpp>
 #include <set>
 #include <sstream>
 #include <utility>
 
-#include "common/json.h"
 #include "common/reasons/health.h"
-#include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator {
 namespace {
 
-Json problem_to_json(const Problem& problem) {
-  return {{"node", problem.node.value},
-          {"reason", to_string(problem.reason)},
-          {"subject", problem.subject},
-          {"node_reason", to_string(problem.node_reason)},
-          {"severity", to_string(problem.critical ? Severity::Critical : Severity::Warning)},
-          {"message", problem.message},
-          {"cause", problem.explanation.cause},
-          {"evidence", problem.explanation.evidence},
-          {"impact", problem.impact},
-          {"fix", problem.explanation.fix}};
+void problem_fields(Fields& f, const Problem& problem) {
+  f("node", problem.node, "The affected node. Empty for the whole cluster.");
+  f("reason", problem.reason);
+  f("subject", problem.subject,
+    "Tells apart conditions with the same node and reason, such as two volumes. Usually empty.");
+  f("node_reason", problem.node_reason);
+  f("severity", Choice{problem.critical ? "critical" : "warning", {"warning", "critical"}});
+  f("message", problem.message);
+  f("impact", problem.impact);
+  f.explain(problem.explanation);
 }
 
-/// The inverse of problem_to_json().
+/// The inverse of problem_fields().
 Problem parse_problem(const Json& document) {
   return {.node = NodeId(json_string(document, "node")),
           .reason = parse_reason(json_string(document, "reason")).value_or(Reason::None),
@@ -44,7 +40,7 @@ Problem parse_problem(const Json& document) {
 
 /// Stores the whole problem, so that the resolved alert can repeat its message after a restart.
 JsonObject alert_fact(const Problem& problem, Utc since) {
-  Json document = problem_to_json(problem);
+  Json document = render_json(problem_fields, problem);
   document["since_ms"] = since.time_since_epoch().count();
   return {dump_json(document)};
 }
@@ -161,14 +157,15 @@ std::vector<Alert> AlertTracker::firing() const {
   return alerts;
 }
 
-Json alert_document(const std::string& cluster, const Alert& alert, Utc now) {
-  Json document = json_envelope("alert", cluster, now);
-  document["status"] = alert.firing ? "firing" : "resolved";
-  document.update(problem_to_json(alert.problem));
-  document["since"] = format_rfc3339(alert.since);
-  document["duration_s"] = to_seconds(std::max(now - alert.since, Duration{0}));
-  document["pending"] = static_cast<std::uint64_t>(alert.pending);
-  return document;
+void alert_fields(Fields& f, const std::string& cluster, const Alert& alert, Utc now) {
+  f.envelope("alert", cluster, now);
+  f("command", Constant{"alert"});
+  f("status", Choice{alert.firing ? "firing" : "resolved", {"firing", "resolved"}});
+  problem_fields(f, alert.problem);
+  f("since", alert.since);
+  f("duration_s", std::max(now - alert.since, Duration{0}));
+  f("pending", alert.pending,
+    "The number of other alerts that the rate limit or the cooldown is delaying.");
 }
 
 std::string alert_key_from_json(const std::string& document) {

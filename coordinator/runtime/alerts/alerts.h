@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "common/json.h"
 #include "common/time.h"
 #include "coordinator/model/ledger/facts.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/runtime/alerts/problem.h"
 
 namespace skep::coordinator {
@@ -74,7 +74,7 @@ class AlertTracker {
 std::string alert_key(const Problem& problem);
 
 /// Returns the payload for notifiers, as described by packaging/schema/alert.json.
-Json alert_document(const std::string& cluster, const Alert& alert, Utc now);
+void alert_fields(Fields& f, const std::string& cluster, const Alert& alert, Utc now);
 
 /// Returns the alert_key() of a payload, or `document` itself if it is not JSON.
 std::string alert_key_from_json(const std::string& document);

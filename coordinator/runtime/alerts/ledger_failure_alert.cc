@@ -32,7 +32,7 @@ LedgerFailureAlert::LedgerFailureAlert(std::string cluster, std::string file,
 void LedgerFailureAlert::report(const Problem& problem, Now now) {
   AlertTracker::Update changes = alerts_.update({problem}, now);
   for (const Alert& alert : changes.alerts) {
-    dispatcher_.send(dump_json(alert_document(cluster_, alert, now.utc)));
+    dispatcher_.send(dump_json(render_json(alert_fields, cluster_, alert, now.utc)));
   }
   if (!changes.facts.empty()) facts_ = std::move(changes.facts);
   save_if_delivered();

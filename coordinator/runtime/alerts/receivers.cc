@@ -43,7 +43,7 @@ std::map<std::string, Result<void>> send_test_alert(const std::string& cluster,
   if (!config.heartbeat.empty()) outcomes["heartbeat"] = call_url(config.heartbeat, "", stopping);
   for (const auto& notifier : make_notifiers(config)) {
     const auto send = [&](const Alert& alert) {
-      return notifier->notify(dump_json(alert_document(cluster, alert, now)), stopping);
+      return notifier->notify(dump_json(render_json(alert_fields, cluster, alert, now)), stopping);
     };
     const auto fired = send(firing);
     outcomes[notifier->name()] = fired ? send(resolved) : fired;

@@ -10,7 +10,7 @@
 
 namespace skep::coordinator {
 
-/// Converts the result of alert_document() to a Slack message of less than 4,000 characters. Text
+/// Converts the result of alert_fields() to a Slack message of less than 4,000 characters. Text
 /// from nodes is in a code block, and can neither leave it, disguise a link nor mention anyone.
 /// Source: Slack API, "Formatting text for app surfaces".
 Json slack_message(const Json& alert);

@@ -238,7 +238,8 @@ void Service::send_alerts() {
                                      : warming_up ? Unknown::Health
                                                   : Unknown::Nothing);
   for (const Alert& alert : update.alerts) {
-    dispatcher_->send(dump_json(alert_document(context_.config.cluster, alert, now.utc)));
+    dispatcher_->send(
+        dump_json(render_json(alert_fields, context_.config.cluster, alert, now.utc)));
     log::warn(alert.firing ? "alert_firing" : "alert_resolved",
               {{"node", alert.problem.node.value}, {"message", alert.problem.message}});
   }

@@ -53,7 +53,12 @@ std::vector<std::string> missing(const Listing& expected, const Listing& actual)
       continue;
     }
     for (const std::string& word : words) {
-      if (!actual.at(subject).contains(word)) found.push_back(subject + " " + word);
+      // A field of a document may become required: "key?:type" is satisfied by "key:type".
+      std::string required = word;
+      if (const auto mark = word.find("?:"); mark != std::string::npos) required.erase(mark, 1);
+      const auto& present = actual.at(subject);
+      if (!present.contains(word) && !present.contains(required))
+        found.push_back(subject + " " + word);
     }
   }
   return found;

@@ -146,9 +146,7 @@ Result<int> run_live_import(const Invocation& invocation, const ImportOptions& o
   if (!record) return import_failure(record.error());
   ASSIGN_OR_RETURN(const auto report, LiveImport{invocation, options, destination, *record}.run());
   if (!invocation.json) return print_or_fail(report.text);
-  Json document = json_envelope("import", cluster, SystemClock().now().utc);
-  document.update(report.fields);
-  print_json(document);
+  print_json(json_envelope("import", cluster, SystemClock().now().utc, report.fields));
   return 0;
 }
 

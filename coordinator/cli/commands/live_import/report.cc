@@ -21,7 +21,7 @@ Report source_report(const Source& source, const ServerFacts& facts, const dump:
       {{"source", source.url()}, {"version", version}, {"tls", tls}, {"bytes", facts.size.count}}};
   if (findings != nullptr) {
     report.text += import_lists_text(*findings, style);
-    report.fields["definitions"] = import_findings_json(*findings);
+    report.fields["definitions"] = render_json(findings_fields, *findings);
   }
   return report;
 }

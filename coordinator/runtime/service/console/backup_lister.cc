@@ -58,7 +58,8 @@ void BackupLister::update(const ClusterContext& context, const View& view, Conso
     if (call_.wait_for(Duration{0}) != std::future_status::ready) return;
     const auto list = call_.get();
     feed.publish("backups", [list, cluster = view.cluster, at = view.at] {
-      if (list) return json_envelope("backup list", cluster, at, backup_list_json(*list));
+      if (list)
+        return json_envelope("backup list", cluster, at, render_json(backup_list_fields, *list));
       return error_json("backup list", cluster, at, exit_for(list.error().code), list.error());
     });
     if (!list) listed_.reset();

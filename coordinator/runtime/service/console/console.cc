@@ -83,7 +83,7 @@ void Console::update_events(const View& view, const EventReader& read_last) {
   if (!events) return;
   last_event_ = number;
   feed_.publish("events", [cluster = view.cluster, at = view.at, list = std::move(*events)] {
-    return events_json(cluster, at, list);
+    return json_envelope("events", cluster, at, render_json(events_fields, list));
   });
 }
 

@@ -6,7 +6,7 @@
 #include "common/log.h"
 #include "coordinator/context/embedded_coordinator.h"
 #include "coordinator/render/changes/operation.h"
-#include "coordinator/render/status/node_json.h"
+#include "coordinator/render/status/database.h"
 #include "coordinator/render/status/problems.h"
 #include "coordinator/render/status/status.h"
 #include "coordinator/render/status/timeline.h"
@@ -17,8 +17,9 @@ namespace {
 Json sample_json(const View& view) {
   Json nodes = Json::object();
   for (const NodeView& node : view.nodes) {
-    const Json status = node_json(view, node);
-    for (const auto& [figure, value] : json_object(status, "database").items()) {
+    if (!node.database) continue;
+    const Json database = render_json(database_fields, *node.database);
+    for (const auto& [figure, value] : database.items()) {
       if (value.is_number()) nodes[node.name.value][figure] = value;
     }
   }
@@ -30,19 +31,21 @@ Json sample_json(const View& view) {
 void StatusDocuments::publish(const View& observed, const std::string& directory, ConsoleFeed& feed,
                               Tick now) {
   const auto view = std::make_shared<const View>(observed);
-  feed.publish("status", [view] { return status_json(sanitize_view(*view)); });
-  feed.publish("operations", [view] { return operation_list_json(sanitize_view(*view)); });
-  feed.publish("problems", [view] { return problems_json(sanitize_view(*view)); });
+  feed.publish("status", [view] { return render_json(status_fields, sanitize_view(*view)); });
+  feed.publish("operations",
+               [view] { return render_json(operation_list_fields, sanitize_view(*view)); });
+  feed.publish("problems", [view] { return render_json(problems_fields, sanitize_view(*view)); });
   feed.sample([&] { return sample_json(observed); }, now);
 
   if (is_bring_up(observed)) {
     bring_up_ = view;
-    return feed.publish("timeline", [view] { return bring_up_json(*view, /*running=*/true); });
+    return feed.publish("timeline",
+                        [view] { return render_json(bring_up_fields, *view, /*running=*/true); });
   }
   feed.publish("timeline", [path = directory + kTimelineFile, last = bring_up_] {
     if (const auto text = read_file(path); text && *text)
       return parse_json(**text).value_or(Json());
-    return last ? bring_up_json(*last, /*running=*/false) : Json();
+    return last ? render_json(bring_up_fields, *last, /*running=*/false) : Json();
   });
 }
 

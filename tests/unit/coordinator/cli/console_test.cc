@@ -117,7 +117,7 @@ TEST(ProblemsTest, ExplainsALostNodeAndItsEffectOnTheCluster) {
 TEST(ProblemsTest, GivesABareConditionItsUsualCauseAndACommand) {
   View view = sample::healthy();
   view.verdict.conditions = {{.reason = Reason::ConsulNoLeader}};
-  const Json problem = problems_json(view)["problems"][0];
+  const Json problem = render_json(problems_fields, view)["problems"][0];
   EXPECT_NE(problem["cause"], "");
   EXPECT_EQ(problem["fix"][0], "skep logs sw1 --container consul");
 }

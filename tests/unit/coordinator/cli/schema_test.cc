@@ -75,36 +75,43 @@ void expect(const std::string& name, const Json& document) {
 
 const Utc kAt = sample::utc("2026-11-23T02:17:27Z");
 
+template <typename... Parameters>
+Json document(const char* command, FieldTable<Parameters...> table,
+              std::type_identity_t<Parameters>... arguments) {
+  return json_envelope(command, "vega", kAt, render_json(table, arguments...));
+}
+
 TEST(Schemas, AcceptTheOutputOfEachCommand) {
-  expect("status", status_json(sample::degraded()));
-  expect("why", why_json(sample::degraded(), sample::degraded().nodes[1]));
-  EXPECT_EQ(violations("top", top_json(sample::degraded())), "");
-  expect("plan", plan_json(sample::not_created()));
-  expect("up", up_json(sample::brought_up(), 0));
-  expect("recover", recover_json(sample::outage(), {NodeId("sw2")}, false, 0));
-  expect("verify", verify_json(sample::verified()));
+  expect("status", render_json(status_fields, sample::degraded()));
+  expect("why", render_json(why_fields, sample::degraded(), sample::degraded().nodes[1]));
+  EXPECT_EQ(violations("top", render_json(top_fields, sample::degraded())), "");
+  expect("plan", render_json(plan_fields, sample::not_created()));
+  expect("up", render_json(up_fields, sample::brought_up(), 0));
+  expect("recover", render_json(recover_fields, sample::outage(), {NodeId("sw2")}, false, 0));
+  expect("verify", render_json(verify_fields, sample::verified()));
   const Alert alert{.problem = find_problems(sample::degraded()).at(0),
                     .since = sample::utc("2026-11-23T02:14:07Z")};
-  expect("alert", alert_document("vega", alert, kAt));
+  expect("alert", render_json(alert_fields, "vega", alert, kAt));
   View down = sample::healthy();
   down.down = true;
   expect("down",
-         down_json(down, {.last_stopped = "sw3 at 6f1d2c3a-7b1e-11f0-9d55-02420a4e000b:10482"}, 0));
-  expect("events", events_json("vega", kAt,
-                               {{.number = 7,
-                                 .at = kAt,
-                                 .node = NodeId("sw2"),
-                                 .reconciler = "packages",
-                                 .kind = EventKind::ReconcilerReady,
-                                 .message = "23 packages",
-                                 .duration = Duration(48'200)}}));
-  expect("local-list",
-         machines_json("vega", kAt, ProviderEnvironment{.private_subnet = "10.77.0.0/24"},
-                       {{.node = NodeId("sw1"),
-                         .kind = "container",
-                         .running = true,
-                         .ssh_address = "10.77.0.11",
-                         .private_address = "10.77.0.11"}}));
+         render_json(down_fields, down,
+                     {.last_stopped = "sw3 at 6f1d2c3a-7b1e-11f0-9d55-02420a4e000b:10482"}, 0));
+  expect("events", document("events", events_fields,
+                            {{.number = 7,
+                              .at = kAt,
+                              .node = NodeId("sw2"),
+                              .reconciler = "packages",
+                              .kind = EventKind::ReconcilerReady,
+                              .message = "23 packages",
+                              .duration = Duration(48'200)}}));
+  expect("local-list", document("local list", machines_fields,
+                                ProviderEnvironment{.private_subnet = "10.77.0.0/24"},
+                                {{.node = NodeId("sw1"),
+                                  .kind = "container",
+                                  .running = true,
+                                  .ssh_address = "10.77.0.11",
+                                  .private_address = "10.77.0.11"}}));
 }
 
 TEST(Schemas, AcceptTheDocumentsOfTheConsole) {
@@ -123,15 +130,16 @@ TEST(Schemas, AcceptTheDocumentsOfTheConsole) {
 TEST(Schemas, AcceptThePlanOfARebuild) {
   const RebuildPlan plan{.lost = {{.node = NodeId("sw1"), .volumes = {"uploads"}},
                                   {.node = NodeId("sw2"), .error = "Docker is not running"}}};
-  const Json members{{"dry_run", true}, {"plan", rebuild_plan_json(plan)}};
-  EXPECT_EQ(violations("rebuild", json_envelope("rebuild", "vega", kAt, members)), "");
+  const View result = sample::refused();
+  EXPECT_EQ(violations("rebuild", document("rebuild", rebuild_fields, plan, nullptr, 0)), "");
+  EXPECT_EQ(violations("rebuild", document("rebuild", rebuild_fields, plan, &result, 3)), "");
 }
 
 TEST(Schemas, AcceptTheOutputOfSoftLayerCommands) {
   const std::vector<GuestRow> guests = sample::guests();
-  expect("cancel", guests_json("cancel", "vega", kAt, guests, describe_cancelled(guests.size())));
-  expect("settle", guests_json("settle", "vega", kAt, {}, "Settled the order for sw2."));
-  expect("orphans", orphans_json("vega", kAt, guests, "Nothing was changed."));
+  expect("cancel", document("cancel", guests_fields, guests, describe_cancelled(guests.size())));
+  expect("settle", document("settle", guests_fields, {}, "Settled the order for sw2."));
+  expect("orphans", document("orphans", orphans_fields, guests, "Nothing was changed."));
 }
 
 TEST(Schemas, AcceptEveryCheck) {
@@ -140,30 +148,27 @@ TEST(Schemas, AcceptEveryCheck) {
     results.push_back(protocol::CheckResult::warn(*protocol::parse_enum<protocol::Check>(name),
                                                   Reason::NotChecked, "not tested", {}));
   }
-  EXPECT_EQ(violations("check", check_json(results, "vega", kAt)), "");
+  EXPECT_EQ(violations("check", document("check", check_fields, results)), "");
 }
 
 TEST(Schemas, StatusIsNotServingWithoutAUsableMember) {
   View view = sample::brought_up();
   view.nodes[0].verdict.conditions = {{.reason = Reason::MemberReadOnly}};
-  EXPECT_EQ(status_json(view)["serving"], true);
+  EXPECT_EQ(render_json(status_fields, view)["serving"], true);
   view.nodes.resize(1);
-  EXPECT_EQ(status_json(view)["serving"], false);
+  EXPECT_EQ(render_json(status_fields, view)["serving"], false);
 }
 
 TEST(Schemas, AcceptOperations) {
   View view = sample::restarting();
   view.error = view.operations[0].obstacle =
       Error{Code::Refused, "sw1 is paused", Reason::NodePaused};
-  EXPECT_EQ(violations("status", status_json(view)), "");
-  EXPECT_EQ(violations("operation", operation_result_json("restart", {}, view, 3)), "");
-  EXPECT_EQ(violations("operation-list",
-                       json_envelope("operation list", "vega", kAt,
-                                     {{"operations", operations_json(view.operations)}})),
+  EXPECT_EQ(violations("status", render_json(status_fields, view)), "");
+  EXPECT_EQ(violations("operation", render_json(operation_result_fields, "restart", {}, view, 3)),
             "");
+  EXPECT_EQ(violations("operation-list", render_json(operation_list_fields, view)), "");
   EXPECT_EQ(violations("operation-show",
-                       json_envelope("operation show", "vega", kAt,
-                                     {{"operation", operation_json(view.operations[0])}})),
+                       document("operation show", operation_show_fields, view.operations[0])),
             "");
 }
 
@@ -171,18 +176,23 @@ TEST(Schemas, AcceptTheBackupCommands) {
   const auto accepts = [](const std::string& name, const Json& members) {
     EXPECT_EQ(violations("backup-" + name, json_envelope(name, "vega", kAt, members)), "");
   };
-  accepts("create", backup_job_json(NodeId("sw2"), {.phases = {{.name = "copying"}}}));
-  accepts("prune", prune_json({.backups = {{.id = "a"}, {.id = "b", .kept_as = {"last"}}}}));
-  accepts("list", backup_list_json(
+  accepts("create",
+          render_json(backup_job_fields, NodeId("sw2"), {.phases = {{.name = "copying"}}}));
+  accepts("prune",
+          render_json(prune_fields, {.backups = {{.id = "a"}, {.id = "b", .kept_as = {"last"}}}}));
+  accepts("list",
+          render_json(backup_list_fields,
                       {.backups = {{.id = "a"}, {.verification = protocol::ListedVerification{}}},
                        .ranges = {{.timeline = "t"}}}));
   accepts("events",
-          backup_events_json({.events = {{.gtid = "g"}, {.before = protocol::RestoreTarget{}}}}));
+          render_json(backup_events_fields,
+                      {.events = {{.gtid = "g"}, {.before = protocol::RestoreTarget{}}}}));
 }
 
 TEST(Schemas, AcceptCredentials) {
   const ClientLogin login{.user = "app", .hosts = {"10.0.0.1"}};
-  EXPECT_EQ(violations("credentials", credentials_json(sample::degraded(), login, Secret("p"))),
+  EXPECT_EQ(violations("credentials",
+                       render_json(credentials_fields, sample::degraded(), login, Secret("p"))),
             "");
 }
 
@@ -190,12 +200,12 @@ TEST(Schemas, AcceptAPartlyFailedUninstallation) {
   const UninstallSummary summary{
       .hosts = {{NodeId("sw1"), protocol::UninstallReport{.kept_disk = "/dev/vdb"}},
                 {NodeId("sw2"), Error{Code::Refused, "in use", Reason::DeviceInUse}}}};
-  EXPECT_EQ(violations("uninstall", uninstall_json(summary, Utc{})), "");
+  EXPECT_EQ(violations("uninstall", render_json(uninstall_fields, summary, Utc{})), "");
   EXPECT_EQ(uninstall_exit(summary), Exit::Refused);
 }
 
 TEST(Schemas, AcceptErrors) {
-  EXPECT_EQ(violations("up", up_json(sample::refused(), 3)), "");
+  EXPECT_EQ(violations("up", render_json(up_fields, sample::refused(), 3)), "");
   EXPECT_EQ(
       violations(
           "error",
@@ -213,9 +223,9 @@ TEST(Schemas, AcceptAnIncompleteDiagnosis) {
       .cluster = "vega", .at = kAt, .version = "1.0.0", .missing = {"status: timed out"}};
   result.agent_logs[NodeId("sw1")] = {"error: SSH timed out"};
   result.events = {{.number = 7, .at = kAt, .node = NodeId("sw2"), .kind = EventKind::NodeLost}};
-  EXPECT_EQ(violations("diagnose", diagnosis_json(result)), "");
+  EXPECT_EQ(violations("diagnose", render_json(diagnosis_fields, result)), "");
   result.view = sample::degraded();
-  EXPECT_EQ(violations("diagnose", diagnosis_json(result)), "");
+  EXPECT_EQ(violations("diagnose", render_json(diagnosis_fields, result)), "");
 }
 
 TEST(DiagnosisTest, RedactsEveryOccurrenceOfASecret) {
@@ -240,7 +250,7 @@ TEST(Schemas, AllLoadAndRejectAnEmptyDocument) {
 }
 
 TEST(Schemas, RejectInvalidDocuments) {
-  const Json valid = status_json(sample::degraded());
+  const Json valid = render_json(status_fields, sample::degraded());
   ASSERT_EQ(violations("status", valid), "");
   // The schema of a node is reached through a $ref to common.json.
   for (const char* change : {R"({"op": "remove", "path": "/cluster"})",

@@ -20,7 +20,7 @@ using testing::StartsWith;
 class AlertFormatsTest : public testing::Test {
  protected:
   std::string slack_text() const {
-    return json_string(slack_message(alert_document("vega", alert, now.utc)), "text");
+    return json_string(slack_message(render_json(alert_fields, "vega", alert, now.utc)), "text");
   }
   /// Returns the request to Alertmanager, or null.
   Json request_after(Duration time, const std::vector<Alert>& firing) {

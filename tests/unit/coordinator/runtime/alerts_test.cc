@@ -198,7 +198,7 @@ TEST_F(AlertsTest, ResolvesProblemThatClearedWhileServiceWasDown) {
 
 TEST_F(AlertsTest, NextServiceResendsUndeliveredResolution) {
   const auto json = [&](const Alert& alert) {
-    return dump_json(alert_document("vega", alert, now.utc));
+    return dump_json(render_json(alert_fields, "vega", alert, now.utc));
   };
   const auto fired = run_for({lost("sw2")}, Duration(20'000));
   const auto resolved = run_for({}, Duration(60'000));
