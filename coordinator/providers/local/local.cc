@@ -256,7 +256,7 @@ Result<Inventory> LocalProvider::discover() {
 Result<std::vector<Prerequisite>> LocalProvider::check() {
   const auto ready = local::check_prerequisites(options_.cache_directory, settings_);
   return std::vector<Prerequisite>{
-      {"cache", ready ? options_.cache_directory : ready.error().message, ready.has_value()}};
+      {"cache", ready ? options_.cache_directory : one_line(ready.error()), ready.has_value()}};
 }
 
 ProviderEnvironment LocalProvider::saved_environment() const {

@@ -63,8 +63,10 @@ Error not_prepared(const std::string& missing, const LocalConfig& config) {
   } else if (config.system != kDefaultSystem && !is_custom_system(config.system)) {
     command += " --system " + config.system;
   }
-  return Error{Code::NotFound, missing + " is missing; run `" + command + "`",
-               Reason::PrerequisiteMissing};
+  return Error{Code::NotFound,
+               "this computer is not prepared for local machines",
+               Reason::PrerequisiteMissing,
+               {.evidence = {missing + " is missing"}, .fix = {command}}};
 }
 
 }  // namespace

@@ -10,7 +10,7 @@
 namespace skep::coordinator::local {
 
 /// Fails with Code::NotFound if an image or a program that the machines need is missing. The
-/// message names the command that provides it.
+/// explanation names the command that provides it.
 Result<void> check_prerequisites(const std::string& cache, const LocalConfig& config);
 
 /// Returns the host's address in the containers' network, or 127.0.0.1 for VMs.
