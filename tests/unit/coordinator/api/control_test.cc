@@ -329,15 +329,23 @@ TEST_F(ControlTest, RejectsMalformedApproval) {
 
 TEST_F(ControlTest, OperationRequestsRoundTrip) {
   const NodeId node("sw2");
-  for (const Request& request :
-       std::vector<Request>{OperateRequest{.operation = RestartParams{{node}, true}, .token = "7"},
-                            OperateRequest{.abort_operation = 14},
-                            UpRequest{.confirmed_removals = {node}, .backup_confirmed = true}}) {
+  for (const Request& request : std::vector<Request>{
+           OperateRequest{.operation = RestartParams{{node}, true}, .token = "7"},
+           OperateRequest{.abort_operation = 14},
+           CommandRequest{CommandParams{"Import a.sql", true, "skep import", 71, "7"}},
+           UpRequest{.confirmed_removals = {node}, .backup_confirmed = true}}) {
     const ControlRequest sent = ChangeRequest{request};
     const auto received = decode_control_request(encode(sent));
     ASSERT_TRUE(received);
     EXPECT_EQ(*received, sent);
   }
+}
+
+TEST_F(ControlTest, ReadsTheRequestsOfVersion1WhichHadTheKeysOfAllKinds) {
+  const auto stored = decode_change_request(
+      R"({"kind": "recover", "until": "serving", "purge": false, "lose_after": 7, "pause": [],
+          "missing": ["sw3"], "confirmed_off": ["sw3"], "operation": null, "token": ""})");
+  EXPECT_EQ(stored.value().request, Request(RecoverRequest{7, {NodeId("sw3")}, {NodeId("sw3")}}));
 }
 
 TEST_F(ControlTest, HandsOverOnlyTheFollowedOperation) {

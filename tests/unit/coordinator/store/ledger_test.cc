@@ -148,6 +148,17 @@ TEST_F(SqliteLedgerTest, PersistsAcrossReopening) {
   EXPECT_EQ((*again)->get(fact::kClusterId), cluster);
 }
 
+TEST_F(SqliteLedgerTest, FillsInMissingMembersOnlyInAnEarlierFormat) {
+  { ASSERT_TRUE(open_sqlite_ledger(path())); }
+  run(R"(INSERT INTO facts VALUES ('node.task', 'sw1', '{"id":7}'))");
+  EXPECT_FALSE(open_sqlite_ledger(path()));
+
+  run("PRAGMA user_version = 2");
+  const auto ledger = open_sqlite_ledger(path());
+  ASSERT_TRUE(ledger) << ledger.error().message;
+  EXPECT_EQ((*ledger)->get(fact::kTask.of(NodeId("sw1"))).id, 7U);
+}
+
 TEST_F(SqliteLedgerTest, RefusesANewerFormat) {
   { ASSERT_TRUE(open_sqlite_ledger(path())); }
   run("PRAGMA user_version = 99");
