@@ -5,8 +5,8 @@
 #include <string>
 
 #include "coordinator/cli/commands/live_import/definitions.h"
-#include "coordinator/cli/commands/live_import/gtid_position.h"
 #include "coordinator/cli/commands/verify_data/tables.h"
+#include "protocol/mariadb/gtid_position.h"
 
 namespace skep::coordinator::live_import {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "coordinator/cli/commands/live_import/checksums.h"
-#include "coordinator/cli/commands/live_import/gtid_position.h"
+#include "protocol/mariadb/gtid_position.h"
 
 namespace skep::coordinator::live_import {
 

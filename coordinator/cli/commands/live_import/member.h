@@ -10,11 +10,13 @@
 #include "common/ids.h"
 #include "coordinator/cli/commands/live_import/source.h"
 #include "coordinator/direct/sql_session.h"
+#include "protocol/mariadb/gtid_position.h"
 
 namespace skep::coordinator::live_import {
 
 using Session = std::unique_ptr<SqlSession>;
 using Argv = std::vector<std::string>;
+using protocol::GtidPosition;
 
 /// Receives a line that replaces the previous one.
 using OnProgress = std::function<void(const std::string&)>;

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "common/sql.h"
-#include "coordinator/cli/commands/live_import/gtid_position.h"
 #include "coordinator/cli/commands/live_import/record.h"
 #include "coordinator/cli/commands/verify_data/tables.h"
+#include "protocol/mariadb/gtid_position.h"
 
 namespace skep::coordinator::live_import {
 

@@ -1,4 +1,4 @@
-#include "coordinator/cli/commands/live_import/gtid_position.h"
+#include "protocol/mariadb/gtid_position.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 
 #include "common/strings.h"
 
-namespace skep::coordinator::live_import {
+namespace skep::protocol {
 
 Result<GtidPosition> GtidPosition::parse(std::string_view list) {
   GtidPosition position;
@@ -40,4 +40,4 @@ std::uint64_t GtidPosition::distance_to(const GtidPosition& target) const {
   return distance;
 }
 
-}  // namespace skep::coordinator::live_import
+}  // namespace skep::protocol

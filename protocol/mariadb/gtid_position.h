@@ -9,7 +9,7 @@
 
 #include "common/result.h"
 
-namespace skep::coordinator::live_import {
+namespace skep::protocol {
 
 struct GtidPosition {
   struct Last {
@@ -29,4 +29,4 @@ struct GtidPosition {
   bool operator==(const GtidPosition&) const = default;
 };
 
-}  // namespace skep::coordinator::live_import
+}  // namespace skep::protocol
