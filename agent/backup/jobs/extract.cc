@@ -18,12 +18,12 @@ namespace {
 /// The comment of the new database until all rows are loaded.
 constexpr const char* kIncompleteComment = "incomplete skep restore";
 constexpr Duration kSchemaChangeTimeout{600'000};
-/// Any client can turn these checks off for itself, so the rows may break the rules. The dump
-/// has no header, which would change sql_mode and so turn invalid dates into zero dates.
-constexpr const char* kLoadSettings =
-    "--init-command=SET autocommit = 1, max_statement_time = 0, time_zone = '+00:00',"
-    " foreign_key_checks = 0, check_constraint_checks = 0,"
-    " sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'";
+
+/// The dump has no header, which would change sql_mode and so turn invalid dates into zero dates.
+std::string load_settings_option() {
+  return "--init-command=SET autocommit = 1, max_statement_time = 0, time_zone = '+00:00', " +
+         std::string(kLoadRowsUnchanged);
+}
 
 Result<std::vector<SqlRow>> run_on_member(const JobContext& job, const std::string& statement) {
   auto rows = run_sql(job.settings.paths.socket,
@@ -93,7 +93,7 @@ std::vector<std::string> dump_command(const std::string& database, const char* p
 Result<void> load_dump(const JobContext& job, RestoredCopy& copy, Container& client,
                        const char* part) {
   auto load_command = client_command();
-  load_command.emplace_back(kLoadSettings);
+  load_command.emplace_back(load_settings_option());
   load_command.push_back("--database=" + job.request.as_name);
   const JobCommand restricted =
       with_job_account(load_command, {grant_on_database(kLoadPrivileges, job.request.as_name)});
