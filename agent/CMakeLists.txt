@@ -2,7 +2,8 @@
 skep_library(skep_agent_core HOT
   clients/*.cc core/*.cc datadir/*.cc effects/*.cc failover/*.cc reconcile/*.cc)
 skep_sources(skep_agent_core
-  health/*.cc catalog/*.cc preconditions/*.cc registration/*.cc routing/*.cc workload/*.cc)
+  health/*.cc catalog/*.cc live_import/*.cc preconditions/*.cc registration/*.cc
+  routing/*.cc workload/*.cc)
 skep_sources(skep_agent_core reconcilers/host/*/*.cc reconcilers/storage/*.cc reconcilers/storage/*/*.cc
   reconcilers/erasure/*.cc reconcilers/shared/*.cc)
 skep_sources(skep_agent_core reconcilers/docker/*/*.cc reconcilers/certificates/*.cc

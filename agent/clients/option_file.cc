@@ -55,7 +55,7 @@ OptionLines server_options(const NodeSpec& spec, const HostFacts& host) {
       "sync_binlog=1",
       // Otherwise a binary log makes triggers and functions need SUPER. Row logging is safe anyway.
       "log_bin_trust_function_creators=ON",
-      // Only `skep import` starts a replica, because a restart loses its filters. A replica that
+      // Only the agent starts a replica, once it knows that no other member is one. A replica that
       // cannot apply what it receives must not fill the disk.
       "skip_slave_start=ON",
       "relay_log_space_limit=512M",

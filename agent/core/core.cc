@@ -118,6 +118,7 @@ std::optional<Tick> Core::due() const {
   if (!s.pending_assign) due = earliest(due, s.task_runner.due());
   if (!s.pending_assign) due = earliest(due, s.precondition_monitor.due());
   due = earliest(due, s.catalog_scanner.due());
+  due = earliest(due, s.follower.due());
   if (s.connected) due = earliest(due, s.health_due);
   if (s.connected && s.hello_retry_pending) due = earliest(due, s.hello_retry_due);
   // As in store_high_water_mark(), the position is not written while a spec is being stored.
@@ -295,6 +296,7 @@ void Core::State::on(const FileEvent& event, Now now) {
 void Core::State::on(const ViewChanged& /*event*/, Now now) {
   monitor.on_view_change(now.tick);
   router.on_view_change(now.tick);
+  follower.probe_now();
   loop.trigger(protocol::reconciler::kGalera, now.tick);
 }
 

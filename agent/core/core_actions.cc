@@ -131,10 +131,11 @@ void Core::State::store_applied_spec(Tick now) {
   const bool known = applied_spec && applied_spec->swarm.cluster == spec->swarm.cluster;
   if (known || pending_assign || !loop.is_converged(now)) return;
   applied_spec = spec;
-  execute(
-      ReplaceFile{
-          .path = std::string(kAppliedSpecPath), .text = protocol::encode(*spec), .mode = 0600},
-      ForStore{StoreKind::AppliedSpec});
+  applied_spec->live_import.reset();  // This file would keep the source's password for years.
+  execute(ReplaceFile{.path = std::string(kAppliedSpecPath),
+                      .text = protocol::encode(*applied_spec),
+                      .mode = 0600},
+          ForStore{StoreKind::AppliedSpec});
 }
 
 void Core::State::store_high_water_mark(Now now) {
@@ -166,6 +167,7 @@ void Core::State::send_health(Now now) {
   health.drift = loop.drift();
   health.preconditions = precondition_monitor.status();
   health.catalog = catalog_scanner.catalog(now.tick);
+  health.live_import = follower.status(now.tick);
   add_failing_checks(health, now.tick);
   health.task = reported_task();
   health.routing = router.status();

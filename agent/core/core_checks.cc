@@ -1,4 +1,4 @@
-// Connects the precondition monitor and the catalog scanner to the core.
+// Connects the precondition monitor, the catalog scanner and the import's follower to the core.
 
 #include <utility>
 
@@ -33,6 +33,10 @@ void Core::State::run_checks(Tick now) {
                              monitor.good_samples() > 0 && !spec->is_arbitrator());
   if (const auto due = catalog_scanner.due(); due && *due <= now)
     start(catalog_scanner.next(now), ForCheck::Catalog, Lane::Catalog);
+
+  follower.set_member(monitor.member_running());
+  if (const auto due = follower.due(); due && *due <= now)
+    start(follower.next(now), ForCheck::Import, Lane::Routing);
 }
 
 /// The coordinator stops the member once its drain has ended, so that must not overtake the checks.
@@ -55,6 +59,8 @@ void Core::State::on_check_results(ForCheck check, std::span<const EffectResult>
                                    Tick now) {
   status_dirty = precondition_monitor.is_rechecking();
   if (check == ForCheck::Catalog) return catalog_scanner.on_results(results, now);
+  if (check == ForCheck::Import)
+    return follower.on_results(results, router.status().writer == spec->node, now);
   preconditions_requested_at.reset();
   const protocol::PreconditionStatus before = precondition_monitor.status();
   const preconditions::Requests requests = precondition_monitor.on_results(

@@ -22,6 +22,7 @@
 #include "agent/failover/timeout_override.h"
 #include "agent/health/docker_hang_detector.h"
 #include "agent/health/monitor.h"
+#include "agent/live_import/follower.h"
 #include "agent/preconditions/monitor.h"
 #include "agent/reconcile/reconcile_loop.h"
 #include "agent/registration/registrar.h"
@@ -54,7 +55,7 @@ struct ForLog {
 };
 struct ForTask {};
 struct ForRegistrar {};
-enum class ForCheck : std::uint8_t { Preconditions, Catalog };
+enum class ForCheck : std::uint8_t { Preconditions, Catalog, Import };
 enum class ForFailover : std::uint8_t { ExitDetector, TimeoutOverride };
 using Purpose = std::variant<ForReconciler, ForProbe, ForStore, ForLog, routing::RequestId,
                              ForFailover, ForCheck, ForTask, ForRegistrar>;
@@ -107,6 +108,7 @@ struct Core::State {
   preconditions::Monitor precondition_monitor;
   std::optional<Tick> preconditions_requested_at;  // Set while their effects are in flight.
   catalog::Scanner catalog_scanner;
+  live_import::Follower follower;
   ReportQueue queue;
 
   bool started = false;

@@ -115,6 +115,7 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   rest.galera = before.galera;
   rest.task = before.task;
   rest.backup = before.backup;
+  rest.live_import = before.live_import;
   rest.restore = before.restore;
   rest.credential_revision = before.credential_revision;
   rest.accounts = before.accounts;

@@ -125,6 +125,14 @@ void check_database_fields(const protocol::NodeSpec& spec, FieldChecker& check) 
     check("galera.bootstrap_position", is_name, start->uuid);
 }
 
+void check_import_fields(const protocol::ImportSpec& spec, FieldChecker& check) {
+  using namespace spec_formats;
+  // MariaDB stores each of these as a line of a file.
+  check("live_import.host", is_line, spec.host);
+  check("live_import.user", is_line, spec.user);
+  check("live_import.password", is_line, spec.password.reveal());
+}
+
 void check_account_fields(const protocol::AccountsSpec& spec, FieldChecker& check) {
   using namespace spec_formats;
   for (const protocol::DatabaseSpec& schema : spec.databases) {
@@ -170,6 +178,7 @@ Result<void> validate_spec(const protocol::NodeSpec& spec) {
   check_database_fields(spec, check);
   check_backup_fields(spec, check);
   check_account_fields(spec.accounts, check);
+  if (spec.live_import) check_import_fields(*spec.live_import, check);
   if (check.bad_field == nullptr) return {};
   return refusal(Reason::InvalidSpec,
                  std::string(check.bad_field) +

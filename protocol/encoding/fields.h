@@ -472,6 +472,7 @@ void fields(M& m, F&& f) {
   f("workload", m.workload);
   f("backup", m.backup);
   f("failing_probes", m.failing_probes);
+  f("live_import", m.live_import);
 }
 
 template <Is<LogLines> M, typename F>
@@ -845,6 +846,7 @@ void fields(M& m, F&& f) {
   f("restore", m.restore);
   f("credential_revision", m.credential_revision);
   f("tls", m.tls);
+  f("live_import", m.live_import);
 }
 
 }  // namespace skep::protocol

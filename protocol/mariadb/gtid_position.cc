@@ -40,4 +40,10 @@ std::uint64_t GtidPosition::distance_to(const GtidPosition& target) const {
   return distance;
 }
 
+void GtidPosition::advance_to(const GtidPosition& other) {
+  for (const auto& [domain, last] : other.domains) {
+    if (last.sequence >= domains[domain].sequence) domains[domain] = last;
+  }
+}
+
 }  // namespace skep::protocol

@@ -26,6 +26,8 @@ struct GtidPosition {
 
   /// Returns how many transactions of `target` come after this position.
   std::uint64_t distance_to(const GtidPosition& target) const;
+  /// Moves each domain forward to its GTID in `other`, if that is higher.
+  void advance_to(const GtidPosition& other);
   bool operator==(const GtidPosition&) const = default;
 };
 

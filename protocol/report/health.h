@@ -17,6 +17,7 @@
 #include "protocol/report/precondition_status.h"
 #include "protocol/report/routing_status.h"
 #include "protocol/report/workload.h"
+#include "protocol/spec/live_import.h"
 #include "protocol/spec/manager.h"
 #include "protocol/spec/task.h"
 #include "protocol/stage.h"
@@ -165,6 +166,8 @@ struct Health {
   std::optional<BackupStatus> backup{};
   std::optional<Workload> workload{};  // Set if `galera.answered`.
   std::vector<FailingProbe> failing_probes{};
+  /// Set during a live import, while the member is part of the Primary Component.
+  std::optional<ImportStatus> live_import{};
   bool operator==(const Health&) const = default;
 };
 

@@ -20,6 +20,7 @@
 #include "protocol/spec/galera.h"
 #include "protocol/spec/host.h"
 #include "protocol/spec/image_sources.h"
+#include "protocol/spec/live_import.h"
 #include "protocol/spec/manager.h"
 #include "protocol/spec/packages.h"
 #include "protocol/spec/restore.h"
@@ -92,6 +93,8 @@ struct NodeSpec {
   std::vector<std::string> motd{};  // The lines of the banner that a login shows.
   RestoreSpec restore{};
   BackupSpec backup{};
+  /// Unset for an arbitrator, and if the cluster has never followed another server.
+  std::optional<ImportSpec> live_import{};
 
   /// Returns this node's entry in `peers`, which must exist.
   const Peer& self() const;

@@ -60,7 +60,7 @@ const std::vector<Component> kComponents{
         Layer{"backup/binlog/"},
         Layer{"runtime/"},
         Layer{"core/"},
-        Layer{"catalog/", "inspect/", "preconditions/", "registration/", "uninstall/"},
+        Layer{"catalog/", "inspect/", "live_import/", "preconditions/", "registration/", "uninstall/"},
         Layer{"reconcile/", "health/", "routing/", "tasks/", "failover/"},
         Layer{"reconcilers/"},
         Layer{"reconcilers/shared/"},

@@ -127,7 +127,8 @@ NodeSpec sample_spec() {
                    .init_scripts = {{"a.sql", "c0ffee", {Secret("DO 1")}}}},
       .image_sources = {.archives = {{"skep/probe:1", "c0ffee"}},
                         .logins = {{"r.example", Secret("e30=")}}},
-      .tls = {.identities = {{TrustDomain::Client, "ca", 2, "cert", Secret("key")}}}};
+      .tls = {.identities = {{TrustDomain::Client, "ca", 2, "cert", Secret("key")}}},
+      .live_import = ImportSpec{12, "old", 3307, "mover", Secret("p"), true, "ca", {"a.%"}, true}};
 }
 
 namespace {
@@ -227,7 +228,13 @@ std::vector<Envelope> messages_of_all_kinds() {
                  .drift = {"d"},
                  .set_aside = {{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"}},
                  .workload = sample_workload(),
-                 .failing_probes = {{.name = "disk", .duration = milliseconds(9), .error = "e"}}}},
+                 .failing_probes = {{.name = "disk", .duration = milliseconds(9), .error = "e"}},
+                 .live_import = ImportStatus{.id = 12,
+                                             .state = ImportState::Following,
+                                             .follower = NodeId("sw2"),
+                                             .position = "0-1-5",
+                                             .lag = milliseconds(3000),
+                                             .error = "e"}}},
       {5, LogLines{.container = "db-sw1", .lines = {"one", "two"}, .dropped = 3}},
       {6, LogRequest{.container = "db-sw1", .lines = 100}},
       {7, Refusal{.sequence = 2, .message = "term 2 is stale; this node has seen term 3"}},

@@ -1,0 +1,104 @@
+#include "agent/live_import/decide.h"
+
+#include <algorithm>
+#include <array>
+
+namespace skep::agent::live_import {
+namespace {
+
+using protocol::ImportSpec;
+using protocol::ImportState;
+
+/// The source no longer has the next transaction, so asking again does not help.
+constexpr unsigned kSourceLacksPosition = 1236;
+
+/// The errors with which a view change, a shutdown or a conflict rolls a transaction back.
+/// Source: MariaDB manual, "MariaDB Error Code Reference".
+constexpr std::array<unsigned, 7> kInterruptions{1047, 1053, 1180, 1205, 1213, 1317, 1927};
+
+bool has_failed(const Replica& replica) {
+  return !replica.applying && replica.apply_errno != 0 &&
+         std::ranges::count(kInterruptions, replica.apply_errno) == 0;
+}
+
+bool may_follow(const ImportSpec& spec, const Standing& standing, const Row& row) {
+  return row.id == spec.id && row.error.empty() && !spec.interrupted_ddl && !standing.leaving;
+}
+
+Change decide_as_holder(const ImportSpec& spec, const Standing& standing, const Observation& seen) {
+  const Row& row = *seen.row;
+  const Replica& replica = seen.replica;
+  const bool current = row.started_id == row.id;  // The operator has not resumed since the start.
+  if (has_failed(replica) && current && row.error.empty()) return {Action::Fail, seen.recorded};
+
+  const bool wanted = may_follow(spec, standing, row);
+  if (replica.is_running()) {
+    const bool works =
+        replica.applying && (replica.receiving || replica.receive_errno == kSourceLacksPosition);
+    if (!wanted || !current || !works) return {Action::Stop};
+    return {seen.recorded == row.checkpoint ? Action::None : Action::Checkpoint, seen.recorded};
+  }
+  const auto position = resume_position(seen);
+  if (standing.leaving || standing.paused || !position) return {Action::Resign};
+  return {wanted ? Action::Start : Action::None, *position};
+}
+
+}  // namespace
+
+std::optional<GtidPosition> resume_position(const Observation& seen) {
+  GtidPosition position = seen.row->checkpoint;
+  if (seen.row->exact) return position;
+  position.advance_to(seen.logged);
+  // What the table has beyond the binary log changed nothing, so it must be tried again: it may be
+  // DDL that has failed. Without a binary log, that cannot be told from what did change the data.
+  GtidPosition unexplained = seen.recorded;
+  for (const auto& [domain, last] : seen.logged.domains) unexplained.domains.erase(domain);
+  if (position.distance_to(unexplained) > 0) return std::nullopt;
+  return position;
+}
+
+Change decide(const ImportSpec& spec, const Standing& standing, const Observation& seen) {
+  const Replica& replica = seen.replica;
+  if (spec.has_ended()) return {replica.configured ? Action::Remove : Action::None};
+  // An idle replica survives a partition, during which another member may take over.
+  if (!seen.in_primary) return {replica.is_running() ? Action::Stop : Action::None};
+  if (!seen.row_is_known) return {};
+  if (seen.row && seen.row->holder == Holder::Self) return decide_as_holder(spec, standing, seen);
+  if (replica.configured) return {Action::Remove};
+
+  const bool vacant = seen.row && seen.row->holder == Holder::Absent;
+  const bool claims = vacant && standing.may_claim && !standing.paused &&
+                      may_follow(spec, standing, *seen.row) && resume_position(seen);
+  return {claims ? Action::Claim : Action::None};
+}
+
+protocol::ImportStatus describe(const ImportSpec& spec, const Observation& seen) {
+  protocol::ImportStatus status{.id = spec.id};
+  if (!seen.row_is_known) return status;
+  if (!seen.row || seen.row->id != spec.id) {
+    status.state = ImportState::RecordMissing;
+    return status;
+  }
+  const Row& row = *seen.row;
+  const Replica& replica = seen.replica;
+  if (row.holder != Holder::Absent) status.follower = row.node;
+  status.position = row.checkpoint.text();
+  if (!row.error.empty()) {
+    status.state = ImportState::CannotApply;
+    status.error = row.error;
+  } else if (row.holder == Holder::Self && row.started_id == row.id && replica.applying) {
+    status.position = seen.recorded.text();
+    status.error = replica.receive_error;
+    if (!status.error.empty()) {
+      status.state = ImportState::CannotReceive;
+    } else if (replica.lag) {
+      status.state = ImportState::Following;
+      status.lag = replica.lag;
+    }
+  } else if (row.holder == Holder::Absent && !resume_position(seen)) {
+    status.state = ImportState::PositionUnknown;
+  }
+  return status;
+}
+
+}  // namespace skep::agent::live_import

@@ -1,0 +1,90 @@
+// Decides what one member does about a live import. Pure. README.md explains why it is safe.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocol/mariadb/gtid_position.h"
+#include "protocol/spec/live_import.h"
+
+namespace skep::agent::live_import {
+
+using protocol::GtidPosition;
+
+/// The member's replication connection to the source.
+struct Replica {
+  bool configured = false;
+  bool receiving = false;  // This includes trying to reconnect.
+  bool applying = false;
+  unsigned receive_errno = 0;
+  unsigned apply_errno = 0;  // Lasts until the next start of the replica or of the server.
+  std::string receive_error{};
+  std::string apply_error{};
+  std::optional<Duration> lag{};   // Unset unless it is connected.
+  std::uint64_t skip_counter = 0;  // Set by the operator.
+
+  bool is_running() const { return receiving || applying; }
+};
+
+/// Where the member that the row names is, as seen from this one.
+enum class Holder : std::uint8_t { Self, InView, Absent };
+
+/// The row of skep.import_follower.
+struct Row {
+  std::uint64_t id = 0;
+  std::uint64_t version = 0;     // Rises with every write except a checkpoint.
+  std::uint64_t started_id = 0;  // The `id` with which a replica was last started.
+  Holder holder = Holder::Absent;
+  NodeId node{};
+  GtidPosition checkpoint{};
+  bool exact = false;   // No replica has run since `checkpoint` was written.
+  std::string error{};  // Why a transaction could not be applied.
+};
+
+struct Observation {
+  Replica replica{};
+  bool in_primary = false;
+  bool row_is_known = false;  // The remaining fields could be read.
+  std::optional<Row> row{};
+  /// The import's last GTIDs in the member's binary log. An SST empties it.
+  GtidPosition logged{};
+  /// The highest GTIDs in mysql.gtid_slave_pos. Only the follower's are exact.
+  GtidPosition recorded{};
+};
+
+/// What the member's agent knows apart from the observation.
+struct Standing {
+  bool leaving = false;   // Planned work is about to stop the member.
+  bool paused = false;    // It may keep following, but starts nothing.
+  bool may_claim = true;  // False while another member is preferred.
+};
+
+enum class Action : std::uint8_t {
+  None,
+  Stop,    // Stop the replica.
+  Remove,  // Stop it, and delete its password and relay logs.
+  // These write the row, and do nothing if it has changed since it was observed.
+  Claim,       // Become the holder.
+  Start,       // Start the replica after `position`.
+  Checkpoint,  // Store `position`.
+  Fail,        // Store `position` and the replica's error, which keeps all members from starting.
+  Resign,
+};
+
+struct Change {
+  Action action = Action::None;
+  GtidPosition position{};
+};
+
+/// Returns the last transactions of the source that the member's data contains, or nullopt if the
+/// member cannot tell. It is final only while no replica runs. `seen.row` must be set.
+std::optional<GtidPosition> resume_position(const Observation& seen);
+
+Change decide(const protocol::ImportSpec& spec, const Standing& standing, const Observation& seen);
+
+protocol::ImportStatus describe(const protocol::ImportSpec& spec, const Observation& seen);
+
+}  // namespace skep::agent::live_import

@@ -1,0 +1,102 @@
+#include "agent/live_import/follower.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/effects/limits.h"
+#include "agent/live_import/queries.h"
+#include "common/log.h"
+#include "common/strings.h"
+
+namespace skep::agent::live_import {
+namespace {
+
+constexpr Duration kObservationInterval{1'000};
+/// The writer claims first. In a major upgrade it is the last to get the new series, whose writes
+/// the older members may not understand.
+constexpr Duration kWriterHeadStart{5'000};
+/// Limits the starts of a replica that keeps being interrupted.
+constexpr Duration kStartInterval{5'000};
+constexpr Duration kMaxStatusAge{30'000};
+
+}  // namespace
+
+void Follower::set_spec(const protocol::NodeSpec& spec) {
+  node_ = spec.node;
+  standing_.leaving = spec.self().drained || spec.galera.stopped || spec.down;
+  standing_.paused = spec.paused;
+  // A ledger that `skep adopt` has rebuilt knows no import. That ends the one that was running.
+  if (!spec.live_import && !spec_) return;
+  const protocol::ImportSpec wanted = spec.live_import.value_or(protocol::ImportSpec{});
+  if (spec_ == wanted) return;
+  spec_ = wanted;
+  cleaned_up_ = false;
+  change_.clear();
+  change_error_.clear();
+  status_.reset();
+  next_start_ = Tick{};
+  probe_now();
+}
+
+void Follower::set_member(bool running) {
+  running_ = running;
+  if (running) return;
+  change_.clear();
+  status_.reset();
+}
+
+std::optional<Tick> Follower::due() const {
+  if (!spec_ || cleaned_up_ || !running_ || awaiting_ != Awaiting::Nothing) return std::nullopt;
+  return change_.empty() ? due_ : Tick{};
+}
+
+std::vector<Effect> Follower::next(Tick now) {
+  awaiting_ = change_.empty() ? Awaiting::Observation : Awaiting::Change;
+  if (awaiting_ == Awaiting::Change) return std::exchange(change_, {});
+  due_ = now + kObservationInterval;
+  return observation_queries();
+}
+
+void Follower::on_results(std::span<const EffectResult> results, bool is_writer, Tick now) {
+  if (std::exchange(awaiting_, Awaiting::Nothing) == Awaiting::Observation) {
+    const auto seen = read_observation(results);
+    if (seen && running_) on_observation(*seen, is_writer, now);
+    return;
+  }
+  const auto failed = std::ranges::find(results, false, &EffectResult::has_value);
+  change_error_ =
+      failed == results.end() ? "" : truncated(failed->error().message, kMaxReportTextBytes);
+}
+
+void Follower::on_observation(const Observation& seen, bool is_writer, Tick now) {
+  if (!seen.row || seen.row->holder != Holder::Absent) {
+    vacant_since_.reset();
+  } else if (!vacant_since_) {
+    vacant_since_ = now;
+  }
+  standing_.may_claim = is_writer || now - vacant_since_.value_or(now) >= kWriterHeadStart;
+  cleaned_up_ = spec_->has_ended() && !seen.replica.configured;
+  observed_at_ = now;
+  status_ = seen.in_primary ? std::optional(describe(*spec_, seen)) : std::nullopt;
+
+  const Change change = decide(*spec_, standing_, seen);
+  if (change.action == Action::None) change_error_.clear();
+  if (change.action == Action::Start) {
+    if (now < next_start_) return;
+    next_start_ = now + kStartInterval;
+    log::info("import_starting", {{"position", change.position.text()}});
+  }
+  change_ = change_effects(change, seen, *spec_, node_);
+}
+
+std::optional<protocol::ImportStatus> Follower::status(Tick now) const {
+  if (!status_ || spec_->has_ended() || now - observed_at_ > kMaxStatusAge) return std::nullopt;
+  protocol::ImportStatus status = *status_;
+  if (status.state == protocol::ImportState::Waiting && !change_error_.empty()) {
+    status.state = protocol::ImportState::Blocked;
+    status.error = change_error_;
+  }
+  return status;
+}
+
+}  // namespace skep::agent::live_import

@@ -1,0 +1,54 @@
+// Observes the member's part in a live import, and makes the changes of decide.h. Pure.
+
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "agent/effects/effect.h"
+#include "agent/live_import/decide.h"
+#include "protocol/spec/node_spec.h"
+
+namespace skep::agent::live_import {
+
+class Follower {
+ public:
+  void set_spec(const protocol::NodeSpec& spec);
+  void set_member(bool running);
+  /// Galera has installed a view.
+  void probe_now() { due_ = Tick{}; }
+
+  /// Returns when to call next(), or nullopt while the follower is idle or awaits results.
+  std::optional<Tick> due() const;
+  /// Returns effects to run in order. Call on_results() exactly once with their results.
+  std::vector<Effect> next(Tick now);
+  void on_results(std::span<const EffectResult> results, bool is_writer, Tick now);
+
+  /// Returns nullopt unless there is an import, and the member was recently in the Primary
+  /// Component.
+  std::optional<protocol::ImportStatus> status(Tick now) const;
+
+ private:
+  enum class Awaiting : std::uint8_t { Nothing, Observation, Change };
+
+  void on_observation(const Observation& seen, bool is_writer, Tick now);
+
+  NodeId node_;
+  std::optional<protocol::ImportSpec> spec_;
+  Standing standing_;
+  bool running_ = false;
+  bool cleaned_up_ = false;  // The import has ended, and the member has no connection.
+
+  Tick due_{};
+  Awaiting awaiting_ = Awaiting::Nothing;
+  std::vector<Effect> change_;  // For the next call of next().
+  std::optional<Tick> vacant_since_;
+  Tick next_start_{};
+
+  std::optional<protocol::ImportStatus> status_;
+  Tick observed_at_{};
+  std::string change_error_;  // Of the last change, if that failed.
+};
+
+}  // namespace skep::agent::live_import

@@ -1,0 +1,217 @@
+#include "agent/live_import/queries.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/clients/database.h"
+#include "agent/clients/own_table.h"
+#include "agent/effects/limits.h"
+#include "agent/effects/results.h"
+#include "common/reasons/galera.h"
+#include "common/sql.h"
+#include "common/strings.h"
+#include "protocol/limits.h"
+
+namespace skep::agent::live_import {
+namespace {
+
+constexpr const char* kConnection = "skep_import";
+constexpr const char* kFollowerTable = "import_follower";
+/// In the directory of MariaDB's socket, which is the container's /run/mysqld.
+constexpr const char* kAuthoritiesFile = "skep-import-ca.pem";
+/// Limits a position to about 200 GTID domains.
+constexpr std::size_t kMaxPositionBytes = 8'192;
+
+// Columns of SHOW ALL SLAVES STATUS. Each error's text follows its number.
+constexpr std::size_t kIoRunning = 12;
+constexpr std::size_t kSqlRunning = 13;
+constexpr std::size_t kSkipCounter = 22;
+constexpr std::size_t kSecondsBehind = 34;
+constexpr std::size_t kIoErrno = 36;
+constexpr std::size_t kSqlErrno = 38;
+
+// The version is read before the view. A holder that has come back and started in between then
+// makes a claim fail. A row that a restore has brought back has another cluster's UUID.
+constexpr std::string_view kSelectVersion = "SET @version = (SELECT version FROM {} LIMIT 1)";
+constexpr std::string_view kSelectRow = R"sql(
+SELECT id, @version, started_id, exact, LEFT(node, 255), LEFT(error, 1000),
+  address = BINARY @@wsrep_node_incoming_address,
+  address <> '' AND FIND_IN_SET(address, BINARY (SELECT VARIABLE_VALUE
+    FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'WSREP_INCOMING_ADDRESSES')) > 0,
+  position, earlier_gtids, @@server_id, @@gtid_binlog_state,
+  (SELECT GROUP_CONCAT(gtid) FROM (SELECT CONCAT_WS('-', domain_id, server_id, MAX(seq_no)) AS gtid
+    FROM mysql.gtid_slave_pos WHERE server_id <> @@server_id GROUP BY domain_id, server_id) AS last)
+FROM {} WHERE cluster = BINARY (SELECT VARIABLE_VALUE
+  FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'WSREP_CLUSTER_STATE_UUID')
+LIMIT 1)sql";
+constexpr std::size_t kRowColumns = 13;
+
+RunSql import_session(std::vector<std::string> statements) {
+  statements.insert(statements.begin(), std::string(kOwnTableSession) +
+                                            ", NAMES utf8mb4, group_concat_max_len = 65536");
+  return {.socket = std::string(database::kSocket), .statements = std::move(statements)};
+}
+
+/// MariaDB quotes the statement that failed.
+std::string without_password(const std::string& error) {
+  const std::string upper = to_upper(error);
+  return truncated(error.substr(0, std::min(upper.find("IDENTIFIED"), upper.find("PASSWORD"))),
+                   kMaxReportTextBytes);
+}
+
+Replica parse_replica(const Rows& rows) {
+  Replica replica;
+  for (const SqlRow& row : rows.rows) {
+    if (row.size() <= kSqlErrno + 1 || row[0] != kConnection) continue;
+    replica = {.configured = true,
+               .receiving = row[kIoRunning] != "No",
+               .applying = row[kSqlRunning] != "No",
+               .receive_errno = parse_integer<unsigned>(row[kIoErrno]).value_or(0),
+               .apply_errno = parse_integer<unsigned>(row[kSqlErrno]).value_or(0),
+               .receive_error = truncated(row[kIoErrno + 1], kMaxReportTextBytes),
+               .apply_error = without_password(row[kSqlErrno + 1]),
+               .skip_counter = parse_integer<std::uint64_t>(row[kSkipCounter]).value_or(0)};
+    // The source's clients choose the timestamps from which this is computed.
+    if (const auto seconds = parse_integer<std::uint32_t>(row[kSecondsBehind]))
+      replica.lag = std::min<Duration>(std::chrono::seconds(*seconds), protocol::kMaxDuration);
+  }
+  return replica;
+}
+
+Result<GtidPosition> parse_gtids(const std::string& list) {
+  if (list.size() > kMaxPositionBytes) return Error{Code::Corrupt, "too many GTID domains"};
+  return GtidPosition::parse(list);
+}
+
+Result<void> add_row(const SqlRow& cells, Observation& seen) {
+  Row row;
+  if (cells.size() != kRowColumns || !parse_integer_into(cells[0], row.id) ||
+      !parse_integer_into(cells[1], row.version) || !parse_integer_into(cells[2], row.started_id))
+    return Error{Code::Corrupt, "skep.import_follower is damaged"};
+  row.exact = cells[3] == "1";
+  row.node = NodeId(cells[4]);
+  row.error = truncated(cells[5], kMaxReportTextBytes);
+  if (cells[7] == "1") row.holder = Holder::InView;
+  if (cells[6] == "1") row.holder = Holder::Self;
+  ASSIGN_OR_RETURN(row.checkpoint, parse_gtids(cells[8]));
+
+  // The binary log also has the cluster's own GTIDs, and those of earlier imports.
+  const std::vector<std::string> earlier = split(cells[9], ',');
+  std::vector<std::string> logged = split(cells[11], ',');
+  std::erase_if(logged, [&](const std::string& gtid) {
+    return contains(earlier, gtid) || contains(gtid, "-" + cells[10] + "-");
+  });
+  ASSIGN_OR_RETURN(seen.logged, parse_gtids(join(logged, ",")));
+  ASSIGN_OR_RETURN(seen.recorded, parse_gtids(cells[12]));
+  seen.row = std::move(row);
+  return {};
+}
+
+/// Fails unless the row is as it was observed. Of concurrent writes, Galera certifies only one.
+std::string update_row(const Row& row, const std::string& assignments) {
+  return fmt::format(
+      "BEGIN NOT ATOMIC UPDATE {} SET {} WHERE id = {} AND version = {} AND @@wsrep_on;"
+      " IF ROW_COUNT() < 1 THEN SIGNAL SQLSTATE '40001' SET MESSAGE_TEXT = 'the row has changed';"
+      " END IF; END",
+      base_table(kFollowerTable), assignments, row.id, row.version);
+}
+
+std::string change_source(const protocol::ImportSpec& spec) {
+  const bool verified = !spec.authorities.empty();
+  return fmt::format(
+      "CHANGE MASTER TO MASTER_HOST = {}, MASTER_PORT = {}, MASTER_USER = {}, MASTER_PASSWORD = {},"
+      " MASTER_SSL = {:d}, MASTER_SSL_VERIFY_SERVER_CERT = {:d}, MASTER_SSL_CA = '{}',"
+      " MASTER_CONNECT_RETRY = 5, MASTER_USE_GTID = slave_pos",
+      quote_string(spec.host), spec.port, quote_string(spec.user),
+      quote_string(spec.password.reveal()), spec.tls, verified,
+      verified ? fmt::format("/run/mysqld/{}", kAuthoritiesFile) : "");
+}
+
+std::vector<Effect> start_replica(const GtidPosition& position, const Observation& seen,
+                                  const protocol::ImportSpec& spec) {
+  const std::string gtids = quote_string(position.text());
+  RunSql sql = import_session(
+      {fmt::format("SET sql_log_off = 1, long_query_time = 86400, default_master_connection = '{}'",
+                   kConnection),
+       update_row(*seen.row,
+                  "version = version + 1, started_id = id, exact = FALSE, position = " + gtids),
+       // A crash can leave the connection's files incomplete.
+       seen.replica.configured ? "RESET SLAVE ALL" : "DO 0", "SET GLOBAL gtid_slave_pos = " + gtids,
+       change_source(spec),
+       "SET GLOBAL slave_parallel_mode = 'none', GLOBAL replicate_wild_ignore_table = " +
+           quote_string(join(spec.ignored_tables, ",")),
+       // By default, CREATE TABLE would drop an existing table, and only on this member. With
+       // wsrep_restart_slave, the replica would come back by itself after a partition.
+       fmt::format("SET GLOBAL slave_ddl_exec_mode = 'STRICT', GLOBAL wsrep_restart_slave = OFF,"
+                   " GLOBAL sql_slave_skip_counter = {}",
+                   seen.replica.skip_counter),
+       "START SLAVE"});
+  return {ReplaceFile{.path = fmt::format("{}/{}", database::kSocketDirectory, kAuthoritiesFile),
+                      .text = spec.authorities},
+          std::move(sql)};
+}
+
+/// Outside the Primary Component, MariaDB accepts these statements only with wsrep_on = OFF.
+RunSql stop_replica(bool remove) {
+  RunSql sql = import_session({"SET wsrep_on = OFF", fmt::format("STOP SLAVE '{}'", kConnection)});
+  if (remove) sql.statements.push_back(fmt::format("RESET SLAVE '{}' ALL", kConnection));
+  return sql;
+}
+
+}  // namespace
+
+std::vector<Effect> observation_queries() {
+  const std::string table = base_table(kFollowerTable);
+  return {import_session({"SHOW ALL SLAVES STATUS"}),
+          import_session({"SHOW GLOBAL STATUS LIKE 'wsrep\\_ready'"}),
+          import_session({fmt::format(kSelectVersion, table), fmt::format(kSelectRow, table)})};
+}
+
+Result<Observation> read_observation(std::span<const EffectResult> results) {
+  ASSIGN_OR_RETURN(const Rows replicas, as<Rows>(results[0]));
+  ASSIGN_OR_RETURN(const Rows ready, as<Rows>(results[1]));
+  Observation seen{.replica = parse_replica(replicas),
+                   .in_primary = !ready.rows.empty() && ready.rows[0].back() == "ON"};
+  const auto rows = as<Rows>(results[2]);
+  if (!rows) {
+    seen.row_is_known = rows.error().reason == Reason::SqlTableMissing;
+  } else {
+    // A row that Skep cannot have written counts as missing.
+    seen.row_is_known = true;
+    if (!rows->rows.empty()) (void)add_row(rows->rows[0], seen);
+  }
+  return seen;
+}
+
+std::vector<Effect> change_effects(const Change& change, const Observation& seen,
+                                   const protocol::ImportSpec& spec, const NodeId& self) {
+  const auto write = [&](const std::string& assignments) -> std::vector<Effect> {
+    return {import_session({update_row(*seen.row, assignments)})};
+  };
+  const std::string position = "position = " + quote_string(change.position.text());
+  switch (change.action) {
+    case Action::Stop:
+    case Action::Remove:
+      return {stop_replica(change.action == Action::Remove)};
+    case Action::Claim:
+      return write("version = version + 1, address = @@wsrep_node_incoming_address, node = " +
+                   quote_string(self.value));
+    case Action::Start:
+      return start_replica(change.position, seen, spec);
+    case Action::Checkpoint:
+      return write(position);
+    case Action::Fail:
+      return write(fmt::format(
+          "version = version + 1, exact = TRUE, {}, error = {}", position,
+          quote_string(fmt::format("{} {}", seen.replica.apply_errno, seen.replica.apply_error))));
+    case Action::Resign:
+      return write("version = version + 1, address = '', node = ''");
+    case Action::None:
+      break;
+  }
+  return {};
+}
+
+}  // namespace skep::agent::live_import
