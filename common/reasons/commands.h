@@ -65,10 +65,11 @@ REASON(UninstallFailed)  // A step of the uninstallation failed on a host.
 REASON(ImportSourceUnreachable)  // A member cannot log in to the server that is to be imported.
 REASON(ImportSourceIncompatible)  // That server cannot be copied or followed.
 REASON(ImportSourceBusy)  // That server is being changed at a time when it must not be.
-REASON(ImportNeedsAllMembers)  // An import cannot start, resume or end while a member is down.
+REASON(ImportNeedsAllMembers)  // An import cannot start or cut over while a member is down.
 REASON(ImportInProgress)  // Another import has not ended.
 REASON(ImportNotStarted)  // A cutover needs a complete copy.
 REASON(ImportStopped)  // No member is replicating from the imported server.
+REASON(ImportLagging)  // The cluster is far behind the imported server.
 REASON(ImportDataDiffers)  // A member's tables differ from those of the imported server.
 REASON(ImportFailed)  // A statement or a connection failed during an import.
 REASON(DumpNotImportable)  // A dump has statements that cannot be converted, or is too large.

@@ -128,6 +128,7 @@ struct Config {
   std::vector<std::string> motd{};  // One item for each line.
   BackupConfig backup{};
   ConsoleConfig console{};
+  protocol::ImportSpec live_import{};  // From pki/import_login.h. Set when a run starts.
 };
 
 /// An error or warning about skep.yaml, printed as "FILE:LINE:COLUMN: KEY: MESSAGE".

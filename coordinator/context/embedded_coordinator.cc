@@ -94,7 +94,8 @@ Result<View> execute_request(const ClusterContext& context, CoordinatorLock& loc
   if (prepared) prepared = check_needed_archives(context, ledger, request);
   if (!prepared) return std::move(prepared).error();
   ClusterContext effective = context;
-  if (request.maintains() || request.options<RecordRequest>().data_report)
+  const RecordRequest& record = request.options<RecordRequest>();
+  if (request.maintains() || record.data_report || record.live_import)
     effective.config = operating_config(context);
   ASSIGN_OR_RETURN(effective.config.image_sources, load_image_sources(effective));
 

@@ -9,11 +9,13 @@
 #include "coordinator/health/backups.h"
 #include "coordinator/health/database.h"
 #include "coordinator/health/expiry.h"
+#include "coordinator/health/live_import.h"
 #include "coordinator/model/view/critical_path.h"
 #include "coordinator/policy/explain/view_builder.h"
 #include "coordinator/policy/explain/why.h"
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/recovery/data_differences.h"
+#include "coordinator/policy/spec/live_import.h"
 
 namespace skep::coordinator {
 namespace {
@@ -25,6 +27,7 @@ constexpr Duration kHealthInterval{1'000};
 
 void record_request(RunState& run, const RecordRequest& record) {
   if (!record.uninstalled.empty()) return run.save(record_uninstall(run.policy_input()));
+  if (record.live_import) return run.save(Put{record_import(*record.live_import)});
   const auto& report = record.data_report;
   run.save(
       Put{report ? record_data_report(run.state(), *report) : record_acknowledgement(run.state())});
@@ -214,6 +217,7 @@ View Core::view(Now now) const {
     explain_verdict(node);
   }
   view.backups = assess_backups(run_.fleet(), run_.config().backup.enabled, now.utc);
+  view.live_import = assess_import(input);
   view.security = build_security_view(input, run_.keyring());
   operations_.describe(view);
   view.changes = changes();

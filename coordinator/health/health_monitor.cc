@@ -9,6 +9,7 @@
 #include "coordinator/health/expiry.h"
 #include "coordinator/health/flow_control.h"
 #include "coordinator/health/host.h"
+#include "coordinator/health/live_import.h"
 #include "coordinator/health/managers.h"
 #include "coordinator/health/member.h"
 #include "coordinator/health/proxy.h"
@@ -172,6 +173,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
       check_writer(input.fleet, now, conditions);
     check_flow_control(input.fleet, conditions);
     check_backup_reports(input, conditions);
+    check_import(input, conditions);
     check_outage(input, conditions);
     check_supplied_certificate(input, conditions);
     check_authorities(input, keyring, conditions);

@@ -72,10 +72,19 @@ struct OperateRequest {
   bool operator==(const OperateRequest&) const = default;
 };
 
-/// Stores the result of `verify --data` or `uninstall`, or else acknowledges recorded conditions.
+/// Starts, resumes or ends the following of a server. Its login is stored first
+/// (pki/import_login.h).
+struct ImportChange {
+  std::uint64_t id = 0;
+  std::string source{};  // A URL without the password, or empty to end the import.
+  bool operator==(const ImportChange&) const = default;
+};
+
+/// Stores the result of `verify --data`, `import` or `uninstall`, or else acknowledges conditions.
 struct RecordRequest {
   Duration timeout{0};  // As in ObserveRequest.
   std::optional<DataReport> data_report{};
+  std::optional<ImportChange> live_import{};
   bool wiped = false;                 // The uninstalled nodes were also erased.
   std::vector<NodeId> uninstalled{};  // The nodes that Skep was removed from.
   bool operator==(const RecordRequest&) const = default;

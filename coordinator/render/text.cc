@@ -238,6 +238,11 @@ View sanitize_view(View view) {
     scrub_explanation(error->explanation);
   };
   scrub_error(view.error);
+  if (view.live_import) {
+    scrub(view.live_import->status.follower.value);
+    scrub(view.live_import->status.position);
+    scrub_error(view.live_import->problem);
+  }
   for (OperationView& operation : view.operations) {
     scrub(operation.title);
     scrub(operation.activity);

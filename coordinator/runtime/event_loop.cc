@@ -18,6 +18,7 @@
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/client_certificate.h"
 #include "coordinator/pki/credential_store.h"
+#include "coordinator/pki/import_login.h"
 #include "coordinator/pki/operator_certificate.h"
 #include "coordinator/pki/repository_access.h"
 #include "coordinator/policy/security/client_tls.h"
@@ -338,6 +339,9 @@ Result<View> run_coordinator(const Config& config, const Request& request,
   const auto access = read_repository_access(dependencies.directory);
   if (!access && !read_only) return access.error();
   if (access) complete.backup.access = *access;
+  const auto& import_change = request.options<RecordRequest>().live_import;
+  complete.live_import = read_import_logins(dependencies.directory)
+      [import_change ? import_change->id : dependencies.ledger.get(fact::kImportId)];
   RETURN_IF_ERROR(update_client_ca(complete, dependencies, read_only));
   SystemClock clock;
   Core core(complete, request, read_cluster_state(dependencies.ledger), std::move(keyring),

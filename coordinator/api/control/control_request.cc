@@ -52,7 +52,13 @@ void fields(protocol::Is<OperateRequest> auto& m, auto&& f) {
   f("skip_checks", m.skip_checks);
 }
 
+void fields(protocol::Is<ImportChange> auto& m, auto&& f) {
+  f("id", m.id);
+  f("source", m.source);
+}
+
 void fields(protocol::Is<RecordRequest> auto& m, auto&& f) {
+  f("live_import", m.live_import);
   f("data_report", m.data_report);
 }
 

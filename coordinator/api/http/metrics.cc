@@ -197,6 +197,14 @@ void add_backup_gauges(GaugeWriter& gauges, const BackupView& backups) {
   gauges.value(to_seconds(*backups.archive_lag));
 }
 
+void add_import_gauges(GaugeWriter& gauges, const ImportView& view) {
+  gauges.declare("skep_import_following", "During a live import, 1 if changes are arriving.");
+  gauges.flag(!view.problem);
+  if (!view.status.lag) return;
+  gauges.declare("skep_import_lag_seconds", "How far the cluster is behind the imported server.");
+  gauges.value(to_seconds(*view.status.lag));
+}
+
 }  // namespace
 
 std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service,
@@ -219,6 +227,7 @@ std::string render_metrics(const std::optional<View>& view, const ServiceMetrics
   add_transfer_gauges(gauges, *view);
   add_expiry_gauges(gauges, view->security);
   add_backup_gauges(gauges, view->backups);
+  if (view->live_import) add_import_gauges(gauges, *view->live_import);
   add_condition_gauges(gauges, *view);
   return gauges.serialize();
 }

@@ -19,6 +19,7 @@
 #include "coordinator/model/ledger/ledger.h"
 #include "coordinator/model/view/backup_view.h"
 #include "coordinator/model/view/database_view.h"
+#include "coordinator/model/view/import_view.h"
 #include "coordinator/model/view/security_view.h"
 #include "coordinator/model/view/verdict.h"
 #include "protocol/messages.h"
@@ -223,6 +224,7 @@ struct View {
   SecurityView security{};
   RebuildView rebuild{};
   BackupView backups{};
+  std::optional<ImportView> live_import{};
   /// What `skep up` would do now.
   std::vector<PlanLine> plan;
   /// How many checks of their machines the reconcilers of all nodes have reported.

@@ -213,6 +213,13 @@ void fields(M& m, F&& f) {
   f("warnings", m.warnings);
 }
 
+template <protocol::Is<ImportView> M, typename F>
+void fields(M& m, F&& f) {
+  f("source", m.source);
+  f("status", m.status);
+  f("problem", m.problem);
+}
+
 template <protocol::Is<View> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
@@ -237,6 +244,7 @@ void fields(M& m, F&& f) {
   f("accounts", m.accounts);
   f("security", m.security);
   f("backups", m.backups);
+  f("live_import", m.live_import);
   f("rebuild", m.rebuild);
   f("plan", m.plan);
   f("observations", m.observations);

@@ -120,6 +120,10 @@ std::vector<Entry> bootstrap_entries(const PolicyInput& input, Intent bootstrap,
   const bool accepts_loss = from && from->seqno < input.state.get(fact::kHighestSeqno);
   if (accepts_loss) put.facts.set(fact::kHighestSeqno, from->seqno);
   if (accepts_loss || excludes_nodes) put.facts.set(fact::kSeqnoLoweredEpoch, epoch);
+  // A schema change and the source's GTID are not committed together.
+  if (input.state.has(fact::kImportSource) &&
+      input.fleet.find(bootstrap.node)->position_findings().interrupted_ddl)
+    put.facts.set(fact::kImportInterruptedDdl, true);
   if (put.facts.empty()) return {Begin{std::move(bootstrap)}};
   return {std::move(put), Begin{std::move(bootstrap)}};
 }

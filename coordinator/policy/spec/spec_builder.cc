@@ -31,6 +31,7 @@
 #include "coordinator/policy/security/consul_credentials.h"
 #include "coordinator/policy/security/firewall.h"
 #include "coordinator/policy/spec/backup_spec.h"
+#include "coordinator/policy/spec/live_import.h"
 #include "coordinator/policy/spec/mixed_series.h"
 #include "coordinator/policy/spec/server_settings.h"
 #include "coordinator/policy/swarm/swarm.h"
@@ -146,6 +147,7 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
   if (node.arbitrator) spec.backup = {};
+  if (!node.arbitrator) spec.live_import = build_import_spec(input);
   spec.restore = restore_spec(input.state, node.name);
   restrict_consul_tokens(node.name, node.server, spec.consul.acl);
   add_certificates(input, node, spec.tls);

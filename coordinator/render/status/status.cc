@@ -85,6 +85,26 @@ std::string writer_and_backups_text(const View& view, const Style& style) {
   return phrases.empty() ? "" : hanging_text("", join(phrases, " · "), style);
 }
 
+std::string import_headline(const std::optional<ImportView>& view) {
+  if (!view) return "";
+  const protocol::ImportStatus& status = view->status;
+  return "Importing " + view->source + " · " +
+         (view->problem
+              ? "not following"
+              : status.follower.value + " follows it · lag " +
+                    std::to_string(status.lag.value_or(Duration{0}).count() / 1000) + " s") +
+         "\n";
+}
+
+Json import_status_json(const ImportView& view) {
+  const protocol::ImportStatus& status = view.status;
+  return {{"source", view.source},
+          {"state", protocol::to_string(status.state)},
+          {"node", status.follower.empty() ? Json() : Json(configured_name(status.follower).value)},
+          {"position", status.position},
+          {"lag_s", status.lag ? Json(status.lag->count() / 1000) : Json()}};
+}
+
 }  // namespace
 
 std::string status_text(const View& view, const Style& style) {
@@ -99,6 +119,7 @@ std::string status_text(const View& view, const Style& style) {
          "\n" + writer_and_backups_text(view, style) +
          (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
          load_headline(view, style) + swarm_headline(view) + security_text(view.security, view.at) +
+         import_headline(view.live_import) +
          (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
          table_text(rows) + transfers_text(view) + conditions_text(view, style);
 }
@@ -117,6 +138,7 @@ Json status_json(const View& view) {
   document["nodes"] = nodes_json(view);
   document["security"] = security_json(view.security);
   document["backup"] = backup_status_json(view.backups);
+  if (view.live_import) document["import"] = import_status_json(*view.live_import);
   add_swarm_json(view, document);
   const OperationView* operation = current_operation(view);
   document["operation"] = operation == nullptr ? Json() : operation_json(*operation);

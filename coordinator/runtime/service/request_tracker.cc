@@ -30,6 +30,7 @@ struct CommandName {
     return std::string(operation_kind(*params));
   }
   std::string operator()(const RecordRequest& record) const {
+    if (record.live_import) return "import";
     return record.data_report ? "verify --data" : "acknowledge";
   }
   std::string operator()(const CommandRequest&) const { return "operation"; }

@@ -161,7 +161,8 @@ TEST_F(HttpServerTest, ReportsPortInUseAndInvalidEndpoint) {
 }
 
 TEST(MetricsTest, MatchesGoldenFile) {
-  const View view = sample::degraded();
+  View view = sample::degraded();
+  view.live_import = ImportView{.status = {.lag = Duration(3'000)}};
   golden::expect("metrics.txt",
                  render_metrics(view, {.firing_alerts = 1}, view.at + Duration(1'200)));
   EXPECT_THAT(render_metrics(std::nullopt, {}, {}),
