@@ -18,10 +18,10 @@ namespace {
 constexpr std::size_t kMaxDifferences = 20;
 
 /// Returns the source's tables, and those that members have in the imported databases.
-std::set<verify_data::TableName> tables_to_compare(const std::vector<verify_data::Tables>& listings,
-                                                   std::set<std::string> databases) {
+std::set<protocol::TableName> tables_to_compare(const std::vector<protocol::Tables>& listings,
+                                                std::set<std::string> databases) {
   for (const auto& [name, table] : listings.front()) databases.insert(name.database);
-  std::set<verify_data::TableName> names;
+  std::set<protocol::TableName> names;
   for (const auto& listing : listings) {
     for (const auto& [name, table] : listing) {
       if (databases.contains(name.database)) names.insert(name);
@@ -61,9 +61,9 @@ Result<Compared> compare_with_source(const Members& members, const Record& recor
   RETURN_IF_ERROR(sessions.query(
       "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT aligned;", kLongTimeout));
   ASSIGN_OR_RETURN(auto listers, verify_data::Sessions::open(servers, {kDescribeTables}));
-  ASSIGN_OR_RETURN(const auto listed, listers.query(verify_data::list_tables_sql(), kLongTimeout));
-  std::vector<verify_data::Tables> listings;
-  for (const auto& rows : listed) listings.push_back(verify_data::parse_tables(rows));
+  ASSIGN_OR_RETURN(const auto listed, listers.query(protocol::list_tables_sql(), kLongTimeout));
+  std::vector<protocol::Tables> listings;
+  for (const auto& rows : listed) listings.push_back(protocol::parse_tables(rows));
 
   Compared compared;
   std::vector<std::string> differences;

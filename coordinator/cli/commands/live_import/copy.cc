@@ -38,8 +38,8 @@ constexpr const char* kLoadSettings =
     "SET foreign_key_checks = 0, check_constraint_checks = 0,"
     " sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';\n";
 
-Result<void> copy_table(SqlSession& source, SqlSession& target, const verify_data::TableName& name,
-                        const verify_data::Table& table, const OnProgress& on_progress) {
+Result<void> copy_table(SqlSession& source, SqlSession& target, const protocol::TableName& name,
+                        const protocol::Table& table, const OnProgress& on_progress) {
   const std::string prefix = insert_prefix(name, table);
   std::string batch;
   std::uint64_t count = 0;
@@ -90,14 +90,14 @@ Result<SourceSnapshot> start_snapshot(SqlSession& source, const std::string& ddl
   ASSIGN_OR_RETURN(const auto gtids, source.query_value(kStartSnapshot, kLongTimeout));
   auto position = GtidPosition::parse(gtids);
   if (!position) return std::move(position).error().within("the position of the snapshot");
-  ASSIGN_OR_RETURN(const auto tables, source.query(verify_data::list_tables_sql(), kLongTimeout));
+  ASSIGN_OR_RETURN(const auto tables, source.query(protocol::list_tables_sql(), kLongTimeout));
   ASSIGN_OR_RETURN(const auto marker, read_ddl_marker(source));
   if (marker != ddl_marker) {
     return refusal(Reason::ImportSourceBusy,
                    "the source's definitions changed while they were read; nothing was changed",
                    {.fix = {"Repeat the command while nobody changes tables or accounts there."}});
   }
-  return SourceSnapshot{std::move(*position), verify_data::parse_tables(tables)};
+  return SourceSnapshot{std::move(*position), protocol::parse_tables(tables)};
 }
 
 Result<void> copy_snapshot(SqlSession& source, const SourceSnapshot& snapshot,

@@ -5,14 +5,14 @@
 #include <string>
 
 #include "coordinator/cli/commands/live_import/definitions.h"
-#include "coordinator/cli/commands/verify_data/tables.h"
 #include "protocol/mariadb/gtid_position.h"
+#include "protocol/mariadb/tables.h"
 
 namespace skep::coordinator::live_import {
 
 struct SourceSnapshot {
   GtidPosition position;
-  verify_data::Tables tables;
+  protocol::Tables tables;
 };
 
 /// Returns a value that changes with the server's definitions and accounts.

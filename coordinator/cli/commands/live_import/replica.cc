@@ -37,7 +37,7 @@ std::string name_pattern(const std::string& name) {
 
 /// This must not cover the grant tables or mysql.proc: see README.md.
 std::string ignored_tables(const Record& record,
-                           const std::vector<verify_data::TableName>& sequences) {
+                           const std::vector<protocol::TableName>& sequences) {
   std::string list = R"(skep.%,skep\_verify.%,sys.%,mysql.time\_zone%,mysql.help\_%,mysql.rds\_%)";
   for (const std::string& database : record.unrelated) list += "," + name_pattern(database) + ".%";
   for (const auto& sequence : sequences) list += "," + name_pattern(to_string(sequence));
@@ -67,7 +67,7 @@ Result<Replica> parse_replica(const NodeId& node, const std::vector<SqlRow>& row
   return replica;
 }
 
-Secret start_replica_sql(const Record& record, const std::vector<verify_data::TableName>& sequences,
+Secret start_replica_sql(const Record& record, const std::vector<protocol::TableName>& sequences,
                          bool encrypted, std::uint64_t skip_counter) {
   const Source& source = record.source;
   const bool verified = !source.ca.empty();

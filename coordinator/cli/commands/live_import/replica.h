@@ -9,8 +9,8 @@
 
 #include "common/sql.h"
 #include "coordinator/cli/commands/live_import/record.h"
-#include "coordinator/cli/commands/verify_data/tables.h"
 #include "protocol/mariadb/gtid_position.h"
+#include "protocol/mariadb/tables.h"
 
 namespace skep::coordinator::live_import {
 
@@ -36,7 +36,7 @@ Result<Replica> parse_replica(const NodeId& node, const std::vector<SqlRow>& row
 
 /// Configures and starts the connection, which ignores `sequences`. The result contains the
 /// password.
-Secret start_replica_sql(const Record& record, const std::vector<verify_data::TableName>& sequences,
+Secret start_replica_sql(const Record& record, const std::vector<protocol::TableName>& sequences,
                          bool encrypted, std::uint64_t skip_counter);
 
 inline constexpr const char* kStopReplica = "STOP SLAVE 'skep_import';\n";

@@ -8,28 +8,28 @@
 
 namespace skep::coordinator::live_import {
 
-std::string quote_table(const verify_data::TableName& name) {
+std::string quote_table(const protocol::TableName& name) {
   return quote_identifier(name.database) + "." + quote_identifier(name.table);
 }
 
-std::string select_rows_sql(const verify_data::TableName& name, const verify_data::Table& table) {
+std::string select_rows_sql(const protocol::TableName& name, const protocol::Table& table) {
   std::vector<std::string> fields;
   for (const auto& column : table.columns) {
     const std::string value = quote_identifier(column.name);
     fields.push_back(value + " <=> NULL");
     fields.push_back(column.type == "float" ? value + " * 1e0" : value);
   }
-  return fmt::format("SELECT {} FROM {};\n", join(fields, ", "), verify_data::base_table_sql(name));
+  return fmt::format("SELECT {} FROM {};\n", join(fields, ", "), protocol::base_table_sql(name));
 }
 
-std::string insert_prefix(const verify_data::TableName& name, const verify_data::Table& table) {
+std::string insert_prefix(const protocol::TableName& name, const protocol::Table& table) {
   std::vector<std::string> names;
   names.reserve(table.columns.size());
   for (const auto& column : table.columns) names.push_back(quote_identifier(column.name));
   return fmt::format("INSERT INTO {} ({}) VALUES ", quote_table(name), join(names, ", "));
 }
 
-Result<std::string> row_literal(const verify_data::Table& table, const SqlRow& row) {
+Result<std::string> row_literal(const protocol::Table& table, const SqlRow& row) {
   if (row.size() != 2 * table.columns.size())
     return Error{Code::Corrupt, "the source sent a malformed row"};
   std::string literal = "(";

@@ -5,20 +5,20 @@
 #include <string>
 
 #include "common/result.h"
-#include "coordinator/cli/commands/verify_data/tables.h"
+#include "protocol/mariadb/tables.h"
 
 namespace skep::coordinator::live_import {
 
-std::string quote_table(const verify_data::TableName& name);
+std::string quote_table(const protocol::TableName& name);
 
 /// Selects two fields for each column: whether it is NULL, and its value. The session must have
 /// character_set_results = binary.
-std::string select_rows_sql(const verify_data::TableName& name, const verify_data::Table& table);
+std::string select_rows_sql(const protocol::TableName& name, const protocol::Table& table);
 
 /// Returns "INSERT INTO ... VALUES ".
-std::string insert_prefix(const verify_data::TableName& name, const verify_data::Table& table);
+std::string insert_prefix(const protocol::TableName& name, const protocol::Table& table);
 
 /// Returns "(...)" for a row of select_rows_sql(). Fails with Code::Corrupt for any other row.
-Result<std::string> row_literal(const verify_data::Table& table, const SqlRow& row);
+Result<std::string> row_literal(const protocol::Table& table, const SqlRow& row);
 
 }  // namespace skep::coordinator::live_import

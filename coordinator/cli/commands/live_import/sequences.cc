@@ -21,12 +21,12 @@ FROM )";
 
 }  // namespace
 
-Result<std::vector<verify_data::TableName>> list_sequences(SqlSession& source) {
+Result<std::vector<protocol::TableName>> list_sequences(SqlSession& source) {
   ASSIGN_OR_RETURN(const auto rows,
                    source.query("SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES"
                                 " WHERE TABLE_TYPE = 'SEQUENCE'",
                                 kLongTimeout));
-  std::vector<verify_data::TableName> names;
+  std::vector<protocol::TableName> names;
   for (const SqlRow& row : rows) {
     if (!dump::is_system_schema(row.front())) names.push_back({row.front(), row.back()});
   }

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "coordinator/cli/commands/live_import/member.h"
-#include "coordinator/cli/commands/verify_data/tables.h"
+#include "protocol/mariadb/tables.h"
 
 namespace skep::coordinator::live_import {
 
-Result<std::vector<verify_data::TableName>> list_sequences(SqlSession& source);
+Result<std::vector<protocol::TableName>> list_sequences(SqlSession& source);
 
 /// Gives the cluster all sequences of the source, with their current settings and next values.
 Result<void> copy_sequences(SqlSession& source, const Member& member);

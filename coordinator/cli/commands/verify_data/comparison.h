@@ -8,11 +8,15 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/cli/commands/verify_data/tables.h"
 #include "coordinator/model/ledger/data_report.h"
 #include "coordinator/render/verify.h"
+#include "protocol/mariadb/tables.h"
 
 namespace skep::coordinator::verify_data {
+
+using protocol::Table;
+using protocol::TableName;
+using protocol::Tables;
 
 /// One table on one member.
 struct Reading {

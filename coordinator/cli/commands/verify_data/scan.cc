@@ -45,7 +45,7 @@ Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& compa
                            const OnProgress& on_progress) {
   ASSIGN_OR_RETURN(auto snapshot, take_snapshot(members));
   std::vector<Tables> tables;
-  for (const auto& rows : snapshot.listings) tables.push_back(parse_tables(rows));
+  for (const auto& rows : snapshot.listings) tables.push_back(protocol::parse_tables(rows));
   if (comparison.seqno < 0) {
     comparison.seqno = snapshot.seqno;
     for (const Tables& listed : tables) {
@@ -53,7 +53,7 @@ Result<void> scan_snapshot(const std::vector<Member>& members, Comparison& compa
     }
   }
 
-  const std::set<TableName> views = parse_views(snapshot.listings.front());
+  const std::set<TableName> views = protocol::parse_views(snapshot.listings.front());
   std::size_t number = 0;
   for (auto& [name, result] : comparison.tables) {
     const std::string title = fmt::format("Comparing {} (table {} of {}): ", to_string(name),

@@ -5,7 +5,7 @@
 
 #include "common/random.h"
 #include "common/strings.h"
-#include "coordinator/cli/commands/verify_data/tables.h"
+#include "protocol/mariadb/tables.h"
 
 namespace skep::coordinator::verify_data {
 namespace {
@@ -135,7 +135,7 @@ Result<Snapshot> take_snapshot(const std::vector<Member>& members) {
 
   ASSIGN_OR_RETURN(auto listers, Sessions::open(members, {kDescribeTables}));
   ASSIGN_OR_RETURN(auto listings,
-                   listers.query(kSessionSettings + list_tables_sql(), kListTimeout));
+                   listers.query(kSessionSettings + protocol::list_tables_sql(), kListTimeout));
   return Snapshot{std::move(readers), std::move(listings),
                   parse_integer<std::int64_t>(first[0][0]).value_or(-1)};
 }

@@ -99,7 +99,7 @@ TEST(LiveImportTest, APositionHasTheHighestGtidOfEachDomain) {
 }
 
 TEST(LiveImportTest, RowsKeepNullApartFromText) {
-  const verify_data::Table table{.columns = {{"a", "text"}, {"b", "text"}, {"c", "uuid"}}};
+  const protocol::Table table{.columns = {{"a", "text"}, {"b", "text"}, {"c", "uuid"}}};
   EXPECT_EQ(row_literal(table, {"1", "NULL", "0", "NULL", "0", "'"}).value(),
             "(NULL,_binary'NULL','''')");
   EXPECT_FALSE(row_literal(table, {"1"}));
@@ -136,7 +136,7 @@ TEST(LiveImportTest, NamesTheAccountsThatHaveGainedRights) {
 TEST(LiveImportTest, EveryMemberMustEqualTheSource) {
   verify_data::Readings readings;
   for (const char* name : {"source", "sw1", "sw2"})
-    readings.push_back({NodeId(name), verify_data::Table{}, 2, 7});
+    readings.push_back({NodeId(name), protocol::Table{}, 2, 7});
   EXPECT_EQ(difference_from_source(readings), "");
   readings[2].checksum = 8;
   EXPECT_EQ(difference_from_source(readings), "source: 2 rows; sw2: 2 rows, other values");

@@ -61,21 +61,21 @@ TEST(VerifyDataTest, ATableThatHasDisappearedIsNotEqual) {
 }
 
 TEST(VerifyDataTest, EveryReadHasAnIndexHintThatAViewWouldReject) {
-  EXPECT_THAT(checksum_chunk_sql({"d", "t"}, {}, true, 10),
+  EXPECT_THAT(protocol::checksum_chunk_sql({"d", "t"}, {}, true, 10),
               testing::EndsWith(" FROM `d`.`t` USE INDEX ();\n"));
-  EXPECT_THAT(checksum_chunk_sql({"d", "t"}, {.key = {"a"}}, true, 10),
+  EXPECT_THAT(protocol::checksum_chunk_sql({"d", "t"}, {.key = {"a"}}, true, 10),
               testing::Not(testing::ContainsRegex("`t` [^F]")));
 }
 
 TEST(VerifyDataTest, TheChunkKeyEndsAtAColumnThatCannotDelimitChunks) {
-  const Tables tables = parse_tables({{"table", "d", "t", "InnoDB", "", "5"},
-                                      {"column", "d", "t", "a", "int", ""},
-                                      {"column", "d", "t", "b", "enum", ""},
-                                      {"column", "d", "t", "c", "int", ""},
-                                      {"column", "d", "view", "a", "int", ""},
-                                      {"key", "d", "t", "a", "1", ""},
-                                      {"key", "d", "t", "b", "2", ""},
-                                      {"key", "d", "t", "c", "3", ""}});
+  const Tables tables = protocol::parse_tables({{"table", "d", "t", "InnoDB", "", "5"},
+                                                {"column", "d", "t", "a", "int", ""},
+                                                {"column", "d", "t", "b", "enum", ""},
+                                                {"column", "d", "t", "c", "int", ""},
+                                                {"column", "d", "view", "a", "int", ""},
+                                                {"key", "d", "t", "a", "1", ""},
+                                                {"key", "d", "t", "b", "2", ""},
+                                                {"key", "d", "t", "c", "3", ""}});
   ASSERT_EQ(tables.size(), 1U);
   EXPECT_THAT(tables.begin()->second.key, ElementsAre("a"));
 }

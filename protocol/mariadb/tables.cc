@@ -1,4 +1,4 @@
-#include "coordinator/cli/commands/verify_data/tables.h"
+#include "protocol/mariadb/tables.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 
 #include "common/strings.h"
 
-namespace skep::coordinator::verify_data {
+namespace skep::protocol {
 namespace {
 
 /// Returns whether values keep their order in a user variable. ENUM values, for example, do not.
@@ -119,4 +119,4 @@ std::string checksum_chunk_sql(const TableName& name, const Table& table, bool f
          " AS UNSIGNED)), 0) % 18446744073709551616 FROM " + source + ";\n";
 }
 
-}  // namespace skep::coordinator::verify_data
+}  // namespace skep::protocol

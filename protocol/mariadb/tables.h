@@ -11,7 +11,7 @@
 
 #include "common/sql.h"
 
-namespace skep::coordinator::verify_data {
+namespace skep::protocol {
 
 struct TableName {
   std::string database;
@@ -57,4 +57,4 @@ std::set<TableName> parse_views(const std::vector<SqlRow>& rows);
 std::string checksum_chunk_sql(const TableName& name, const Table& table, bool first,
                                std::uint64_t size);
 
-}  // namespace skep::coordinator::verify_data
+}  // namespace skep::protocol
