@@ -244,6 +244,7 @@ std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now,
                                     .running = database.running,
                                     .epoch = state_.epoch,
                                     .position = protocol::Position{database.uuid, database.seqno}};
+    reconciler.findings.position.interrupted_ddl = database.interrupted_ddl;
   } else if (reconciler.name == "consul") {
     consul_ = true;
     const auto available =
@@ -497,6 +498,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
                           .sequence = ++sequence_,
                           .generation = assigned_ ? state_.generation : 0};
   health.task = task_;
+  health.live_import = live_import;
   health.preconditions = preconditions;
   health.disk_percent = {{"system", 10}};
   if (spec_ && !spec_->down) health.routing = route(all);

@@ -47,6 +47,7 @@ class FakeAgent {
     bool running = false;
     bool primary = false;
     bool was_last = false;  // It was the last member to stop.
+    bool interrupted_ddl = false;
   };
 
   FakeAgent(NodeId node, FakeCluster& cluster);
@@ -126,6 +127,7 @@ class FakeAgent {
   std::set<protocol::TaskKind> failing_tasks;
   protocol::PreconditionStatus preconditions;
   std::vector<protocol::TaskKind> tasks_run;
+  std::optional<protocol::ImportStatus> live_import;
   std::vector<std::string> log;  // The MariaDB log.
 
  private:
