@@ -6,12 +6,12 @@
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
-#include "coordinator/cli/commands/live_import/follow.h"
 #include "coordinator/cli/commands/live_import/login.h"
 #include "coordinator/cli/commands/live_import/report.h"
-#include "coordinator/cli/commands/live_import/start.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/direct/live_import/follow.h"
+#include "coordinator/direct/live_import/start.h"
 #include "coordinator/model/view/json_output.h"
 
 namespace skep::coordinator::live_import {

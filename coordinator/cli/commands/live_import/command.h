@@ -6,8 +6,8 @@
 #include <string>
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/live_import/compatibility.h"
-#include "coordinator/cli/commands/live_import/member.h"
+#include "coordinator/direct/live_import/compatibility.h"
+#include "coordinator/direct/live_import/member.h"
 
 namespace skep::coordinator::live_import {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/live_import/source.h"
+#include "coordinator/direct/live_import/source.h"
 
 namespace skep::coordinator::live_import {
 

@@ -6,9 +6,9 @@
 #include <string>
 
 #include "common/json.h"
-#include "coordinator/cli/commands/live_import/cutover.h"
-#include "coordinator/cli/commands/live_import/replica.h"
-#include "coordinator/cli/commands/live_import/server_facts.h"
+#include "coordinator/direct/live_import/cutover.h"
+#include "coordinator/direct/live_import/replica.h"
+#include "coordinator/direct/live_import/server_facts.h"
 #include "coordinator/dump/findings.h"
 #include "coordinator/render/text.h"
 

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "coordinator/cli/change.h"
-#include "coordinator/cli/commands/verify_data/scan.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/direct/verify/probes.h"
+#include "coordinator/direct/verify_data/scan.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/recovery/data_differences.h"
 

@@ -1,10 +1,10 @@
 #include <gmock/gmock.h>
 
 #include "common/explanation.h"
-#include "coordinator/cli/commands/live_import/checksums.h"
-#include "coordinator/cli/commands/live_import/compatibility.h"
-#include "coordinator/cli/commands/live_import/replica.h"
-#include "coordinator/cli/commands/live_import/rows.h"
+#include "coordinator/direct/live_import/checksums.h"
+#include "coordinator/direct/live_import/compatibility.h"
+#include "coordinator/direct/live_import/replica.h"
+#include "coordinator/direct/live_import/rows.h"
 
 namespace skep::coordinator::live_import {
 namespace {

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "coordinator/cli/commands/verify_data/comparison.h"
+#include "coordinator/direct/verify_data/comparison.h"
 #include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::verify_data {

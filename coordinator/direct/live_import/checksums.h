@@ -1,0 +1,27 @@
+// Compares the tables of a source that is no longer written with those of every member.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "coordinator/direct/live_import/member.h"
+#include "coordinator/direct/live_import/record.h"
+#include "coordinator/direct/verify_data/comparison.h"
+
+namespace skep::coordinator::live_import {
+
+struct Compared {
+  std::uint64_t tables = 0;
+  std::uint64_t rows = 0;
+};
+
+/// Says how the members differ from the source, whose reading is the first. Returns "" if they do
+/// not. Pure.
+std::string difference_from_source(const verify_data::Readings& readings);
+
+/// Fails with Reason::ImportDataDiffers, naming the tables. `record` must have the password.
+Result<Compared> compare_with_source(const Members& members, const Record& record,
+                                     const OnProgress& on_progress);
+
+}  // namespace skep::coordinator::live_import

@@ -1,0 +1,56 @@
+#include "coordinator/direct/live_import/cutover.h"
+
+#include <utility>
+
+#include "common/explanation.h"
+#include "common/reasons/commands.h"
+#include "coordinator/direct/live_import/follow.h"
+#include "coordinator/direct/live_import/sequences.h"
+#include "coordinator/direct/live_import/server_facts.h"
+
+namespace skep::coordinator::live_import {
+namespace {
+
+/// Notices a busy source before the operator has waited for the checksums.
+constexpr const char* kWatchForWrites = "DO SLEEP(2);\n";
+
+Result<void> check_unchanged(SqlSession& source, const GtidPosition& expected) {
+  ASSIGN_OR_RETURN(const auto position, read_binlog_position(source));
+  if (position == expected) return {};
+  return refusal(Reason::ImportSourceBusy,
+                 "the source is still being written, so the cluster keeps following it",
+                 {"Writes after the cutover would be lost.",
+                  {"its position moved from " + expected.text() + " to " + position.text()},
+                  {"Stop the applications, and run this on the source:",
+                   "SET GLOBAL read_only = ON, GLOBAL event_scheduler = OFF;",
+                   "Accounts with ALL PRIVILEGES on *.* can still write, so disconnect them. Then:",
+                   "skep import cutover"}});
+}
+
+}  // namespace
+
+Result<FinalState> verify_final_state(const Members& members, const Record& record,
+                                      const OnProgress& on_progress) {
+  on_progress("Checking that " + record.source.address() + " is no longer written");
+  ASSIGN_OR_RETURN(const auto session, members.front().connect_to(record.source));
+  SqlSession& source = *session;
+  ASSIGN_OR_RETURN(const auto position, read_binlog_position(source));
+  RETURN_IF_ERROR(source.send(kWatchForWrites));
+  ASSIGN_OR_RETURN(const auto follower, start_following(members, record));
+  RETURN_IF_ERROR(check_unchanged(source, position));
+  RETURN_IF_ERROR(catch_up(follower, record.source, position, on_progress));
+
+  RETURN_IF_ERROR(copy_sequences(source, follower));
+  const auto compared = compare_with_source(members, record, on_progress);
+  // A firewall may have dropped the idle connection during a long comparison.
+  ASSIGN_OR_RETURN(const auto fresh, members.front().connect_to(record.source));
+  ASSIGN_OR_RETURN(const auto facts, read_settings(*fresh));
+  // This comes first, because a late write also explains a difference.
+  RETURN_IF_ERROR(check_unchanged(*fresh, position));
+  if (!compared) return compared.error();
+  ASSIGN_OR_RETURN(const auto rights, record.rights.empty() ? Rights() : read_rights(members));
+  return FinalState{position, *compared, facts["read_only"] != "OFF",
+                    accounts_with_new_rights(record.rights, rights)};
+}
+
+}  // namespace skep::coordinator::live_import

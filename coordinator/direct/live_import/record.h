@@ -1,0 +1,32 @@
+// The state of the import. It is a row in the cluster, so it survives the loss of any member.
+
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "coordinator/direct/live_import/member.h"
+#include "coordinator/direct/live_import/rights.h"
+
+namespace skep::coordinator::live_import {
+
+struct Record {
+  Source source{};                    // Its password is not stored.
+  std::set<std::string> databases{};  // Those that the copy writes to.
+  std::set<std::string> unrelated{};  // The cluster's other databases.
+  Rights rights{};                    // At the end of the copy. Empty if Skep 1.0 made it.
+  bool copied = false;
+  bool restored = false;  // Set on reading if the row comes from a backup.
+};
+
+/// Reads the JSON of a row. Fails with Code::Corrupt unless Skep could have written it.
+Result<Record> parse_record(const std::string& text);
+
+/// Returns nullopt if no import is in progress. Fails with Code::Corrupt if the table is damaged.
+Result<std::optional<Record>> read_record(const Member& member);
+Result<void> write_record(const Member& member, const Record& record);
+/// Succeeds whatever has become of the table.
+Result<void> remove_record(const Member& member);
+
+}  // namespace skep::coordinator::live_import
