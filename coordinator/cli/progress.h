@@ -16,7 +16,7 @@ class ProgressDisplay {
   ProgressDisplay(const Invocation& invocation, RunKind kind)
       : style_(progress_style(invocation)),
         redraw_(stderr_is_terminal() && !invocation.verbose),
-        silent_(kind == RunKind::Command),
+        silent_(kind == RunKind::Command || kind == RunKind::Record),
         progress_(kind, invocation.verbose) {}
 
   /// Shows the latest status snapshot, which must have passed through sanitize_view().

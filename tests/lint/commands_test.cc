@@ -37,7 +37,6 @@ const Rule kRules[] = {
       {"commands/import.cc", "streams a file to a node"},
       {"commands/set_aside.cc", "streams a file from a node"},
       {"backup_client.cc", "submits typed jobs to the backup service"},
-      {"commands/live_import/", "copies from another server"},
       {"commands/verify_data/", "an independent check"}}},
 };
 

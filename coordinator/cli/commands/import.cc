@@ -186,7 +186,7 @@ live_import::Member import_member(const ClusterContext& context,
 Result<int> import_server(const Invocation& invocation, const ImportOptions& options,
                           const ClusterContext& context, const View& view, const NodeId& writer) {
   ASSIGN_OR_RETURN(const auto machines, find_machines(context));
-  live_import::Destination destination{context.config.cluster, context.state_dir};
+  live_import::Destination destination;
   destination.members.push_back(import_member(context, machines, writer));
   for (const NodeConfig& node : context.roster) {
     if (node.role != NodeRole::Arbitrator && node.name != writer)
@@ -199,7 +199,7 @@ Result<int> import_server(const Invocation& invocation, const ImportOptions& opt
     const protocol::Volume& volume = node.health->volumes.at("mysql");
     destination.free_space[node.name] = {volume.size.count - volume.used.count};
   }
-  return live_import::run_live_import(invocation, options, destination);
+  return live_import::run_live_import(invocation, context, options, destination);
 }
 
 }  // namespace

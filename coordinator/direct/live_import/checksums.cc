@@ -71,10 +71,11 @@ Result<Compared> compare_with_source(const Members& members, const Record& recor
   for (const auto& name : names) {
     const std::string title = fmt::format("Comparing {} (table {} of {}): ", to_string(name),
                                           ++compared.tables, names.size());
+    RETURN_IF_ERROR(on_progress(title));
     auto readings = verify_data::empty_readings(servers, listings, name);
     auto read =
         verify_data::read_table(sessions, name, readings, verify_data::Pace::Full,
-                                [&](const std::string& rows) { on_progress(title + rows); });
+                                [&](const std::string& rows) { (void)on_progress(title + rows); });
     if (!read) return std::move(read).error().within("cannot compare " + to_string(name));
     compared.rows += readings.front().rows;
     if (const std::string text = difference_from_source(readings); !text.empty())

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/explanation.h"
+#include "common/load_grants.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/direct/import/loader.h"
@@ -33,18 +34,14 @@ SELECT BINLOG_GTID_POS(
 /// Releases the metadata locks, which would block DDL on the source.
 constexpr const char* kReleaseTable = "ROLLBACK TO SAVEPOINT started;\n";
 
-// A value that the source holds must be stored as it is, even if it breaks a rule.
-constexpr const char* kLoadSettings =
-    "SET foreign_key_checks = 0, check_constraint_checks = 0,"
-    " sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';\n";
-
 Result<void> copy_table(SqlSession& source, SqlSession& target, const protocol::TableName& name,
                         const protocol::Table& table, const OnProgress& on_progress) {
   const std::string prefix = insert_prefix(name, table);
   std::string batch;
   std::uint64_t count = 0;
   const auto flush = [&]() -> Result<void> {
-    on_progress(fmt::format("{} of about {} rows", count, std::max(count, table.estimated_rows)));
+    RETURN_IF_ERROR(on_progress(
+        fmt::format("{} of about {} rows", count, std::max(count, table.estimated_rows))));
     if (batch.empty()) return {};
     return target.send(prefix + std::exchange(batch, {}) + ";\n", kLongTimeout);
   };
@@ -67,14 +64,14 @@ Result<void> copy_table(SqlSession& source, SqlSession& target, const protocol::
 Result<void> copy_rows(SqlSession& source, const SourceSnapshot& snapshot, const Member& member,
                        const Grants& grants, const OnProgress& on_progress) {
   ASSIGN_OR_RETURN(const auto target, member.connect_as(grants));
-  RETURN_IF_ERROR(target->send(kLoadSettings));
+  RETURN_IF_ERROR(target->send(fmt::format("SET {};\n", kLoadRowsUnchanged)));
   RETURN_IF_ERROR(source.send("SET character_set_results = binary;\n"));
   std::size_t number = 0;
   for (const auto& [name, table] : snapshot.tables) {
     const std::string title = fmt::format("Copying {} (table {} of {}): ", to_string(name),
                                           ++number, snapshot.tables.size());
     auto copied = copy_table(source, *target, name, table,
-                             [&](const std::string& rows) { on_progress(title + rows); });
+                             [&](const std::string& rows) { return on_progress(title + rows); });
     if (!copied) return std::move(copied).error().within("cannot copy " + to_string(name));
   }
   return source.send("COMMIT;\n");
@@ -104,18 +101,17 @@ Result<void> copy_snapshot(SqlSession& source, const SourceSnapshot& snapshot,
                            const Definitions& definitions, const Member& member,
                            const OnProgress& on_progress) {
   const auto steps = [&](const ImportWork::Run& run) -> Result<void> {
-    on_progress("Creating tables");
     for (const dump::Step& step : definitions.steps) {
+      RETURN_IF_ERROR(on_progress("Creating tables"));
       RETURN_IF_ERROR(run(step));
     }
     return {};
   };
-  const auto rows = [&] {
+  const auto rows = [&]() -> Result<void> {
     // A column's default can use a sequence, which needs SELECT as well.
     const Grants grants = grants_on(definitions.scan.findings.databases, "SELECT, INSERT");
-    auto copied = copy_rows(source, snapshot, member, grants, on_progress);
-    on_progress("Creating accounts and stored programs");
-    return copied;
+    RETURN_IF_ERROR(copy_rows(source, snapshot, member, grants, on_progress));
+    return on_progress("Creating accounts and stored programs");
   };
   const auto loaded =
       load_import(member.in_container, definitions.target, definitions.scan, {steps, rows});

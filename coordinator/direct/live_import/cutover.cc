@@ -4,7 +4,6 @@
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
-#include "coordinator/direct/live_import/follow.h"
 #include "coordinator/direct/live_import/sequences.h"
 #include "coordinator/direct/live_import/server_facts.h"
 
@@ -29,18 +28,26 @@ Result<void> check_unchanged(SqlSession& source, const GtidPosition& expected) {
 
 }  // namespace
 
-Result<FinalState> verify_final_state(const Members& members, const Record& record,
+Result<FinalState> verify_final_state(const Members& members, Record& record, const Agents& agents,
                                       const OnProgress& on_progress) {
-  on_progress("Checking that " + record.source.address() + " is no longer written");
+  for (const Member& member : members) {
+    if (const auto serving = read_connections(member); !serving)
+      return not_serving(member, serving.error());
+  }
+  // Resuming would take the operator's word that the position is right.
+  ASSIGN_OR_RETURN(const auto view, agents.observe());
+  if (view && view->status.state == protocol::ImportState::PositionUnknown) return *view->problem;
+  RETURN_IF_ERROR(
+      on_progress("Checking that " + record.source.address() + " is no longer written"));
   ASSIGN_OR_RETURN(const auto session, members.front().connect_to(record.source));
   SqlSession& source = *session;
   ASSIGN_OR_RETURN(const auto position, read_binlog_position(source));
   RETURN_IF_ERROR(source.send(kWatchForWrites));
-  ASSIGN_OR_RETURN(const auto follower, start_following(members, record));
+  RETURN_IF_ERROR(start_following(members, record, agents));
   RETURN_IF_ERROR(check_unchanged(source, position));
-  RETURN_IF_ERROR(catch_up(follower, record.source, position, on_progress));
+  RETURN_IF_ERROR(catch_up(agents, position, on_progress));
 
-  RETURN_IF_ERROR(copy_sequences(source, follower));
+  RETURN_IF_ERROR(copy_sequences(source, members.front()));
   const auto compared = compare_with_source(members, record, on_progress);
   // A firewall may have dropped the idle connection during a long comparison.
   ASSIGN_OR_RETURN(const auto fresh, members.front().connect_to(record.source));

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "coordinator/direct/live_import/checksums.h"
+#include "coordinator/direct/live_import/follow.h"
 #include "protocol/mariadb/gtid_position.h"
 
 namespace skep::coordinator::live_import {
@@ -20,7 +21,7 @@ struct FinalState {
 /// Resumes replication, waits for the last transaction and compares all tables. Fails with
 /// Reason::ImportSourceBusy if the source commits anything in the meantime, and like catch_up() and
 /// compare_with_source(). `record` must have the password.
-Result<FinalState> verify_final_state(const Members& members, const Record& record,
+Result<FinalState> verify_final_state(const Members& members, Record& record, const Agents& agents,
                                       const OnProgress& on_progress);
 
 }  // namespace skep::coordinator::live_import

@@ -18,8 +18,8 @@ using Session = std::unique_ptr<SqlSession>;
 using Argv = std::vector<std::string>;
 using protocol::GtidPosition;
 
-/// Receives a line that replaces the previous one.
-using OnProgress = std::function<void(const std::string&)>;
+/// Receives a line that replaces the previous one. An error stops the work.
+using OnProgress = std::function<Result<void>(const std::string&)>;
 
 /// For statements whose duration depends on the data.
 inline constexpr Duration kLongTimeout = std::chrono::hours(6);

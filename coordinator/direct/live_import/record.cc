@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "common/explanation.h"
 #include "common/json.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
@@ -14,10 +15,6 @@
 
 namespace skep::coordinator::live_import {
 namespace {
-
-constexpr const char* kStateUuid =
-    "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
-    " WHERE VARIABLE_NAME = 'WSREP_CLUSTER_STATE_UUID')";
 
 constexpr const char* kFindRecordTable =
     "SELECT 1 FROM information_schema.TABLES"
@@ -48,11 +45,31 @@ bool is_application_database(const std::string& name) {
 
 }  // namespace
 
+Result<Session> lock_import(const Members& members) {
+  // The lock is local to a member, so all commands take the first one that answers.
+  Members by_name = members;
+  std::ranges::sort(by_name, {}, &Member::name);
+  for (const Member& member : by_name) {
+    auto session = member.connect();
+    if (!session) continue;
+    const auto holder = (*session)->query_value(
+        "SELECT IF(GET_LOCK('skep.import', 3), '', IS_USED_LOCK('skep.import'))");
+    if (!holder) continue;
+    if (holder->empty()) return session;
+    return refusal(Reason::ImportInProgress, "another `skep import` is running",
+                   {.fix = {"Wait for it. If its computer is gone, run:",
+                            "skep sql " + member.name.value + " -e \"KILL " + *holder + "\""}});
+  }
+  return refusal(Reason::ImportNeedsAllMembers, "no member can be reached",
+                 {.fix = {"skep status"}});
+}
+
 Result<Record> parse_record(const std::string& text) {
   const Json document = parse_json(text).value_or(Json());
   auto source = parse_source_url(json_string(document, "url"));
   if (!source || !source->password.empty()) return damaged_record();
   Record record{.source = std::move(*source), .copied = json_bool(document, "copied")};
+  record.followed_by_agents = json_bool(document, "followed_by_agents");
   record.source.ca = json_string(document, "ca");
   for (const auto& name : json_strings(document, "databases")) record.databases.insert(name);
   for (const auto& entry : json_strings(document, "rights")) record.rights.insert(entry);
@@ -80,9 +97,13 @@ Result<std::optional<Record>> read_record(const Member& member) {
 }
 
 Result<void> write_record(const Member& member, const Record& record) {
-  const Json document{{"url", record.source.url()},    {"ca", record.source.ca},
-                      {"databases", record.databases}, {"unrelated", record.unrelated},
-                      {"rights", record.rights},       {"copied", record.copied}};
+  const Json document{{"url", record.source.url()},
+                      {"ca", record.source.ca},
+                      {"databases", record.databases},
+                      {"unrelated", record.unrelated},
+                      {"rights", record.rights},
+                      {"copied", record.copied},
+                      {"followed_by_agents", record.followed_by_agents}};
   return member.execute(
       fmt::format("{} SET @uuid = {}; REPLACE INTO skep.live_import VALUES (1, {}, @uuid)",
                   kCreateRecordTable, kStateUuid, quote_string(dump_json(document))));

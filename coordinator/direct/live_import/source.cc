@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t kMaxPasswordBytes = 96;
 
 bool is_control_character(char c) {
-  return static_cast<unsigned char>(c) < ' ';
+  return static_cast<unsigned char>(c) < ' ' || c == '\x7f';
 }
 
 bool is_name_character(char c) {

@@ -4,7 +4,7 @@
 
 #include "coordinator/direct/import/loader.h"
 #include "coordinator/direct/live_import/copy.h"
-#include "coordinator/direct/live_import/follow.h"
+#include "coordinator/direct/live_import/sequences.h"
 
 namespace skep::coordinator::live_import {
 namespace {
@@ -12,7 +12,6 @@ namespace {
 struct Start {
   const Members& members;
   const StartRequest& request;
-  const OnProgress& on_progress;
   SqlSession& session;  // On the source.
   Record record = request.previous.value_or(Record{});
   ServerFacts source{};
@@ -39,12 +38,13 @@ struct Start {
   }
 
   Result<void> check() {
-    ASSIGN_OR_RETURN(const auto replicas, read_replicas(members));
     RETURN_IF_ERROR(read_both_sides());
     Obstacles obstacles = check_replication(source, cluster);
-    for (const Replica& replica : replicas) {
-      if (!replica.has_other_source) continue;
-      obstacles.push_back({replica.node.value + " is already a replica of another server",
+    for (const Member& member : members) {
+      const auto connections = read_connections(member);
+      if (!connections && !record.copied) return not_serving(member, connections.error());
+      if (!connections || !connections->to_others) continue;
+      obstacles.push_back({member.name.value + " is already a replica of another server",
                            "Remove that connection with STOP SLAVE and RESET SLAVE ALL."});
     }
     if (record.copied) return refuse_if_any(obstacles);
@@ -71,52 +71,56 @@ struct Start {
     return definitions;
   }
 
-  Result<void> record_databases() {
+  Result<void> choose_databases() {
     record.unrelated.clear();
     for (const auto& [name, collation] : source.databases) record.databases.insert(name);
     for (const auto& [name, collation] : cluster.databases) {
       if (!record.databases.contains(name)) record.unrelated.insert(name);
     }
-    return write_record(writer(), record);
-  }
-
-  Result<void> copy() {
-    ASSIGN_OR_RETURN(const auto ddl_marker, read_ddl_marker(session));
-    ASSIGN_OR_RETURN(const auto definitions, convert_definitions());
-    ASSIGN_OR_RETURN(const auto snapshot, start_snapshot(session, ddl_marker));
-    auto done = request.on_checked(source, &definitions.scan.findings);
-    if (request.dry_run) return done;
-    if (done) done = record_databases();
-    if (done) done = copy_snapshot(session, snapshot, definitions, writer(), on_progress);
-    if (done) done = set_position(members, snapshot.position);
-    if (!done) return done;
-    ASSIGN_OR_RETURN(record.rights, read_rights(members));
+    // This must not fail only after the copy.
+    ASSIGN_OR_RETURN(const auto sequences, list_sequences(session));
+    RETURN_IF_ERROR(make_import_spec(record, source.is_encrypted(), sequences));
     return {};
   }
 
-  Result<std::optional<Replica>> run() {
-    record.source = request.source;
-    auto done = check();
-    if (done) done = record.copied ? request.on_checked(source, nullptr) : copy();
-    if (!done) return std::move(done).error();
-    if (request.dry_run) return std::optional<Replica>();
-
-    record.copied = true;
+  Result<void> copy(const OnProgress& on_progress) {
+    RETURN_IF_ERROR(choose_databases());
+    ASSIGN_OR_RETURN(const auto ddl_marker, read_ddl_marker(session));
+    ASSIGN_OR_RETURN(const auto definitions, convert_definitions());
+    ASSIGN_OR_RETURN(const auto snapshot, start_snapshot(session, ddl_marker));
+    RETURN_IF_ERROR(request.on_checked(source, &definitions.scan.findings));
+    if (request.dry_run) return {};
     RETURN_IF_ERROR(write_record(writer(), record));
-    ASSIGN_OR_RETURN(const auto follower, start_following(members, record));
-    ASSIGN_OR_RETURN(const auto position, read_binlog_position(session));
-    ASSIGN_OR_RETURN(auto replica, catch_up(follower, record.source, position, on_progress));
-    return std::optional(std::move(replica));
+    RETURN_IF_ERROR(copy_snapshot(session, snapshot, definitions, writer(), on_progress));
+    ASSIGN_OR_RETURN(record.rights, read_rights(members));
+    return prepare_following(members, snapshot.position, record);
+  }
+
+  Result<void> copy_unless_done(const OnProgress& on_progress) {
+    if (record.copied) return request.on_checked(source, nullptr);
+    if (request.dry_run) return copy(on_progress);
+    return request.as_operation("Copy " + request.source.address(),
+                                [this](const OnProgress& report) { return copy(report); });
   }
 };
 
 }  // namespace
 
-Result<std::optional<Replica>> start_import(const Members& members, const StartRequest& request,
-                                            const OnProgress& on_progress) {
-  on_progress("Checking " + request.source.address());
+Result<std::optional<ImportView>> start_import(const Members& members, const StartRequest& request,
+                                               const Agents& agents,
+                                               const OnProgress& on_progress) {
+  RETURN_IF_ERROR(on_progress("Checking " + request.source.address()));
   ASSIGN_OR_RETURN(const auto session, members.front().connect_to(request.source));
-  return Start{members, request, on_progress, *session}.run();
+  Start start{members, request, *session};
+  start.record.source = request.source;
+  RETURN_IF_ERROR(start.check());
+  RETURN_IF_ERROR(start.copy_unless_done(on_progress));
+  if (request.dry_run) return std::optional<ImportView>();
+
+  RETURN_IF_ERROR(start_following(members, start.record, agents));
+  ASSIGN_OR_RETURN(const auto position, read_binlog_position(*session));
+  ASSIGN_OR_RETURN(auto view, catch_up(agents, position, on_progress));
+  return std::optional(std::move(view));
 }
 
 }  // namespace skep::coordinator::live_import

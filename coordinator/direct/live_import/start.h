@@ -8,11 +8,14 @@
 #include <string>
 
 #include "coordinator/direct/live_import/compatibility.h"
-#include "coordinator/direct/live_import/record.h"
-#include "coordinator/direct/live_import/replica.h"
+#include "coordinator/direct/live_import/follow.h"
 #include "coordinator/dump/findings.h"
 
 namespace skep::coordinator::live_import {
+
+/// Runs `work` as an operation with that title. `work` reports its progress through its argument.
+using AsOperation = std::function<Result<void>(
+    const std::string& title, const std::function<Result<void>(const OnProgress&)>& work)>;
 
 struct StartRequest {
   Source source;
@@ -23,11 +26,12 @@ struct StartRequest {
   /// Called once all checks have passed, and before any change. There are no findings if the copy
   /// is already complete. An error stops the import.
   std::function<Result<void>(const ServerFacts&, const dump::Findings*)> on_checked;
+  AsOperation as_operation;  // For the copy.
 };
 
 /// Returns once the follower has the transactions that the source had at the end of the copy.
 /// Returns nullopt for a dry run. It is safe to repeat the call after any failure.
-Result<std::optional<Replica>> start_import(const Members& members, const StartRequest& request,
-                                            const OnProgress& on_progress);
+Result<std::optional<ImportView>> start_import(const Members& members, const StartRequest& request,
+                                               const Agents& agents, const OnProgress& on_progress);
 
 }  // namespace skep::coordinator::live_import

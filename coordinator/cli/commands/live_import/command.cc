@@ -1,35 +1,25 @@
 #include "coordinator/cli/commands/live_import/command.h"
 
-#include <algorithm>
+#include <functional>
 #include <optional>
 #include <utility>
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/live_import/login.h"
 #include "coordinator/cli/commands/live_import/report.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/direct/live_import/follow.h"
+#include "coordinator/context/cluster_reader.h"
 #include "coordinator/direct/live_import/start.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/pki/import_login.h"
 
 namespace skep::coordinator::live_import {
 namespace {
 
-/// Excludes other import commands for as long as the session lives.
-Result<Session> lock_import(const Members& members) {
-  const Member& member = *std::ranges::min_element(members, {}, &Member::name);
-  auto session = member.connect();
-  if (!session) return not_serving(member, session.error());
-  const auto holder = (*session)->query_value(
-      "SELECT IF(GET_LOCK('skep.import', 3), '', IS_USED_LOCK('skep.import'))");
-  if (!holder) return not_serving(member, holder.error());
-  if (holder->empty()) return session;
-  return refusal(Reason::ImportInProgress, "another `skep import` is running",
-                 {.fix = {"Wait for it. If its computer is gone, run:",
-                          "skep sql " + member.name.value + " -e \"KILL " + *holder + "\""}});
-}
+constexpr Duration kAgentConnectTimeout{10'000};
 
 /// Classifies an error of SQL or SSH, which has no reason yet.
 Error import_failure(Error error) {
@@ -40,13 +30,52 @@ Error import_failure(Error error) {
           {.fix = {"Correct the problem and repeat the command, or run `skep import abort`."}}};
 }
 
+Result<void> submit_import(const Invocation& invocation, const ClusterContext& context,
+                           const protocol::ImportSpec& spec, const std::string& url) {
+  if (!spec.has_ended()) RETURN_IF_ERROR(store_import_login(context.state_dir, spec));
+  const auto changed = run_change(
+      invocation, context,
+      RecordRequest{.timeout = kAgentConnectTimeout, .live_import = ImportChange{spec.id, url}});
+  restore_interrupts();
+  RETURN_IF_ERROR(changed);
+  if (changed->view.error) return *changed->view.error;
+  return forget_other_passwords(context.state_dir, spec.id);
+}
+
+Result<std::optional<ImportView>> observe_import(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(auto view, read_complete_view(context));
+  return sanitize_view(std::move(view)).live_import;
+}
+
 struct LiveImport {
   const Invocation& invocation;
+  const ClusterContext& context;
   const ImportOptions& options;
   const Destination& destination;
   std::optional<Record> record;
   Source source{};  // For --from and --cutover.
   ProgressLine progress{progress_style(invocation)};
+  Agents agents{[this](const protocol::ImportSpec& spec, const std::string& url) {
+                  return submit_import(invocation, context, spec, url);
+                },
+                [this] { return observe_import(context); }};
+
+  Result<void> show(const std::string& line) {
+    progress.callback()(line);
+    return {};
+  }
+
+  Result<void> as_operation(const std::string& title,
+                            const std::function<Result<void>(const OnProgress&)>& work) {
+    return run_as_operation(invocation, context, {.title = title},
+                            [&](CommandOperation& operation) {
+                              const auto done = work([&](const std::string& line) -> Result<void> {
+                                RETURN_IF_ERROR(operation.report(line));
+                                return show(line);
+                              });
+                              return done ? done : import_failure(done.error());
+                            });
+  }
 
   Result<void> check_record() const {
     if (options.abort) return {};
@@ -70,7 +99,7 @@ struct LiveImport {
                      {.fix = {"skep import cutover", "skep import abort"}});
     }
     if (record) named.ca = record->source.ca;
-    ASSIGN_OR_RETURN(source, complete_login(std::move(named), options, destination.state_dir));
+    ASSIGN_OR_RETURN(source, complete_login(std::move(named), options, context.state_dir));
     return {};
   }
 
@@ -80,49 +109,59 @@ struct LiveImport {
       checked = source_report(source, facts, findings, result_style(invocation));
       progress.clear();
       if (!invocation.json) print(checked.text);
-      return options.dry_run ? Result<void>{} : save_password(source, destination.state_dir);
+      return options.dry_run ? Result<void>{} : save_password(source, context.state_dir);
     };
     const StartRequest request{.source = source,
                                .previous = record,
                                .declared_users = destination.declared_users,
                                .free_space = destination.free_space,
                                .dry_run = options.dry_run,
-                               .on_checked = on_checked};
-    ASSIGN_OR_RETURN(const auto replica,
-                     start_import(destination.members, request, progress.callback()));
-    Report report = replica ? following_report(source, *replica) : dry_run_report();
+                               .on_checked = on_checked,
+                               .as_operation = std::bind_front(&LiveImport::as_operation, this)};
+    ASSIGN_OR_RETURN(const auto view, start_import(destination.members, request, agents,
+                                                   std::bind_front(&LiveImport::show, this)));
+    Report report = view ? following_report(source, view->status) : dry_run_report();
     report.fields.update(checked.fields);
     return report;
   }
 
   Result<Report> status() const {
+    ASSIGN_OR_RETURN(const auto view, agents.observe());
+    if (view && view->problem) return *view->problem;
     if (!record) return no_import_report();
     if (!record->copied) return copying_report(record->source);
-    const Replica follower = find_follower(destination.members);
-    RETURN_IF_ERROR(check_following(follower, record->source));
-    return following_report(record->source, follower);
+    if (view) return following_report(record->source, view->status);
+    return Error{Code::Unavailable,
+                 "the agents are not following " + record->source.address(),
+                 Reason::ImportStopped,
+                 {.cause = "Skep 1.0 began this import, its command was interrupted, or the ledger "
+                           "was rebuilt. The command below continues where it is.",
+                  .fix = {"skep import --from " + record->source.url()}}};
   }
 
   Result<Report> cutover() {
     record->source = source;
-    ASSIGN_OR_RETURN(const auto state,
-                     verify_final_state(destination.members, *record, progress.callback()));
-    return detach(cutover_report(source, state));
+    FinalState state;
+    const auto work = [&](const OnProgress& report) -> Result<void> {
+      ASSIGN_OR_RETURN(state, verify_final_state(destination.members, *record, agents, report));
+      RETURN_IF_ERROR(report("Detaching"));
+      return detach();
+    };
+    RETURN_IF_ERROR(as_operation("Cut over from " + source.address(), work));
+    return cutover_report(source, state);
   }
 
   /// The record goes last, so that an interrupted command can be repeated.
-  Result<Report> detach(Report report) const {
-    auto done = stop_following(destination.members);
-    if (done) done = forget_password(destination.state_dir);
-    if (done) done = remove_record(destination.members.front());
-    if (!done) return std::move(done).error();
-    return report;
+  Result<void> detach() const {
+    RETURN_IF_ERROR(stop_following(destination.members, agents));
+    return remove_record(destination.members.front());
   }
 
   Result<Report> perform() {
     if (options.status) return status();
-    if (options.abort) return detach(record ? abort_report(*record) : no_import_report());
-    return options.cutover ? cutover() : start();
+    if (!options.abort) return options.cutover ? cutover() : start();
+    RETURN_IF_ERROR(detach());
+    return record ? abort_report(*record) : no_import_report();
   }
 
   Result<Report> run() {
@@ -136,15 +175,16 @@ struct LiveImport {
 
 }  // namespace
 
-Result<int> run_live_import(const Invocation& invocation, const ImportOptions& options,
-                            const Destination& destination) {
-  const std::string& cluster = destination.cluster;
+Result<int> run_live_import(const Invocation& invocation, const ClusterContext& context,
+                            const ImportOptions& options, const Destination& destination) {
+  const std::string& cluster = context.config.cluster;
   ASSIGN_OR_RETURN(const auto lock, options.status ? Session() : lock_import(destination.members));
   auto record = read_record(destination.members.front());
   if (!record && record.error().code == Code::Corrupt && options.abort)
     record = std::optional<Record>();
   if (!record) return import_failure(record.error());
-  ASSIGN_OR_RETURN(const auto report, LiveImport{invocation, options, destination, *record}.run());
+  ASSIGN_OR_RETURN(const auto report,
+                   LiveImport{invocation, context, options, destination, *record}.run());
   if (!invocation.json) return print_or_fail(report.text);
   Json document = json_envelope("import", cluster, SystemClock().now().utc);
   document.update(report.fields);

@@ -1,4 +1,4 @@
-// skep import --from, --status, --cutover and --abort. See README.md.
+// skep import --from, status, cutover and abort. See coordinator/direct/live_import/README.md.
 
 #pragma once
 
@@ -13,15 +13,13 @@ namespace skep::coordinator::live_import {
 
 /// The cluster that receives the import.
 struct Destination {
-  std::string cluster;
-  std::string state_dir;
   Members members{};
   std::set<std::string> declared_users{};
   FreeSpace free_space{};
 };
 
 /// Prints the result, and returns the exit status.
-Result<int> run_live_import(const Invocation& invocation, const ImportOptions& options,
-                            const Destination& destination);
+Result<int> run_live_import(const Invocation& invocation, const ClusterContext& context,
+                            const ImportOptions& options, const Destination& destination);
 
 }  // namespace skep::coordinator::live_import

@@ -14,7 +14,9 @@ namespace skep::coordinator::live_import {
 Result<Source> complete_login(Source source, const ImportOptions& options,
                               const std::string& state_dir);
 
+/// Lets the operator repeat an interrupted copy without giving the password again.
 Result<void> save_password(const Source& source, const std::string& state_dir);
-Result<void> forget_password(const std::string& state_dir);
+/// Removes all passwords but that of the spec with this `id`.
+Result<void> forget_other_passwords(const std::string& state_dir, std::uint64_t id);
 
 }  // namespace skep::coordinator::live_import

@@ -40,19 +40,18 @@ Report copying_report(const Source& source) {
           {{"state", "copying"}, {"source", source.url()}}};
 }
 
-Report following_report(const Source& source, const Replica& replica) {
-  const std::string node = configured_name(replica.node).value;
-  const std::string position = replica.applied.text();
-  const auto& lag = replica.lag_seconds;
-  return {fmt::format("{} is following {}: lag {}{}.\n"
+Report following_report(const Source& source, const protocol::ImportStatus& status) {
+  const std::string node = configured_name(status.follower).value;
+  const std::string& position = status.position;
+  const std::int64_t lag = status.lag.value_or(Duration{0}).count() / 1000;
+  return {fmt::format("{} is following {}: lag {} s{}.\n"
                       "To finish, stop the writes on the source and run `skep import cutover`.\n",
-                      node, source.address(), lag ? fmt::format("{} s", *lag) : "unknown",
-                      position.empty() ? "" : ", at GTID " + position),
+                      node, source.address(), lag, position.empty() ? "" : ", at GTID " + position),
           {{"state", "following"},
            {"source", source.url()},
            {"node", node},
            {"position", position},
-           {"lag_s", lag ? Json(*lag) : Json()}}};
+           {"lag_s", lag}}};
 }
 
 Report cutover_report(const Source& source, const FinalState& state) {

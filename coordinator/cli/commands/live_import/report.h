@@ -7,7 +7,6 @@
 
 #include "common/json.h"
 #include "coordinator/direct/live_import/cutover.h"
-#include "coordinator/direct/live_import/replica.h"
 #include "coordinator/direct/live_import/server_facts.h"
 #include "coordinator/dump/findings.h"
 #include "coordinator/render/text.h"
@@ -26,7 +25,7 @@ Report source_report(const Source& source, const ServerFacts& facts, const dump:
 Report no_import_report();
 Report dry_run_report();
 Report copying_report(const Source& source);
-Report following_report(const Source& source, const Replica& replica);
+Report following_report(const Source& source, const protocol::ImportStatus& status);
 Report cutover_report(const Source& source, const FinalState& state);
 Report abort_report(const Record& record);
 

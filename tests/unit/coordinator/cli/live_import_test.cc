@@ -1,15 +1,15 @@
 #include <gmock/gmock.h>
 
-#include "common/explanation.h"
 #include "coordinator/direct/live_import/checksums.h"
 #include "coordinator/direct/live_import/compatibility.h"
-#include "coordinator/direct/live_import/replica.h"
+#include "coordinator/direct/live_import/follow.h"
 #include "coordinator/direct/live_import/rows.h"
 
 namespace skep::coordinator::live_import {
 namespace {
 
 using testing::AllOf;
+using testing::Contains;
 using testing::ElementsAre;
 using testing::Field;
 using testing::HasSubstr;
@@ -106,17 +106,14 @@ TEST(LiveImportTest, RowsKeepNullApartFromText) {
 }
 
 TEST(LiveImportTest, FiltersSequencesAndUnrelatedDatabasesButNotAccounts) {
-  EXPECT_THAT(start_replica_sql({.unrelated = {"my_lab"}}, {{"shop", "ids"}}, false, 0).reveal(),
-              AllOf(HasSubstr(R"(,my\\_lab.%,shop.ids')"), Not(HasSubstr("mysql.%"))));
+  EXPECT_THAT(make_import_spec({.unrelated = {"my_lab"}}, false, {{"shop", "ids"}})->ignored_tables,
+              AllOf(Contains("my\\_lab.%"), Contains("shop.ids"), Not(Contains("mysql.%"))));
 }
 
-TEST(LiveImportTest, AFailedStatementIsShownWithoutItsPassword) {
-  SqlRow status(60, "No");
-  status[0] = "skep_import";
-  status[39] = "Query: 'create user u identified by 'secret''";
-  const auto result = check_following(parse_replica(NodeId("sw1"), {status}).value(), {});
-  ASSERT_FALSE(result);
-  EXPECT_THAT(full_text(result.error()), AllOf(HasSubstr("user u"), Not(HasSubstr("secret"))));
+TEST(LiveImportTest, ASourceCannotMakeTheSpecsTooLargeToSend) {
+  const protocol::TableName sequence{"shop", "ids"};
+  EXPECT_TRUE(make_import_spec({}, false, std::vector(4'000, sequence)));
+  EXPECT_FALSE(make_import_spec({}, false, std::vector(5'000, sequence)));
 }
 
 TEST(LiveImportTest, DistrustsItsRecord) {
