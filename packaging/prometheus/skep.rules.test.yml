@@ -277,3 +277,28 @@ tests:
               summary: "A health report of vega is missing"
               fix: "skep status"
               runbook: /usr/share/doc/skep/runbook/alerts.md#reportmissing
+  - interval: 15s
+    input_series:
+      - series: 'skep_import_following{cluster="vega"}'
+        values: '1x4 0x2 1x4 0x40'
+      - series: 'skep_import_lag_seconds{cluster="lyra"}'
+        values: '600x50'
+    alert_rule_test:
+      - {eval_time: 4m, alertname: SkepImportStopped, exp_alerts: []}
+      - {eval_time: 4m, alertname: SkepImportLagging, exp_alerts: []}
+      - eval_time: 7m
+        alertname: SkepImportStopped
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: vega}
+            exp_annotations:
+              summary: "vega is not following the server that it imports"
+              fix: "skep import status"
+              runbook: /usr/share/doc/skep/runbook/accounts.md#importstopped
+      - eval_time: 7m
+        alertname: SkepImportLagging
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: lyra}
+            exp_annotations:
+              summary: "lyra is far behind the server that it imports"
+              fix: "skep top"
+              runbook: /usr/share/doc/skep/runbook/accounts.md#importlagging

@@ -153,6 +153,24 @@ groups:
           summary: "Backups or binlog archiving of {{ $labels.cluster }} are failing or late"
           fix: "skep status"
           runbook: /usr/share/doc/skep/runbook/backups.md
+  - name: skep-import
+    rules:
+      - alert: SkepImportStopped
+        expr: skep_import_following == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} is not following the server that it imports"
+          fix: "skep import status"
+          runbook: /usr/share/doc/skep/runbook/accounts.md#importstopped
+      - alert: SkepImportLagging
+        expr: skep_import_lag_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} is far behind the server that it imports"
+          fix: "skep top"
+          runbook: /usr/share/doc/skep/runbook/accounts.md#importlagging
   - name: skep-database
     rules:
       - alert: SkepMemberSlow
