@@ -145,6 +145,21 @@ struct RunSql {
   std::vector<std::string> grants{};
 };
 
+/// Sends statements, separated by semicolons, on a connection that stays open until CloseSessions.
+/// Returns the Rows of all of them, or Done if they are still running after `wait`. An effect
+/// without `sql` then waits again. Only for tasks, whose effects all run on one thread.
+struct RunInSession {
+  std::string session;  // Its first effect connects, with that effect's `timeout` and `grants`.
+  std::string socket{};
+  std::string sql{};
+  Duration timeout = 60s;             // For each statement.
+  std::vector<std::string> grants{};  // As in RunSql.
+  Duration wait = 1s;                 // With 0, the result is always Done.
+};
+
+/// Disconnects all sessions, and ends the statements of their job accounts.
+struct CloseSessions {};
+
 /// Opens a new TCP connection to a member, runs statements until one fails, and returns RemoteRows.
 /// Fails if it cannot log in. `timeout` covers all of it.
 struct RunRemoteSql {
@@ -164,7 +179,8 @@ using Effect =
     std::variant<RunTool, ReadFile, ReplaceFile, RemoveFile, MakeDirectory, ListDirectory,
                  ListDisks, ProbeDisk, CallDocker, CallConsul, ChangeUnit, InspectUnit, Dial,
                  RunSql, RunRemoteSql, GenerateKey, ReadKey, ValidateIdentity, InstallIdentity,
-                 InspectIdentity, CallProxy, InspectFirewalld, ChangeFirewalld, InspectManager>;
+                 InspectIdentity, CallProxy, InspectFirewalld, ChangeFirewalld, InspectManager,
+                 RunInSession, CloseSessions>;
 
 /// The result of a program that exited. Long output is reduced to its beginning and end.
 struct ToolResult {

@@ -106,6 +106,14 @@ class HostExecutor : public Executor {
                         [&] { return to_effect_result(executor::dial(dial)); });
   }
   EffectResult perform(const RunSql& sql) { return to_effect_result(sql_.run(sql)); }
+  EffectResult perform(const RunInSession& sql) {
+    ASSIGN_OR_RETURN(auto rows, sql_.run(sql));
+    return rows ? EffectResult(*std::move(rows)) : EffectResult(Done{});
+  }
+  EffectResult perform(const CloseSessions&) {
+    sql_.close_sessions();
+    return Done{};
+  }
   EffectResult perform(const RunRemoteSql& sql) {
     return network_.run(sql.from_container, [&] {
       return to_effect_result(executor::run_remote_sql(sql, executor::finished_batches(), cancel_));

@@ -5,6 +5,7 @@
 #include "agent/tasks/apply_settings.h"
 #include "agent/tasks/backup_job.h"
 #include "agent/tasks/check_upgrade.h"
+#include "agent/tasks/checksums/checksum_tables.h"
 #include "agent/tasks/drain.h"
 #include "agent/tasks/reboot.h"
 #include "agent/tasks/set_data_aside.h"
@@ -37,6 +38,8 @@ std::unique_ptr<Task> make_task(const Context& context) {
       return std::make_unique<SetDataAsideTask>();
     case TaskKind::BackupJob:
       return std::make_unique<BackupJobTask>(context.spec);
+    case TaskKind::ChecksumTables:
+      return std::make_unique<ChecksumTablesTask>();
     case TaskKind::Drain:
       break;
   }

@@ -34,6 +34,7 @@ struct Succeeded {
   std::string message;  // For the operator: "all clients have disconnected".
   protocol::AccountsResult accounts{};
   std::optional<protocol::BackupJobResult> job{};
+  std::optional<protocol::ChecksumResult> checksums{};
 };
 
 using Step = std::variant<Execute, Sleep, Succeeded>;

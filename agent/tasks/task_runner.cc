@@ -24,7 +24,8 @@ TaskStatus final_status(std::uint64_t id, const Result<Step>& last_step) {
             .state = TaskState::Succeeded,
             .message = std::get<Succeeded>(*last_step).message,
             .accounts = std::get<Succeeded>(*last_step).accounts,
-            .job = std::get<Succeeded>(*last_step).job};
+            .job = std::get<Succeeded>(*last_step).job,
+            .checksums = std::get<Succeeded>(*last_step).checksums};
   }
   const Error& error = last_step.error();
   return {.id = id,

@@ -17,6 +17,7 @@ REASON(NodePaused)  // A node is paused for maintenance.
 REASON(AuthorityExpiring)  // A CA expires soon or has expired.
 REASON(AuthorityKeyMissing)  // A CA that `skep adopt` restored cannot sign until it is rotated.
 REASON(CertificateExpiring)  // The node's certificate expires soon or has expired.
+REASON(DataCheckIncomplete)  // A scheduled comparison of the rows left out a member or a table.
 REASON(ClockSkew)  // The node's clock is too far off.
 REASON(ClockUnsynchronized)  // No time server answers, so the clock offset is unknown.
 REASON(DockerCannotStartContainers)  // Docker answers but fails to start containers.

@@ -61,7 +61,7 @@ struct NodeConfig {
   bool role_edited = false;        // skep.yaml names another role than `role`, the recorded one.
 };
 
-/// Alerts and metrics of `skep serve`. An empty value disables that output.
+/// Alerts, metrics and checks of `skep serve`. An empty value disables each.
 struct WatchConfig {
   std::string webhook;
   std::vector<std::string> command;
@@ -69,6 +69,7 @@ struct WatchConfig {
   std::string alertmanager{};  // The base URL, without /api/v2/alerts.
   std::string heartbeat{};     // A URL. Like the others, it may contain a token.
   std::string metrics = "127.0.0.1:9641";
+  Duration verify_data{0};  // The pause between comparisons of the members' rows.
 
   bool operator==(const WatchConfig&) const = default;
 };

@@ -4,6 +4,7 @@
 
 #include "common/strings.h"
 #include "coordinator/config/listen_address.h"
+#include "coordinator/config/period.h"
 #include "coordinator/config/readers.h"
 
 namespace skep::coordinator::config {
@@ -41,6 +42,19 @@ void read_receiver_url(Section& section, const std::string& key, const std::stri
   if (!valid) section.add_error(*value, key, "expected a URL such as " + example);
 }
 
+void read_verify_data(Section& section, Duration& interval) {
+  const std::string key = "verify_data";
+  const Tree* value = section.find(key);
+  std::string text;
+  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), text)) return;
+  const auto period = text.starts_with("every ") ? parse_period(text.substr(6)) : std::nullopt;
+  if (period >= std::chrono::hours(1) && period <= std::chrono::days(365)) {
+    interval = *period;
+  } else if (text != "off") {
+    section.add_error(*value, key, "expected `off`, or from `every 1h` to `every 365d`");
+  }
+}
+
 }  // namespace
 
 void read_watch(Section section, Config& config) {
@@ -59,6 +73,7 @@ void read_watch(Section section, Config& config) {
     }
   }
   read_listen_address(section, "metrics", watch.metrics);
+  read_verify_data(section, watch.verify_data);
   section.report_unknown_keys();
 }
 

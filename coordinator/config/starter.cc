@@ -99,6 +99,7 @@ constexpr const char* kCommon = R"(
 #   webhook: https://alerts.example.com/skep   # example; receives each alert as a JSON POST
 #   command: [/usr/local/bin/page, dba]        # example; receives each alert as JSON on stdin
 #   metrics: 127.0.0.1:9641                    # where Prometheus can scrape, or off
+#   verify_data: off                           # or every 30d: reads all rows on all members
 
 ## The nodes' operating system packages.
 # packages:

@@ -95,7 +95,7 @@ Result<View> execute_request(const ClusterContext& context, CoordinatorLock& loc
   if (!prepared) return std::move(prepared).error();
   ClusterContext effective = context;
   const RecordRequest& record = request.options<RecordRequest>();
-  if (request.maintains() || record.data_report || record.live_import)
+  if (request.maintains() || !record.data_check.empty() || record.live_import)
     effective.config = operating_config(context);
   ASSIGN_OR_RETURN(effective.config.image_sources, load_image_sources(effective));
 

@@ -31,6 +31,9 @@ class CompletionChecker {
   /// The arguments are the results of OperationRunner::is_busy() and evaluate().
   std::optional<RunOutcome> check(bool operating, const std::optional<Error>& operation_error);
 
+  /// Returns whether all agents have reported, or have had the time that `skep status` gives them.
+  bool has_observed() const { return check_observe().has_value(); }
+
   /// Returns true if the requested recovery has started, in this run or an earlier one.
   bool recovery_started() const { return recovery_started_; }
 

@@ -7,6 +7,7 @@
 #include "coordinator/core/image_delivery.h"
 #include "coordinator/core/signing.h"
 #include "coordinator/health/backups.h"
+#include "coordinator/health/data_check.h"
 #include "coordinator/health/database.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/health/live_import.h"
@@ -28,9 +29,7 @@ constexpr Duration kHealthInterval{1'000};
 void record_request(RunState& run, const RecordRequest& record) {
   if (!record.uninstalled.empty()) return run.save(record_uninstall(run.policy_input()));
   if (record.live_import) return run.save(Put{record_import(*record.live_import)});
-  const auto& report = record.data_report;
-  run.save(
-      Put{report ? record_data_report(run.state(), *report) : record_acknowledgement(run.state())});
+  if (record.data_check.empty()) run.save(Put{record_acknowledgement(run.state())});
 }
 
 }  // namespace
@@ -121,6 +120,7 @@ void Core::evaluate() {
     monitor_.forget(machine);
     stages_.erase(machine);
   }
+  evaluate_data_check();
   if (operations_.may_publish()) publisher_.publish();
   start_image_deliveries(run_);
   log_stage_changes();
@@ -132,6 +132,13 @@ void Core::evaluate() {
     if (!outcome) publisher_.publish();
   }
   if (outcome) finish(std::move(*outcome));
+}
+
+void Core::evaluate_data_check() {
+  const Request& request = run_.request();
+  const bool requested = !request.options<RecordRequest>().data_check.empty();
+  if ((!requested && !request.runs_operations()) || !completion_.has_observed()) return;
+  if (auto updates = advance_data_check(run_.policy_input())) run_.save(Put{*std::move(updates)});
 }
 
 void Core::evaluate_health() {
@@ -218,6 +225,7 @@ View Core::view(Now now) const {
   }
   view.backups = assess_backups(run_.fleet(), run_.config().backup.enabled, now.utc);
   view.live_import = assess_import(input);
+  view.data_check = build_data_check_view(input);
   view.security = build_security_view(input, run_.keyring());
   operations_.describe(view);
   view.changes = changes();

@@ -74,7 +74,7 @@ bool SpecPublisher::may_publish() const {
   // Agents must learn at once whose rows to protect, and which server to follow. Resuming an
   // operation tells them as well.
   if (const auto* record = std::get_if<RecordRequest>(&run_.request())) {
-    return (record->data_report || record->live_import) && is_started(run_.state()) &&
+    return (!record->data_check.empty() || record->live_import) && is_started(run_.state()) &&
            current_node_operation(run_.state()) == nullptr;
   }
   // This teardown will be refused, so nothing of it may be recorded or sent.

@@ -15,7 +15,6 @@
 
 #include "common/spawn.h"
 #include "common/strings.h"
-#include "coordinator/context/remote.h"
 
 namespace skep::coordinator {
 namespace {
@@ -52,25 +51,6 @@ Error client_error(const std::string& error_output) {
 std::vector<std::string> SqlSession::client_options() {
   return {"--batch",       "--skip-column-names", "--unbuffered",           "--skip-reconnect",
           "--binary-mode", "--local-infile=0",    "--max-allowed-packet=1G"};
-}
-
-Result<std::unique_ptr<SqlSession>> SqlSession::open(const ClusterContext& context,
-                                                     const Machine& machine) {
-  std::vector<std::string> client = sql_argv(machine.node.value, /*prompt=*/false);
-  for (std::string& option : client_options()) client.push_back(std::move(option));
-  ASSIGN_OR_RETURN(const auto argv,
-                   ssh_arguments(context, machine, false, root_command(machine, client)));
-  return start(argv);
-}
-
-Result<std::unique_ptr<SqlSession>> SqlSession::open(const ClusterContext& context,
-                                                     const Machine& machine, const Grants& grants) {
-  const auto over_ssh = [&](const std::vector<std::string>& program) {
-    std::vector<std::string> argv{"docker", "exec", "-i", member_container(machine.node.value)};
-    argv.insert(argv.end(), program.begin(), program.end());
-    return ssh_arguments(context, machine, false, root_command(machine, argv));
-  };
-  return start(over_ssh, grants);
 }
 
 Result<std::unique_ptr<SqlSession>> SqlSession::start(const InContainer& in_container,

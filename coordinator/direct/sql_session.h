@@ -32,15 +32,8 @@ class SqlSession {
  public:
   static constexpr Duration kDefaultTimeout{60'000};
 
-  /// Connects over SSH as the database user root, with utf8mb4. Does not wait for the connection:
-  /// the first query reports a failure.
-  static Result<std::unique_ptr<SqlSession>> open(const ClusterContext& context,
-                                                  const Machine& machine);
-
-  /// Like open(), but with a job account that has only `grants`. Use this for everything that
-  /// touches the objects of applications.
-  static Result<std::unique_ptr<SqlSession>> open(const ClusterContext& context,
-                                                  const Machine& machine, const Grants& grants);
+  /// Connects with utf8mb4 and a job account that has only `grants`. Use this for everything that
+  /// touches the objects of applications. Does not wait: the first query reports a failure.
   static Result<std::unique_ptr<SqlSession>> start(const InContainer& in_container,
                                                    const Grants& grants);
 

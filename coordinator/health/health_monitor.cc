@@ -6,6 +6,7 @@
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
 #include "coordinator/health/data.h"
+#include "coordinator/health/data_check.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/health/flow_control.h"
 #include "coordinator/health/host.h"
@@ -173,6 +174,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
       check_writer(input.fleet, now, conditions);
     check_flow_control(input.fleet, conditions);
     check_backup_reports(input, conditions);
+    check_scheduled_data_check(input, conditions);
     check_import(input, conditions);
     check_outage(input, conditions);
     check_supplied_certificate(input, conditions);

@@ -10,7 +10,6 @@
 
 #include "common/ids.h"
 #include "common/time.h"
-#include "coordinator/model/ledger/data_report.h"
 #include "coordinator/model/ledger/operation.h"
 #include "protocol/stage.h"
 
@@ -80,10 +79,13 @@ struct ImportChange {
   bool operator==(const ImportChange&) const = default;
 };
 
-/// Stores the result of `verify --data`, `import` or `uninstall`, or else acknowledges conditions.
+/// Stores what `verify --data`, `import` or `uninstall` ask for, or else acknowledges conditions.
 struct RecordRequest {
   Duration timeout{0};  // As in ObserveRequest.
-  std::optional<DataReport> data_report{};
+  /// Starts the comparison of rows with this token, or takes it as far as it can go without
+  /// waiting.
+  std::string data_check{};
+  bool stop_data_check = false;  // End it instead.
   std::optional<ImportChange> live_import{};
   bool wiped = false;                 // The uninstalled nodes were also erased.
   std::vector<NodeId> uninstalled{};  // The nodes that Skep was removed from.

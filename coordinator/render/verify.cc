@@ -1,5 +1,7 @@
 #include "coordinator/render/verify.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
@@ -12,6 +14,28 @@ namespace skep::coordinator {
 bool Verification::passed() const {
   return !checks.empty() &&
          std::ranges::all_of(checks, [](const VerifyCheck& check) { return check.passed; });
+}
+
+std::vector<VerifyCheck> data_checks(const DataCheck& check) {
+  std::vector<VerifyCheck> checks;
+  for (const std::string& problem : check.problems.first) checks.push_back({"Data", problem});
+  if (const std::uint64_t more = check.problems.count - checks.size(); more > 0)
+    checks.push_back({"Data", plural(more, "further problem")});
+  if (check.members.size() < 2)
+    checks.push_back({"Data", "there is no second member to compare with", checks.empty()});
+  if (check.dropped.count > 0) {
+    checks.push_back({.area = "Data",
+                      .message = "dropped or renamed meanwhile: " + to_string(check.dropped),
+                      .passed = true,
+                      .skipped = true});
+  }
+  if (check.seqno < 0) return checks;
+  checks.push_back({"Data",
+                    fmt::format("equal checksums for {} with {} (snapshot at seqno {})",
+                                plural(check.equal_tables, "table"),
+                                plural(check.equal_rows, "row"), check.seqno),
+                    true});
+  return checks;
 }
 
 std::string verify_text(const Verification& result, const Style& style) {

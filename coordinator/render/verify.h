@@ -7,6 +7,7 @@
 
 #include "common/json.h"
 #include "common/time.h"
+#include "coordinator/model/ledger/data_check.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator {
@@ -27,6 +28,10 @@ struct Verification {
   /// Returns true if there is at least one check and all of them passed.
   bool passed() const;
 };
+
+/// Returns a failed check for each problem of a finished comparison, a skipped one for all tables
+/// that were dropped, and a passed one for all equal tables.
+std::vector<VerifyCheck> data_checks(const DataCheck& check);
 
 std::string verify_text(const Verification& result, const Style& style);
 Json verify_json(const Verification& result);

@@ -32,6 +32,10 @@ void restore_interrupts() {
   for (const int number : {SIGINT, SIGTERM}) std::signal(number, SIG_DFL);
 }
 
+void clear_interrupt() {
+  interrupts = 0;
+}
+
 bool interrupted() {
   return interrupts != 0;
 }

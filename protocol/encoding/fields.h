@@ -732,6 +732,7 @@ void fields(M& m, F&& f) {
   f("server", m.server);
   f("previous", m.previous);
   f("job", m.job);
+  f("checksums", m.checksums);
 }
 
 template <Is<TaskStatus> M, typename F>
@@ -743,6 +744,7 @@ void fields(M& m, F&& f) {
   f("explanation", m.explanation);
   f("accounts", m.accounts);
   f("job", m.job);
+  f("checksums", m.checksums);
 }
 
 template <Is<GaleraSpec> M, typename F>

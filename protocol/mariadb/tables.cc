@@ -10,6 +10,13 @@
 namespace skep::protocol {
 namespace {
 
+constexpr const char* kIsComparedSchema =
+    "BINARY TABLE_SCHEMA NOT IN"
+    " ('information_schema', 'performance_schema', 'mysql', 'sys', 'skep_verify')";
+constexpr const char* kStoresRows =
+    "TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED')"
+    " AND IFNULL(ENGINE, '') IN ('InnoDB', 'MyISAM', 'Aria', 'ARCHIVE', 'CSV', 'ROCKSDB', '')";
+
 /// Returns whether values keep their order in a user variable. ENUM values, for example, do not.
 bool can_delimit_chunks(const std::string& type) {
   return contains({"tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "char",
@@ -52,12 +59,15 @@ std::string base_table_sql(const TableName& name) {
   return qualified_name(name) + " USE INDEX ()";
 }
 
-std::string list_tables_sql() {
+std::string list_tables_sql(const std::optional<TableName>& only) {
+  const std::string condition =
+      only ? fmt::format("TABLE_SCHEMA = {} AND TABLE_NAME = {}", quote_string(only->database),
+                         quote_string(only->table))
+           : kIsComparedSchema;
   return fmt::format(
       R"(
 SELECT 'table', TABLE_SCHEMA, TABLE_NAME, ENGINE, CREATE_TIME, TABLE_ROWS
-  FROM information_schema.TABLES WHERE {0} AND TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED')
-  AND IFNULL(ENGINE, '') IN ('InnoDB', 'MyISAM', 'Aria', 'ARCHIVE', 'CSV', 'ROCKSDB', '');
+  FROM information_schema.TABLES WHERE {0} AND {1};
 SELECT 'view', TABLE_SCHEMA, TABLE_NAME, '', '', '' FROM information_schema.TABLES
   WHERE {0} AND TABLE_TYPE = 'VIEW';
 SELECT 'column', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, DATA_TYPE, ''
@@ -66,8 +76,17 @@ SELECT 'key', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, SEQ_IN_INDEX, ''
   FROM information_schema.STATISTICS WHERE {0} AND INDEX_NAME = 'PRIMARY' AND INDEX_TYPE = 'BTREE'
   AND SUB_PART IS NULL AND COLLATION = 'A' ORDER BY SEQ_IN_INDEX;
 )",
-      "BINARY TABLE_SCHEMA NOT IN"
-      " ('information_schema', 'performance_schema', 'mysql', 'sys', 'skep_verify')");
+      condition, kStoresRows);
+}
+
+std::string list_names_sql(const TableName& after, std::size_t limit) {
+  return fmt::format(
+      "SELECT TABLE_SCHEMA, TABLE_NAME, COUNT(*) OVER () FROM information_schema.TABLES"
+      " WHERE {0} AND (BINARY TABLE_SCHEMA > {1} OR BINARY TABLE_SCHEMA = {1}"
+      " AND BINARY TABLE_NAME > {2}) AND {3}"
+      " ORDER BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME LIMIT {4}",
+      kIsComparedSchema, quote_string(after.database), quote_string(after.table), kStoresRows,
+      limit);
 }
 
 Tables parse_tables(const std::vector<SqlRow>& rows) {
@@ -117,6 +136,12 @@ std::string checksum_chunk_sql(const TableName& name, const Table& table, bool f
   const std::string hash = "CAST(CONV(LEFT(MD5(CONCAT_WS(',', " + values + ")), 16), 16, 10)";
   return sql + "SELECT @end0 IS NULL, COUNT(*), IFNULL(SUM(" + hash +
          " AS UNSIGNED)), 0) % 18446744073709551616 FROM " + source + ";\n";
+}
+
+std::uint64_t next_chunk_size(std::uint64_t size, Duration took) {
+  constexpr Duration kChunkDuration{250};
+  constexpr std::uint64_t kMaxChunkRows = 1'000'000;
+  return std::clamp(took < kChunkDuration ? size * 2 : size / 2, kMinChunkRows, kMaxChunkRows);
 }
 
 }  // namespace skep::protocol

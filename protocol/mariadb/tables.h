@@ -5,11 +5,13 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "common/sql.h"
+#include "common/time.h"
 
 namespace skep::protocol {
 
@@ -46,9 +48,13 @@ using Tables = std::map<TableName, Table>;
 
 /// Lists the views, and the tables that store rows on disk, except those of MariaDB itself. This
 /// opens every view, so it needs a job account with only kDescribeTables.
-std::string list_tables_sql();
+std::string list_tables_sql(const std::optional<TableName>& only = {});
 Tables parse_tables(const std::vector<SqlRow>& rows);
 std::set<TableName> parse_views(const std::vector<SqlRow>& rows);
+
+/// Lists the first `limit` of those tables that follow `after`, with the same job account. Each row
+/// has the database, the name, and the number of all tables that follow `after`.
+std::string list_names_sql(const TableName& after, std::size_t limit);
 
 /// Reads the first or the next `size` rows, or all rows of a table without a key. The position is
 /// kept in the session. The result is one row: whether the table has ended (0 or 1), the number of
@@ -56,5 +62,13 @@ std::set<TableName> parse_views(const std::vector<SqlRow>& rows);
 /// rows, and duplicates do not cancel each other. Like base_table_sql(), it never reads a view.
 std::string checksum_chunk_sql(const TableName& name, const Table& table, bool first,
                                std::uint64_t size);
+
+inline constexpr std::uint64_t kMinChunkRows = 1'000;
+/// Adapts the size so that a chunk takes about a quarter of a second.
+std::uint64_t next_chunk_size(std::uint64_t size, Duration took);
+
+/// Releases the metadata locks that a reader has taken since its `SAVEPOINT aligned`. It fails if
+/// the snapshot has ended.
+inline constexpr const char* kReleaseTables = "ROLLBACK TO SAVEPOINT aligned;\n";
 
 }  // namespace skep::protocol

@@ -13,6 +13,7 @@
 #include "protocol/backup/job.h"
 #include "protocol/encoding/enum_names.h"
 #include "protocol/spec/accounts.h"
+#include "protocol/spec/checksums.h"
 #include "protocol/spec/galera.h"
 
 namespace skep::protocol {
@@ -29,12 +30,14 @@ enum class TaskKind : std::uint8_t {
   ApplyAccounts,     // Makes the databases and users match NodeSpec::accounts.
   RunInitScripts,    // Runs those scripts of NodeSpec::accounts that have not run yet.
   BackupJob,         // Has the backup service run TaskSpec::job. Withdrawing it cancels the job.
+  ChecksumTables,    // Reads the page of tables that TaskSpec::checksums describes.
 };
 
 constexpr auto enum_names(TaskKind) {
-  return std::to_array<std::string_view>(
-      {"drain", "update_packages", "reboot", "validate_settings", "apply_settings", "check_upgrade",
-       "upgrade_tables", "set_data_aside", "apply_accounts", "run_init_scripts", "backup_job"});
+  return std::to_array<std::string_view>({"drain", "update_packages", "reboot", "validate_settings",
+                                          "apply_settings", "check_upgrade", "upgrade_tables",
+                                          "set_data_aside", "apply_accounts", "run_init_scripts",
+                                          "backup_job", "checksum_tables"});
 }
 
 struct TaskSpec {
@@ -43,6 +46,7 @@ struct TaskSpec {
   ServerSettings server{};                // ValidateSettings, ApplySettings: the new settings.
   ServerSettings previous{};              // ApplySettings: the settings that the member has now.
   std::optional<BackupJobRequest> job{};  // BackupJob.
+  std::optional<ChecksumRequest> checksums{};  // ChecksumTables.
   bool operator==(const TaskSpec&) const = default;
 };
 
@@ -60,6 +64,7 @@ struct TaskStatus {
   Explanation explanation{};
   AccountsResult accounts{};             // Set if ApplyAccounts or RunInitScripts has succeeded.
   std::optional<BackupJobResult> job{};  // Set if BackupJob has succeeded.
+  std::optional<ChecksumResult> checksums{};  // Set if ChecksumTables has succeeded.
   bool operator==(const TaskStatus&) const = default;
 };
 

@@ -93,6 +93,10 @@ EffectResult ClusterHost::execute(const Effect& effect) {
     EffectResult operator()(const RunRemoteSql& /*sql*/) {
       return Error{Code::Internal, "ClusterHost does not support this effect"};
     }
+    EffectResult operator()(const RunInSession& /*sql*/) {
+      return Error{Code::Internal, "ClusterHost does not support this effect"};
+    }
+    EffectResult operator()(const CloseSessions& /*close*/) { return Done{}; }
     EffectResult operator()(const InspectManager& /*probe*/) {
       return Error{Code::Internal, "ClusterHost does not support this effect"};
     }

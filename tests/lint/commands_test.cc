@@ -36,8 +36,7 @@ const Rule kRules[] = {
       {"commands/logs.cc", "interactive"},
       {"commands/import.cc", "streams a file to a node"},
       {"commands/set_aside.cc", "streams a file from a node"},
-      {"backup_client.cc", "submits typed jobs to the backup service"},
-      {"commands/verify_data/", "an independent check"}}},
+      {"backup_client.cc", "submits typed jobs to the backup service"}}},
 };
 
 /// Returns the names that `file`, a path within cli/, uses in `text` but must not.

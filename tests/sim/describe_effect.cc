@@ -30,6 +30,8 @@ std::string describe_effect(const Effect& effect) {
     std::string operator()(const Dial& e) const { return "dial " + e.address; }
     std::string operator()(const RunSql& e) const { return e.statements.back(); }
     std::string operator()(const RunRemoteSql& e) const { return "query " + e.address; }
+    std::string operator()(const RunInSession& e) const { return "query as " + e.session; }
+    std::string operator()(const CloseSessions& /*e*/) const { return "close the sessions"; }
     std::string operator()(const CallProxy& e) const { return e.commands.front(); }
     std::string operator()(const InspectManager& e) const { return "inspect " + e.address; }
     std::string operator()(const GenerateKey& e) const { return "generate key " + e.path; }

@@ -1,17 +1,20 @@
 #include "agent/runtime/executor/sql.h"
 
 #include <errmsg.h>
+#include <fcntl.h>
 #include <mysql.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <future>
 #include <string_view>
 
 #include "agent/effects/results.h"
 #include "agent/runtime/executor/abandoned_sql.h"
 #include "agent/runtime/executor/pinned_path.h"
+#include "common/descriptor.h"
 #include "common/job_account.h"
 #include "common/reasons/galera.h"
 
@@ -70,6 +73,30 @@ class Sql::Connection {
     return last;
   }
 
+  /// Runs statements that are separated by semicolons, and returns the rows of all of them.
+  Result<Rows> run_script(const std::string& script) {
+    ASSIGN_OR_RETURN(Rows all, query(script));
+    while (mysql_more_results(mysql_) != 0) {
+      if (mysql_next_result(mysql_) != 0) return last_error();
+      RETURN_IF_ERROR(read_rows(all, {}));
+    }
+    return all;
+  }
+
+  Result<void> allow_scripts() {
+    if (mysql_set_server_option(mysql_, MYSQL_OPTION_MULTI_STATEMENTS_ON) != 0) return last_error();
+    return {};
+  }
+
+  /// Creates a job account that lasts as long as this connection, and logs `job` in with it.
+  Result<void> open_job(const RunSql& sql, Connection& job) {
+    auto login = run(create_job_account_sql(sql.grants));
+    if (!login) return std::move(login).error().within("cannot create a job account");
+    if (login->rows.size() != 1 || login->rows[0].size() != 2)
+      return Error{Code::Corrupt, "MariaDB returned no login for the job account"};
+    return job.open(sql, login->rows[0][0].c_str(), login->rows[0][1].c_str());
+  }
+
   /// Fails if the server still runs statements with `comment` that were given up after `timeout`.
   Result<void> check_none_abandoned(const std::string& comment, Duration timeout) {
     const auto abandoned = query(kListSessions, [&](const std::vector<std::string>& session) {
@@ -116,12 +143,18 @@ class Sql::Connection {
 
   Result<Rows> query(const std::string& statement, const RowFilter& keep = {}) {
     if (mysql_real_query(mysql_, statement.data(), statement.size()) != 0) return last_error();
+    Rows rows;
+    RETURN_IF_ERROR(read_rows(rows, keep));
+    return rows;
+  }
+
+  /// Appends the rows of the current result, if it has any.
+  Result<void> read_rows(Rows& rows, const RowFilter& keep) {
     const std::unique_ptr<MYSQL_RES, ResultFree> result(mysql_use_result(mysql_));
     if (result == nullptr) {
       if (mysql_errno(mysql_) != 0) return last_error();
-      return Rows{};
+      return {};
     }
-    Rows rows;
     std::size_t bytes = 0;
     const unsigned columns = mysql_num_fields(result.get());
     while (const MYSQL_ROW row = mysql_fetch_row(result.get())) {
@@ -139,12 +172,63 @@ class Sql::Connection {
       if (keep && !keep(cells)) rows.rows.pop_back();
     }
     if (mysql_errno(mysql_) != 0) return last_error();
-    return rows;
+    return {};
   }
 
   Error last_error() const { return sql_error(mysql_errno(mysql_), mysql_error(mysql_)); }
 
   MYSQL* mysql_;
+};
+
+/// A connection whose statements run on a thread of their own.
+class Sql::Session {
+ public:
+  Session() = default;
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
+  ~Session() {
+    if (result_.valid()) {
+      ::shutdown(socket_.get(), SHUT_RDWR);
+      result_.wait();
+    }
+    if (!owner_) return;
+    // The server would not notice that the client has gone until it has something to send.
+    (void)owner_->run({"EXECUTE IMMEDIATE CONCAT('KILL USER ', @job_account)"});
+    (void)owner_->run({kDropJobAccount});
+  }
+
+  Result<void> open(const RunInSession& first) {
+    const RunSql login{.socket = first.socket, .timeout = first.timeout, .grants = first.grants};
+    if (first.grants.empty()) {
+      RETURN_IF_ERROR(connection_.open(login));
+    } else {
+      auto owner = std::make_unique<Connection>();
+      RETURN_IF_ERROR(owner->open({.socket = first.socket}));
+      owner_ = std::move(owner);
+      RETURN_IF_ERROR(owner_->open_job(login, connection_));
+    }
+    socket_ = Descriptor(::fcntl(connection_.socket(), F_DUPFD_CLOEXEC, 0));
+    return connection_.allow_scripts();
+  }
+
+  Result<std::optional<Rows>> run(const RunInSession& sql) {
+    if (sql.sql.empty() != result_.valid())
+      return Error{Code::Internal, "the session " + sql.session + " is used out of turn"};
+    if (!sql.sql.empty()) {
+      result_ = std::async(std::launch::async,
+                           [this, script = sql.sql] { return connection_.run_script(script); });
+    }
+    if (sql.wait == Duration{0} || result_.wait_for(sql.wait) != std::future_status::ready)
+      return std::optional<Rows>();
+    ASSIGN_OR_RETURN(Rows rows, result_.get());
+    return std::optional(std::move(rows));
+  }
+
+ private:
+  std::unique_ptr<Connection> owner_;  // Of the job account.
+  Connection connection_;
+  Descriptor socket_;  // A duplicate, because libmariadb closes its own after an error.
+  std::future<Result<Rows>> result_;
 };
 
 Sql::Sql(const HangupWatcher* hangups) : hangups_(hangups) {}
@@ -155,13 +239,8 @@ Result<Rows> Sql::run_as_job(const RunSql& sql) {
   RETURN_IF_ERROR(owner.open(sql));
   const std::string comment = batch_comment(sql.statements);
   RETURN_IF_ERROR(owner.check_none_abandoned(comment, sql.timeout));
-  auto login = owner.run(create_job_account_sql(sql.grants));
-  if (!login) return std::move(login).error().within("cannot create a job account");
-  if (login->rows.size() != 1 || login->rows[0].size() != 2)
-    return Error{Code::Corrupt, "MariaDB returned no login for the job account"};
-
   Connection job;
-  const auto opened = job.open(sql, login->rows[0][0].c_str(), login->rows[0][1].c_str());
+  const auto opened = owner.open_job(sql, job);
   auto rows = opened ? job.run(sql.statements, comment) : opened.error();
   (void)owner.run({kDropJobAccount});  // If this fails, the next job drops the account.
   return rows;
@@ -186,6 +265,19 @@ Result<Rows> Sql::run(const RunSql& sql) {
   if (!rows || hangups_ == nullptr) connection.reset();
   if (!rows) return std::move(rows).error().within(sql.socket);
   return rows;
+}
+
+Result<std::optional<Rows>> Sql::run(const RunInSession& sql) {
+  if (!sessions_.contains(sql.session)) {
+    auto created = std::make_unique<Session>();
+    RETURN_IF_ERROR(created->open(sql));
+    sessions_[sql.session] = std::move(created);
+  }
+  return sessions_[sql.session]->run(sql);
+}
+
+void Sql::close_sessions() {
+  sessions_.clear();
 }
 
 }  // namespace skep::agent::executor

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "agent/effects/effect.h"
@@ -28,12 +29,18 @@ class Sql {
   /// (abandoned_sql.h).
   Result<Rows> run(const RunSql& sql);
 
+  /// Returns nullopt while the statements are running. The session stays open after an error.
+  Result<std::optional<Rows>> run(const RunInSession& sql);
+  void close_sessions();
+
  private:
   class Connection;
+  class Session;
   static Result<Rows> run_as_job(const RunSql& sql);
 
   const HangupWatcher* hangups_;
   std::map<std::string, std::unique_ptr<Connection>> connections_;  // By socket path.
+  std::map<std::string, std::unique_ptr<Session>> sessions_;        // By name.
 };
 
 }  // namespace skep::agent::executor

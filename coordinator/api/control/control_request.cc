@@ -59,7 +59,8 @@ void fields(protocol::Is<ImportChange> auto& m, auto&& f) {
 
 void fields(protocol::Is<RecordRequest> auto& m, auto&& f) {
   f("live_import", m.live_import);
-  f("data_report", m.data_report);
+  f("data_check", m.data_check);
+  f("stop_data_check", m.stop_data_check);
 }
 
 void fields(protocol::Is<CommandRequest> auto& m, auto&& f) {

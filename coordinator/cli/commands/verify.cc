@@ -7,7 +7,7 @@
 
 #include "common/explanation.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/verify_data/check.h"
+#include "coordinator/cli/commands/verify_data.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/remote.h"
@@ -49,8 +49,10 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& loaded,
   context.config.max_servers = applied_config(context).max_servers;
   const Now started = SystemClock().now();
   ASSIGN_OR_RETURN(auto machines, find_machines(context));
-  std::vector<VerifyCheck> data_checks;
-  if (options.data) data_checks = verify_data::check_data(invocation, context, machines);
+  std::vector<VerifyCheck> compared;
+  if (options.data) {
+    ASSIGN_OR_RETURN(compared, check_data(invocation, context));
+  }
   // The DDL of the replication test would make the agents read all schemas again.
   std::vector<VerifyCheck> health_checks = verify::check_health(context);
   if (context.config.swarm == protocol::SwarmKind::Classic)
@@ -62,7 +64,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& loaded,
                       .duration = now.tick - started.tick,
                       .checks = std::move(checks)};
   result.checks.insert(result.checks.end(), health_checks.begin(), health_checks.end());
-  result.checks.insert(result.checks.end(), data_checks.begin(), data_checks.end());
+  result.checks.insert(result.checks.end(), compared.begin(), compared.end());
   return print_result(invocation, verify_json(result),
                       verify_text(result, result_style(invocation)),
                       static_cast<int>(result.passed() ? Exit::Success : Exit::CheckFailed));

@@ -4,10 +4,11 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "coordinator/direct/live_import/member.h"
 #include "coordinator/direct/live_import/record.h"
-#include "coordinator/direct/verify_data/comparison.h"
+#include "protocol/spec/checksums.h"
 
 namespace skep::coordinator::live_import {
 
@@ -16,9 +17,15 @@ struct Compared {
   std::uint64_t rows = 0;
 };
 
+/// One table on one server.
+struct Reading {
+  NodeId server;
+  protocol::TableChecksum table{};
+};
+
 /// Says how the members differ from the source, whose reading is the first. Returns "" if they do
 /// not. Pure.
-std::string difference_from_source(const verify_data::Readings& readings);
+std::string difference_from_source(const std::vector<Reading>& readings);
 
 /// Fails with Reason::ImportDataDiffers, naming the tables. `record` must have the password.
 Result<Compared> compare_with_source(const Members& members, const Record& record,

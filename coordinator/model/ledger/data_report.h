@@ -1,4 +1,4 @@
-// The result of `skep verify --data`, as far as the ledger keeps it.
+// Which members a comparison of their rows has found to differ.
 
 #pragma once
 

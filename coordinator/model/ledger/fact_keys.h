@@ -15,6 +15,7 @@
 #include "common/ids.h"
 #include "common/time.h"
 #include "coordinator/model/ledger/credential.h"
+#include "coordinator/model/ledger/data_check.h"
 #include "coordinator/model/ledger/operation.h"
 #include "protocol/mariadb/position.h"
 #include "protocol/report/findings.h"
@@ -80,7 +81,7 @@ using FactValue =
                  protocol::SavedView, protocol::QuorumRecovery, protocol::Stage,
                  std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>, Maintenance,
                  protocol::TaskSpec, protocol::ServerSettings, CredentialState,
-                 std::vector<IssuedCertificate>, protocol::SwarmKind>;
+                 std::vector<IssuedCertificate>, protocol::SwarmKind, DataCheck>;
 
 enum class FactScope : std::uint8_t { Cluster, Node, Named };
 

@@ -198,6 +198,12 @@ struct RebuildView {
   std::optional<Error> refusal{};  // Why a new one cannot begin now.
 };
 
+struct DataCheckView {
+  DataCheck check;
+  std::string activity{};  // What a member is reading. May be empty.
+  bool due = false;        // It does not continue until a coordinator runs that may write.
+};
+
 struct View {
   std::string cluster;
   std::string provider;
@@ -225,6 +231,7 @@ struct View {
   RebuildView rebuild{};
   BackupView backups{};
   std::optional<ImportView> live_import{};
+  std::optional<DataCheckView> data_check{};
   /// What `skep up` would do now.
   std::vector<PlanLine> plan;
   /// How many checks of their machines the reconcilers of all nodes have reported.

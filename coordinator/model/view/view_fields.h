@@ -220,6 +220,13 @@ void fields(M& m, F&& f) {
   f("problem", m.problem);
 }
 
+template <protocol::Is<DataCheckView> M, typename F>
+void fields(M& m, F&& f) {
+  f("check", m.check);
+  f("activity", m.activity);
+  f("due", m.due);
+}
+
 template <protocol::Is<View> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
@@ -245,6 +252,7 @@ void fields(M& m, F&& f) {
   f("security", m.security);
   f("backups", m.backups);
   f("live_import", m.live_import);
+  f("data_check", m.data_check);
   f("rebuild", m.rebuild);
   f("plan", m.plan);
   f("observations", m.observations);

@@ -201,6 +201,9 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
   add("console.certificate", ApplyBy::Online, config.console.certificate_file);
   add("console.key", ApplyBy::Online, config.console.key_file);
   add("watch.metrics", ApplyBy::Online, config.watch.metrics);
+  const Duration verify_data = config.watch.verify_data;
+  add("watch.verify_data", ApplyBy::Online,
+      verify_data == Duration{0} ? "off" : "every " + format_period(verify_data));
   add("watch.webhook", ApplyBy::Online, config.watch.webhook, /*secret=*/true);
   add("watch.slack", ApplyBy::Online, config.watch.slack, /*secret=*/true);
   add("watch.alertmanager", ApplyBy::Online, config.watch.alertmanager, /*secret=*/true);

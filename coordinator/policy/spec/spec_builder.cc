@@ -210,6 +210,12 @@ void add_account_task(const Config& config, const NodeState& node, NodeSpec& spe
     user.require_tls = user.require_tls && config.security.tls;
 }
 
+/// Any other task comes first.
+void add_checksum_task(const ClusterState& state, NodeSpec& spec) {
+  const DataCheck& check = state.get(fact::kDataCheck);
+  if (!spec.task && std::ranges::count(check.members, spec.node) > 0) spec.task = check.task;
+}
+
 /// Keeps a member stopped until its first turn to join after a restore. That ends an old garbd, and
 /// makes the member's reconciler withdraw what it has reported about the old data.
 void hold_until_restored_join(const ClusterState& state, const NodeState& node, NodeSpec& spec) {
@@ -331,6 +337,7 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   hold_until_restored_join(input.state, node, spec);
   add_maintenance(input.state, spec);
   add_account_task(input.config, node, spec);
+  add_checksum_task(input.state, spec);
   if (is_fenced(input, node)) {
     spec.target_stage = Stage::Serving;
     spec.galera.run = false;

@@ -31,7 +31,7 @@ struct CommandName {
   }
   std::string operator()(const RecordRequest& record) const {
     if (record.live_import) return "import";
-    return record.data_report ? "verify --data" : "acknowledge";
+    return record.data_check.empty() ? "acknowledge" : "verify --data";
   }
   std::string operator()(const CommandRequest&) const { return "operation"; }
   std::string operator()(const ObserveRequest&) const { return "status"; }

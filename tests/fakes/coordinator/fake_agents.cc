@@ -132,8 +132,26 @@ void FakeAgent::run_task() {
     staged = Database{protocol::DataState::HasState, "7e57da7a-0000-4000-8000-" + digits, 0};
     task_->job.emplace().position = protocol::Position{staged->uuid, staged->seqno};
   }
+  if (task->checksums) task_->checksums = read_page(*task->checksums);
+  if (endless_tasks.contains(task->kind)) task_ = {task->id, protocol::TaskState::Running};
   if (failing_tasks.contains(task->kind))
     task_ = {task->id, protocol::TaskState::Failed, "the task fails", Reason::ChangeFailed};
+}
+
+protocol::ChecksumResult FakeAgent::read_page(const protocol::ChecksumRequest& request) const {
+  protocol::ChecksumResult result{.seqno = snapshot_seqno};
+  std::vector<protocol::TableName> names = request.tables;
+  if (names.empty()) {
+    auto next = tables.upper_bound(request.after);
+    while (next != tables.end() && names.size() < protocol::kTablesPerPage)
+      names.push_back((next++)->first);
+    result.more = next != tables.end();
+  }
+  for (const protocol::TableName& name : names) {
+    result.tables.push_back(tables.contains(name) ? tables.at(name) : protocol::TableChecksum{});
+    result.tables.back().name = name;
+  }
+  return result;
 }
 
 void FakeAgent::follow_restore() {

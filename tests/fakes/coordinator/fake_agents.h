@@ -123,6 +123,10 @@ class FakeAgent {
   protocol::Usability usability = protocol::Usability::Usable;  // While MariaDB is Primary.
   /// If set, receiving a permit ends the wait that request_permit() has started.
   bool uses_permits = false;
+  /// What its checksum tasks find. The entries need no name.
+  std::map<protocol::TableName, protocol::TableChecksum> tables;
+  std::int64_t snapshot_seqno = 7;
+  std::set<protocol::TaskKind> endless_tasks;
   /// Tasks of these kinds fail. All others succeed at once.
   std::set<protocol::TaskKind> failing_tasks;
   protocol::PreconditionStatus preconditions;
@@ -147,6 +151,7 @@ class FakeAgent {
 
   bool is_behind_gate(const ScriptedReconciler& reconciler) const;
   void run_task();
+  protocol::ChecksumResult read_page(const protocol::ChecksumRequest& request) const;
   void follow_restore();
   void load_script(Tick now);
   void work(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);

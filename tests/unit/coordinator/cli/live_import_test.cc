@@ -131,11 +131,12 @@ TEST(LiveImportTest, NamesTheAccountsThatHaveGainedRights) {
 }
 
 TEST(LiveImportTest, EveryMemberMustEqualTheSource) {
-  verify_data::Readings readings;
+  std::vector<Reading> readings;
   for (const char* name : {"source", "sw1", "sw2"})
-    readings.push_back({NodeId(name), protocol::Table{}, 2, 7});
+    readings.push_back(
+        {NodeId(name), {.kind = protocol::TableKind::Table, .rows = 2, .checksum = 7}});
   EXPECT_EQ(difference_from_source(readings), "");
-  readings[2].checksum = 8;
+  readings[2].table.checksum = 8;
   EXPECT_EQ(difference_from_source(readings), "source: 2 rows; sw2: 2 rows, other values");
 }
 

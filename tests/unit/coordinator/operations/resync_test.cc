@@ -17,10 +17,16 @@ class ResyncTest : public testing::Test {
     record_that_sw2_differs();
   }
 
-  void record_that_sw2_differs() {
-    harness.run(RecordRequest{.data_report =
-                                  DataReport{{{node(1), 0}, {node(2), 1}, {node(3), 0}}, "d.t"}});
+  /// Has `skep verify --data` find one table, with these checksums on the three members.
+  void verify_data(const std::array<std::uint64_t, 3>& checksums) {
+    for (int number = 1; const std::uint64_t checksum : checksums) {
+      harness.agent(number++).tables[{"d", "t"}] = {.kind = protocol::TableKind::Table,
+                                                    .checksum = checksum};
+    }
+    harness.run(RecordRequest{.data_check = std::to_string(++verifications)});
+    harness.run(WatchRequest{}, Duration{20'000});
   }
+  void record_that_sw2_differs() { verify_data({1, 2, 1}); }
   View resync(int target, int donor) {
     return harness.run(OperateRequest{.operation = ResyncParams{node(target), node(donor)}});
   }
@@ -35,6 +41,7 @@ class ResyncTest : public testing::Test {
   }
 
   BringUp harness;
+  int verifications = 0;
 };
 
 TEST_F(ResyncTest, CopiesFromTheNamedDonorAndClearsTheCondition) {
@@ -69,8 +76,7 @@ TEST_F(ResyncTest, ProtectsTheRowsOfEveryMemberThatMayHaveTheOnlyCopy) {
   EXPECT_THAT(protected_nodes(), testing::ElementsAre(node(2)));
   EXPECT_FALSE(resync(2, 3).error);
   EXPECT_THAT(protected_nodes(), testing::IsEmpty());
-  harness.run(
-      RecordRequest{.data_report = DataReport{{{node(1), 0}, {node(2), 1}, {node(3), 2}}, "d.t"}});
+  verify_data({1, 2, 3});
   EXPECT_THAT(protected_nodes(), testing::SizeIs(3));
 }
 
@@ -105,7 +111,7 @@ TEST_F(ResyncTest, TheConditionStaysUntilItIsAcknowledgedOrDisproved) {
   EXPECT_TRUE(is_known_to_differ(observe().nodes[1]));
   record_that_sw2_differs();
   EXPECT_EQ(critical_nodes(), "sw2");
-  harness.run(RecordRequest{.data_report = DataReport{}});
+  verify_data({1, 1, 1});
   EXPECT_FALSE(is_known_to_differ(observe().nodes[1]));
 }
 

@@ -1,0 +1,27 @@
+// Takes a comparison of the members' rows from one page of tables to the next.
+//
+// This is not an operation, and nothing waits for it. Its task gives way to any other, and it ends
+// if a member stays away.
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "coordinator/model/policy_input.h"
+#include "coordinator/model/view/condition.h"
+#include "coordinator/model/view/view.h"
+
+namespace skep::coordinator {
+
+/// Returns the next changes to fact::kDataCheck, if any. The last ones also record the differences.
+/// A check starts if the request asks for one, or if `watch.verify_data` makes one due. Agents must
+/// have had time to connect.
+std::optional<FactUpdates> advance_data_check(const PolicyInput& input);
+
+std::optional<DataCheckView> build_data_check_view(const PolicyInput& input);
+
+/// Warns if the last scheduled check has left something out.
+void check_scheduled_data_check(const PolicyInput& input, Conditions& conditions);
+
+}  // namespace skep::coordinator
