@@ -10,7 +10,6 @@
 
 #include "common/ids.h"
 #include "common/time.h"
-#include "coordinator/model/ledger/data_report.h"
 #include "coordinator/model/ledger/operation.h"
 #include "protocol/stage.h"
 
@@ -72,10 +71,22 @@ struct OperateRequest {
   bool operator==(const OperateRequest&) const = default;
 };
 
-/// Stores the result of `verify --data` or `uninstall`, or else acknowledges recorded conditions.
+/// Starts, resumes or ends the following of a server. Its login is stored first
+/// (pki/import_login.h).
+struct ImportChange {
+  std::uint64_t id = 0;
+  std::string source{};  // A URL without the password, or empty to end the import.
+  bool operator==(const ImportChange&) const = default;
+};
+
+/// Stores what `verify --data`, `import` or `uninstall` ask for, or else acknowledges conditions.
 struct RecordRequest {
   Duration timeout{0};  // As in ObserveRequest.
-  std::optional<DataReport> data_report{};
+  /// Starts the comparison of rows with this token, or takes it as far as it can go without
+  /// waiting.
+  std::string data_check{};
+  bool stop_data_check = false;  // End it instead.
+  std::optional<ImportChange> live_import{};
   bool wiped = false;                 // The uninstalled nodes were also erased.
   std::vector<NodeId> uninstalled{};  // The nodes that Skep was removed from.
   bool operator==(const RecordRequest&) const = default;

@@ -472,6 +472,7 @@ void fields(M& m, F&& f) {
   f("workload", m.workload);
   f("backup", m.backup);
   f("failing_probes", m.failing_probes);
+  f("live_import", m.live_import);
 }
 
 template <Is<LogLines> M, typename F>
@@ -732,6 +733,7 @@ void fields(M& m, F&& f) {
   f("server", m.server);
   f("previous", m.previous);
   f("job", m.job);
+  f("checksums", m.checksums);
 }
 
 template <Is<TaskStatus> M, typename F>
@@ -743,6 +745,7 @@ void fields(M& m, F&& f) {
   f("explanation", m.explanation);
   f("accounts", m.accounts);
   f("job", m.job);
+  f("checksums", m.checksums);
 }
 
 template <Is<GaleraSpec> M, typename F>
@@ -846,6 +849,7 @@ void fields(M& m, F&& f) {
   f("restore", m.restore);
   f("credential_revision", m.credential_revision);
   f("tls", m.tls);
+  f("live_import", m.live_import);
 }
 
 }  // namespace skep::protocol

@@ -52,8 +52,15 @@ void fields(protocol::Is<OperateRequest> auto& m, auto&& f) {
   f("skip_checks", m.skip_checks);
 }
 
+void fields(protocol::Is<ImportChange> auto& m, auto&& f) {
+  f("id", m.id);
+  f("source", m.source);
+}
+
 void fields(protocol::Is<RecordRequest> auto& m, auto&& f) {
-  f("data_report", m.data_report);
+  f("live_import", m.live_import);
+  f("data_check", m.data_check);
+  f("stop_data_check", m.stop_data_check);
 }
 
 void fields(protocol::Is<CommandRequest> auto& m, auto&& f) {

@@ -19,6 +19,7 @@
 #include "coordinator/model/ledger/ledger.h"
 #include "coordinator/model/view/backup_view.h"
 #include "coordinator/model/view/database_view.h"
+#include "coordinator/model/view/import_view.h"
 #include "coordinator/model/view/security_view.h"
 #include "coordinator/model/view/verdict.h"
 #include "protocol/messages.h"
@@ -197,6 +198,12 @@ struct RebuildView {
   std::optional<Error> refusal{};  // Why a new one cannot begin now.
 };
 
+struct DataCheckView {
+  DataCheck check;
+  std::string activity{};  // What a member is reading. May be empty.
+  bool due = false;        // It does not continue until a coordinator runs that may write.
+};
+
 struct View {
   std::string cluster;
   std::string provider;
@@ -223,6 +230,8 @@ struct View {
   SecurityView security{};
   RebuildView rebuild{};
   BackupView backups{};
+  std::optional<ImportView> live_import{};
+  std::optional<DataCheckView> data_check{};
   /// What `skep up` would do now.
   std::vector<PlanLine> plan;
   /// How many checks of their machines the reconcilers of all nodes have reported.

@@ -213,6 +213,20 @@ void fields(M& m, F&& f) {
   f("warnings", m.warnings);
 }
 
+template <protocol::Is<ImportView> M, typename F>
+void fields(M& m, F&& f) {
+  f("source", m.source);
+  f("status", m.status);
+  f("problem", m.problem);
+}
+
+template <protocol::Is<DataCheckView> M, typename F>
+void fields(M& m, F&& f) {
+  f("check", m.check);
+  f("activity", m.activity);
+  f("due", m.due);
+}
+
 template <protocol::Is<View> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
@@ -237,6 +251,8 @@ void fields(M& m, F&& f) {
   f("accounts", m.accounts);
   f("security", m.security);
   f("backups", m.backups);
+  f("live_import", m.live_import);
+  f("data_check", m.data_check);
   f("rebuild", m.rebuild);
   f("plan", m.plan);
   f("observations", m.observations);

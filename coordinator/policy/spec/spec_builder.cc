@@ -31,6 +31,7 @@
 #include "coordinator/policy/security/consul_credentials.h"
 #include "coordinator/policy/security/firewall.h"
 #include "coordinator/policy/spec/backup_spec.h"
+#include "coordinator/policy/spec/live_import.h"
 #include "coordinator/policy/spec/mixed_series.h"
 #include "coordinator/policy/spec/server_settings.h"
 #include "coordinator/policy/swarm/swarm.h"
@@ -146,6 +147,7 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
   if (node.arbitrator) spec.backup = {};
+  if (!node.arbitrator) spec.live_import = build_import_spec(input);
   spec.restore = restore_spec(input.state, node.name);
   restrict_consul_tokens(node.name, node.server, spec.consul.acl);
   add_certificates(input, node, spec.tls);
@@ -206,6 +208,12 @@ void add_account_task(const Config& config, const NodeState& node, NodeSpec& spe
     spec.accounts = config.accounts.spec;
   for (protocol::UserSpec& user : spec.accounts.users)
     user.require_tls = user.require_tls && config.security.tls;
+}
+
+/// Any other task comes first.
+void add_checksum_task(const ClusterState& state, NodeSpec& spec) {
+  const DataCheck& check = state.get(fact::kDataCheck);
+  if (!spec.task && std::ranges::count(check.members, spec.node) > 0) spec.task = check.task;
 }
 
 /// Keeps a member stopped until its first turn to join after a restore. That ends an old garbd, and
@@ -329,6 +337,7 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   hold_until_restored_join(input.state, node, spec);
   add_maintenance(input.state, spec);
   add_account_task(input.config, node, spec);
+  add_checksum_task(input.state, spec);
   if (is_fenced(input, node)) {
     spec.target_stage = Stage::Serving;
     spec.galera.run = false;

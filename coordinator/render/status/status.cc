@@ -82,6 +82,27 @@ std::string writer_and_backups_text(const View& view, const Style& style) {
   return phrases.empty() ? "" : hanging_text("", join(phrases, " · "), style);
 }
 
+std::string import_headline(const std::optional<ImportView>& view) {
+  if (!view) return "";
+  const protocol::ImportStatus& status = view->status;
+  return "Importing " + view->source + " · " +
+         (view->problem
+              ? "not following"
+              : status.follower.value + " follows it · lag " +
+                    std::to_string(status.lag.value_or(Duration{0}).count() / 1000) + " s") +
+         "\n";
+}
+
+void import_status_fields(Fields& f, const ImportView& view) {
+  const protocol::ImportStatus& status = view.status;
+  f("source", view.source, "Its URL, without the password.");
+  f("state", status.state);
+  f("node", configured_name_if_any(status.follower), "The member that is to follow it.");
+  f("position", status.position, "The source's last applied GTIDs.");
+  f("lag_s", status.lag ? std::optional(status.lag->count() / 1000) : std::nullopt,
+    "Null unless the state is following.");
+}
+
 }  // namespace
 
 std::string status_text(const View& view, const Style& style) {
@@ -96,6 +117,7 @@ std::string status_text(const View& view, const Style& style) {
          "\n" + writer_and_backups_text(view, style) +
          (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
          load_headline(view, style) + swarm_headline(view) + security_text(view.security, view.at) +
+         import_headline(view.live_import) +
          (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
          table_text(rows) + transfers_text(view) + conditions_text(view, style);
 }
@@ -120,6 +142,10 @@ void status_fields(Fields& f, const View& view) {
   f.nested("security", view.security, security_fields);
   f.nested("backup", view.backups, backup_status_fields);
   f.nested("operation", current_operation(view), operation_fields);
+  f.when(view.live_import.has_value(), [&] {
+    f.nested("import", view.live_import.value_or(ImportView{}), import_status_fields,
+             "Present while the cluster is meant to follow the source of a live import.");
+  });
   f.when(view.swarm_kind == protocol::SwarmKind::Classic,
          [&] { f.nested("classic_swarm", view, classic_swarm_fields); });
 }

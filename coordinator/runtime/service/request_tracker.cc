@@ -30,7 +30,8 @@ struct CommandName {
     return std::string(operation_kind(*params));
   }
   std::string operator()(const RecordRequest& record) const {
-    return record.data_report ? "verify --data" : "acknowledge";
+    if (record.live_import) return "import";
+    return record.data_check.empty() ? "acknowledge" : "verify --data";
   }
   std::string operator()(const CommandRequest&) const { return "operation"; }
   std::string operator()(const ObserveRequest&) const { return "status"; }

@@ -2,22 +2,34 @@
 
 #pragma once
 
-#include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 
-#include "common/json.h"
-#include "coordinator/cli/commands/live_import/cutover.h"
-#include "coordinator/cli/commands/live_import/replica.h"
-#include "coordinator/cli/commands/live_import/server_facts.h"
+#include "coordinator/direct/live_import/cutover.h"
+#include "coordinator/direct/live_import/server_facts.h"
 #include "coordinator/dump/findings.h"
+#include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator::live_import {
 
 struct Report {
   std::string text;
-  Json fields = Json::object();
+  std::string_view state{};
+  std::optional<std::string> source{};  // Its URL.
+
+  struct Inspection {
+    std::string version;
+    std::string_view tls;
+    Bytes size;
+  };
+  std::optional<Inspection> inspection{};
+  std::optional<dump::Findings> definitions{};
+  std::optional<protocol::ImportStatus> following{};
+  std::optional<FinalState> cutover{};
 };
+
+void report_fields(Fields& f, const Report& report);
 
 /// Describes a source that has passed the checks. `findings` may be null.
 Report source_report(const Source& source, const ServerFacts& facts, const dump::Findings* findings,
@@ -26,7 +38,7 @@ Report source_report(const Source& source, const ServerFacts& facts, const dump:
 Report no_import_report();
 Report dry_run_report();
 Report copying_report(const Source& source);
-Report following_report(const Source& source, const Replica& replica);
+Report following_report(const Source& source, const protocol::ImportStatus& status);
 Report cutover_report(const Source& source, const FinalState& state);
 Report abort_report(const Record& record);
 

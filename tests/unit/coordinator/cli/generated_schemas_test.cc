@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "coordinator/cli/commands/live_import/report.h"
 #include "coordinator/direct/set_aside/copies.h"
 #include "coordinator/render/backup/events.h"
 #include "coordinator/render/backup/job.h"
@@ -89,6 +90,9 @@ TEST_F(GeneratedSchemas, AreUpToDate) {
   expect_schema("events", events_fields, "skep -o json events", "Recent events, oldest first.");
   expect_schema("import", import_fields, "skep -o json import",
                 "What a dump contains, and how it is converted.");
+  expect_schema("import-live", live_import::report_fields,
+                "skep -o json import --from, status, cutover or abort",
+                "The state of an import from a running server.");
   expect_schema("init", file_fields, "skep -o json init",
                 "The configuration file that was created.");
   expect_schema("local-cut", local_machine_fields, "skep -o json local cut",

@@ -1,15 +1,15 @@
 #include <gmock/gmock.h>
 
-#include "common/explanation.h"
-#include "coordinator/cli/commands/live_import/checksums.h"
-#include "coordinator/cli/commands/live_import/compatibility.h"
-#include "coordinator/cli/commands/live_import/replica.h"
-#include "coordinator/cli/commands/live_import/rows.h"
+#include "coordinator/direct/live_import/checksums.h"
+#include "coordinator/direct/live_import/compatibility.h"
+#include "coordinator/direct/live_import/follow.h"
+#include "coordinator/direct/live_import/rows.h"
 
 namespace skep::coordinator::live_import {
 namespace {
 
 using testing::AllOf;
+using testing::Contains;
 using testing::ElementsAre;
 using testing::Field;
 using testing::HasSubstr;
@@ -99,24 +99,21 @@ TEST(LiveImportTest, APositionHasTheHighestGtidOfEachDomain) {
 }
 
 TEST(LiveImportTest, RowsKeepNullApartFromText) {
-  const verify_data::Table table{.columns = {{"a", "text"}, {"b", "text"}, {"c", "uuid"}}};
+  const protocol::Table table{.columns = {{"a", "text"}, {"b", "text"}, {"c", "uuid"}}};
   EXPECT_EQ(row_literal(table, {"1", "NULL", "0", "NULL", "0", "'"}).value(),
             "(NULL,_binary'NULL','''')");
   EXPECT_FALSE(row_literal(table, {"1"}));
 }
 
 TEST(LiveImportTest, FiltersSequencesAndUnrelatedDatabasesButNotAccounts) {
-  EXPECT_THAT(start_replica_sql({.unrelated = {"my_lab"}}, {{"shop", "ids"}}, false, 0).reveal(),
-              AllOf(HasSubstr(R"(,my\\_lab.%,shop.ids')"), Not(HasSubstr("mysql.%"))));
+  EXPECT_THAT(make_import_spec({.unrelated = {"my_lab"}}, false, {{"shop", "ids"}})->ignored_tables,
+              AllOf(Contains("my\\_lab.%"), Contains("shop.ids"), Not(Contains("mysql.%"))));
 }
 
-TEST(LiveImportTest, AFailedStatementIsShownWithoutItsPassword) {
-  SqlRow status(60, "No");
-  status[0] = "skep_import";
-  status[39] = "Query: 'create user u identified by 'secret''";
-  const auto result = check_following(parse_replica(NodeId("sw1"), {status}).value(), {});
-  ASSERT_FALSE(result);
-  EXPECT_THAT(full_text(result.error()), AllOf(HasSubstr("user u"), Not(HasSubstr("secret"))));
+TEST(LiveImportTest, ASourceCannotMakeTheSpecsTooLargeToSend) {
+  const protocol::TableName sequence{"shop", "ids"};
+  EXPECT_TRUE(make_import_spec({}, false, std::vector(4'000, sequence)));
+  EXPECT_FALSE(make_import_spec({}, false, std::vector(5'000, sequence)));
 }
 
 TEST(LiveImportTest, DistrustsItsRecord) {
@@ -134,11 +131,12 @@ TEST(LiveImportTest, NamesTheAccountsThatHaveGainedRights) {
 }
 
 TEST(LiveImportTest, EveryMemberMustEqualTheSource) {
-  verify_data::Readings readings;
+  std::vector<Reading> readings;
   for (const char* name : {"source", "sw1", "sw2"})
-    readings.push_back({NodeId(name), verify_data::Table{}, 2, 7});
+    readings.push_back(
+        {NodeId(name), {.kind = protocol::TableKind::Table, .rows = 2, .checksum = 7}});
   EXPECT_EQ(difference_from_source(readings), "");
-  readings[2].checksum = 8;
+  readings[2].table.checksum = 8;
   EXPECT_EQ(difference_from_source(readings), "source: 2 rows; sw2: 2 rows, other values");
 }
 

@@ -1,0 +1,74 @@
+// The SQL that lists a member's tables and computes their checksums. Pure.
+
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/sql.h"
+#include "common/time.h"
+
+namespace skep::protocol {
+
+struct TableName {
+  std::string database;
+  std::string table;
+  auto operator<=>(const TableName&) const = default;
+};
+
+/// Returns "shop.orders", for display.
+inline std::string to_string(const TableName& name) {
+  return name.database + "." + name.table;
+}
+
+/// Returns the table for a FROM clause. If it has been replaced by a view, the statement fails
+/// without opening that, because a view accepts no index hint. No index is used.
+std::string base_table_sql(const TableName& name);
+
+struct Column {
+  std::string name;
+  std::string type;  // Without a length: "varchar".
+  bool operator==(const Column&) const = default;
+};
+
+struct Table {
+  std::string engine{};
+  std::string altered_at{};  // Changes with DDL. Not comparable between members.
+  std::uint64_t estimated_rows = 0;
+  std::vector<Column> columns{};   // Without generated columns.
+  std::vector<std::string> key{};  // The leading primary key columns that can delimit a chunk.
+};
+
+using Tables = std::map<TableName, Table>;
+
+/// Lists the views, and the tables that store rows on disk, except those of MariaDB itself. This
+/// opens every view, so it needs a job account with only kDescribeTables.
+std::string list_tables_sql(const std::optional<TableName>& only = {});
+Tables parse_tables(const std::vector<SqlRow>& rows);
+std::set<TableName> parse_views(const std::vector<SqlRow>& rows);
+
+/// Lists the first `limit` of those tables that follow `after`, with the same job account. Each row
+/// has the database, the name, and the number of all tables that follow `after`.
+std::string list_names_sql(const TableName& after, std::size_t limit);
+
+/// Reads the first or the next `size` rows, or all rows of a table without a key. The position is
+/// kept in the session. The result is one row: whether the table has ended (0 or 1), the number of
+/// rows, and the sum of their hashes modulo 2^64. That sum does not depend on the order of the
+/// rows, and duplicates do not cancel each other. Like base_table_sql(), it never reads a view.
+std::string checksum_chunk_sql(const TableName& name, const Table& table, bool first,
+                               std::uint64_t size);
+
+inline constexpr std::uint64_t kMinChunkRows = 1'000;
+/// Adapts the size so that a chunk takes about a quarter of a second.
+std::uint64_t next_chunk_size(std::uint64_t size, Duration took);
+
+/// Releases the metadata locks that a reader has taken since its `SAVEPOINT aligned`. It fails if
+/// the snapshot has ended.
+inline constexpr const char* kReleaseTables = "ROLLBACK TO SAVEPOINT aligned;\n";
+
+}  // namespace skep::protocol
