@@ -62,7 +62,7 @@ bool member_state_changed(const protocol::GaleraSample& before, const protocol::
 
 /// Returns true if `health` adds nothing that a decision depends on.
 bool is_unchanged_sample(const NodeState& node, const protocol::Health& health) {
-  return node.health && node.samples >= 2 && node.health->boot_id == health.boot_id &&
+  return node.health && node.history.samples >= 2 && node.health->boot_id == health.boot_id &&
          !member_state_changed(node.health->galera, health.galera) &&
          node.health->routing == health.routing && node.health->task == health.task &&
          node.health->generation == health.generation && node.health->stage == health.stage &&
@@ -89,8 +89,9 @@ bool affects_decisions(const NodeState& node, const ReconcilerStatus& before,
   };
   const Tick observed_at = now - report.age;
   const bool same_freshness =
-      (before.observed_at >= node.generation_sent_at) == (observed_at >= node.generation_sent_at) &&
-      (before.observed_at >= node.first_sent_at) == (observed_at >= node.first_sent_at);
+      (before.observed_at >= node.spec.generation_sent_at) ==
+          (observed_at >= node.spec.generation_sent_at) &&
+      (before.observed_at >= node.spec.first_sent_at) == (observed_at >= node.spec.first_sent_at);
   const bool state_changed = before.report.state != report.state;
   return (state_changed && (is_failure(report.state) || is_failure(before.report.state))) ||
          (!same_freshness &&
@@ -171,7 +172,7 @@ void drop_reports_of_erasure(const ClusterState& state, NodeState& node) {
       state.has(fact::kRebuilding) || node.reconciler(protocol::reconciler::kErasure) != nullptr;
   if (!rebuilt || state.has(fact::kErasure)) return;
   std::erase_if(node.reconcilers, [&](const auto& entry) {
-    return entry.second.report.generation < node.first_generation;
+    return entry.second.report.generation < node.spec.first_generation;
   });
 }
 
@@ -192,7 +193,7 @@ bool AgentSessions::on_message(const MessageReceived& event) {
     if (state_changed) log_writer_change(run_, health->routing);
     log_repairs(run_, *node, *health);
     update_node(*node, *health, run_.now().tick);
-    if (node->cloned && node->phase != Phase::Refused)
+    if (node->history.cloned && node->phase != Phase::Refused)
       run_.refuse(*node, duplicate_node_error(node->name));
     if (node->health == *health) monitor_.add_sample(*node, run_.state(), run_.now());
     if (state_changed) run_.invalidate_health();
@@ -212,8 +213,9 @@ bool AgentSessions::on_message(const MessageReceived& event) {
     run_.log_event(node->name, "", EventKind::AgentRefused, refusal->message);
     // Only the refusal of a spec counts, not that of a log request. The spec is resent a few times
     // first, because the cause may be temporary.
-    if (!node->sent || node->acked_generation >= node->assign.generation) return true;
-    if (++node->refusals < kMaxSpecRefusals) return true;
+    if (!node->spec.sent || node->spec.acked_generation >= node->spec.assign.generation)
+      return true;
+    if (++node->spec.refusals < kMaxSpecRefusals) return true;
     // The node stays online, because the agent may still accept the spec later.
     node->refused =
         Error{Code::Refused, "the agent rejected its spec: " + refusal->message, refusal->reason};
@@ -228,7 +230,8 @@ void AgentSessions::on_hello(NodeState& node, const protocol::Hello& hello) {
   // Clear the AgentSilent condition without delay.
   if (newly_connected) run_.invalidate_health();
   update_node(node, hello, run_.now().tick);
-  node.agent_outdated = !agent_version_.empty() && hello.agent_version != agent_version_;
+  node.provisioning.agent_outdated =
+      !agent_version_.empty() && hello.agent_version != agent_version_;
   if (newly_connected) {
     run_.log_event(
         node.name, "", EventKind::AgentConnected,
@@ -244,16 +247,16 @@ bool AgentSessions::on_report(NodeState& node, const protocol::Report& report) {
   const bool changed = before == nullptr ? report.state != ReconcilerState::Pending
                                          : before->report.state != report.state;
   const bool from_this_run =
-      node.first_generation != 0 && report.generation >= node.first_generation;
+      node.spec.first_generation != 0 && report.generation >= node.spec.first_generation;
   // During teardown, any report can complete a step.
-  const bool significant = before == nullptr || node.teardown_generation > 0 ||
+  const bool significant = before == nullptr || node.spec.teardown_generation > 0 ||
                            affects_decisions(node, *before, report, run_.now().tick);
   const auto previous_stage =
       significant ? std::nullopt : std::optional(verified_stage(node, true));
   if (run_.may_write() && has_new_transfer_failure(before, report)) request_donor_log(node);
   if (report.state == ReconcilerState::Ready &&
       report.reconciler.value == protocol::reconciler::kGalera)
-    node.donor_log.clear();
+    node.donor_log.lines.clear();
   update_node(node, report, run_.now().tick);
   if (from_this_run) drop_reports_of_erasure(run_.state(), node);
   if (changed && from_this_run) {
@@ -266,16 +269,16 @@ bool AgentSessions::on_report(NodeState& node, const protocol::Report& report) {
 void AgentSessions::request_donor_log(const NodeState& joiner) {
   NodeState* donor = find_recent_donor(run_.fleet(), joiner.name, run_.now().tick);
   if (donor == nullptr) return;
-  donor->log_requested_for = joiner.name;
+  donor->donor_log.requested_for = joiner.name;
   run_.emit(Send{donor->name, donor_log_request(donor->name)});
 }
 
 /// The log is only shown as evidence; no decision uses it. Unrequested logs are ignored.
 void AgentSessions::on_donor_log(NodeState& donor, const protocol::LogLines& log) {
-  NodeState* joiner = run_.fleet().find(std::exchange(donor.log_requested_for, {}));
+  NodeState* joiner = run_.fleet().find(std::exchange(donor.donor_log.requested_for, {}));
   if (joiner == nullptr) return;
-  joiner->donor_log = donor_evidence(donor.name, log.lines);
-  for (const std::string& line : joiner->donor_log)
+  joiner->donor_log.lines = donor_evidence(donor.name, log.lines);
+  for (const std::string& line : joiner->donor_log.lines)
     run_.log_event(joiner->name, "galera", EventKind::DonorLog, line);
 }
 
@@ -313,13 +316,14 @@ bool AgentSessions::detect_silent_agents() {
 void AgentSessions::reconnect_relays() {
   for (NodeState& node : run_.fleet().nodes) {
     // A read-only run records a relay that has ended as a failed call, and makes no other calls.
-    if (node.phase == Phase::Online && !run_.may_write()) mark_call_succeeded(node.calls);
+    if (node.phase == Phase::Online && !run_.may_write())
+      mark_call_succeeded(node.provisioning.calls);
     const bool silent = node.phase != Phase::Online && node.phase != Phase::Refused;
     const bool enrolled =
         has_agent(run_.state(), node.name) && !run_.state().has(fact::kEnrollmentDue.of(node.name));
     if (!silent || !enrolled || !node.machine || !node.machine->running) continue;
-    if (run_.now().tick < node.calls.retry_at) continue;
-    node.calls.retry_at = run_.now().tick + kMaxRetryDelay;
+    if (run_.now().tick < node.provisioning.calls.retry_at) continue;
+    node.provisioning.calls.retry_at = run_.now().tick + kMaxRetryDelay;
     run_.emit(OpenRelay{*node.machine});
   }
 }

@@ -37,8 +37,8 @@ bool is_out_of_service(const PolicyInput& input) {
   bool any_down = false;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || !node.health || node.arbitrator) continue;
-    if (!node.non_primary_since) return false;
-    any_down = any_down || input.now.tick - *node.non_primary_since > kAgentSilenceTimeout;
+    if (!node.history.non_primary_since) return false;
+    any_down = any_down || input.now.tick - *node.history.non_primary_since > kAgentSilenceTimeout;
   }
   return any_down;
 }
@@ -49,7 +49,7 @@ std::vector<DueCall> due_calls(const Fleet& fleet, Tick now) {
   std::vector<DueCall> calls;
   for (const NodeState& node : fleet.nodes) {
     const auto kind = call_for(node.phase);
-    if (!kind || node.calls.busy || now < node.calls.retry_at) continue;
+    if (!kind || node.provisioning.calls.busy || now < node.provisioning.calls.retry_at) continue;
     calls.push_back({*kind, node.name});
   }
   return calls;
@@ -71,7 +71,7 @@ bool may_bring_up(const PolicyInput& input, const DueCall& call) {
   if (state.has(fact::kMachineToDestroy.of(call.node)) && !blocked) return false;
   if (call.kind != CallKind::Order) return true;
   // A machine that is being removed is started only if a bootstrap may need its data.
-  return input.fleet.find(call.node)->machine_exists == true &&
+  return input.fleet.find(call.node)->provisioning.machine_exists == true &&
          (staying || is_out_of_service(input));
 }
 
@@ -80,11 +80,12 @@ bool is_describe_due(const Fleet& fleet, bool in_flight, std::optional<Tick> las
   if (in_flight) return false;
   const bool needed = std::ranges::any_of(fleet.nodes, [&](const NodeState& node) {
     // If SSH fails, the machine may have been powered off again.
-    const bool ssh_failing =
-        (node.phase == Phase::Booting || node.phase == Phase::Reachable) && node.calls.failures > 0;
+    const bool ssh_failing = (node.phase == Phase::Booting || node.phase == Phase::Reachable) &&
+                             node.provisioning.calls.failures > 0;
     // Monitoring never starts a machine, but an operator may have.
     const bool off = monitoring && (node.phase == Phase::Absent || node.phase == Phase::Booting);
-    const bool unknown = node.phase == Phase::Unknown || !node.machine_exists.has_value();
+    const bool unknown =
+        node.phase == Phase::Unknown || !node.provisioning.machine_exists.has_value();
     return unknown || node.phase == Phase::Lost || ssh_failing || off;
   });
   const Duration interval = monitoring ? kMonitorDescribeInterval : kHeartbeatInterval;

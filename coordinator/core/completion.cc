@@ -59,8 +59,8 @@ std::vector<Intent> failed_bootstraps(const ClusterState& state, std::size_t fir
 bool is_observed(const ClusterState& state, const NodeState& node) {
   if (node.phase == Phase::Absent || node.phase == Phase::Refused) return true;
   if (!has_agent(state, node.name)) return node.phase != Phase::Unknown;
-  if (node.phase != Phase::Online || !node.hello || node.samples == 0) return false;
-  return node.samples >= 2 || node.health->good_samples >= kMinGoodSamples;
+  if (node.phase != Phase::Online || !node.hello || node.history.samples == 0) return false;
+  return node.history.samples >= 2 || node.health->good_samples >= kMinGoodSamples;
 }
 
 /// An interrupted teardown must finish before a recovery. Returns true if it waits only for nodes
@@ -129,7 +129,7 @@ std::optional<RunOutcome> CompletionChecker::check_observe() const {
   const bool all = is_fleet_observed(run_.policy_input());
   const Duration elapsed = run_.now().tick - run_.started_at().tick;
   const auto may_still_report = [&](const NodeState& node) {
-    return !is_observed(run_.state(), node) && node.calls.failures == 0;
+    return !is_observed(run_.state(), node) && node.provisioning.calls.failures == 0;
   };
   const bool expects_more =
       run_.listening() && std::ranges::any_of(run_.fleet().nodes, may_still_report);
@@ -166,7 +166,7 @@ std::optional<RunOutcome> CompletionChecker::check_pending_rebuild() const {
 /// Each member's stop has a time limit of its own.
 std::optional<RunOutcome> CompletionChecker::check_erasure() {
   const StopOrder order = stop_order(run_.policy_input(), run_.started_at().tick);
-  const bool stopping = order.stopping != nullptr && order.stopping->sent;
+  const bool stopping = order.stopping != nullptr && order.stopping->spec.sent;
   return order.step == StopStep::AwaitReports || stopping ? std::nullopt : check_nodes();
 }
 
@@ -195,8 +195,9 @@ std::optional<RunOutcome> CompletionChecker::check_operating() {
 /// An operation's last spec may be the one that lets a stopped member run again.
 std::optional<RunOutcome> CompletionChecker::after_specs_arrive(RunOutcome outcome) const {
   const bool in_transit = std::ranges::any_of(run_.fleet().nodes, [&](const NodeState& node) {
-    return node.phase == Phase::Online && node.acked_generation < node.assign.generation &&
-           run_.now().tick - node.generation_sent_at < kAckTimeout;
+    return node.phase == Phase::Online &&
+           node.spec.acked_generation < node.spec.assign.generation &&
+           run_.now().tick - node.spec.generation_sent_at < kAckTimeout;
   });
   return in_transit ? std::nullopt : std::optional(std::move(outcome));
 }
@@ -232,7 +233,7 @@ std::optional<RunOutcome> CompletionChecker::check_server_roles() const {
     if (node.phase != Phase::Online || stuck_error(node, input.now.tick)) return RunOutcome{};
   }
   const auto is_recent = [&](const NodeState& node) {
-    return input.now.tick - node.generation_sent_at <= kStallTimeout;
+    return input.now.tick - node.spec.generation_sent_at <= kStallTimeout;
   };
   if (std::ranges::any_of(input.fleet.nodes, is_recent)) return std::nullopt;
   return failed_run({Code::TimedOut, "its role in Consul and the swarm has not changed as needed",
@@ -352,8 +353,8 @@ std::optional<RunOutcome> CompletionChecker::check_pause() const {
   for (const NodeState& node : run_.fleet().nodes) {
     const bool named = std::ranges::find(run_.request().options<PauseRequest>().nodes, node.name) !=
                        run_.request().options<PauseRequest>().nodes.end();
-    const bool acknowledged =
-        node.sent && node.sent->paused && node.acked_generation >= node.assign.generation;
+    const bool acknowledged = node.spec.sent && node.spec.sent->paused &&
+                              node.spec.acked_generation >= node.spec.assign.generation;
     if (named && !acknowledged) silent += (silent.empty() ? "" : ", ") + node.name.value;
   }
   if (silent.empty()) return RunOutcome{};

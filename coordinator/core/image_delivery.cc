@@ -11,8 +11,8 @@ namespace skep::coordinator {
 namespace {
 
 bool accepts_archives(const NodeState& node) {
-  return node.phase == Phase::Online && node.machine && node.sent && !node.sent->down &&
-         !node.sent->paused && !node.sent->image_sources.archives.empty();
+  return node.phase == Phase::Online && node.machine && node.spec.sent && !node.spec.sent->down &&
+         !node.spec.sent->paused && !node.spec.sent->image_sources.archives.empty();
 }
 
 bool needs_archives(const ClusterState& state, const NodeState& node) {
@@ -30,7 +30,7 @@ void start_delivery(RunState& run, NodeState& node) {
   node.delivery.started_at = run.now().tick;
   Machine machine = *node.machine;
   if (machine.host_key.empty()) machine.host_key = run.state().get(fact::kHostKey.of(node.name));
-  run.emit(DeliverImages{std::move(machine), node.sent->image_sources.archives});
+  run.emit(DeliverImages{std::move(machine), node.spec.sent->image_sources.archives});
 }
 
 }  // namespace

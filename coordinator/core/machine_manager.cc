@@ -130,8 +130,8 @@ Result<void> MachineManager::on_described(const MachinesDescribed& event) {
   for (NodeState& node : run_.fleet().nodes) {
     const auto machine = std::ranges::find(*event.machines, node.name, &Machine::node);
     // The call in flight will return newer information than this listing.
-    if (node.calls.busy) continue;
-    node.machine_exists = machine != event.machines->end();
+    if (node.provisioning.calls.busy) continue;
+    node.provisioning.machine_exists = machine != event.machines->end();
     if (machine == event.machines->end() || !machine->running) {
       if (machine != event.machines->end()) {
         node.machine = *machine;
@@ -156,14 +156,14 @@ Result<void> MachineManager::on_described(const MachinesDescribed& event) {
 /// The agent may have connected while the call was in flight. Unless it needs an upgrade, no
 /// further call follows to clear the failure, which would end the command after kEnrollTimeout.
 void MachineManager::record_failure(NodeState& node, const std::string& message) const {
-  if (node.phase == Phase::Online && !node.agent_outdated) return;
-  mark_call_failed(node.calls, node.name.value, message, run_.now().tick);
+  if (node.phase == Phase::Online && !node.provisioning.agent_outdated) return;
+  mark_call_failed(node.provisioning.calls, node.name.value, message, run_.now().tick);
 }
 
 void MachineManager::on_ordered(const MachineOrdered& event) {
   NodeState* node = run_.fleet().find(event.node);
   if (node == nullptr) return;
-  node->calls.busy = false;
+  node->provisioning.calls.busy = false;
   const Intent* open = run_.state().open(IntentKind::Provision, node->name);
   if (!event.machine) {
     const Error& error = event.machine.error();
@@ -172,14 +172,14 @@ void MachineManager::on_ordered(const MachineOrdered& event) {
     return record_failure(*node, "cannot order the machine: " + one_line(error));
   }
   node->machine = *event.machine;
-  node->machine_exists = true;
+  node->provisioning.machine_exists = true;
   if (!event.machine->running) {
     // The machine is still provisioning. The provider enforces the timeout for that.
-    mark_call_pending(node->calls, run_.now().tick);
+    mark_call_pending(node->provisioning.calls, run_.now().tick);
     node->last_progress = run_.now().tick;
     return;
   }
-  mark_call_succeeded(node->calls);
+  mark_call_succeeded(node->provisioning.calls);
   if (open != nullptr) {
     const std::string address = event.machine->private_address;
     run_.save({Put{{{fact::kPrivateAddress.of(node->name), address}}}, End::done(*open, address)});
@@ -193,18 +193,19 @@ void MachineManager::on_ordered(const MachineOrdered& event) {
 void MachineManager::on_destroyed(const MachineDestroyed& event) {
   NodeState* node = run_.fleet().find(event.node);
   if (node == nullptr) return;
-  node->destruction.busy = false;
-  node->destruction_refused.reset();
+  node->provisioning.destruction.busy = false;
+  node->provisioning.destruction_refused.reset();
   if (event.result) {
-    node->destroyed = true;
+    node->provisioning.destroyed = true;
     ++changes_;
     return run_.log_event(node->name, "", EventKind::MachineDestroyed, "");
   }
   const Error& error = event.result.error();
-  if (error.code == Code::Refused) node->destruction_refused = error;
-  if (node->destruction.message != one_line(error))
+  if (error.code == Code::Refused) node->provisioning.destruction_refused = error;
+  if (node->provisioning.destruction.message != one_line(error))
     run_.log_event(node->name, "", EventKind::DestroyFailed, one_line(error));
-  mark_call_failed(node->destruction, node->name.value, one_line(error), run_.now().tick);
+  mark_call_failed(node->provisioning.destruction, node->name.value, one_line(error),
+                   run_.now().tick);
 }
 
 void MachineManager::on_ssh_checked(const SshChecked& event) {
@@ -212,17 +213,17 @@ void MachineManager::on_ssh_checked(const SshChecked& event) {
   if (node == nullptr) return;
   if (node->ssh_access.calls.busy)
     return on_ssh_access_checked(*node, event.result, run_.now().tick);
-  node->calls.busy = false;
+  node->provisioning.calls.busy = false;
   if (!event.result) {
     const Error& error = event.result.error();
     if (error.code == Code::Refused) return run_.refuse(*node, error);
     std::string message = "ssh: " + one_line(error);
     // SSH is retried every few seconds, so log only a new error.
-    if (node->calls.message != message)
+    if (node->provisioning.calls.message != message)
       run_.log_event(node->name, "", EventKind::SshFailed, message);
     return record_failure(*node, message);
   }
-  mark_call_succeeded(node->calls);
+  mark_call_succeeded(node->provisioning.calls);
   if (node->phase != Phase::Booting) return;
   run_.log_event(node->name, "", EventKind::SshConnected, "connected over SSH");
   run_.transition(*node, PhaseEvent::SshConnected);
@@ -231,13 +232,13 @@ void MachineManager::on_ssh_checked(const SshChecked& event) {
 void MachineManager::on_installed(const AgentInstalled& event) {
   NodeState* node = run_.fleet().find(event.node);
   if (node == nullptr) return;
-  node->calls.busy = false;
+  node->provisioning.calls.busy = false;
   if (!event.result) {
     const Error& error = event.result.error();
     if (error.code == Code::Refused) return run_.refuse(*node, error);
     run_.log_event(node->name, "", EventKind::InstallFailed, one_line(error));
     // The old agent stays online, so only upgrade_agents() can schedule another attempt.
-    node->agent_upgraded = ++node->failed_installs >= kMaxUpgradeAttempts;
+    node->provisioning.agent_upgraded = ++node->provisioning.failed_installs >= kMaxUpgradeAttempts;
     return record_failure(*node, "cannot install the agent: " + one_line(error));
   }
   for (const std::string& warning : event.warnings)
@@ -253,7 +254,7 @@ void MachineManager::on_installed(const AgentInstalled& event) {
              "ledger here is new, move .skep/ledger.db* elsewhere and run `skep state adopt`",
          Reason::WrongCluster});
   }
-  mark_call_succeeded(node->calls);
+  mark_call_succeeded(node->provisioning.calls);
   std::vector<Entry> entries{Put{{{fact::kAgentKey.of(node->name), enrolled.agent_key},
                                   {fact::kUninstalled.of(node->name), kUnset},
                                   {fact::kEnrollmentDue.of(node->name), kUnset},
@@ -314,11 +315,13 @@ void MachineManager::follow_key_rotation() {
 /// Reinstalls agents whose build differs from this program's, at most once per run.
 void MachineManager::upgrade_agents() {
   for (NodeState& node : run_.fleet().nodes) {
-    const bool due = node.phase == Phase::Online && node.agent_outdated && node.machine;
-    if (!due || node.agent_upgraded || node.calls.busy || is_paused(run_.state(), node.name))
+    const bool due =
+        node.phase == Phase::Online && node.provisioning.agent_outdated && node.machine;
+    if (!due || node.provisioning.agent_upgraded || node.provisioning.calls.busy ||
+        is_paused(run_.state(), node.name))
       continue;
-    if (run_.now().tick < node.calls.retry_at) continue;
-    node.agent_upgraded = true;
+    if (run_.now().tick < node.provisioning.calls.retry_at) continue;
+    node.provisioning.agent_upgraded = true;
     run_.transition(node, PhaseEvent::AgentOutdated);
   }
 }
@@ -333,7 +336,7 @@ void MachineManager::start_order(const NodeState& node) {
     run_.save({Put{{roster_update(config_of(node))}},
                Begin{{.node = node.name, .params = ProvisionIntent{}, .at = run_.now().utc}}});
   }
-  if (!node.calls.provisioning)
+  if (!node.provisioning.calls.provisioning)
     run_.log_event(node.name, "", EventKind::MachineOrdered, "the machine is not running");
   run_.emit(OrderMachine{config_of(node), approval_for(run_.policy_input(), node.name)});
 }
@@ -341,15 +344,17 @@ void MachineManager::start_order(const NodeState& node) {
 void MachineManager::start_destruction(const operations::MachineEffect& effect) {
   NodeState& node = *run_.fleet().find(effect.node);
   // An order in flight could create the machine again.
-  if (node.calls.busy || node.destruction.busy || node.destroyed) return;
-  if (run_.now().tick < node.destruction.retry_at) return;
-  node.destruction.busy = true;
+  if (node.provisioning.calls.busy || node.provisioning.destruction.busy ||
+      node.provisioning.destroyed)
+    return;
+  if (run_.now().tick < node.provisioning.destruction.retry_at) return;
+  node.provisioning.destruction.busy = true;
   run_.emit(DestroyMachine{effect.node, effect.machine_id});
 }
 
 void MachineManager::start_call(const DueCall& call) {
   NodeState& node = *run_.fleet().find(call.node);
-  node.calls.busy = true;
+  node.provisioning.calls.busy = true;
   if (call.kind == CallKind::Order) return start_order(node);
   Machine machine = *node.machine;
   if (machine.host_key.empty()) machine.host_key = run_.state().get(fact::kHostKey.of(node.name));

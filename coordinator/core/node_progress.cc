@@ -37,8 +37,8 @@ bool waits_for_others(const NodeState& node, Tick now) {
       member_running)
     return false;
   // A node that restarts Docker while it waits resets `state_since` each time.
-  const bool restart_loop =
-      reconciler->report.stage > Stage::Quorate && now - node.generation_sent_at > kStallTimeout;
+  const bool restart_loop = reconciler->report.stage > Stage::Quorate &&
+                            now - node.spec.generation_sent_at > kStallTimeout;
   return restart_loop || now - reconciler->state_since > kFailureTimeout;
 }
 
@@ -49,7 +49,7 @@ NodeProgress gated_by_others(const NodeState& node) {
   const bool restart_loop =
       reconciler.report.stage == Stage::Swarmed || reconciler.report.stage == Stage::Networked;
   const Tick since =
-      std::max(reconciler.waiting_since.value_or(node.last_progress), node.generation_sent_at);
+      std::max(reconciler.waiting_since.value_or(node.last_progress), node.spec.generation_sent_at);
   return {ProgressState::Gated, timeout_error(reconciler.report),
           restart_loop ? since : node.last_progress};
 }
@@ -59,9 +59,10 @@ NodeProgress gated_by_others(const NodeState& node) {
 bool is_restarting_without_primary(const PolicyInput& input, const NodeState& node) {
   const Tick now = input.now.tick;
   const bool any_primary = std::ranges::any_of(input.fleet.nodes, [](const NodeState& other) {
-    return other.phase == Phase::Online && !other.non_primary_since;
+    return other.phase == Phase::Online && !other.history.non_primary_since;
   });
-  if (any_primary || !node.non_primary_since || now - *node.non_primary_since <= kStallTimeout)
+  if (any_primary || !node.history.non_primary_since ||
+      now - *node.history.non_primary_since <= kStallTimeout)
     return false;
   // An earlier reconciler may be waiting for the running member, which lowers the stage.
   const bool reached_database =
@@ -72,7 +73,8 @@ bool is_restarting_without_primary(const PolicyInput& input, const NodeState& no
 /// A drain can take longer than kStallTimeout, and has a limit of its own.
 bool is_about_to_use_permit(const PolicyInput& input, const NodeState& node) {
   return is_draining_for_permit(input.state, node.name) ||
-         (node.assign.permit && input.now.tick - node.generation_sent_at < kUnusedPermitTimeout);
+         (node.spec.assign.permit &&
+          input.now.tick - node.spec.generation_sent_at < kUnusedPermitTimeout);
 }
 
 /// Describes a deadlock. Restarting a hung Docker daemon needs a permit to stop the member. The
@@ -110,9 +112,9 @@ NodeProgress node_progress(const PolicyInput& input, const NodeState& node) {
   const Tick now = input.now.tick;
   // Ignore the reports of an agent that is about to be upgraded. A refused node is not upgraded,
   // and neither is one whose machine the provider has not listed.
-  const bool upgraded = node.agent_upgraded && !node.calls.busy;
+  const bool upgraded = node.provisioning.agent_upgraded && !node.provisioning.calls.busy;
   const bool upgrade_pending =
-      node.agent_outdated && !upgraded && node.phase != Phase::Refused && node.machine;
+      node.provisioning.agent_outdated && !upgraded && node.phase != Phase::Refused && node.machine;
   if (input.request.brings_up() && upgrade_pending) {
     return {.state = ProgressState::Progressing};
   }
@@ -124,10 +126,10 @@ NodeProgress node_progress(const PolicyInput& input, const NodeState& node) {
   if (node.delivery.calls.busy && (!node.delivery.error || awaits_image(node)))
     return {.state = ProgressState::Progressing};
   // A booting machine reports nothing. stuck_error() has a separate timeout for it.
-  const bool stalled = time_without_progress(input, node) > kStallTimeout && !node.calls.busy &&
-                       node.phase != Phase::Booting;
+  const bool stalled = time_without_progress(input, node) > kStallTimeout &&
+                       !node.provisioning.calls.busy && node.phase != Phase::Booting;
   const Stage stage = verified_stage(node, true);
-  if (!is_tearing_down(input) && node.phase == Phase::Online && node.sent) {
+  if (!is_tearing_down(input) && node.phase == Phase::Online && node.spec.sent) {
     const std::string& uuid = input.state.get(fact::kStateUuid);
     const bool serving = describe_not_serving(node, membership(input.fleet, uuid), uuid).empty();
     if (stage == Stage::Serving && serving) {
@@ -151,7 +153,7 @@ NodeProgress node_progress(const PolicyInput& input, const NodeState& node) {
     }
     const StageLimit limit = stage_limit(input, node);
     // A member that a closed gate keeps stopped has gone as far as it can.
-    const bool held_stopped = stalled && node.sent->galera.stopped && !limit.gate.open;
+    const bool held_stopped = stalled && node.spec.sent->galera.stopped && !limit.gate.open;
     if (stage >= limit.until && (stage < Stage::Serving || limit.gate.refused || held_stopped)) {
       return {limit.gate.refused || stalled ? ProgressState::Stuck : ProgressState::Gated,
               limit.gate.error(), node.last_progress, limit.gate.node, limit.gate.lose_after};

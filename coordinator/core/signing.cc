@@ -98,7 +98,7 @@ bool is_loading_certificates(const NodeState& node, Tick now) {
   return std::ranges::any_of(kInvolved, [&](const char* name) {
     const ReconcilerStatus* status = node.reconciler(name);
     return status != nullptr &&
-           (status->report.generation < node.assign.generation || status->report.outdated);
+           (status->report.generation < node.spec.assign.generation || status->report.outdated);
   });
 }
 

@@ -34,14 +34,14 @@ constexpr int kMaxPlanSteps = 32;
 /// Returns true after a Hello, while the spec is unacknowledged, or if an unfinished node is idle.
 /// The agent responds with reports from all reconcilers, which replaces any that were lost.
 bool needs_resend(const ClusterState& state, const NodeState& node, Tick now) {
-  if (!node.sent_at) return true;
-  if (node.acked_generation < node.assign.generation) {
-    return now - *node.sent_at > (node.refused ? kRefusedResendInterval : kResendInterval);
+  if (!node.spec.sent_at) return true;
+  if (node.spec.acked_generation < node.spec.assign.generation) {
+    return now - *node.spec.sent_at > (node.refused ? kRefusedResendInterval : kResendInterval);
   }
-  if (now - std::max(*node.sent_at, node.last_progress) <= kIdleResendInterval) return false;
+  if (now - std::max(*node.spec.sent_at, node.last_progress) <= kIdleResendInterval) return false;
   if (is_rotating(state) || has_exposed_tokens(state)) return true;
-  return node.sent->down ? !is_torn_down(node)
-                         : verified_stage(node, true) != protocol::Stage::Serving;
+  return node.spec.sent->down ? !is_torn_down(node)
+                              : verified_stage(node, true) != protocol::Stage::Serving;
 }
 
 /// Returns whether the cluster is bootstrapped or being recovered, and `skep down` has not run.
@@ -135,7 +135,8 @@ void SpecPublisher::send_specs() {
     if (node.phase != Phase::Online || !node.hello || teardown_finished) continue;
     // A bootstrap order could reach both machines.
     if (may_be_cloned(node, run_.now().tick)) continue;
-    if (node.refused && node.sent && node.acked_generation >= node.assign.generation) {
+    if (node.refused && node.spec.sent &&
+        node.spec.acked_generation >= node.spec.assign.generation) {
       node.refused.reset();
       run_.log_event(node.name, "", EventKind::NodeOnline, "the agent has now accepted its spec");
     }
@@ -149,15 +150,15 @@ void SpecPublisher::send_specs() {
                   : build_spec(run_.policy_input(), common_spec(), node);
     };
     const bool permit_differs =
-        node.sent && node.assign.permit != permit_for(run_.state(), node.name);
-    if (!node.sent || permit_differs || !is_equivalent_spec(*node.sent, desired())) {
+        node.spec.sent && node.spec.assign.permit != permit_for(run_.state(), node.name);
+    if (!node.spec.sent || permit_differs || !is_equivalent_spec(*node.spec.sent, desired())) {
       due.push_back({&node, desired()});
     } else if (needs_resend(run_.state(), node, run_.now().tick)) {
       // An agent that acknowledged this spec has already started its probes.
-      node.assign.reconcile_now =
-          node.assign.reconcile_now && node.acked_generation < node.assign.generation;
-      node.sent_at = run_.now().tick;
-      run_.emit(Send{node.name, node.assign});
+      node.spec.assign.reconcile_now = node.spec.assign.reconcile_now &&
+                                       node.spec.acked_generation < node.spec.assign.generation;
+      node.spec.sent_at = run_.now().tick;
+      run_.emit(Send{node.name, node.spec.assign});
     }
   }
   if (due.empty()) return;
@@ -167,30 +168,31 @@ void SpecPublisher::send_specs() {
     generation = std::max(generation, pending.node->hello->persistent_state.generation);
   run_.save(Put{{{fact::kGeneration, ++generation}}});
   for (PendingSpec& pending : due) {
-    pending.node->assign.generation = generation;
+    pending.node->spec.assign.generation = generation;
     send_spec(*pending.node, std::move(pending.spec));
   }
 }
 
 void SpecPublisher::send_spec(NodeState& node, protocol::NodeSpec spec) {
-  if (!node.sent) {
-    node.first_generation = node.assign.generation;
-    node.first_sent_at = run_.now().tick;
+  if (!node.spec.sent) {
+    node.spec.first_generation = node.spec.assign.generation;
+    node.spec.first_sent_at = run_.now().tick;
     node.last_ready_at = run_.now().tick;
   }
-  if (spec.down && node.teardown_generation == 0) node.teardown_generation = node.assign.generation;
-  if (!spec.down) node.teardown_generation = 0;
-  node.assign.reconcile_now = !node.sent;
-  node.assign.term = run_.state().get(fact::kTerm);
-  node.assign.instance = run_.state().get(fact::kInstanceId);
-  node.assign.spec = spec;
-  node.assign.permit = permit_for(run_.state(), node.name);
-  node.sent = std::move(spec);
-  node.refusals = 0;
-  node.sent_at = run_.now().tick;
-  node.generation_sent_at = run_.now().tick;
+  if (spec.down && node.spec.teardown_generation == 0)
+    node.spec.teardown_generation = node.spec.assign.generation;
+  if (!spec.down) node.spec.teardown_generation = 0;
+  node.spec.assign.reconcile_now = !node.spec.sent;
+  node.spec.assign.term = run_.state().get(fact::kTerm);
+  node.spec.assign.instance = run_.state().get(fact::kInstanceId);
+  node.spec.assign.spec = spec;
+  node.spec.assign.permit = permit_for(run_.state(), node.name);
+  node.spec.sent = std::move(spec);
+  node.spec.refusals = 0;
+  node.spec.sent_at = run_.now().tick;
+  node.spec.generation_sent_at = run_.now().tick;
   node.last_progress = run_.now().tick;
-  run_.emit(Send{node.name, node.assign});
+  run_.emit(Send{node.name, node.spec.assign});
 }
 
 }  // namespace skep::coordinator

@@ -143,7 +143,7 @@ void ConsistencyChecker::check_for_lost_rows(const Fleet& fleet, const ExpectedM
   const NodeState* first = nullptr;
   std::vector<Rejoin*> behind;
   for (const NodeState& node : fleet.nodes) {
-    all_reporting = all_reporting && node.phase == Phase::Online && node.samples > 0;
+    all_reporting = all_reporting && node.phase == Phase::Online && node.history.samples > 0;
     if (!is_synced(node, expected.state_uuid)) continue;
     const auto rejoin = rejoins_.find(node.name);
     if (rejoin == rejoins_.end() || !rejoin->second.synced || rejoin->second.stale) return;

@@ -47,7 +47,7 @@ void add_sessions(const protocol::SessionSummary& sessions, DatabaseView& view) 
 }  // namespace
 
 const protocol::Workload* current_workload(const NodeState& node) {
-  if (node.phase != Phase::Online || node.samples == 0 || !node.health) return nullptr;
+  if (node.phase != Phase::Online || node.history.samples == 0 || !node.health) return nullptr;
   const protocol::Health& health = *node.health;
   return health.workload && health.age <= kMaxWorkloadAge ? &*health.workload : nullptr;
 }

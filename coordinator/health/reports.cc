@@ -76,7 +76,7 @@ void check_reports(const NodeState& node, Conditions& conditions) {
     return;
   }
   // A sample from before the agent connected may be from a previous boot.
-  if (node.samples == 0 || !node.health) {
+  if (node.history.samples == 0 || !node.health) {
     conditions.warn(Reason::NoHealthSample, "waiting for the agent's first health sample",
                     kFirstSampleTimeout);
     return;

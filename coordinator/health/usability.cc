@@ -133,7 +133,7 @@ void check_client_paths(const Fleet& fleet, const NodeState& node, Tick now,
 /// A member drops proxied connections whose source address it does not trust.
 void check_forwarding(const NodeState& node, Conditions& conditions) {
   const protocol::RoutingStatus& report = node.health->routing;
-  const bool drained = !node.sent || node.sent->self().drained;
+  const bool drained = !node.spec.sent || node.spec.sent->self().drained;
   if (drained || !report.proxy_up || report.writer.empty() || !report.proxy_writer.empty()) return;
   conditions
       .critical(Reason::EndpointNotReady, "this node's proxy does not forward to the writer",

@@ -43,14 +43,15 @@ Result<void> check_not_renamed(const PolicyInput& input, const NodeConfig& delet
 
 /// Returns whether a stopped cluster would wait for the machine forever, and can do without it.
 bool must_go_before_start(const PolicyInput& input, const NodeState& node) {
-  const bool lost = is_unused_machine(input.state, node.name) || node.machine_exists == false ||
-                    stuck_error(node, input.now.tick);
+  const bool lost = is_unused_machine(input.state, node.name) ||
+                    node.provisioning.machine_exists == false || stuck_error(node, input.now.tick);
   return lost && !find_removal_risk(input, node, input.request.lose_after());
 }
 
 Result<Plan> plan_discard(const PolicyInput& input, const RemoveParams& params) {
   for (const NodeState& node : input.fleet.nodes) {
-    if (node.machine_exists != true || std::ranges::count(params.nodes, node.name) > 0) continue;
+    if (node.provisioning.machine_exists != true || std::ranges::count(params.nodes, node.name) > 0)
+      continue;
     return refusal(Reason::RemovalNotConfirmed,
                    "destroying " + node.name.value + " was not confirmed. Nothing was changed");
   }

@@ -62,7 +62,7 @@ Result<void> check_replaceable(const PolicyInput& input, const ReplaceParams& pa
   };
   if (find_in_roster(input.config.nodes, name)->listing == Listing::Deleted)
     return refuse(Reason::NodeNotInConfig, "it is no longer in " + input.config.path, "skep up");
-  if (node->machine_exists == false && is_unused_machine(input.state, name))
+  if (node->provisioning.machine_exists == false && is_unused_machine(input.state, name))
     return refuse(Reason::MachineNotFound, "it has no machine", "skep up");
   if (!provider.manages_machines && node->phase == Phase::Online && params.addresses.empty()) {
     return refuse(Reason::InvalidNewHost, "it is online, and no new host was given",

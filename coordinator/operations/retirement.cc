@@ -84,7 +84,8 @@ std::optional<RemovalRefusal> check_new_cluster(const PolicyInput& input, const 
 
 /// With another account's credentials, Skep would forget a machine that is still being billed.
 std::optional<RemovalRefusal> check_known_to_provider(const NodeState& node) {
-  const bool missing = node.machine_exists == false || (node.machine && node.machine->missing);
+  const bool missing =
+      node.provisioning.machine_exists == false || (node.machine && node.machine->missing);
   if (node.phase != Phase::Online || !missing) return std::nullopt;
   return RemovalRefusal{Reason::WrongAccount,
                         node.name.value + " is running, but the provider has no such machine",
@@ -201,7 +202,8 @@ std::optional<Error> find_removal_risk(const PolicyInput& input, const NodeState
 
 std::optional<Error> find_destruction_risk(const PolicyInput& input, const NodeState& node,
                                            const Operation& operation) {
-  const bool gone = node.destroyed || node.destruction.busy || !node.machine_exists.value_or(false);
+  const bool gone = node.provisioning.destroyed || node.provisioning.destruction.busy ||
+                    !node.provisioning.machine_exists.value_or(false);
   if (gone && is_committed(operation.steps[operation.current])) return std::nullopt;
   if (!is_active_member(input, node))
     return find_removal_risk(input, node, accepted_loss(operation));

@@ -146,7 +146,7 @@ std::optional<Decision> record_members(const PolicyInput& input) {
       input.fleet.nodes, [&](const NodeState& node) { return !is_member(input.state, node.name); });
   for (const NodeState& node : input.fleet.nodes) {
     const bool joined = is_synced(node, uuid) || is_arbitrating(node, members);
-    if (node.first_generation == 0 || !joined || is_in_separate_primary(input, node)) continue;
+    if (node.spec.first_generation == 0 || !joined || is_in_separate_primary(input, node)) continue;
     if (is_member(input.state, node.name)) continue;
     // A joiner can become Synced while it is being stopped for its removal.
     if (input.state.has(fact::kHasLeft.of(node.name))) continue;

@@ -28,9 +28,9 @@ bool has_new_transfer_failure(const ReconcilerStatus* before, const protocol::Re
 NodeState* find_recent_donor(Fleet& fleet, const NodeId& joiner, Tick now) {
   NodeState* last = nullptr;
   for (NodeState& node : fleet.nodes) {
-    if (node.name == joiner || node.phase != Phase::Online || !node.last_donor_at) continue;
-    if (now - *node.last_donor_at > kMaxDonorAge) continue;
-    if (last == nullptr || *node.last_donor_at > *last->last_donor_at) last = &node;
+    if (node.name == joiner || node.phase != Phase::Online || !node.history.last_donor_at) continue;
+    if (now - *node.history.last_donor_at > kMaxDonorAge) continue;
+    if (last == nullptr || *node.history.last_donor_at > *last->history.last_donor_at) last = &node;
   }
   return last;
 }

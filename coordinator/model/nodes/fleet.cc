@@ -44,7 +44,7 @@ constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastReconcilerOfSta
 bool is_verified(const NodeState& node, const ReconcilerStatus& reconciler, bool this_run_only) {
   if (reconciler.ready_generation == 0) return false;
   if (!this_run_only) return true;
-  return reconciler.ready_generation >= node.first_generation &&
+  return reconciler.ready_generation >= node.spec.first_generation &&
          node.observed_in_this_run(reconciler);
 }
 
@@ -74,14 +74,14 @@ const protocol::Findings& findings_of(const ReconcilerStatus* reconciler) {
 
 /// An old boot ID never returns after a reboot, but it does if the machine was cloned.
 void on_boot_id_changed(NodeState& node, const std::string& boot, Tick now) {
-  if (boot != node.previous_boot_id) {
-    node.alternating_since.reset();
-  } else if (!node.alternating_since) {
-    node.alternating_since = now;
-  } else if (now - *node.alternating_since >= kCloneDetectionWindow) {
-    node.cloned = true;
+  if (boot != node.history.previous_boot_id) {
+    node.history.alternating_since.reset();
+  } else if (!node.history.alternating_since) {
+    node.history.alternating_since = now;
+  } else if (now - *node.history.alternating_since >= kCloneDetectionWindow) {
+    node.history.cloned = true;
   }
-  node.previous_boot_id = node.health->boot_id;
+  node.history.previous_boot_id = node.health->boot_id;
 }
 
 bool is_joining(const protocol::GaleraSample& member) {
@@ -95,34 +95,36 @@ void track_join(NodeState& node, const protocol::GaleraSample& member, Tick now)
   if (node.arbitrator || !node.health) return;
   const protocol::GaleraSample& before = node.health->galera;
   if (member.state == "Synced") {
-    if (is_joining(before)) node.join_progress_at = now;
-    node.failed_joins = 0;
+    if (is_joining(before)) node.history.join_progress_at = now;
+    node.history.failed_joins = 0;
   } else if (is_joining(member)) {
     // The agents of 1.0 do not count applied write sets in `stalled`.
     const bool applied = before.answered && member.last_committed > before.last_committed;
     const Duration idle = applied ? Duration{0} : std::max(member.transfer.stalled, Duration{0});
-    if (idle < kStallTimeout) node.join_progress_at = std::max(node.join_progress_at, now - idle);
+    if (idle < kStallTimeout)
+      node.history.join_progress_at = std::max(node.history.join_progress_at, now - idle);
   } else if (before.container_running && !member.container_running && before.state != "Synced") {
-    if (++node.failed_joins >= kMaxFailedJoins) node.join_progress_at = Tick{};
+    if (++node.history.failed_joins >= kMaxFailedJoins) node.history.join_progress_at = Tick{};
   }
 }
 
 /// Returns when the node last made progress that a restart loop cannot imitate.
 Tick last_advance(const NodeState& node) {
-  return std::max(node.last_ready_at, node.join_progress_at);
+  return std::max(node.last_ready_at, node.history.join_progress_at);
 }
 
 }  // namespace
 
 Tick last_join_progress(const Fleet& fleet) {
   Tick latest{};
-  for (const NodeState& node : fleet.nodes) latest = std::max(latest, node.join_progress_at);
+  for (const NodeState& node : fleet.nodes)
+    latest = std::max(latest, node.history.join_progress_at);
   return latest;
 }
 
 bool may_be_cloned(const NodeState& node, Tick now) {
-  return node.alternating_since &&
-         now - *node.alternating_since <= kCloneDetectionWindow + kHeartbeatInterval;
+  return node.history.alternating_since &&
+         now - *node.history.alternating_since <= kCloneDetectionWindow + kHeartbeatInterval;
 }
 
 const protocol::Report& ReconcilerStatus::problem() const {
@@ -165,10 +167,10 @@ bool NodeState::is_ready(std::string_view reconciler_name) const {
 
 void NodeState::reset_progress() {
   reconcilers.clear();
-  sent.reset();
-  sent_at.reset();
-  first_generation = 0;
-  teardown_generation = 0;
+  spec.sent.reset();
+  spec.sent_at.reset();
+  spec.first_generation = 0;
+  spec.teardown_generation = 0;
 }
 
 NodeState* Fleet::find(const NodeId& node) {
@@ -214,19 +216,19 @@ void update_node(NodeState& node, const protocol::Hello& hello, Tick now) {
   if (node.hello && !same_boot) node.reconcilers.clear();
   // An agent repeats its Hello until it gets a spec. Resetting the count each time would keep it
   // from ever reaching two samples.
-  const bool repeated = same_boot && !node.sent && node.phase == Phase::Online;
-  if (!repeated) node.samples = 0;
+  const bool repeated = same_boot && !node.spec.sent && node.phase == Phase::Online;
+  if (!repeated) node.history.samples = 0;
   node.hello = hello;
   node.last_seen = now;
-  node.acked_generation = 0;
-  node.sent_at.reset();
-  node.calls = CallState{.busy = node.calls.busy};
+  node.spec.acked_generation = 0;
+  node.spec.sent_at.reset();
+  node.provisioning.calls = CallState{.busy = node.provisioning.calls.busy};
   advance_phase(node, PhaseEvent::Hello, now);
 }
 
 void update_node(NodeState& node, const protocol::Report& report, Tick now) {
   node.last_seen = now;
-  node.acked_generation = std::max(node.acked_generation, report.generation);
+  node.spec.acked_generation = std::max(node.spec.acked_generation, report.generation);
   const auto [slot, inserted] = node.reconcilers.try_emplace(report.reconciler.value);
   if (inserted && node.reconcilers.size() > kMaxReconcilersPerNode) {
     node.reconcilers.erase(slot);
@@ -239,12 +241,13 @@ void update_node(NodeState& node, const protocol::Report& report, Tick now) {
   if (changed) status.state_since = now;
   if (changed || (working && status.report.message != report.message)) node.last_progress = now;
   if (status.report.findings.galera.restorable_view != report.findings.galera.restorable_view) {
-    node.view_since = now;
+    node.history.view_since = now;
   }
   status.observed_at = now - report.age;
   // An agent repeats its reports for each new spec. Do not count work from before this run.
-  const bool in_this_run = node.first_generation != 0 && report.generation >= node.first_generation;
-  if (in_this_run && (working || status.observed_at >= node.first_sent_at)) {
+  const bool in_this_run =
+      node.spec.first_generation != 0 && report.generation >= node.spec.first_generation;
+  if (in_this_run && (working || status.observed_at >= node.spec.first_sent_at)) {
     status.changes += count_new_changes(status.counted_changes, report.changes);
     status.counted_changes = report.changes;
     status.probes = std::max(status.probes, report.observations);
@@ -286,14 +289,14 @@ void update_node(NodeState& node, const protocol::Health& health, Tick now) {
     node.last_progress = now;
   }
   track_join(node, health.galera, now);
-  ++node.samples;
+  ++node.history.samples;
   const bool primary = health.galera.answered && health.galera.cluster_status == "Primary";
   const bool maybe_primary = primary || health.galera.may_serve;
-  if (maybe_primary) node.non_primary_since.reset();
-  if (!maybe_primary && !node.non_primary_since) node.non_primary_since = now;
-  if (health.galera.state.starts_with("Donor")) node.last_donor_at = now;
+  if (maybe_primary) node.history.non_primary_since.reset();
+  if (!maybe_primary && !node.history.non_primary_since) node.history.non_primary_since = now;
+  if (health.galera.state.starts_with("Donor")) node.history.last_donor_at = now;
   // This may decrease: a restarted agent reports generation 0, and its Hello may have been lost.
-  node.acked_generation = health.generation;
+  node.spec.acked_generation = health.generation;
   node.health = health;
 }
 
@@ -378,7 +381,7 @@ const protocol::Report* crash_loop_report(const NodeState& node) {
 }
 
 ReasonCode connection_reason(const NodeState& node) {
-  const bool call_failed = node.calls.failures > 0;
+  const bool call_failed = node.provisioning.calls.failures > 0;
   switch (node.phase) {
     case Phase::Unknown:
       return Reason::AwaitingProvider;
@@ -421,33 +424,35 @@ std::optional<Error> stuck_error(const NodeState& node, Tick now) {
   if (auto error = delivery_error(node, now); error && awaits_image(node)) return error;
   for (const auto& [name, reconciler] : node.reconcilers) {
     // Problems with an earlier spec do not affect a teardown.
-    if (reconciler.report.generation < node.teardown_generation) continue;
+    if (reconciler.report.generation < node.spec.teardown_generation) continue;
     // A problem from an earlier run counts only once it has been observed again.
     if (!node.observed_in_this_run(reconciler)) continue;
     const bool refused = reconciler.report.state == ReconcilerState::Refused;
     // Behind a closed gate a reconciler is not retried. Counting its old failure would deadlock,
     // because the gate does not open for a stuck node.
-    const bool tried =
-        !node.sent || node.sent->down || reconciler.report.stage <= node.sent->target_stage;
+    const bool tried = !node.spec.sent || node.spec.sent->down ||
+                       reconciler.report.stage <= node.spec.sent->target_stage;
     if (refused || (tried && has_failed_persistently(reconciler, now)))
       return timeout_error(reconciler.problem());
   }
   const bool running = node.health && node.health->galera.container_running;
-  if (node.phase == Phase::Online && node.sent && !running &&
+  if (node.phase == Phase::Online && node.spec.sent && !running &&
       now - last_advance(node) > kReconcileProgressTimeout &&
-      verified_stage(node, true) < node.sent->target_stage) {
+      verified_stage(node, true) < node.spec.sent->target_stage) {
     const ReconcilerStatus* reconciler = blocking_reconciler(node);
     if (reconciler != nullptr) return timeout_error(reconciler->problem());
     return Error{Code::TimedOut, "setup is making no progress", Reason::NoProgress};
   }
   const bool existing_host = node.machine && node.machine->kind == kHostKind && !node.hello;
   const Duration timeout = existing_host ? kExistingHostTimeout : kEnrollTimeout;
-  if (node.calls.failing_since && now - *node.calls.failing_since > timeout) {
-    return Error{Code::TimedOut, node.calls.message, connection_reason(node)};
+  if (node.provisioning.calls.failing_since &&
+      now - *node.provisioning.calls.failing_since > timeout) {
+    return Error{Code::TimedOut, node.provisioning.calls.message, connection_reason(node)};
   }
   const bool should_be_online =
       node.phase != Phase::Online && node.phase != Phase::Unknown && node.phase != Phase::Absent;
-  if (should_be_online && !node.calls.busy && now - node.silent_since > kEnrollTimeout) {
+  if (should_be_online && !node.provisioning.calls.busy &&
+      now - node.silent_since > kEnrollTimeout) {
     return Error{Code::TimedOut, node.phase_message, connection_reason(node)};
   }
   return std::nullopt;

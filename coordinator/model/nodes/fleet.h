@@ -110,19 +110,11 @@ struct SigningState {
   Tick retry_at;
 };
 
-struct NodeState {
-  NodeId name;
-  bool arbitrator = false;  // The node's role is NodeRole::Arbitrator.
-  /// The node is meant to be a Consul server and swarm manager (servers.h).
-  bool server = false;
-  Phase phase = Phase::Unknown;
-  Tick phase_since;
-  /// When the machine started or the agent went offline. kEnrollTimeout counts from this time.
-  Tick silent_since;
-  std::string phase_message = "waiting for the provider";
-  std::optional<Machine> machine;
+/// The work on a node's machine and on its agent's installation (core/machine_manager.h).
+struct ProvisioningState {
   /// Whether the provider has a machine for the node. Unset until it has answered.
   std::optional<bool> machine_exists;
+  CallState calls;
   /// The calls that destroy the machine, and whether one has succeeded.
   CallState destruction;
   bool destroyed = false;
@@ -133,50 +125,34 @@ struct NodeState {
   bool agent_upgraded = false;
   /// How often installing the agent has failed in this run.
   std::uint32_t failed_installs = 0;
-  CallState calls;
-  DeliveryState delivery;
-  SshAccess ssh_access;
-  /// A problem that only the operator can fix. For an online node, the agent has rejected its spec.
-  std::optional<Error> refused;
+};
 
-  /// The message with which the agent last introduced itself.
-  std::optional<protocol::Hello> hello;
-  /// The newest health sample. It is kept when the agent goes offline.
-  std::optional<protocol::Health> health;
+/// What update_node() concludes from a series of messages, and no single one shows.
+struct NodeHistory {
+  /// The number of health samples since the agent connected.
+  std::uint32_t samples = 0;
   /// The boot ID that the health samples had before their current one.
   std::string previous_boot_id;
   /// When the health samples began to alternate between two boot IDs.
   std::optional<Tick> alternating_since;
   /// Two machines are using this node's agent key (see kCloneDetectionWindow).
   bool cloned = false;
-  /// The number of health samples since the agent connected.
-  std::uint32_t samples = 0;
   /// Since when every sample has ruled out that MariaDB is in a Galera Primary Component.
   std::optional<Tick> non_primary_since;
   /// When the node last reported a change of GaleraFindings::restorable_view, the saved membership
   /// from which Galera can restore the cluster by itself.
   Tick view_since;
-  /// When the agent's last message arrived.
-  std::optional<Tick> last_seen;
   /// When a sample last showed this node as the donor (sender) of a Galera state transfer.
   std::optional<Tick> last_donor_at;
-  /// Set on a donor whose MariaDB log we have requested: the node whose state transfer failed.
-  NodeId log_requested_for;
-  /// Set on a node whose state transfer failed: the relevant lines of its donor's log (donor.h).
-  std::vector<std::string> donor_log;
-  /// When the node last showed progress, such as a new phase, reconciler state or Galera state.
-  Tick last_progress;
-  /// When any of the node's reconcilers last became ready.
-  Tick last_ready_at;
   /// When the member last advanced in a join, from crash recovery to catching up. Restarting in a
   /// loop looks like progress, so this is forgotten when several joins in a row have failed.
   Tick join_progress_at;
   /// How often the member has exited without being Synced, since it last was.
   std::uint32_t failed_joins = 0;
-  std::map<std::string, ReconcilerStatus, std::less<>> reconcilers;
+};
 
-  /// The task with which this run applies accounts (core/account_sync.h).
-  std::optional<protocol::TaskSpec> account_task;
+/// The specs that this run has sent to a node, and the agent's answers (core/spec_publisher.h).
+struct SpecState {
   /// The spec that was last sent to the agent.
   std::optional<protocol::NodeSpec> sent;
   /// The message that carried the last spec. It is kept so that it can be sent again.
@@ -195,7 +171,58 @@ struct NodeState {
   Generation teardown_generation = 0;
   /// How often the agent has rejected the current spec.
   std::uint32_t refusals = 0;
+};
+
+/// The search for the cause of a failed state transfer (donor.h, core/agent_sessions.h).
+struct DonorLog {
+  /// Set on a donor whose MariaDB log we have requested: the node whose state transfer failed.
+  NodeId requested_for;
+  /// Set on a node whose state transfer failed: the relevant lines of its donor's log.
+  std::vector<std::string> lines;
+};
+
+struct NodeState {
+  // From the roster.
+  NodeId name;
+  bool arbitrator = false;  // The node's role is NodeRole::Arbitrator.
+  /// The node is meant to be a Consul server and swarm manager (servers.h).
+  bool server = false;
+
+  // The connection and its timeouts, which all parts of the core update.
+  Phase phase = Phase::Unknown;
+  Tick phase_since;
+  /// When the machine started or the agent went offline. kEnrollTimeout counts from this time.
+  Tick silent_since;
+  std::string phase_message = "waiting for the provider";
+  /// A problem that only the operator can fix. For an online node, the agent has rejected its spec.
+  std::optional<Error> refused;
+  /// When the node last showed progress, such as a new phase, reconciler state or Galera state.
+  Tick last_progress;
+  /// When any of the node's reconcilers last became ready.
+  Tick last_ready_at;
+
+  // From the provider.
+  std::optional<Machine> machine;
+
+  // From the agent's messages, through update_node().
+  /// The message with which the agent last introduced itself.
+  std::optional<protocol::Hello> hello;
+  /// The newest health sample. It is kept when the agent goes offline.
+  std::optional<protocol::Health> health;
+  std::map<std::string, ReconcilerStatus, std::less<>> reconcilers;
+  /// When the agent's last message arrived.
+  std::optional<Tick> last_seen;
+  NodeHistory history;
+
+  // Each of these belongs to one part of the core.
+  ProvisioningState provisioning;
+  SpecState spec;
+  DonorLog donor_log;
+  DeliveryState delivery;
+  SshAccess ssh_access;
   SigningState signing;
+  /// The task with which this run applies accounts (core/account_sync.h).
+  std::optional<protocol::TaskSpec> account_task;
 
   /// Returns the reconciler's status, or null if it has not reported.
   const ReconcilerStatus* reconciler(std::string_view reconciler_name) const;
@@ -213,11 +240,11 @@ struct NodeState {
   /// Returns whether the reconciler observed the machine after the current spec was sent. The
   /// report's generation cannot show that, because an agent repeats old reports for a new spec.
   bool observed_for_current_spec(const ReconcilerStatus& status) const {
-    return status.observed_at >= generation_sent_at;
+    return status.observed_at >= spec.generation_sent_at;
   }
   /// Returns whether the reconciler observed the machine after this run's first spec was sent.
   bool observed_in_this_run(const ReconcilerStatus& status) const {
-    return first_generation != 0 && status.observed_at >= first_sent_at;
+    return spec.first_generation != 0 && status.observed_at >= spec.first_sent_at;
   }
 
   /// Forgets all reports and specs. Call this when switching between teardown and bring-up.
@@ -266,7 +293,7 @@ const ReconcilerStatus* blocking_reconciler(const NodeState& node);
 const protocol::Report* crash_loop_report(const NodeState& node);
 
 /// Returns why the node's agent is not connected. The result is meaningful only if the agent is
-/// offline or the last call in `node.calls` has failed.
+/// offline or the last call in `node.provisioning.calls` has failed.
 ReasonCode connection_reason(const NodeState& node);
 
 /// Returns whether a reconciler cannot continue until an image archive has been delivered.

@@ -7,7 +7,7 @@
 namespace skep::coordinator {
 
 const protocol::RoutingStatus* routing_report(const NodeState& node, Tick now) {
-  const bool recent = node.phase == Phase::Online && node.samples > 0 && node.last_seen &&
+  const bool recent = node.phase == Phase::Online && node.history.samples > 0 && node.last_seen &&
                       now - *node.last_seen <= 2 * kHeartbeatInterval;
   if (!recent || !node.health || node.health->routing.members.empty()) return nullptr;
   return &node.health->routing;

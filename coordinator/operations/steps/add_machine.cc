@@ -69,8 +69,8 @@ Outcome await_new_machine(const StepInput& input, std::string activity) {
 }
 
 std::string describe_setup(const NodeState& node) {
-  if (node.calls.failures > 0) return node.calls.message;
-  if (node.calls.provisioning && node.machine) return node.machine->message;
+  if (node.provisioning.calls.failures > 0) return node.provisioning.calls.message;
+  if (node.provisioning.calls.provisioning && node.machine) return node.machine->message;
   return describe_node(node);
 }
 

@@ -32,10 +32,12 @@ std::optional<Outcome> await_enrolled_agents(const StepInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (!has_agent(input.state, node.name)) continue;
     const bool due = input.state.has(fact::kEnrollmentDue.of(node.name));
-    const bool online = node.phase == Phase::Online && node.samples > 0 && !node.calls.busy;
+    const bool online =
+        node.phase == Phase::Online && node.history.samples > 0 && !node.provisioning.calls.busy;
     if (online && !due && !is_paused(input.state, node.name)) continue;
-    if (due && keeps_failing(node.calls, input.now.tick)) {
-      outcome = Blocked{ssh_needed_error(node.name, {Code::Unavailable, node.calls.message})};
+    if (due && keeps_failing(node.provisioning.calls, input.now.tick)) {
+      outcome = Blocked{
+          ssh_needed_error(node.name, {Code::Unavailable, node.provisioning.calls.message})};
     } else if (auto stall = find_stall(input, node)) {
       outcome = Blocked{std::move(*stall)};
     } else {

@@ -32,7 +32,7 @@ std::optional<Error> find_rotation_stall(const StepInput& input, const NodeState
   if (stall && stall->reason != Reason::NoProgress) return stall;
   const bool idle =
       node.phase == Phase::Online && blocking_reconciler(node) == nullptr &&
-      std::min(input.elapsed, input.now.tick - node.generation_sent_at) > kStallTimeout;
+      std::min(input.elapsed, input.now.tick - node.spec.generation_sent_at) > kStallTimeout;
   return stall || idle ? std::optional(unapplied) : std::nullopt;
 }
 
@@ -75,7 +75,8 @@ Outcome enter_phase(const StepInput& input, RotationPhase phase) {
 }
 
 bool was_sent_new_engine_identity(const StepInput& input, const NodeState& node) {
-  const auto* identity = node.sent ? node.sent->tls.find(protocol::TrustDomain::Engine) : nullptr;
+  const auto* identity =
+      node.spec.sent ? node.spec.sent->tls.find(protocol::TrustDomain::Engine) : nullptr;
   return identity != nullptr && has_current_certificates(input, node) &&
          identity->key_version ==
              credential_state(input.state.facts, Credential::NodeKeys).active();

@@ -30,7 +30,7 @@ Error repeated_copy_error(const StepInput& input, const NodeId& donor) {
           "the copy from " + donor.value + " keeps failing",
           Reason::MemberCrashLoop,
           {.cause = "The donor may be unable to read its own files.",
-           .evidence = input.node->donor_log,
+           .evidence = input.node->donor_log.lines,
            .fix = {"skep ssh " + donor.value + " -- tail " + input.config.disk.mysql_path +
                        "/data/mariabackup.backup.log",
                    "skep logs " + input.name.value,

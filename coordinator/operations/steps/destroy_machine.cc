@@ -51,20 +51,20 @@ Outcome skip_teardown(const StepInput& input) {
 
 /// Records the machine's ID, and then has the provider destroy that machine.
 Outcome request_destruction(const StepInput& input, const NodeState& node) {
-  if (!node.machine_exists.has_value()) {
+  if (!node.provisioning.machine_exists.has_value()) {
     if (input.elapsed <= kFailureTimeout) return Wait{"waiting for the provider"};
     return Blocked{{Code::Unavailable, "the provider does not answer", Reason::AwaitingProvider}};
   }
   const auto id = fact::kMachineToDestroy.of(input.name);
   if (!is_committed(input.operation.steps[input.operation.current]))
-    return Record{{Put{{{id, *node.machine_exists ? node.machine->id : ""}}}}};
+    return Record{{Put{{{id, *node.provisioning.machine_exists ? node.machine->id : ""}}}}};
 
   const MachineEffect effect{MachineEffect::Kind::Destroy, input.name, input.state.get(id)};
-  const CallState& calls = node.destruction;
+  const CallState& calls = node.provisioning.destruction;
   const bool timed_out =
       calls.failing_since && input.now.tick - *calls.failing_since > kEnrollTimeout;
-  if (!node.destruction_refused && !timed_out) return Perform{effect, calls.message};
-  Error error = node.destruction_refused.value_or(
+  if (!node.provisioning.destruction_refused && !timed_out) return Perform{effect, calls.message};
+  Error error = node.provisioning.destruction_refused.value_or(
       Error{Code::Unavailable, calls.message, Reason::DestroyFailed});
   const std::string billing = input.config.capabilities.billed ? ", which is still billed" : "";
   return Blocked{std::move(error).within("cannot destroy " + input.name.value + billing), effect};
@@ -83,7 +83,8 @@ Outcome leave_cluster(const StepInput& input) {
     // Until its agent has the order, a member that was not stopped can rejoin and accept writes.
     if (!online || !is_served_by_others(input, input.name))
       return Release{"the node may have newer data than the others"};
-    if (node.sent && node.sent->leave && node.acked_generation >= node.assign.generation)
+    if (node.spec.sent && node.spec.sent->leave &&
+        node.spec.acked_generation >= node.spec.assign.generation)
       return Record{{mark_as_left(input.name)}};
   }
   if (!online && (!leaving || node.phase == Phase::Absent || input.elapsed > kLeaveStepTimeout))
@@ -100,7 +101,7 @@ Outcome leave_cluster(const StepInput& input) {
 Outcome destroy_machine(const StepInput& input) {
   if (input.node == nullptr) return Done{};
   const NodeState& node = *input.node;
-  if (node.destroyed) return Done{forget_machine(input, input.operation, node)};
+  if (node.provisioning.destroyed) return Done{forget_machine(input, input.operation, node)};
   auto risk = find_destruction_risk(input, node, input.operation);
   if (!risk) return request_destruction(input, node);
   if (is_active_member(input, node) && !is_detached(input.state, input.name))
@@ -115,7 +116,7 @@ Outcome release_host(const StepInput& input) {
 
 /// Destroys one machine of a cluster that is given up. The last such step resets the ledger.
 Outcome discard_machine(const StepInput& input) {
-  if (input.node != nullptr && !input.node->destroyed) {
+  if (input.node != nullptr && !input.node->provisioning.destroyed) {
     Outcome outcome = request_destruction(input, *input.node);
     // The service must not try to recover what remains.
     if (auto* record = std::get_if<Record>(&outcome))

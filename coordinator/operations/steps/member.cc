@@ -34,8 +34,8 @@ Maintenance maintenance_of(const StepInput& input) {
 }
 
 bool has_current_spec(const NodeState& node) {
-  return node.phase == Phase::Online && node.sent && node.health &&
-         node.health->generation >= node.assign.generation;
+  return node.phase == Phase::Online && node.spec.sent && node.health &&
+         node.health->generation >= node.spec.assign.generation;
 }
 
 /// A retiring machine whose member is not active needs no clean stop.
@@ -117,7 +117,7 @@ Outcome stop_member(const StepInput& input) {
   if (is_paused(input.state, input.name)) return Release{"the node was paused"};
   const bool ordered = maintenance_of(input) == Maintenance::Stopped;
   // After a crash of the coordinator, an order that the agent never received may be out of date.
-  const bool undelivered = !node.sent && node.health && node.health->galera.container_running;
+  const bool undelivered = !node.spec.sent && node.health && node.health->galera.container_running;
   if (ordered && undelivered) return Release{"the stop was interrupted"};
   if (!ordered) {
     if (const auto unmet = check_can_return(input)) return Release{unmet->error.message};
@@ -126,7 +126,7 @@ Outcome stop_member(const StepInput& input) {
     if (input.elapsed > kDrainedTimeout) return Release{obstacle};
     return Wait{obstacle};
   }
-  if (has_current_spec(node) && node.sent->galera.stopped && node.galera_findings().stopped &&
+  if (has_current_spec(node) && node.spec.sent->galera.stopped && node.galera_findings().stopped &&
       !node.health->galera.container_running) {
     return Done{};
   }
@@ -149,7 +149,7 @@ Outcome start_member(const StepInput& input) {
     return Wait{"waiting for the cluster to be bootstrapped"};
   }
   const bool started =
-      has_current_spec(node) && !node.sent->galera.stopped && !node.galera_findings().stopped;
+      has_current_spec(node) && !node.spec.sent->galera.stopped && !node.galera_findings().stopped;
   if (started && is_known_serving(input, node) && node.is_ready(protocol::reconciler::kGalera))
     return Done{{set_maintenance(input, Maintenance::None)}};
   if (auto stall = find_stall(input, node)) return Failed{std::move(*stall)};

@@ -29,8 +29,9 @@ Outcome mark_retiring(const StepInput& input) {
 
 /// Returns whether waiting a moment will tell more about the machine.
 bool is_state_unclear(const StepInput& input, const NodeState& node) {
-  if (node.phase == Phase::Online) return node.samples < 2 && input.elapsed <= kRetirementGrace;
-  if (is_unused_machine(input.state, node.name)) return node.calls.busy;
+  if (node.phase == Phase::Online)
+    return node.history.samples < 2 && input.elapsed <= kRetirementGrace;
+  if (is_unused_machine(input.state, node.name)) return node.provisioning.calls.busy;
   return node.phase != Phase::Absent &&
          std::max(input.elapsed, input.now.tick - node.phase_since) <= kRetirementGrace;
 }

@@ -44,10 +44,11 @@ std::optional<Entry> switch_settings(const StepInput& input) {
 const protocol::Report* find_failed_start(const StepInput& input) {
   const NodeState& node = *input.node;
   const ReconcilerStatus* galera = node.reconciler(protocol::reconciler::kGalera);
-  if (galera == nullptr || !node.sent || !node.observed_for_current_spec(*galera)) return nullptr;
+  if (galera == nullptr || !node.spec.sent || !node.observed_for_current_spec(*galera))
+    return nullptr;
   if (node.galera_findings().bootstrap_refused) return &galera->report;
   const bool can_start =
-      node.sent->galera.bootstrap_node == node.name ||
+      node.spec.sent->galera.bootstrap_node == node.name ||
       membership(input.fleet, input.state.get(fact::kStateUuid)).highest_seqno >= 0;
   return can_start ? crash_loop_report(node) : nullptr;
 }

@@ -29,7 +29,8 @@ Error about_node(const NodeId& node, Error error) {
 }
 
 bool is_being_started(const NodeState& node) {
-  return node.calls.busy || node.calls.provisioning || node.phase == Phase::Booting;
+  return node.provisioning.calls.busy || node.provisioning.calls.provisioning ||
+         node.phase == Phase::Booting;
 }
 
 std::optional<Error> find_unreachable(const NodeState& node, Tick now) {
@@ -47,7 +48,7 @@ std::optional<Error> find_unreachable(const NodeState& node, Tick now) {
 /// Returns the problem if the node has one that only the operator can resolve.
 std::optional<Error> find_refusal(const StepInput& input, const NodeState& node) {
   if (auto stranded = check_donor_series(input, node)) return stranded;
-  if (node.phase != Phase::Online || !node.sent) return std::nullopt;
+  if (node.phase != Phase::Online || !node.spec.sent) return std::nullopt;
   const ReconcilerStatus* blocking = blocking_reconciler(node);
   if (blocking != nullptr && blocking->report.state == protocol::ReconcilerState::Refused) {
     if (auto stuck = stuck_error(node, input.now.tick)) {

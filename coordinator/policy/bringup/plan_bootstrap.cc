@@ -154,11 +154,12 @@ std::optional<Decision> learn_high_water_mark(const PolicyInput& input) {
 std::optional<IntentOutcome> bootstrap_failure(const PolicyInput& input,
                                                const NodeState& bootstrap_node) {
   const ReconcilerStatus* reconciler = bootstrap_node.reconciler(protocol::reconciler::kGalera);
-  const bool reported =
-      bootstrap_node.phase == Phase::Online && bootstrap_node.health && bootstrap_node.sent &&
-      bootstrap_node.sent->galera.bootstrap_node == bootstrap_node.name && reconciler != nullptr &&
-      reconciler->report.generation >= bootstrap_node.assign.generation &&
-      bootstrap_node.observed_for_current_spec(*reconciler);
+  const bool reported = bootstrap_node.phase == Phase::Online && bootstrap_node.health &&
+                        bootstrap_node.spec.sent &&
+                        bootstrap_node.spec.sent->galera.bootstrap_node == bootstrap_node.name &&
+                        reconciler != nullptr &&
+                        reconciler->report.generation >= bootstrap_node.spec.assign.generation &&
+                        bootstrap_node.observed_for_current_spec(*reconciler);
   if (!reported) return {};
   const bool running = bootstrap_node.health->galera.container_running;
   const bool interrupted = bootstrap_node.galera_findings().bootstrap_interrupted;
@@ -175,7 +176,7 @@ std::optional<IntentOutcome> bootstrap_failure(const PolicyInput& input,
   const bool idle = state == ReconcilerState::Waiting || state == ReconcilerState::Failed ||
                     state == ReconcilerState::Refused;
   const Tick now = input.now.tick;
-  if (!idle || now - bootstrap_node.generation_sent_at < kBootstrapStartTimeout) return {};
+  if (!idle || now - bootstrap_node.spec.generation_sent_at < kBootstrapStartTimeout) return {};
   if (now - reconciler->state_since < kBootstrapIdleTimeout) return {};
   if (interrupted)
     return IntentOutcome{"the bootstrap was interrupted, and MariaDB has no cluster to join"};

@@ -25,7 +25,7 @@ std::optional<Decision> end_disk_grant(const PolicyInput& input) {
     if (!input.state.has(fact::kAgentKey.of(node.name))) {
       const std::string& id = grant->as<DiskGrantIntent>().machine_id;
       const bool same_machine =
-          node.machine_exists != false && (!node.machine || node.machine->id == id);
+          node.provisioning.machine_exists != false && (!node.machine || node.machine->id == id);
       if (!id.empty() && same_machine) continue;
       return Decision{.entries = {End::failed(*grant, "the machine no longer exists")},
                       .node = node.name,

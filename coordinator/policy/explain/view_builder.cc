@@ -91,14 +91,15 @@ const ReconcilerStatus* current_reconciler(const NodeState& node) {
 void set_activity(const PolicyInput& input, const NodeState& node, NodeView& view) {
   view.since = input.now.tick - node.phase_since;
   if (node.phase != Phase::Online) {
-    view.activity = node.calls.failures > 0 ? node.calls.message : node.phase_message;
+    view.activity =
+        node.provisioning.calls.failures > 0 ? node.provisioning.calls.message : node.phase_message;
     if (node.machine && !node.machine->message.empty()) view.activity = node.machine->message;
     return;
   }
   const std::string& uuid = input.state.get(fact::kStateUuid);
   const bool watching = input.request.maintains();
   const bool converging = watching || (input.request.brings_up() && !is_tearing_down(input));
-  if (converging && node.sent) {
+  if (converging && node.spec.sent) {
     const StageLimit limit = stage_limit(input, node);
     if (verified_stage(node, true) >= limit.until && !limit.gate.open) {
       view.activity = limit.gate.message;
@@ -188,7 +189,7 @@ NodeView node_view(const PolicyInput& input, const NodeState& node) {
                 .position = position_view(input.state, node)};
   if (node.machine) {
     view.machine_kind = node.machine->kind;
-    if (node.machine_exists == true) view.machine_id = node.machine->id;
+    if (node.provisioning.machine_exists == true) view.machine_id = node.machine->id;
     if (view.address.empty()) view.address = node.machine->private_address;
   }
   const NodeConfig& listed = *find_in_roster(input.config.nodes, node.name);
@@ -220,7 +221,7 @@ Stage displayed_stage(const PolicyInput& input, const NodeState& node) {
   const Stage stage = incarnation_stage(input, node);
   // During a teardown, ready reconcilers do not mean that a stage was reached.
   const bool running = node.health && node.health->galera.container_running;
-  if (node.teardown_generation != 0 && !running) return std::min(stage, Stage::Enrolled);
+  if (node.spec.teardown_generation != 0 && !running) return std::min(stage, Stage::Enrolled);
   if (stage < Stage::Networked) return stage;
   const std::string& uuid = input.state.get(fact::kStateUuid);
   const Membership members = membership(input.fleet, uuid);

@@ -115,8 +115,9 @@ std::vector<std::string> collect_evidence(const PolicyInput& input, const NodeSt
                                           const ReconcilerStatus* summarized) {
   std::vector<std::string> evidence;
   if (node.phase != Phase::Online) evidence = connection_evidence(node, view);
-  if (node.calls.failures > 0) {
-    evidence.push_back(node.calls.message + " (" + plural(node.calls.failures, "attempt") + ")");
+  if (node.provisioning.calls.failures > 0) {
+    evidence.push_back(node.provisioning.calls.message + " (" +
+                       plural(node.provisioning.calls.failures, "attempt") + ")");
   }
   if (node.delivery.error) evidence.push_back(one_line(node.delivery.error->message));
   if (node.refused) append_lines(evidence, node.refused->explanation.evidence);
@@ -134,7 +135,7 @@ std::vector<std::string> collect_evidence(const PolicyInput& input, const NodeSt
                                      to_string(repair.reason)));
     }
   }
-  append_lines(evidence, node.donor_log);
+  append_lines(evidence, node.donor_log.lines);
   if (permit_requester(node) != nullptr && !permit_for(input.state, node.name)) {
     const std::string obstacle = describe_permit_obstacle(input, node);
     if (!obstacle.empty()) evidence.push_back("restart not permitted yet: " + obstacle);

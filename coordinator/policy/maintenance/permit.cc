@@ -32,8 +32,8 @@ bool is_serving(const PolicyInput& input, const NodeState& node) {
 
 /// Returns whether the holder has acknowledged a pause and finished the work it had started.
 bool is_paused_and_idle(const NodeState& holder) {
-  const bool acked =
-      holder.sent && holder.sent->paused && holder.acked_generation >= holder.assign.generation;
+  const bool acked = holder.spec.sent && holder.spec.sent->paused &&
+                     holder.spec.acked_generation >= holder.spec.assign.generation;
   return acked && std::ranges::none_of(holder.reconcilers, [](const auto& entry) {
            return entry.second.report.state == protocol::ReconcilerState::Working;
          });
@@ -56,7 +56,8 @@ bool is_settled(const NodeState& holder) {
 /// A node that has just lost power or rebooted still looks healthy in its last sample. Require a
 /// recent message, and a sample since the last Hello.
 bool has_fresh_sample(const PolicyInput& input, const NodeState& node) {
-  return node.samples > 0 && node.last_seen && input.now.tick - *node.last_seen <= kMaxSampleAge;
+  return node.history.samples > 0 && node.last_seen &&
+         input.now.tick - *node.last_seen <= kMaxSampleAge;
 }
 
 bool is_for_hung_docker(const ReconcilerStatus& requester) {
@@ -202,9 +203,9 @@ bool is_permit_stale(const PolicyInput& input, const NodeState& holder) {
   if (is_draining_for_permit(input.state, holder.name)) return false;
   const bool older = holder.hello && holder.hello->persistent_state.generation >=
                                          input.state.get(fact::kLastPermit);
-  return older && holder.phase == Phase::Online && holder.sent &&
+  return older && holder.phase == Phase::Online && holder.spec.sent &&
          permit_requester(holder) != nullptr &&
-         input.now.tick - holder.generation_sent_at >= kUnusedPermitTimeout;
+         input.now.tick - holder.spec.generation_sent_at >= kUnusedPermitTimeout;
 }
 
 bool is_permit_revoked(const ClusterState& state, const NodeId& holder) {
@@ -213,8 +214,8 @@ bool is_permit_revoked(const ClusterState& state, const NodeId& holder) {
 }
 
 bool has_acked_revocation(const NodeState& holder) {
-  return holder.phase == Phase::Online && holder.sent && !holder.assign.permit &&
-         holder.acked_generation >= holder.assign.generation;
+  return holder.phase == Phase::Online && holder.spec.sent && !holder.spec.assign.permit &&
+         holder.spec.acked_generation >= holder.spec.assign.generation;
 }
 
 std::optional<protocol::Permit> permit_for(const ClusterState& state, const NodeId& node) {

@@ -51,8 +51,9 @@ std::optional<Decision> record_stop(const PolicyInput& input) {
   const ClusterState& state = input.state;
   for (const NodeState& node : input.fleet.nodes) {
     const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
-    const bool stopped = reconciler != nullptr && node.sent && node.sent->galera.stopped &&
-                         node.observed_in_this_run(*reconciler) && node.galera_findings().stopped;
+    const bool stopped = reconciler != nullptr && node.spec.sent &&
+                         node.spec.sent->galera.stopped && node.observed_in_this_run(*reconciler) &&
+                         node.galera_findings().stopped;
     if (!stopped) continue;
     const auto& position = node.galera_findings().position;
     if (!position || !position->usable()) continue;

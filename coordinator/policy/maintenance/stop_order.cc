@@ -18,7 +18,7 @@ constexpr Duration kDownConnectTimeout{10'000};
 bool is_member_running(const NodeState& node) {
   const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
   // Prefer the reconciler's report, because the next health sample may be two seconds away.
-  const bool stopped = reconciler != nullptr && node.sent && node.sent->galera.stopped &&
+  const bool stopped = reconciler != nullptr && node.spec.sent && node.spec.sent->galera.stopped &&
                        node.observed_for_current_spec(*reconciler) &&
                        node.galera_findings().stopped;
   return !stopped && node.health && node.health->galera.container_running;
@@ -26,13 +26,13 @@ bool is_member_running(const NodeState& node) {
 
 /// Returns whether a requested stop has timed out or is blocked by an earlier reconciler.
 bool is_stop_stalled(const NodeState& node, Tick now) {
-  if (!node.sent || !node.sent->galera.stopped) return false;
+  if (!node.spec.sent || !node.spec.sent->galera.stopped) return false;
   const ReconcilerStatus* reconciler = blocking_reconciler(node);
   const bool blocked = reconciler != nullptr &&
                        reconciler->report.reconciler.value != protocol::reconciler::kGalera &&
                        node.observed_for_current_spec(*reconciler) &&
-                       now - node.generation_sent_at > kAgentSilenceTimeout;
-  return blocked || now - node.generation_sent_at > kMemberStopTimeout;
+                       now - node.spec.generation_sent_at > kAgentSilenceTimeout;
+  return blocked || now - node.spec.generation_sent_at > kMemberStopTimeout;
 }
 
 std::vector<NodeId> unlisted_nodes(const PolicyInput& input) {
@@ -90,7 +90,7 @@ StopOrder stop_order(const PolicyInput& input, Tick started) {
     if (is_unenrolled(input.state, node.name) || now - started > kDownConnectTimeout) continue;
     // The first sample of a restarted agent does not yet show whether MariaDB is running.
     const bool known =
-        node.phase == Phase::Online ? node.samples >= 2 : node.phase == Phase::Refused;
+        node.phase == Phase::Online ? node.history.samples >= 2 : node.phase == Phase::Refused;
     if (!known)
       return {.message = "waiting for " + node.name.value + " to report",
               .reason = Reason::NodeUnreachable};
@@ -99,7 +99,7 @@ StopOrder stop_order(const PolicyInput& input, Tick started) {
   for (auto at = nodes.rbegin(); at != nodes.rend(); ++at) {
     const NodeState& node = *at;
     // Skip a node that is already tearing down, even if its last sample shows a running member.
-    const bool tearing_down = node.sent && node.sent->down;
+    const bool tearing_down = node.spec.sent && node.spec.sent->down;
     if (node.phase != Phase::Online || node.refused || tearing_down || !is_member_running(node))
       continue;
     // A member whose stop has stalled is stopped by the teardown instead.
@@ -118,16 +118,16 @@ StopOrder stop_order(const PolicyInput& input, Tick started) {
 }
 
 bool is_torn_down(const NodeState& node) {
-  if (node.teardown_generation == 0) return false;
+  if (node.spec.teardown_generation == 0) return false;
   const ReconcilerStatus* engine = node.reconciler(protocol::reconciler::kEngine);
-  if (engine == nullptr || engine->ready_generation < node.teardown_generation) return false;
+  if (engine == nullptr || engine->ready_generation < node.spec.teardown_generation) return false;
   if (!node.observed_in_this_run(*engine)) return false;
   return std::ranges::all_of(node.reconcilers, [&](const auto& entry) {
     const ReconcilerStatus& reconciler = entry.second;
-    if (reconciler.report.generation < node.teardown_generation) return true;
+    if (reconciler.report.generation < node.spec.teardown_generation) return true;
     // A reconciler that is working again has found more to remove, such as data to wipe.
     const bool ready = reconciler.report.state == protocol::ReconcilerState::Ready;
-    return ready && reconciler.ready_generation >= node.teardown_generation;
+    return ready && reconciler.ready_generation >= node.spec.teardown_generation;
   });
 }
 

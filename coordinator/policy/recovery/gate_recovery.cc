@@ -119,7 +119,7 @@ Gate gate_others_online(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (is_listed(input.request.options<RecoverRequest>().missing, node.name)) continue;
     if (is_detached(input.state, node.name)) continue;
-    if (node.phase == Phase::Online && node.health && node.samples >= 2) continue;
+    if (node.phase == Phase::Online && node.health && node.history.samples >= 2) continue;
     return Gate::wait(Reason::NodeUnreachable,
                       "waiting for all nodes to report: " + describe_node(node));
   }

@@ -24,10 +24,10 @@ bool may_restore_primary(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (is_detached(input.state, node.name)) continue;
     // A node that has not joined since the last bootstrap does not start MariaDB.
-    if (node.arbitrator || (node.sent && !node.sent->galera.run)) continue;
+    if (node.arbitrator || (node.spec.sent && !node.spec.sent->galera.run)) continue;
     const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
-    const bool observed = reconciler != nullptr && node.non_primary_since &&
-                          reconciler->observed_at >= *node.non_primary_since &&
+    const bool observed = reconciler != nullptr && node.history.non_primary_since &&
+                          reconciler->observed_at >= *node.history.non_primary_since &&
                           reconciler->report.state != protocol::ReconcilerState::Pending &&
                           reconciler->report.state != protocol::ReconcilerState::Working;
     if (!observed) return true;
@@ -44,8 +44,8 @@ bool is_long_non_primary(const NodeState& node, Tick now, Duration timeout = kPr
   if (node.phase != Phase::Online || !node.health || is_primary(node)) return false;
   const bool reached =
       verified_stage(node, true) >= required_stage || node.health->galera.container_running;
-  return reached && node.non_primary_since && now - *node.non_primary_since >= timeout &&
-         now - node.phase_since >= timeout;
+  return reached && node.history.non_primary_since &&
+         now - *node.history.non_primary_since >= timeout && now - node.phase_since >= timeout;
 }
 
 /// Returns whether the node is offline and we have stopped waiting for it.
@@ -147,7 +147,7 @@ bool needs_automatic_recovery(const PolicyInput& input) {
   const bool all_non_primary = std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
     if (is_detached(input.state, node.name)) return true;
     // While a component forms, nodes briefly report different views.
-    const bool view_stable = may_restore || input.now.tick - node.view_since >= timeout;
+    const bool view_stable = may_restore || input.now.tick - node.history.view_since >= timeout;
     return view_stable && is_long_non_primary(node, input.now.tick, timeout);
   });
   return all_non_primary;

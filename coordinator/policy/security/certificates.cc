@@ -148,11 +148,11 @@ void add_certificates(const PolicyInput& input, const NodeState& node, protocol:
 
 bool has_current_certificates(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
-  if (!node.sent || node.signing.busy) return false;
+  if (!node.spec.sent || node.signing.busy) return false;
   return std::ranges::all_of(kTrustDomains, [&](TrustDomain domain) {
     if (!needs_certificate(input.config, node, domain)) return true;
     const IssuedCertificate* issued = issued_certificate(state, node.name, domain);
-    const protocol::IdentitySpec* sent = node.sent->tls.find(domain);
+    const protocol::IdentitySpec* sent = node.spec.sent->tls.find(domain);
     if (issued == nullptr || sent == nullptr || sent->certificate != issued->certificate)
       return false;
     const std::uint64_t active = credential_state(state.facts, authority_of(domain)).active();

@@ -53,8 +53,8 @@ protocol::MonitorLogin monitor_login(const PolicyInput& input, const Keyring& ke
 }
 
 bool has_current_passwords(const NodeState& node) {
-  return node.sent && node.health &&
-         node.health->routing.account_revision == node.sent->endpoint.monitor.revision;
+  return node.spec.sent && node.health &&
+         node.health->routing.account_revision == node.spec.sent->endpoint.monitor.revision;
 }
 
 }  // namespace skep::coordinator

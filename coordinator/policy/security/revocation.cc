@@ -49,7 +49,7 @@ bool is_revocation_progressing(const PolicyInput& input) {
   const auto lagging = find_lagging_node(input);
   if (!lagging) return true;
   const NodeState& node = *lagging->node;
-  const Tick since = node.sent ? node.generation_sent_at : node.phase_since;
+  const Tick since = node.spec.sent ? node.spec.generation_sent_at : node.phase_since;
   return node.phase == Phase::Online && input.now.tick - since <= kFailureTimeout;
 }
 

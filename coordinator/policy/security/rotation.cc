@@ -25,7 +25,8 @@ Error awaiting(const NodeState& node, std::string_view what) {
 
 std::optional<Error> find_unapplied_credential(const PolicyInput& input, const NodeState& node) {
   namespace name = protocol::reconciler;
-  if (!node.sent || node.sent->credential_revision != credential_revision(input.state.facts))
+  if (!node.spec.sent ||
+      node.spec.sent->credential_revision != credential_revision(input.state.facts))
     return awaiting(node, "its new credentials");
   for (const char* reconciler : {name::kCertificates, name::kConsul, name::kSwarm, name::kGalera}) {
     if (auto error = find_unapplied_spec(node, reconciler)) return error;
@@ -35,8 +36,8 @@ std::optional<Error> find_unapplied_credential(const PolicyInput& input, const N
     return awaiting(node, "its new certificates");
   if (!has_current_passwords(node)) return awaiting(node, "MariaDB to accept the passwords");
   const protocol::SwarmFindings& swarm = node.swarm_findings();
-  if (node.server && (swarm.ca_version < node.sent->swarm.ca_version ||
-                      swarm.token_version < node.sent->swarm.token_version)) {
+  if (node.server && (swarm.ca_version < node.spec.sent->swarm.ca_version ||
+                      swarm.token_version < node.spec.sent->swarm.token_version)) {
     return awaiting(node, "the swarm to replace its credentials");
   }
   return std::nullopt;
@@ -97,9 +98,9 @@ bool is_rotating(const ClusterState& state) {
 
 std::optional<Error> find_unapplied_spec(const NodeState& node, std::string_view reconciler) {
   const ReconcilerStatus* status = node.reconciler(reconciler);
-  if (status == nullptr || !node.sent) return awaiting(node, reconciler);
+  if (status == nullptr || !node.spec.sent) return awaiting(node, reconciler);
   const protocol::Report& report = status->problem();
-  if (report.outdated || report.generation < node.assign.generation)
+  if (report.outdated || report.generation < node.spec.assign.generation)
     return awaiting(node, reconciler);
   // A reconciler that is ready but gives a reason has left a change undone.
   if (report.reason != Reason::None) return timeout_error(report).within(node.name.value);

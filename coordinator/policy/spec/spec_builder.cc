@@ -359,10 +359,10 @@ NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common,
   spec.galera.fresh = false;
   const bool running = node.health && node.health->galera.container_running;
   const bool its_turn = order.stopping != nullptr && order.stopping->name == node.name;
-  const bool stop_sent = node.sent && node.sent->galera.stopped;
+  const bool stop_sent = node.spec.sent && node.spec.sent->galera.stopped;
   spec.galera.stopped = order.step == StopStep::Teardown || its_turn || stop_sent || !running;
   spec.galera.run = !spec.galera.stopped;
-  spec.down = order.step == StopStep::Teardown || (node.sent && node.sent->down);
+  spec.down = order.step == StopStep::Teardown || (node.spec.sent && node.spec.sent->down);
   // A node without a running member idles, rather than repair what is about to be torn down.
   spec.target_stage = spec.down || running || stop_sent ? Stage::Serving : Stage::Enrolled;
   spec.purge = input.state.get(fact::kDownPurges);

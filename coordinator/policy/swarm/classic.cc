@@ -61,7 +61,7 @@ std::span<const protocol::RaftGroup> ClassicSwarmPolicy::raft_groups() const {
 /// A Consul server that does not answer reports no role, just like a client.
 bool ClassicSwarmPolicy::shows_role(const NodeState& node) const {
   const ReconcilerStatus* consul = node.reconciler(protocol::reconciler::kConsul);
-  const bool runs_client = node.sent && !node.sent->self().consul_server &&
+  const bool runs_client = node.spec.sent && !node.spec.sent->self().consul_server &&
                            node.is_ready(protocol::reconciler::kConsul) &&
                            node.observed_for_current_spec(*consul);
   return node.server || runs_client;

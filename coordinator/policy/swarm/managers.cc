@@ -43,10 +43,11 @@ bool is_engine_client(const PolicyInput& input, const NodeState& node) {
 }
 
 bool is_manager_starting(const NodeState& node) {
-  if (node.phase != Phase::Online || !node.health || !node.sent || node.sent->paused) return false;
+  if (node.phase != Phase::Online || !node.health || !node.spec.sent || node.spec.sent->paused)
+    return false;
   const ReconcilerStatus* image = node.reconciler(protocol::reconciler::kManagerImage);
   const ReconcilerStatus* manager = node.reconciler(protocol::reconciler::kManager);
-  if (!node.sent->manager.enabled || image == nullptr || manager == nullptr) return false;
+  if (!node.spec.sent->manager.enabled || image == nullptr || manager == nullptr) return false;
   if (image->report.state == protocol::ReconcilerState::Working) return true;
   if (image->report.reason == Reason::AwaitingImage) return !node.delivery.error;
   return image->report.reason == Reason::None && manager->report.reason == Reason::None &&

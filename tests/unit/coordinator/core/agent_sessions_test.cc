@@ -17,7 +17,7 @@ TEST(AgentSessions, AReadOnlyWatchReopensARelayAndThenForgetsItsFailure) {
   NodeState& member = *run.fleet().find(node(1));
   member.phase = Phase::Lost;
   member.machine = Machine{.node = member.name, .running = true};
-  member.calls.failures = 1;
+  member.provisioning.calls.failures = 1;
   HealthMonitor monitor;
   AgentSessions sessions(run, monitor, "");
 
@@ -29,7 +29,7 @@ TEST(AgentSessions, AReadOnlyWatchReopensARelayAndThenForgetsItsFailure) {
   member.phase = Phase::Online;
   run.set_now({.tick = Tick(Duration(1'000))});
   sessions.detect_silent_agents();
-  EXPECT_EQ(member.calls.failures, 0U);
+  EXPECT_EQ(member.provisioning.calls.failures, 0U);
 }
 
 }  // namespace agent_sessions_test

@@ -26,7 +26,7 @@ class ImageDeliveryTest : public testing::Test {
   ImageDeliveryTest() {
     target.phase = Phase::Online;
     target.machine = Machine{.node = target.name};
-    target.sent.emplace().image_sources.archives = {{"skep/probe:1", "a"}};
+    target.spec.sent.emplace().image_sources.archives = {{"skep/probe:1", "a"}};
   }
 
   bool starts_after(Duration time) {
@@ -61,7 +61,7 @@ TEST_F(ImageDeliveryTest, RepeatsOnlyForANewObservation) {
 }
 
 TEST_F(ImageDeliveryTest, LeavesAPausedNodeAlone) {
-  target.sent->paused = true;
+  target.spec.sent->paused = true;
   EXPECT_FALSE(starts_after(1s));
 }
 

@@ -28,12 +28,12 @@ TEST(MachineManagerTest, AFailedCallCountsOnlyUntilTheAgentHasConnected) {
     NodeState& booting = *run.fleet().find(node(1));
     booting.phase = Phase::Booting;
     fail(machines);
-    EXPECT_EQ(booting.calls.failures, 1U);
+    EXPECT_EQ(booting.provisioning.calls.failures, 1U);
 
-    booting.calls.busy = true;
+    booting.provisioning.calls.busy = true;
     update_node(booting, protocol::Hello{}, run.now().tick);
     fail(machines);
-    EXPECT_FALSE(booting.calls.busy);
+    EXPECT_FALSE(booting.provisioning.calls.busy);
     EXPECT_FALSE(stuck_error(booting, run.now().tick + 2 * kEnrollTimeout));
   }
 }

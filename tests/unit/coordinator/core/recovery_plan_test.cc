@@ -34,7 +34,7 @@ class RecoveryPlanTest : public testing::Test {
       member.phase = Phase::Online;
       member.health.emplace();
       member.health->galera.container_running = true;
-      member.non_primary_since = Tick{};
+      member.history.non_primary_since = Tick{};
     }
   }
   PolicyInput input() const { return {config, request, state, fleet, now}; }
@@ -50,9 +50,9 @@ class RecoveryPlanTest : public testing::Test {
     begin_without_sw3();
     state.apply(Begin{{.node = node(1), .params = BootstrapIntent{2, Position{kUuid, 100}}}});
     NodeState& bootstrapper = fleet.nodes[0];
-    bootstrapper.sent.emplace();
-    bootstrapper.sent->galera.bootstrap_node = node(1);
-    bootstrapper.generation_sent_at = now.tick;
+    bootstrapper.spec.sent.emplace();
+    bootstrapper.spec.sent->galera.bootstrap_node = node(1);
+    bootstrapper.spec.generation_sent_at = now.tick;
     return bootstrapper;
   }
 
@@ -60,7 +60,7 @@ class RecoveryPlanTest : public testing::Test {
   FactUpdates begin_without(std::vector<NodeId> missing) {
     request = RecoverRequest{.missing = missing, .assume_off = std::move(missing)};
     fleet.nodes[2].phase = Phase::Absent;
-    for (NodeState& member : fleet.nodes) member.samples = 2;
+    for (NodeState& member : fleet.nodes) member.history.samples = 2;
     const auto started = begin_recovery(input());
     if (!started) return {};
     for (const Entry& entry : started->entries) state.apply(entry);
@@ -69,7 +69,7 @@ class RecoveryPlanTest : public testing::Test {
   }
   void report_positions(Epoch epoch) {
     for (NodeState& member : fleet.nodes) {
-      member.first_generation = 1;
+      member.spec.first_generation = 1;
       member.hello.emplace();
       for (const char* name : {"position", "consul", "swarm", "network"}) {
         ReconcilerStatus& reconciler = member.reconcilers[name];
@@ -208,7 +208,7 @@ TEST_F(RecoveryPlanTest, RefusesToExcludeMajorityOfLastView) {
     fleet.nodes.back().name = node(i);
   }
   for (NodeState& member : fleet.nodes) {
-    member.samples = 2;
+    member.history.samples = 2;
     state.apply(Put{{{fact::kMember.of(member.name), 1U}}});
   }
   fleet.nodes[0].reconcilers["galera"].report.findings.galera.last_view =
@@ -237,7 +237,7 @@ TEST_F(RecoveryPlanTest, BootstrapNodeIsMajorityUntilAnotherJoins) {
   begin_bootstrap_of_sw1();
   state.apply(Put{{{fact::kMemberBeforeRecovery.of(NodeId("sw1")), 1U},
                    {fact::kMemberBeforeRecovery.of(NodeId("sw2")), 1U}}});
-  for (NodeState& member : fleet.nodes) member.samples = 2;
+  for (NodeState& member : fleet.nodes) member.history.samples = 2;
   fleet.nodes[0].phase = Phase::Lost;
   request = RecoverRequest{.missing = {node(1)}, .assume_off = {node(1)}};
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("no other member has joined"));
@@ -246,7 +246,7 @@ TEST_F(RecoveryPlanTest, BootstrapNodeIsMajorityUntilAnotherJoins) {
 }
 
 TEST_F(RecoveryPlanTest, RefusesToExcludeMachineInUnknownPowerState) {
-  for (NodeState& member : fleet.nodes) member.samples = 2;
+  for (NodeState& member : fleet.nodes) member.history.samples = 2;
   fleet.nodes[2].phase = Phase::Absent;
   fleet.nodes[2].machine = Machine{.node = node(3), .may_run = true};
   request = RecoverRequest{.missing = {node(3)}};

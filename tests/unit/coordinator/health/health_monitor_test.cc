@@ -483,7 +483,7 @@ TEST_F(MissingReportTest, IgnoredSamplesAreNoSignOfLife) {
 
 TEST_F(MissingReportTest, AgentThatNeverSendsASampleIsAWarning) {
   NodeState& silent = *fleet.find(node(2));
-  silent.samples = 0;
+  silent.history.samples = 0;
   evaluate();
   EXPECT_EQ(node_health(2).severity, Severity::Info);
   now.tick += minutes(1);

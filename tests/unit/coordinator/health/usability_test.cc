@@ -23,7 +23,7 @@ class UsabilityTest : public testing::Test {
     fleet = make_fleet(config, Tick{});
     for (NodeState& member : fleet.nodes) {
       member.phase = Phase::Online;
-      member.samples = 1;
+      member.history.samples = 1;
       member.last_seen = Tick{};
       member.health = health;
     }

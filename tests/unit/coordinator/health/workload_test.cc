@@ -16,7 +16,7 @@ class WorkloadTest : public testing::Test {
   WorkloadTest() {
     for (NodeState& member : fleet.nodes) {
       member.phase = Phase::Online;
-      member.samples = 1;
+      member.history.samples = 1;
       member.health = protocol::Health{.galera = {.state = "Synced"}, .good_samples = 100};
       member.health->workload.emplace().recent.period = 10s;
     }

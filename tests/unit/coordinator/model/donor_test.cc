@@ -49,13 +49,13 @@ TEST(DonorTest, ChoosesTheMostRecentOnlineDonor) {
   for (NodeState& target : fleet.nodes) target.phase = Phase::Online;
   EXPECT_EQ(find_recent_donor(fleet, joiner, now), nullptr);
 
-  fleet.nodes[0].last_donor_at = now - Duration(3'000);
-  fleet.nodes[1].last_donor_at = now - Duration(2'000);
-  fleet.nodes[2].last_donor_at = now;
+  fleet.nodes[0].history.last_donor_at = now - Duration(3'000);
+  fleet.nodes[1].history.last_donor_at = now - Duration(2'000);
+  fleet.nodes[2].history.last_donor_at = now;
   EXPECT_EQ(find_recent_donor(fleet, joiner, now), &fleet.nodes[1]);
   fleet.nodes[1].phase = Phase::Lost;
   EXPECT_EQ(find_recent_donor(fleet, joiner, now), fleet.nodes.data());
-  fleet.nodes[0].last_donor_at = Tick{};
+  fleet.nodes[0].history.last_donor_at = Tick{};
   EXPECT_EQ(find_recent_donor(fleet, joiner, now), nullptr);
 }
 

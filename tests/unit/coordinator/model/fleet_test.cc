@@ -73,8 +73,8 @@ class FleetTest : public testing::Test {
  protected:
   FleetTest() {
     node.name = NodeId("sw1");
-    node.first_generation = 5;
-    node.first_sent_at = at(0);
+    node.spec.first_generation = 5;
+    node.spec.first_sent_at = at(0);
     update_node(node, protocol::Hello{.boot_id = "one"}, at(0));
   }
   NodeState node;
@@ -167,7 +167,7 @@ TEST_F(FleetTest, IgnoresReplayedSamples) {
   update_node(node, health, at(2));
 
   EXPECT_EQ(node.health->galera.state, "Synced");
-  EXPECT_EQ(node.samples, 1U);
+  EXPECT_EQ(node.history.samples, 1U);
 }
 
 TEST_F(FleetTest, DetectsACloneByAlternatingBootIds) {
@@ -185,35 +185,35 @@ TEST_F(FleetTest, DetectsACloneByAlternatingBootIds) {
   EXPECT_FALSE(may_be_cloned(node, started + kCloneDetectionWindow + 2 * kHeartbeatInterval));
   update_node(node, protocol::Health{.boot_id = "two", .sequence = ++sequence},
               started + kCloneDetectionWindow);
-  EXPECT_FALSE(node.cloned);
+  EXPECT_FALSE(node.history.cloned);
 
   both(started + kCloneDetectionWindow);
-  EXPECT_TRUE(node.cloned);
+  EXPECT_TRUE(node.history.cloned);
 }
 
 TEST_F(FleetTest, UnansweredHelloDoesNotResetTheSampleCount) {
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 1}, at(1));
   update_node(node, protocol::Hello{.boot_id = "one"}, at(2));
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 2}, at(2));
-  EXPECT_EQ(node.samples, 2U) << "`skep down` needs two samples before it sends a spec";
-  node.sent.emplace();
+  EXPECT_EQ(node.history.samples, 2U) << "`skep down` needs two samples before it sends a spec";
+  node.spec.sent.emplace();
   update_node(node, protocol::Hello{.boot_id = "one"}, at(3));
-  EXPECT_EQ(node.samples, 0U) << "a Hello after a spec starts a new session";
+  EXPECT_EQ(node.history.samples, 0U) << "a Hello after a spec starts a new session";
 }
 
 TEST_F(FleetTest, SampleResetsTheAckedGenerationIfHelloWasLost) {
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 10, .generation = 5}, at(1));
-  EXPECT_EQ(node.acked_generation, 5U);
+  EXPECT_EQ(node.spec.acked_generation, 5U);
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 20, .generation = 0}, at(2));
-  EXPECT_EQ(node.acked_generation, 0U);
+  EXPECT_EQ(node.spec.acked_generation, 0U);
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 9, .generation = 5}, at(3));
-  EXPECT_EQ(node.acked_generation, 0U);
+  EXPECT_EQ(node.spec.acked_generation, 0U);
 }
 
 TEST_F(FleetTest, TeardownIgnoresRefusalsOfEarlierSpecs) {
   update_node(node, report("partition", Stage::Prepared, ReconcilerState::Refused), at(1));
   EXPECT_THAT(stuck_error(node, at(2)).value().message, testing::StartsWith("partition"));
-  node.teardown_generation = 6;
+  node.spec.teardown_generation = 6;
   EXPECT_FALSE(stuck_error(node, at(2)));
 }
 
@@ -222,8 +222,8 @@ TEST_F(FleetTest, IgnoresFailuresFromEarlierRuns) {
   update_node(node, report("galera", Stage::Serving, ReconcilerState::Waiting), at(2));
   EXPECT_EQ(blocking_reconciler(node)->report.reconciler.value, "settings");
   // `settings` has not run again, because `galera` is waiting.
-  node.first_generation = 6;
-  node.first_sent_at = at(100);
+  node.spec.first_generation = 6;
+  node.spec.first_sent_at = at(100);
   update_node(node, report("galera", Stage::Serving, ReconcilerState::Waiting, 6), at(101));
   EXPECT_EQ(blocking_reconciler(node)->report.reconciler.value, "galera");
   EXPECT_FALSE(stuck_error(node, at(500)));

@@ -143,8 +143,8 @@ TEST_F(RotateTest, RevocationWaitsForANodeThatIsOff) {
 
 TEST(RotationTest, ARepeatedReportConfirmsNothing) {
   NodeState member;
-  member.sent.emplace();
-  member.assign.generation = 5;
+  member.spec.sent.emplace();
+  member.spec.assign.generation = 5;
   protocol::Report& report = member.reconcilers["consul"].report;
   report = {.generation = 4, .state = protocol::ReconcilerState::Ready};
   EXPECT_TRUE(find_unapplied_spec(member, "consul"));

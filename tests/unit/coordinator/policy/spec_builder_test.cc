@@ -79,8 +79,8 @@ TEST_F(PolicyTest, AllowsRsyncOnlyUntilTheClusterHasFormed) {
 
 TEST_F(PolicyTest, FailureBehindAClosedGateDoesNotMakeANodeStuck) {
   NodeState& target = fleet.nodes[0];
-  target.first_generation = 1;
-  target.sent = {.target_stage = protocol::Stage::Serving};
+  target.spec.first_generation = 1;
+  target.spec.sent = {.target_stage = protocol::Stage::Serving};
   update_node(target,
               protocol::Report{.generation = 1,
                                .reconciler = ReconcilerName("galera"),
@@ -89,7 +89,7 @@ TEST_F(PolicyTest, FailureBehindAClosedGateDoesNotMakeANodeStuck) {
               Tick{});
   const Tick later = Tick{} + 2 * kSlowFailureTimeout;
   EXPECT_TRUE(stuck_error(target, later));
-  target.sent->target_stage = protocol::Stage::Networked;
+  target.spec.sent->target_stage = protocol::Stage::Networked;
   EXPECT_FALSE(stuck_error(target, later));
 }
 
@@ -160,7 +160,7 @@ TEST_F(PolicyTest, KeepsTheQuorateGateOpenIfOnlyTheSwarmIsGone) {
   dissolve_swarm();
   NodeState& quorate = fleet.nodes[1];
   quorate.hello = protocol::Hello{};
-  quorate.first_generation = 1;
+  quorate.spec.first_generation = 1;
   quorate.reconcilers["position"].report.stage = protocol::Stage::Prepared;
   quorate.reconcilers["consul"].report.stage = protocol::Stage::Quorate;
   quorate.reconcilers["swarm"].report.stage = protocol::Stage::Swarmed;
@@ -178,7 +178,7 @@ TEST_F(PolicyTest, AnotherNodeTakesOverTheIntentsOfARemovedOne) {
   NodeState& other = fleet.nodes[1];
   other.phase = Phase::Online;
   other.hello = protocol::Hello{};
-  other.first_generation = 1;
+  other.spec.first_generation = 1;
   const auto mark_ready = [&](const char* reconciler, protocol::Stage stage) {
     other.reconcilers[reconciler].report.stage = stage;
     other.reconcilers[reconciler].ready_generation = 1;
@@ -219,7 +219,7 @@ TEST_F(PolicyTest, ReassignsNetworkCreationIfTheCreatorWasDemoted) {
   NodeState& manager = fleet.nodes[1];
   manager.phase = Phase::Online;
   manager.hello = protocol::Hello{};
-  manager.first_generation = 1;
+  manager.spec.first_generation = 1;
   for (const auto& [reconciler, stage] : {std::pair("position", protocol::Stage::Prepared),
                                           std::pair("consul", protocol::Stage::Quorate),
                                           std::pair("swarm", protocol::Stage::Swarmed)}) {
@@ -344,7 +344,7 @@ TEST_F(PolicyTest, DiskGrantStaysInTheSpecUntilClaimed) {
   EXPECT_FALSE(end_disk_grant(input()));
 
   NodeState& grantee = fleet.nodes[0];
-  grantee.first_generation = 1;
+  grantee.spec.first_generation = 1;
   ReconcilerStatus& reconciler = grantee.reconcilers["partition"];
   reconciler.ready_generation = 1;
   reconciler.report.findings.partition.serial = "SK-0007";
@@ -361,7 +361,7 @@ TEST_F(PolicyTest, DiskGrantFailsIfAnotherDiskIsClaimed) {
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}}});
   state.apply(Begin{{.node = node(1), .params = DiskGrantIntent{"SK-0007"}}});
   NodeState& grantee = fleet.nodes[0];
-  grantee.first_generation = 1;
+  grantee.spec.first_generation = 1;
   ReconcilerStatus& reconciler = grantee.reconcilers["partition"];
   reconciler.ready_generation = 1;
   reconciler.report.findings.partition.serial = "SK-0001";
@@ -608,7 +608,7 @@ class PermitTest : public PolicyTest {
     for (NodeState& target : fleet.nodes) {
       target.phase = Phase::Online;
       target.last_seen = Tick{};
-      target.samples = 2;
+      target.history.samples = 2;
       target.health.emplace();
       target.health->good_samples = 2;
       target.health->galera = {.container_running = true,
@@ -704,16 +704,16 @@ TEST_F(PermitTest, IsStaleIfTheHolderAlreadyUsedItsNumber) {
   state.apply(Put{{{fact::kLastPermit, 27U}}});
   state.apply(Begin{{.node = node(2), .params = PermitIntent{27, ReconcilerName("engine")}}});
   NodeState& holder = fleet.nodes[1];
-  holder.sent.emplace();
+  holder.spec.sent.emplace();
   holder.hello.emplace();
   holder.hello->persistent_state.generation = 60;
-  holder.generation_sent_at = Tick{} - kUnusedPermitTimeout;
+  holder.spec.generation_sent_at = Tick{} - kUnusedPermitTimeout;
   EXPECT_TRUE(is_permit_stale(input(), holder));
   // The holder has only just received it.
-  holder.generation_sent_at = Tick{};
+  holder.spec.generation_sent_at = Tick{};
   EXPECT_FALSE(is_permit_stale(input(), holder));
   // The permit is newer than the holder's Hello, so the holder will accept it.
-  holder.generation_sent_at = Tick{} - kUnusedPermitTimeout;
+  holder.spec.generation_sent_at = Tick{} - kUnusedPermitTimeout;
   holder.hello->persistent_state.generation = 26;
   EXPECT_FALSE(is_permit_stale(input(), holder));
 }
@@ -801,28 +801,28 @@ TEST_F(PermitTest, IsReleasedOnlyAfterTheHolderAcknowledges) {
   state.apply(Put{{{fact::kLastPermit, 7U}}});
   state.apply(Begin{{.node = node(2), .params = PermitIntent{7, ReconcilerName("engine")}}});
   NodeState& holder = fleet.nodes[1];
-  holder.sent = protocol::NodeSpec{};
-  holder.assign.permit = permit_for(state, node(2));
-  holder.assign.generation = 4;
-  holder.acked_generation = 4;
-  ASSERT_TRUE(holder.assign.permit);
+  holder.spec.sent = protocol::NodeSpec{};
+  holder.spec.assign.permit = permit_for(state, node(2));
+  holder.spec.assign.generation = 4;
+  holder.spec.acked_generation = 4;
+  ASSERT_TRUE(holder.spec.assign.permit);
   EXPECT_FALSE(has_acked_revocation(holder));
 
   state.apply(Put{{{fact::kRevokedPermit, 7U}}});
   EXPECT_TRUE(is_permit_revoked(state, node(2)));
   EXPECT_FALSE(permit_for(state, node(2)));
   EXPECT_EQ(next_permit_holder(input()), nullptr);
-  holder.assign.permit.reset();
-  holder.assign.generation = 5;
+  holder.spec.assign.permit.reset();
+  holder.spec.assign.generation = 5;
   EXPECT_FALSE(has_acked_revocation(holder));
 
-  holder.acked_generation = 5;
+  holder.spec.acked_generation = 5;
   EXPECT_TRUE(has_acked_revocation(holder));
 }
 
 TEST_F(PermitTest, IsNotHeldDuringAFailingImagePull) {
   NodeState& holder = fleet.nodes[1];
-  holder.first_generation = 1;
+  holder.spec.first_generation = 1;
   const auto send = [&](const char* reconciler, protocol::ReconcilerState result) {
     const protocol::Report report{.generation = 1,
                                   .reconciler = ReconcilerName(reconciler),

@@ -14,7 +14,7 @@ class StopOrderTest : public testing::Test {
     for (NodeState& target : fleet.nodes) {
       state.apply(Put{{{fact::kAgentKey.of(target.name), "k"}}});
       target.phase = Phase::Online;
-      target.samples = 2;
+      target.history.samples = 2;
       target.health = protocol::Health{.galera = {.container_running = true,
                                                   .answered = true,
                                                   .state = "Synced",
