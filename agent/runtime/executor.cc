@@ -11,7 +11,6 @@
 #include "agent/runtime/executor/firewalld.h"
 #include "agent/runtime/executor/http.h"
 #include "agent/runtime/executor/identities.h"
-#include "agent/runtime/executor/keys.h"
 #include "agent/runtime/executor/pinned_path.h"
 #include "agent/runtime/executor/proxy.h"
 #include "agent/runtime/executor/remote_sql.h"

@@ -7,9 +7,8 @@
 #include "agent/tasks/check_upgrade.h"
 #include "agent/tasks/checksums/checksum_tables.h"
 #include "agent/tasks/drain.h"
-#include "agent/tasks/reboot.h"
+#include "agent/tasks/host_tasks.h"
 #include "agent/tasks/set_data_aside.h"
-#include "agent/tasks/update_packages.h"
 #include "agent/tasks/upgrade_tables.h"
 #include "agent/tasks/validate_settings.h"
 

@@ -5,9 +5,11 @@
 #include "agent/effects/limits.h"
 #include "agent/effects/results.h"
 #include "common/check.h"
+#include "common/json_codec.h"
 #include "common/log.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::agent::tasks {
 namespace {
@@ -36,6 +38,24 @@ TaskStatus final_status(std::uint64_t id, const Result<Step>& last_step) {
 }
 
 }  // namespace
+
+template <protocol::Is<TaskRecord> M, typename F>
+void fields(M& m, F&& f) {
+  f("cluster", m.cluster);
+  f("boot_id", m.boot_id);
+  f("status", m.status);
+}
+
+ReplaceFile write_task_record(const TaskRecord& record) {
+  return {.path = kTaskRecordPath, .text = dump_json(encode_json(record)) + "\n", .mode = 0600};
+}
+
+std::optional<TaskRecord> parse_task_record(std::string_view text) {
+  const auto json = skep::parse_json(text);
+  if (!json) return std::nullopt;
+  auto record = decode_json<TaskRecord>(*json);
+  return record ? std::optional(*std::move(record)) : std::nullopt;
+}
 
 void TaskRunner::set_context(const Context& context, const std::string& boot_id) {
   paused_ = context.spec.paused;

@@ -3,25 +3,80 @@
 #pragma once
 
 #include <any>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/ids.h"
 #include "common/units.h"
 #include "coordinator/config/accounts.h"
-#include "coordinator/config/backup.h"
-#include "coordinator/config/classic.h"
 #include "coordinator/config/client_tls.h"
-#include "coordinator/config/host_keys.h"
 #include "coordinator/config/jump_host.h"
 #include "coordinator/config/provider_capabilities.h"
 #include "coordinator/config/security.h"
+#include "protocol/spec/backup.h"
 #include "protocol/spec/node_spec.h"
 
 namespace skep::coordinator {
+
+/// The days of a weekly schedule, in the order of protocol::BackupSchedule::offset.
+inline constexpr std::array<std::string_view, 7> kScheduleDays{
+    "thursday", "friday", "saturday", "sunday", "monday", "tuesday", "wednesday"};
+
+struct BackupConfig {
+  bool enabled = false;
+  bool declined = false;  // `backup: false`: the operator knows that Skep makes no backups.
+  /// In restic's syntax. If empty, the provider's own repository is used.
+  std::string repository{};
+
+  /// Paths, each empty if it is not set. cli/inputs/backup_inputs.h has the default password file.
+  std::string password_file{};
+  std::string environment_file{};
+  std::string ssh_key_file{};
+  std::string known_hosts_file{};
+  std::string ca_file{};
+
+  bool append_only = false;
+  protocol::BackupSchedule schedule{};
+  protocol::BackupRetention keep{};
+
+  struct Binlog {
+    bool enabled = false;  // Never true without backups.
+    Bytes max_local_size = gib(1);
+  };
+  Binlog binlog{};
+
+  /// The location and the files' contents as `skep up` last read them. Set when a run starts. See
+  /// pki/repository_access.h.
+  protocol::RepositoryAccess access{};
+};
+
+inline constexpr const char* kNoManagerImage = "none";
+
+struct ClassicConfig {
+  std::string manager_image = kNoManagerImage;  // As written: a name, a path or "none".
+  std::string manager_archive{};                // The file, if `manager_image` is a path.
+
+  bool has_managers() const { return manager_image != kNoManagerImage; }
+};
+
+// The SSH host keys that skep.yaml pins. They belong to addresses and not to nodes, so that they
+// also cover a host that is about to replace a node, or that has left the cluster.
+
+/// Maps "ADDRESS" or "ADDRESS:PORT" to a public key, such as "ssh-ed25519 AAAA...".
+using HostKeys = std::map<std::string, std::string>;
+
+/// Returns the key for an SSH endpoint, or "" if none is pinned.
+inline std::string find_host_key(const HostKeys& keys, const std::string& address,
+                                 std::uint16_t port) {
+  auto found = keys.find(address + ":" + std::to_string(port));
+  if (found == keys.end()) found = keys.find(address);
+  return found == keys.end() ? "" : found->second;
+}
 
 /// Whether a cluster that has no Primary Component (no group of Galera members with a quorum)
 /// recovers by itself or waits for `skep recover`.

@@ -7,23 +7,66 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/types.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <cstdint>
 #include <optional>
 
 #include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/repository/pipe_io.h"
-#include "agent/backup/repository/stall_detector.h"
 #include "common/bounded_output.h"
 #include "common/check.h"
+#include "common/descriptor.h"
+#include "common/files.h"
 #include "common/spawn.h"
+#include "common/strings.h"
+#include "common/time.h"
 
 namespace skep::backup {
 namespace {
+
+// Notices an upload that hangs without printing an error.
+//
+// That happens on a dead network mount, and when restic cannot write its temporary files: it then
+// waits for the end of the content, which it has stopped reading.
+
+class StallDetector {
+ public:
+  /// `content` is the read end of the upload's pipe. If it is not open, nothing counts as a stall.
+  StallDetector(pid_t restic, Descriptor content, Tick now)
+      : restic_(restic), content_(std::move(content)), progress_at_(now) {}
+
+  /// Returns true if restic has neither done I/O nor waited for content for 25 seconds.
+  bool is_stalled(Tick now);
+
+ private:
+  pid_t restic_;
+  Descriptor content_;
+  Tick progress_at_;
+  std::uint64_t bytes_read_ = 0;
+};
+
+constexpr Duration kUploadStallLimit{25'000};
+/// Even an idle Go program reads a few bytes. To send a pack file, restic has to read it.
+constexpr Bytes kMinUploadProgress = kib(16);
+
+bool StallDetector::is_stalled(Tick now) {
+  if (!content_.is_open()) return false;
+  const auto counters = read_file("/proc/" + std::to_string(restic_) + "/io").value_or("");
+  const auto bytes =
+      parse_integer<std::uint64_t>(text_between(counters.value_or(""), "rchar: ", "\n"));
+  pollfd pending{.fd = content_.get(), .events = POLLIN, .revents = 0};
+  if (!bytes || *bytes >= bytes_read_ + kMinUploadProgress.count || ::poll(&pending, 1, 0) == 0) {
+    bytes_read_ = bytes.value_or(0);
+    progress_at_ = now;
+  }
+  return now - progress_at_ >= kUploadStallLimit;
+}
 
 constexpr Duration kUnlockGracePeriod{5'000};
 constexpr int kInterruptCheckMs = 100;

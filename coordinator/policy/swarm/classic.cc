@@ -1,15 +1,63 @@
 #include "coordinator/policy/swarm/classic.h"
 
+#include <algorithm>
 #include <array>
 
 #include "common/explanation.h"
 #include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
+#include "coordinator/model/keyring.h"
+#include "coordinator/model/policy_input.h"
 #include "coordinator/policy/bringup/creation.h"
+#include "coordinator/policy/security/certificates.h"
 #include "coordinator/policy/swarm/managers.h"
-#include "coordinator/policy/swarm/store_tokens.h"
+#include "protocol/spec/store.h"
 
 namespace skep::coordinator {
+namespace {
+
+// The Consul tokens with which the engines and managers of a classic swarm use the cluster store.
+//
+// Docker reads its token only when it starts, so these tokens take no part in the online rotation
+// of the others. A node's token is derived from the material of Credential::NodeKeys, in the
+// version of its Engine certificate's key. Token and certificate thus change in one restart.
+
+std::uint64_t engine_key_version(const ClusterState& state, const NodeId& node) {
+  const IssuedCertificate* issued = issued_certificate(state, node, protocol::TrustDomain::Engine);
+  return issued != nullptr ? issued->key_version
+                           : credential_state(state.facts, Credential::NodeKeys).active();
+}
+
+/// Returns the store's part of the common spec, with the secrets that only servers may receive.
+protocol::StoreSpec build_store_spec(const PolicyInput& input, const Keyring& keyring) {
+  if (!input.config.security.consul_acls) return {.enabled = true};
+  const CredentialState keys = credential_state(input.state.facts, Credential::NodeKeys);
+  std::uint64_t oldest_in_use = keys.version;
+  for (const NodeState& node : input.fleet.nodes)
+    oldest_in_use = std::min(oldest_in_use, engine_key_version(input.state, node.name));
+  protocol::StoreSpec store{.enabled = true,
+                            .version = keys.version,
+                            .secret = keyring.get({Credential::NodeKeys, keys.version}).secret,
+                            .oldest_version = std::min(oldest_in_use, keys.oldest())};
+  // Servers stop creating the old tokens before any of them revokes these.
+  if (oldest_in_use < keys.version)
+    store.previous_secret = keyring.get({Credential::NodeKeys, keys.version - 1}).secret;
+  return store;
+}
+
+/// Derives the token of `node`, and removes those secrets unless it is a Consul server.
+void restrict_store_spec(const ClusterState& state, const NodeState& node,
+                         protocol::StoreSpec& store) {
+  if (store.secret.empty()) return;
+  // After `skep state adopt` in the middle of a rotation, only one secret is known.
+  const bool previous =
+      engine_key_version(state, node.name) < store.version && !store.previous_secret.empty();
+  store.token =
+      protocol::consul_token(previous ? store.previous_secret : store.secret, node.name.value);
+  if (!node.server) store = {.enabled = true, .token = store.token};
+}
+
+}  // namespace
 
 /// Agents tell incarnations apart by the swarm's ID, and Docker gives a classic swarm none. The
 /// generation never repeats, not even after `skep state adopt`.

@@ -8,6 +8,18 @@
 
 namespace skep::coordinator::softlayer {
 
+Duration RateLimiter::reserve(Tick now) {
+  // Idle time accumulates credit for at most kMaxBurst calls.
+  next_ = std::max(next_, now - kCallInterval * (kMaxBurst - 1));
+  const Duration wait = std::max(next_ - now, Duration{0});
+  next_ += kCallInterval;
+  return wait;
+}
+
+void RateLimiter::on_rate_limited(Tick now) {
+  next_ = std::max(next_, now + kFirstRetryDelay);
+}
+
 Duration ApiClient::reserve_call() {
   const std::lock_guard guard(mutex_);
   return rate_limiter_.reserve(deps_.clock.now().tick);

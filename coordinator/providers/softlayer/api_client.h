@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -13,11 +14,25 @@
 #include "common/random.h"
 #include "common/time.h"
 #include "coordinator/providers/softlayer/credentials.h"
-#include "coordinator/providers/softlayer/rate_limiter.h"
+#include "coordinator/providers/softlayer/limits.h"
 #include "coordinator/providers/softlayer/request.h"
 #include "coordinator/providers/softlayer/response.h"
 
 namespace skep::coordinator::softlayer {
+
+/// Paces API calls to stay below SoftLayer's rate limit. Pure.
+class RateLimiter {
+ public:
+  /// Reserves a slot for one call and returns how long to wait before making it.
+  Duration reserve(Tick now);
+
+  /// Delays further calls after SoftLayer has reported that its limit was exceeded.
+  void on_rate_limited(Tick now);
+
+ private:
+  static constexpr Duration kCallInterval{1'000 / kCallsPerSecond};
+  Tick next_;  // The time of the next free slot.
+};
 
 /// Time and randomness, which tests replace.
 struct Dependencies {

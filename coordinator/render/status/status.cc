@@ -1,21 +1,65 @@
 #include "coordinator/render/status/status.h"
 
 #include <algorithm>
+#include <string>
 
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/model/view/availability.h"
+#include "coordinator/model/view/json_output.h"
+#include "coordinator/model/view/security_view.h"
 #include "coordinator/render/backup/status.h"
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/status/database.h"
 #include "coordinator/render/status/health.h"
 #include "coordinator/render/status/node_json.h"
-#include "coordinator/render/status/security.h"
 #include "coordinator/render/status/swarm.h"
 #include "coordinator/render/status/transfer.h"
 
 namespace skep::coordinator {
 namespace {
+
+Duration shortest_validity(const std::vector<CertificateView>& certificates, Utc now) {
+  return std::ranges::min(certificates, {}, &CertificateView::expires_at).expires_at - now;
+}
+
+std::string validity_text(Duration left) {
+  using std::chrono::days, std::chrono::hours, std::chrono::minutes, std::chrono::seconds;
+  if (left >= days(2)) return plural(left / days(1), "day");
+  if (left >= hours(2)) return plural(left / hours(1), "hour");
+  return left >= minutes(2) ? plural(left / minutes(1), "minute")
+                            : plural(left / seconds(1), "second");
+}
+
+/// Returns a line such as "TLS on, certificates valid for 819 days, CAs for 3649 days", with the
+/// earliest expiry of each. Returns "" until a certificate has been issued.
+std::string security_text(const SecurityView& security, Utc now) {
+  if (security.certificates.empty()) return "";
+  std::string text = security.tls ? "TLS on" : "TLS off (except for Docker)";
+  if (!security.consul_acls) text += ", Consul ACLs off";
+  const Duration left = shortest_validity(security.certificates, now);
+  if (left <= Duration{0}) return text + ", a certificate has expired\n";
+  text += ", certificates valid for " + validity_text(left);
+  if (security.authorities.empty()) return text + "\n";
+  const Duration authority_left = shortest_validity(security.authorities, now);
+  if (authority_left <= Duration{0}) return text + ", a CA has expired\n";
+  return text + ", CAs for " + validity_text(authority_left) + "\n";
+}
+
+/// Returns the member "security" of packaging/schema/status.json.
+void security_fields(Fields& f, const SecurityView& security) {
+  const auto expiry_fields = [](Fields& e, const CertificateView& certificate) {
+    e("domain", certificate.domain);
+    e("expires_at", certificate.expires_at);
+  };
+  f("tls", security.tls);
+  f("consul_acls", security.consul_acls);
+  f.nested("certificates", security.certificates, [&](Fields& c, const CertificateView& issued) {
+    expiry_fields(c, issued);
+    c("node", issued.node);
+  });
+  f.nested("authorities", security.authorities, expiry_fields);
+}
 
 std::string galera_cell(const NodeView& node) {
   const protocol::GaleraSample& sample = node.health->galera;

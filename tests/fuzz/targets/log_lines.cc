@@ -4,7 +4,7 @@
 
 #include "agent/clients/database.h"
 #include "agent/health/log_tail.h"
-#include "agent/runtime/watchers/log_frames.h"
+#include "agent/runtime/watchers/log_follower.h"
 #include "common/check.h"
 #include "coordinator/model/nodes/donor.h"
 #include "tests/fuzz/targets/targets.h"

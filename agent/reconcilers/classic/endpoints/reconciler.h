@@ -5,9 +5,13 @@
 
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/classic/endpoints/facts.h"
 #include "common/reasons/docker.h"
 
 namespace skep::agent::endpoints {
+
+/// Returns the next change, or Satisfied. ../README.md has the rules.
+Decision decide(const Facts& facts, const protocol::NodeSpec& spec);
 
 /// Needs no verify(), because decide() reads the store and Docker makes the removals.
 class EndpointsReconciler : public Reconciler {

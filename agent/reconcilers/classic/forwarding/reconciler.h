@@ -4,9 +4,12 @@
 
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
-#include "agent/reconcilers/classic/forwarding/decide.h"
+#include "agent/reconcilers/classic/forwarding/facts.h"
 
 namespace skep::agent::forwarding {
+
+/// Returns one change that corrects all of them, or Satisfied. It never removes an entry.
+Decision decide(const Facts& facts, const protocol::NodeSpec& spec);
 
 /// Needs no verify(), because the network reconciler verifies that the overlay carries traffic.
 class ForwardingReconciler : public Reconciler {

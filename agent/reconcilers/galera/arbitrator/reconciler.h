@@ -6,8 +6,13 @@
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/galera/arbitrator/facts.h"
+#include "protocol/spec/node_spec.h"
 
 namespace skep::agent::arbitrator {
+
+/// Returns the next step. It is satisfied once garbd has joined a cluster in which a data member
+/// serves, or has stopped if the spec asks for that.
+Decision decide(const Facts& facts, const protocol::NodeSpec& spec);
 
 /// Needs no verify(), because decide() reads the view that garbd itself has saved.
 class ArbitratorReconciler : public Reconciler {

@@ -5,9 +5,12 @@
 #include "agent/effects/results.h"
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
-#include "agent/reconcilers/host/users/decide.h"
+#include "agent/reconcilers/host/users/facts.h"
 
 namespace skep::agent::users {
+
+/// Refuses with Reason::UserIdInUse if another entry has the ID or the name of a service user.
+Result<Decision> decide(const Facts& facts, const NodeId& node);
 
 class UsersReconciler : public Reconciler {
  public:

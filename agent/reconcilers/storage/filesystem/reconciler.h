@@ -5,9 +5,14 @@
 
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
-#include "agent/reconcilers/storage/filesystem/decide.h"
+#include "agent/reconcilers/storage/filesystem/facts.h"
+#include "common/ids.h"
 
 namespace skep::agent::filesystem {
+
+/// Refuses if a device is in use, holds foreign data, or has lost the file system that Skep
+/// created.
+Result<Decision> decide(const Facts& facts, const ClusterId& cluster);
 
 /// Needs no verify(), because decide() reads the result of mkfs through libblkid.
 class FilesystemReconciler : public Reconciler {

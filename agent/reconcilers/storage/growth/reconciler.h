@@ -4,9 +4,14 @@
 
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/reconciler.h"
-#include "agent/reconcilers/storage/growth/decide.h"
+#include "agent/reconcilers/storage/growth/facts.h"
 
 namespace skep::agent::growth {
+
+/// Returns the change for the lowest layer that does not fill its space. Nothing ever shrinks or
+/// moves. Fails with Reason::DiskTooLarge if the disk has outgrown its DOS partition table, and
+/// with Reason::DiskGrowthFailed if the table is not the one that Skep wrote.
+Result<Decision> decide(const Facts& facts);
 
 /// Needs no verify(), because decide() measures each layer after it has been extended.
 class GrowthReconciler : public Reconciler {

@@ -5,15 +5,12 @@
 #include "agent/health/consul_probe.h"
 #include "agent/health/container_probe.h"
 #include "agent/health/data_directory_probe.h"
-#include "agent/health/disk_probe.h"
-#include "agent/health/docker_probe.h"
+#include "agent/health/docker_probes.h"
 #include "agent/health/limits.h"
 #include "agent/health/log_tail.h"
 #include "agent/health/member_probe.h"
 #include "agent/health/sentinel.h"
-#include "agent/health/swarm_leader_probe.h"
-#include "agent/health/thin_pool_probe.h"
-#include "agent/health/transfer_probe.h"
+#include "agent/health/volume_probes.h"
 
 namespace skep::agent {
 namespace probes_test {

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "agent/clients/garbd.h"
-#include "agent/reconcilers/galera/arbitrator/decide.h"
+#include "agent/reconcilers/galera/arbitrator/reconciler.h"
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/saved_view.h"
 #include "common/reasons/docker.h"

@@ -1,4 +1,3 @@
-#include "agent/runtime/executor/keys.h"
 
 #include <gmock/gmock.h>
 #include <sys/stat.h>

@@ -1,7 +1,6 @@
-#include "agent/runtime/watchers/log_frames.h"
-
 #include <gmock/gmock.h>
 
+#include "agent/runtime/watchers/log_follower.h"
 #include "common/random.h"
 
 namespace skep::agent {

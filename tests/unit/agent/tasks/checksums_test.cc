@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "agent/tasks/checksums/checksum_tables.h"
-#include "agent/tasks/task_record.h"
+#include "agent/tasks/task_runner.h"
 #include "common/job_account.h"
 #include "common/strings.h"
 #include "protocol/encoding/codec.h"

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "common/reasons/health.h"
-#include "coordinator/health/managers.h"
+#include "coordinator/health/services.h"
 #include "coordinator/model/nodes/managers.h"
 #include "tests/fakes/coordinator/bring_up.h"
 

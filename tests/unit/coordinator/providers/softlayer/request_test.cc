@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "coordinator/providers/softlayer/api_client.h"
 #include "coordinator/providers/softlayer/credentials.h"
 #include "coordinator/providers/softlayer/keys.h"
 #include "coordinator/providers/softlayer/price.h"
-#include "coordinator/providers/softlayer/rate_limiter.h"
 
 namespace skep::coordinator::softlayer {
 namespace request_test {
