@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "source_root.h"
+
 namespace commands_test {
 
 namespace fs = std::filesystem;
