@@ -16,6 +16,9 @@ namespace {
 
 /// ZMQ_ZAP_ENFORCE_DOMAIN. zmq.h lists it as a draft option, but libzmq 4.3.4 supports it.
 constexpr int kZapEnforceDomain = 93;
+/// Replaces kServerHandshakeTimeout on loopback. An SSH relay connects before it has logged in,
+/// which can take long through a jump host, or with a key that must be confirmed.
+constexpr int kRelayedHandshakeTimeoutMs = 60'000;
 
 class ZmqRouter : public Router {
  public:
@@ -61,6 +64,9 @@ Result<std::unique_ptr<Router>> ZmqRouter::bind(const std::string& endpoint,
   ASSIGN_OR_RETURN(auto authenticator, Authenticator::open(*zmq));
   std::unique_ptr<ZmqRouter> router(new ZmqRouter(std::move(authenticator), std::move(zmq)));
   RETURN_IF_ERROR(router->set_up(keys));
+  if (endpoint.starts_with("tcp://127.")) {
+    RETURN_IF_ERROR(router->socket_.set(ZMQ_HANDSHAKE_IVL, kRelayedHandshakeTimeoutMs));
+  }
   RETURN_IF_ERROR(router->socket_.bind(endpoint));
   ASSIGN_OR_RETURN(router->endpoint_, router->socket_.get_string(ZMQ_LAST_ENDPOINT));
   return std::unique_ptr<Router>(std::move(router));
