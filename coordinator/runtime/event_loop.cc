@@ -252,7 +252,9 @@ Result<void> EventLoop::collect_results() {
   // A read-only run makes no other SSH call, so only the end of a relay tells it to stop waiting.
   for (auto& [node, relay] : relays_) {
     if (!read_only_ || relay.is_running()) continue;
-    const SshChecked ended{node, Error{Code::Unavailable, "cannot connect to the agent"}};
+    const std::string failure = relay.failure();
+    const SshChecked ended{
+        node, Error{Code::Unavailable, failure.empty() ? "cannot connect to the agent" : failure}};
     relays_.erase(ended.node);
     return dispatch(ended);
   }

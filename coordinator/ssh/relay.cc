@@ -1,6 +1,7 @@
 #include "coordinator/ssh/relay.h"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -70,12 +71,26 @@ Result<Relay> Relay::open(const std::string& state, const Machine& machine,
   ASSIGN_OR_RETURN(auto program, find_program(argv.front(), kPath));
   auto router = endpoint.starts_with("ipc://") ? connect_unix(endpoint) : connect_tcp(endpoint);
   if (!router) return std::move(router).error();
-  ASSIGN_OR_RETURN(auto process, spawn({.program = program,
-                                        .argv = std::move(argv),
-                                        .environment = {std::string("PATH=") + kPath, "LC_ALL=C"},
-                                        .in = router->get(),
-                                        .out = router->get()}));
-  return Relay(process);
+  ASSIGN_OR_RETURN(auto errors, make_pipe());
+  Relay relay;
+  relay.machine_ = machine;
+  relay.errors_ = std::move(errors.read);
+  ::fcntl(relay.errors_.get(), F_SETFL, O_NONBLOCK);
+  ASSIGN_OR_RETURN(relay.process_, spawn({.program = program,
+                                          .argv = std::move(argv),
+                                          .environment = {std::string("PATH=") + kPath, "LC_ALL=C"},
+                                          .in = router->get(),
+                                          .out = router->get(),
+                                          .err = errors.write.get()}));
+  return relay;
+}
+
+std::string Relay::failure() const {
+  std::string output(kib(16).count, '\0');
+  const ssize_t size = ::read(errors_.get(), output.data(), output.size());
+  if (size <= 0) return "";
+  output.resize(static_cast<std::size_t>(size));
+  return install::ssh_error(machine_, install::kSshFailureStatus, output).message;
 }
 
 bool Relay::is_running() {

@@ -10,6 +10,7 @@
 
 #include <string>
 
+#include "common/descriptor.h"
 #include "common/result.h"
 #include "coordinator/model/nodes/machine.h"
 
@@ -22,9 +23,11 @@ class Relay {
   static Result<Relay> open(const std::string& state, const Machine& machine,
                             const std::string& endpoint);
 
-  Relay(Relay&& other) noexcept : process_(std::exchange(other.process_, -1)) {}
+  Relay(Relay&& other) noexcept { *this = std::move(other); }
   Relay& operator=(Relay&& other) noexcept {
     std::swap(process_, other.process_);
+    std::swap(errors_, other.errors_);
+    std::swap(machine_, other.machine_);
     return *this;
   }
   Relay(const Relay&) = delete;
@@ -34,10 +37,14 @@ class Relay {
 
   /// Returns false once ssh has exited. The owner should then open a new relay, with backoff.
   bool is_running();
+  /// Returns what ssh has said about the connection before it exited, or "".
+  std::string failure() const;
 
  private:
-  explicit Relay(pid_t process) : process_(process) {}
-  pid_t process_;
+  Relay() = default;
+  pid_t process_ = -1;
+  Descriptor errors_;  // ssh's stderr.
+  Machine machine_;
 };
 
 }  // namespace skep::coordinator
