@@ -27,6 +27,7 @@ std::string percent_encoded(const std::string& text) {
 }
 
 std::string login_url(const ClientLogin& login, const Secret& password) {
+  if (login.hosts.empty()) return "";
   return fmt::format("mysql://{}:{}@{}:{}/{}", percent_encoded(login.user),
                      percent_encoded(password.reveal()), login.hosts.front(), login.port,
                      percent_encoded(login.database));

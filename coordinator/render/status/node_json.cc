@@ -27,6 +27,9 @@ std::string_view stage_name(const NodeView& node) {
 }
 
 void galera_fields(Fields& f, const protocol::GaleraSample& sample) {
+  // The first two never occur, but the schema of 1.0 lists them.
+  Choice phase{protocol::to_string(sample.phase), {"recovering", "requesting_transfer"}};
+  for (const auto name : protocol::kEnumNames<protocol::GaleraPhase>) phase.names.push_back(name);
   f.share("galera");
   f("running", sample.container_running);
   f("responding", sample.answered);
@@ -36,7 +39,7 @@ void galera_fields(Fields& f, const protocol::GaleraSample& sample) {
   f("size", sample.size);
   f("last_committed", sample.last_committed);
   f("ready", sample.ready);
-  f("phase", sample.phase);
+  f("phase", phase);
   f("probe_error", sample.probe_error);
   f("view", std::to_string(sample.view));
   f("fault", sample.fault);
