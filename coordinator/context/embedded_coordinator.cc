@@ -37,14 +37,14 @@ Result<void> put_state(const ClusterContext& context, Provider& provider, const 
   return spooled ? Result<void>{} : spooled.error();
 }
 
+}  // namespace
+
 void save_bring_up(const std::string& directory, const View& last) {
   if (!is_bring_up(last)) return;
   const std::string text = dump_json(render_json(bring_up_fields, last, /*running=*/false));
   if (auto saved = replace_file(directory + kTimelineFile, text, 0600); !saved)
     log::warn("timeline_save_failed", {{"error", saved.error().message}});
 }
-
-}  // namespace
 
 std::string agent_version() {
   using protocol::kBuildIdDigits;

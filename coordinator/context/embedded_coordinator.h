@@ -41,6 +41,9 @@ bool replaces_machines(const Request& request);
 /// would restart them all to revert their settings.
 bool applies_config(const Request& request, const View& view);
 
+/// Stores the timeline for the console, if `last` is the status of a run that brought nodes up.
+void save_bring_up(const std::string& directory, const View& last);
+
 /// Returns the member that stopped last and its final transaction ("sw3 at UUID:10482"), or "".
 std::string describe_last_stopped(const Ledger& ledger);
 

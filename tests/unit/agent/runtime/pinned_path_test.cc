@@ -47,7 +47,7 @@ TEST_F(PinnedPathTest, OrdinaryFilesWorkEvenBehindALinkOfRoot) {
 TEST_F(PinnedPathTest, ALinkIsReplacedButNotFollowed) {
   fs::create_symlink(secret, file);
   EXPECT_EQ(reason_of(read({file})), Reason::UnsafePath);
-  EXPECT_EQ(reason_of(Sql().run({.socket = file})), Reason::UnsafePath);
+  EXPECT_EQ(reason_of(Sql().run(RunSql{.socket = file})), Reason::UnsafePath);
   ASSERT_TRUE(replace({.path = file, .text = "text"}));
   EXPECT_EQ(read({secret}).value().text, "secret");
 }

@@ -9,6 +9,7 @@
 
 #include "common/reasons/backup.h"
 #include "common/reasons/health.h"
+#include "coordinator/context/embedded_coordinator.h"
 #include "coordinator/context/inputs/console_certificate.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/render/status/problems.h"

@@ -149,8 +149,10 @@ TEST_F(OperationCommandTest, ReplaceSubmitsNothingWithoutThePhrase) {
       run_with_service(sample::healthy(), {"replace", "--all", "--confirm", "replace all of vega"}),
       0);
   ASSERT_EQ(submitted.size(), 1U);
-  EXPECT_EQ(std::get<ReplaceParams>(submitted[0].operation.value()).nodes.size(), 3U);
-  EXPECT_NE(submitted[0].token, "");
+  EXPECT_EQ(std::get<ReplaceParams>(submitted[0].options<OperateRequest>().operation.value())
+                .nodes.size(),
+            3U);
+  EXPECT_NE(submitted[0].token(), "");
 }
 
 TEST_F(OperationCommandTest, RepeatingReplaceOnlyResumes) {
@@ -159,7 +161,7 @@ TEST_F(OperationCommandTest, RepeatingReplaceOnlyResumes) {
       ReplaceParams{.nodes = {NodeId("sw1-gen2"), NodeId("sw2"), NodeId("sw3")}};
   EXPECT_EQ(run_with_service(view, {"replace", "--all"}), 0) << output;
   ASSERT_EQ(submitted.size(), 1U);
-  EXPECT_FALSE(submitted[0].operation);
+  EXPECT_FALSE(submitted[0].options<OperateRequest>().operation);
 }
 
 TEST_F(OperationCommandTest, AbortSubmitsOnlyWhatCanBeAborted) {
@@ -170,7 +172,7 @@ TEST_F(OperationCommandTest, AbortSubmitsOnlyWhatCanBeAborted) {
       Error{Code::Refused, "too late", Reason::OperationIrreversible};
   EXPECT_EQ(run_with_service(view, {"operation", "abort"}), 3);
   ASSERT_EQ(submitted.size(), 1U);
-  EXPECT_EQ(submitted[0].abort_operation, 14U);
+  EXPECT_EQ(submitted[0].options<OperateRequest>().abort_operation, 14U);
 }
 
 TEST_F(OperationCommandTest, ReplaceRefusesBeforeTheFirstUp) {

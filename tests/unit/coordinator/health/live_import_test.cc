@@ -18,6 +18,7 @@ using testing::IsEmpty;
 class LiveImportTest : public testing::Test {
  protected:
   LiveImportTest() {
+    harness.cluster.reports_roles = true;
     harness.up();
     resume(7);
     report(2, {.state = ImportState::Following, .follower = node(2), .lag = 2s});
@@ -88,6 +89,7 @@ TEST_F(LiveImportTest, OnlyALastingLagIsAWarning) {
 }
 
 TEST_F(LiveImportTest, AnOutageStopsItOnlyIfASchemaChangeWasInterrupted) {
+  harness.cluster.views_saved = false;
   for (const bool interrupted : {false, true}) {
     for (int number = 1; number <= 3; ++number) {
       harness.power_off(number);

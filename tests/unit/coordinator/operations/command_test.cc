@@ -42,7 +42,7 @@ TEST_F(CommandOperationTest, HoldsTheLockForAsLongAsItsCommandRuns) {
   EXPECT_EQ(reason_of(start("second")), Reason::OperationInProgress);
 
   end_load({.ended = true, .succeeded = true});
-  const View next = operate(SwitchoverParams{});
+  const View next = operate(RestartParams{});
   EXPECT_EQ(error_of(next), "");
   EXPECT_EQ(load(next).state, OperationState::Succeeded);
 }
@@ -77,6 +77,7 @@ TEST_F(CommandOperationTest, UpDoesNotWaitForItButRemovesNoNode) {
 }
 
 TEST_F(CommandOperationTest, DoesNotHoldUpOutageRecovery) {
+  harness.cluster.views_saved = false;
   for (const int number : {1, 2, 3}) harness.power_off(number);
   for (const int number : {1, 2, 3}) harness.start(number);
   const View view = harness.run(WatchRequest{}, 10min);
@@ -88,7 +89,10 @@ TEST_F(CommandOperationTest, DoesNotHoldUpOutageRecovery) {
 TEST_F(CommandOperationTest, EndsEvenWhileARepairIsRunning) {
   lose(node(3));
   harness.advance(1min);
-  at_step(StepKind::Destroy, [this] { end_load({.ended = true, .succeeded = true}); });
+  at_step(StepKind::Destroy, [this] {
+    end_load({.ended = true, .succeeded = true});
+    harness.provider.fail(node(3), 0);
+  });
   const View view = operate(ReplaceParams{{node(3)}});
   EXPECT_EQ(error_of(view), "");
   EXPECT_EQ(load(view).state, OperationState::Succeeded);

@@ -74,10 +74,10 @@ TEST(StateFileTest, RejectsAnyChangedByte) {
 TEST(StateFileTest, RefusesOtherFormatVersions) {
   const auto error_with = [](const char* version) {
     std::string text = encode(sample_state());
-    return decode_state(text.replace(text.find(" 2 "), 3, version)).error();
+    return decode_state(text.replace(text.find(" 3 "), 3, version)).error();
   };
-  EXPECT_EQ(error_with(" 3 ").code, Code::Refused);
-  EXPECT_EQ(error_with(" 3 ").reason, Reason::LedgerFormatTooNew);
+  EXPECT_EQ(error_with(" 4 ").code, Code::Refused);
+  EXPECT_EQ(error_with(" 4 ").reason, Reason::LedgerFormatTooNew);
   EXPECT_EQ(error_with(" 1 ").reason, Reason::LedgerFormatTooOld);
   EXPECT_THAT(error_with(" 1 ").message, HasSubstr("Skep 0.1"));
 }

@@ -61,14 +61,20 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("title":""}])"},
       {{fact::kMaintenance.of(kNode), Maintenance::Drained}, R"("drained")"},
       {{fact::kTask.of(kNode), protocol::TaskSpec{9, protocol::TaskKind::Reboot, server, server}},
-       R"({"id":9,"job":null,"kind":"reboot","previous":)" + server_json + R"(,"server":)" +
-           server_json + "}"},
+       R"({"checksums":null,"id":9,"job":null,"kind":"reboot","previous":)" + server_json +
+           R"(,"server":)" + server_json + "}"},
       {{fact::kCredential.of("gossip_key"), CredentialState{2, RotationPhase::Retire}},
        R"({"phase":"retire","version":2})"},
       {{fact::kCertificates.of(kNode), std::vector{IssuedCertificate{}}},
        R"([{"authority":"","authority_version":1,"certificate":"","domain":"engine",)"
        R"("issued_at_ms":0,"key_version":0,"profile":{"client":false,"common_name":"",)"
        R"("lifetime_ms":0,"names":[],"server":true},"request":""}])"},
+      {{fact::kDataCheck, DataCheck{.token = "t"}},
+       R"({"changed_at_ms":0,"differing":{"count":0,"first":[]},"dropped":{"count":0,"first":[]},)"
+       R"("equal_rows":0,"equal_tables":0,"failed_pages":0,"finished":false,"groups":{},)"
+       R"("last_listed":{"database":"","table":""},"listed_all":false,"members":[],)"
+       R"("problems":{"count":0,"first":[]},"seqno":-1,"state_uuid":"","tables_listed":0,)"
+       R"("task":null,"token":"t","undecided":[]})"},
       {{fact::kServerSettings, server}, server_json},
       {{fact::kSwarmKind, protocol::SwarmKind::Classic}, R"("classic")"},
       {{fact::kLastStage.of(kNode), protocol::Stage::Serving}, R"("serving")"}};
