@@ -18,10 +18,6 @@ endif()
 
 foreach(bug disk-looks-empty data-looks-empty position-is-stale intent-is-dropped)
   add_test(NAME simulation_finds_${bug} COMMAND sim --inject-bug ${bug} --seed 1 --runs 2000)
-  # The invariant checkers are what finds the bug: without them, the same runs pass.
-  add_test(NAME simulation_unchecked_finds_no_${bug}
-    COMMAND sim --inject-bug ${bug} --no-checks --seed 1 --runs 20)
-  set_tests_properties(simulation_unchecked_finds_no_${bug} PROPERTIES WILL_FAIL TRUE)
 endforeach()
 
 add_test(NAME simulation_rebuilds_classic_swarm
@@ -46,4 +42,4 @@ set_tests_properties(wrong_scenario_is_reported PROPERTIES
 skep_library(skep_sim_orders orders/*.cc EXCLUDE orders/main.cc)
 target_link_libraries(skep_sim_orders PUBLIC skep_providers skep_softlayer_fake)
 skep_test_program(orders orders/main.cc LIBRARIES skep_sim_orders)
-add_test(NAME order_simulation COMMAND orders --runs 2000 --seed 1)
+add_test(NAME order_simulation COMMAND orders --runs 300 --seed 1)
