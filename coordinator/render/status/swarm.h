@@ -18,7 +18,7 @@ std::string describe_managers(const ManagerSummary& managers);
 /// Returns a line about a classic swarm, or "" in swarm mode.
 std::string swarm_headline(const View& view);
 
-/// Adds the key classic_swarm to `status` if the cluster has such a swarm.
+/// Describes the managers and engines of a classic swarm.
 void classic_swarm_fields(Fields& f, const View& view);
 
 }  // namespace skep::coordinator

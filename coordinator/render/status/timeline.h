@@ -18,7 +18,7 @@ std::vector<std::string> timeline_lines(const View& view, const Style& style);
 /// Returns "Critical path 2:51 = sw3 boot 0:33 + packages 0:48 ...", wrapped, or no lines.
 std::vector<std::string> critical_path_lines(const View& view, const Style& style);
 
-/// Return the arrays of these names in packaging/schema/up.json.
+/// Adds the keys "timeline" and "critical_path".
 void add_timeline(Fields& f, const View& view);
 
 /// Returns whether `view` is from a run that brings nodes up, and that has changed one.
