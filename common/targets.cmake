@@ -41,6 +41,12 @@ function(skep_precompiled_headers name)
     <algorithm> <array> <charconv> <chrono> <cstdint> <deque> <filesystem> <functional> <map>
     <memory> <optional> <set> <span> <string> <string_view> <thread> <utility> <variant> <vector>
     <fmt/format.h> <nlohmann/json.hpp> <tl/expected.hpp> ${ARGN})
+  if(CCACHE)
+    # Outside its depend mode, ccache returns the old result if only comments have changed. g++ then
+    # does not recognize the header for `#pragma once`, and reads it a second time.
+    set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER
+      "${CMAKE_COMMAND};-E;env;CCACHE_DEPEND=1;${CMAKE_CXX_COMPILER_LAUNCHER}")
+  endif()
   set(SKEP_HEADERS ${name} PARENT_SCOPE)
 endfunction()
 

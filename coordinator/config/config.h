@@ -1,4 +1,4 @@
-// The contents of skep.yaml with all defaults filled in. See skep.yaml(5) for each setting.
+// The contents of skep.yaml, with all defaults filled in. skep.yaml(5) describes each setting.
 
 #pragma once
 
