@@ -25,7 +25,8 @@ void Follower::set_spec(const protocol::NodeSpec& spec) {
   node_ = spec.node;
   standing_.leaving = spec.self().drained || spec.galera.stopped || spec.down;
   standing_.paused = spec.paused;
-  // A ledger that `skep adopt` has rebuilt knows no import. That ends the one that was running.
+  // A ledger that `skep state adopt` has rebuilt knows no import. That ends the one that was
+  // running.
   if (!spec.live_import && !spec_) return;
   const protocol::ImportSpec wanted = spec.live_import.value_or(protocol::ImportSpec{});
   if (spec_ == wanted) return;

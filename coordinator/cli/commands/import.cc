@@ -202,6 +202,9 @@ Result<int> import_server(const Invocation& invocation, const ImportOptions& opt
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const ImportOptions& options) {
+  if (std::error_code ignored;
+      !options.is_live() && !std::filesystem::exists(options.file, ignored))
+    return with_fix({Code::Invalid, options.file + ": no such file"}, {"skep import --help"});
   ASSIGN_OR_RETURN(const auto view, read_view(context));
   if (view.writer.empty())
     return with_fix({Code::Unavailable, "no member accepts writes"}, {"skep status"});

@@ -73,8 +73,11 @@ Result<void> finish_options(CommandOptions& options, std::vector<std::string> tr
   const auto* load = std::get_if<ImportOptions>(&options);
   if (load != nullptr && load->file.empty() && !load->is_live())
     return Error{Code::Invalid, "FILE or --from URL is required"};
-  if (load != nullptr && load->status + load->cutover + load->abort > 1)
-    return Error{Code::Invalid, "Give only one of status, cutover and abort."};
+  if (load != nullptr) {
+    const bool loads = !load->file.empty() || !load->from.empty() || load->dry_run;
+    if (loads + load->status + load->cutover + load->abort > 1)
+      return Error{Code::Invalid, "Give only one of FILE, --from, status, cutover and abort."};
+  }
   const auto* sql = std::get_if<SqlOptions>(&options);
   if (sql != nullptr && sql->statement && is_blank(*sql->statement)) {
     return Error{Code::Invalid,
@@ -163,6 +166,10 @@ CommandLine parse_command_line(std::vector<std::string> arguments) {
   if (const auto dashes = std::ranges::find(arguments, "--"); dashes != arguments.end()) {
     trailing.assign(std::next(dashes), arguments.end());
     arguments.erase(dashes, arguments.end());
+  }
+  if (!arguments.empty() && arguments.front() == "help") {
+    arguments.erase(arguments.begin());
+    arguments.emplace_back("--help");
   }
 
   CommandLine line;

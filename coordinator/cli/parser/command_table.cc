@@ -30,9 +30,8 @@ void define_commands(CLI::App& app, Invocation& invocation,
       ->option_text("FORMAT")
       ->check(CLI::IsMember({"table", "json"}));
   app.add_flag("--yes", invocation.yes,
-               "Do not ask for confirmation in the commands `up`, `down`, `recover`, `restart`, "
-               "`resync`, `uninstall` and `local destroy`. Does not approve purchases, removals or "
-               "--wipe-data");
+               "Answer yes where a command asks for confirmation. Does not approve purchases, "
+               "removals or --wipe-data");
   app.add_flag("-v,--verbose", invocation.verbose,
                "Show the detailed activity of each node in the progress output");
   app.add_flag("--no-color", invocation.no_color, "Disable colored output");

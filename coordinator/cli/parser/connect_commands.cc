@@ -31,19 +31,14 @@ void add_import_command(const CommandGroup& group) {
       ->needs(from);
 
   const CommandGroup live{app, "Commands for a running server", group.selected};
-  std::vector<CLI::Option*> modes{file, from, dry_run};
   // Each also has the flag of 1.0. The callback of `import` runs after that of its subcommand.
   const auto add_step = [&, &parent = app](const std::string& name, const std::string& summary,
                                            bool& chosen) {
     CLI::App* step =
         live.add_parser({.name = name, .summary = summary, .examples = {"import " + name}})
             .callback([&chosen] { chosen = true; });
-    CLI::Option* flag = parent.add_flag("--" + name, chosen)->group("");
-    for (CLI::Option* other : modes) {
-      step->excludes(other);
-      flag->excludes(other);
-    }
-    modes.push_back(flag);
+    parent.add_flag("--" + name, chosen)->group("");
+    for (CLI::Option* other : {file, from, dry_run}) step->excludes(other);
     return step;
   };
   add_step("status", "Show the replication lag", options.status);

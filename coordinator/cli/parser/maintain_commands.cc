@@ -83,7 +83,7 @@ void add_rotate_command(const CommandGroup& group) {
 
 void add_operation_commands(const CommandGroup& group) {
   const CommandGroup operation =
-      group.add_parent("operation", "Inspect, resume or abort a restart, replacement or upgrade");
+      group.add_parent("operation", "Inspect, resume or abort a change, such as a restart");
   operation.add<OperationListOptions>(
       {.name = "list", .summary = "List recent operations", .examples = {"operation list"}});
 

@@ -95,13 +95,18 @@ TEST(CommandLineTest, TheOldSpellingsAreHiddenAndHaveTheSameNameInJson) {
               testing::Not(HasSubstr("--cutover")));
 }
 
+TEST(CommandLineTest, HelpIsAlsoACommand) {
+  EXPECT_EQ(parse_command_line({"help"}).output, parse_command_line({"--help"}).output);
+  EXPECT_THAT(parse_command_line({"help", "import"}).output, HasSubstr("--password-file"));
+}
+
 TEST(CommandLineTest, ParsesTheStepsOfALiveImport) {
   for (const char* spelling : {"cutover", "--cutover"}) {
     const auto options = options_of<ImportOptions>({"import", spelling, "--password-file", "p"});
     EXPECT_TRUE(options.cutover && !options.status && !options.abort && options.file.empty());
     EXPECT_EQ(options.password_file, "p");
     EXPECT_NE(parse_command_line({"import", spelling, "--dry-run"}).error, "");
-    EXPECT_NE(parse_command_line({"import", spelling, "--abort"}).error, "");
+    EXPECT_THAT(parse_command_line({"import", "--abort", spelling}).error, HasSubstr("only one"));
     EXPECT_NE(parse_command_line({"import", "--status", spelling}).error, "");
     EXPECT_NE(parse_command_line({"import", "all.sql", spelling}).error, "");
   }
