@@ -92,7 +92,8 @@ void read_node(Diagnostics& errors, const Tree& tree, std::size_t index,
                         [&](std::size_t n) { node.role = static_cast<NodeRole>(n); });
     const Tree* disk = section.find("disk");
     if (disk != nullptr && section.read_scalar(*disk, section.full_key("disk"), node.disk) &&
-        (!node.disk.starts_with("/dev/") || node.disk.find("..") != std::string::npos)) {
+        (!node.disk.starts_with("/dev/") || node.disk.ends_with('/') ||
+         node.disk.find("..") != std::string::npos)) {
       section.add_error(*disk, "disk",
                         "\"" + node.disk + "\" is not a device path such as /dev/vdb");
     }

@@ -180,7 +180,7 @@ void read_route_check(Section& section, SoftLayerConfig& config) {
   const Tree* value = section.find("route_check");
   if (value == nullptr) return;
   config.route_check = parse_listen_address(value->text);
-  if (!config.route_check && value->text != "off")
+  if (config.route_check ? config.route_check->port == 0 : value->text != "off")
     section.add_error(*value, "route_check",
                       "expected ADDRESS:PORT, such as 10.0.80.11:53, or `off`");
 }
