@@ -41,7 +41,7 @@ std::string dump_json(const Json& value, int indent) {
 
 const Json& json_at(const Json& value, std::string_view path) {
   static const Json null;
-  if (path.empty()) return value;
+  if (path.empty()) return value;  // NOLINT(bugprone-return-const-ref-from-parameter)
   const auto dot = path.find('.');
   const auto member = value.find(path.substr(0, dot));
   if (member == value.end()) return null;

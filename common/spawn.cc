@@ -94,7 +94,7 @@ Result<std::string> find_program(const std::string& program, const std::string& 
   if (program.find('/') != std::string::npos) return program;
   for (std::size_t pos = 0; pos <= path.size();) {
     const std::size_t end = std::min(path.find(':', pos), path.size());
-    const std::string candidate = path.substr(pos, end - pos) + "/" + program;
+    std::string candidate = path.substr(pos, end - pos) + "/" + program;
     struct stat info {};
     if (::access(candidate.c_str(), X_OK) == 0 && ::stat(candidate.c_str(), &info) == 0 &&
         S_ISREG(info.st_mode)) {

@@ -44,7 +44,7 @@ std::string agent_bundle() {
 std::string images_directory() {
   const char* chosen = std::getenv("SKEP_IMAGES");
   if (chosen != nullptr && *chosen != '\0') return chosen;
-  const std::string own = root() + "/images";
+  std::string own = root() + "/images";
   std::error_code error;
   if (is_packaged() || std::filesystem::exists(own, error)) return own;
   return user_cache_directory() + "/skep/images";

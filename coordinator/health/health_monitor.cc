@@ -180,11 +180,16 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_operation(input, conditions);
     check_rotations(input.state, conditions);
   }
+  return track(input, conditions.take());
+}
 
+std::vector<Condition> HealthMonitor::track(const PolicyInput& input,
+                                            std::vector<Condition> conditions) {
+  const Tick now = input.now.tick;
   restore_latched(input.state, now);
   std::vector<Condition> newly_critical;
   std::map<Key, TrackedCondition> tracked;
-  for (Condition& condition : conditions.take()) {
+  for (Condition& condition : conditions) {
     // A node that `skep state adopt` skipped sends no samples, but may be the leader.
     const bool no_leader =
         condition.reason == Reason::ConsulNoLeader || condition.reason == Reason::SwarmNoLeader;

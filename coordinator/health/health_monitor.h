@@ -53,6 +53,8 @@ class HealthMonitor {
   };
   using Key = std::tuple<NodeId, ReasonCode, std::string>;  // Node, reason, subject.
 
+  /// Replaces the tracked conditions, and returns those that have become critical.
+  std::vector<Condition> track(const PolicyInput& input, std::vector<Condition> conditions);
   /// Resumes tracking the latched conditions that are stored in `state`.
   void restore_latched(const ClusterState& state, Tick now);
   std::vector<ActiveCondition> active_conditions(const NodeId& node, Tick now) const;

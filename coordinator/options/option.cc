@@ -35,7 +35,7 @@ bool same_value(std::string_view a, std::string_view b) {
 }
 
 std::string to_line(const Option& option) {
-  const std::string name = (option.loose ? "loose_" : "") + option.name;
+  std::string name = (option.loose ? "loose_" : "") + option.name;
   if (!option.value) return name;
   if (option.value->find_first_of(" \t\n\r#'\"\\") == std::string::npos)
     return name + "=" + *option.value;

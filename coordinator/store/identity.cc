@@ -10,9 +10,9 @@ Result<Identity> load_or_create_identity(Ledger& ledger, Random& random) {
   const auto term = facts.find(fact::kTerm);
   const auto instance = facts.find(fact::kInstanceId);
   if (!cluster && !term && !instance) {
-    const Identity created{.cluster = ClusterId(fmt::format("{:016x}", random.next())),
-                           .term = 1,
-                           .instance = InstanceId(fmt::format("{:016x}", random.next()))};
+    Identity created{.cluster = ClusterId(fmt::format("{:016x}", random.next())),
+                     .term = 1,
+                     .instance = InstanceId(fmt::format("{:016x}", random.next()))};
     if (auto done = ledger.put({{fact::kClusterId, created.cluster},
                                 {fact::kTerm, created.term},
                                 {fact::kInstanceId, created.instance}});

@@ -72,7 +72,7 @@ std::string scratch_option_file(const std::vector<std::string>& member) {
 }
 
 std::string scratch_time_zone(const std::vector<std::string>& member) {
-  const std::string zone = protocol::option_value(member, "default_time_zone").value_or("UTC");
+  std::string zone = protocol::option_value(member, "default_time_zone").value_or("UTC");
   // POSIX counts offsets westwards.
   if (zone.starts_with('+')) return "LOCAL-" + zone.substr(1);
   if (zone.starts_with('-')) return "LOCAL+" + zone.substr(1);

@@ -102,6 +102,7 @@ class Fields {
   template <typename T, typename Leaf>
   Json convert(const T& value, const Leaf& leaf) const {
     const bool schema = definitions_ != nullptr;
+    // NOLINTNEXTLINE(bugprone-branch-clone): these come first, because they are ranges too.
     if constexpr (std::convertible_to<T, std::string_view> || std::same_as<T, Json>) {
       return leaf(value);
     } else if constexpr (requires { *value; }) {

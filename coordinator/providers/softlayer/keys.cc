@@ -28,7 +28,7 @@ Result<std::string> parse_fingerprint(const std::string& output) {
   constexpr std::string_view kPrefix = "MD5:";
   constexpr std::size_t kSize = 47;
   const auto at = output.find(kPrefix);
-  const std::string text = at == std::string::npos ? "" : output.substr(at + kPrefix.size(), kSize);
+  std::string text = at == std::string::npos ? "" : output.substr(at + kPrefix.size(), kSize);
   const bool valid =
       text.size() == kSize && text.find_first_not_of("0123456789abcdef:") == std::string::npos;
   if (!valid) return Error{Code::Invalid, "ssh-keygen did not print an MD5 fingerprint"};

@@ -106,7 +106,7 @@ Result<std::vector<Diagnostic>> SoftLayerProvider::check_catalog() {
 }
 
 Result<ProviderEnvironment> SoftLayerProvider::prepare() {
-  const ProviderEnvironment environment{.private_subnet = config_.private_subnet};
+  ProviderEnvironment environment{.private_subnet = config_.private_subnet};
   const std::vector<NodeId> purchased = journal_.purchased_nodes();
   const auto has_guest = [&](const NodeConfig& node) {
     return std::ranges::count(purchased, configured_name(node.name), configured_name) > 0;
@@ -151,7 +151,7 @@ Result<void> SoftLayerProvider::check_route() {
   const SoftLayerConfig& settings = softlayer_config(config_);
   if (!settings.route_check || (settings.ssh_over_public && !config_.jump_host)) return {};
   // The routing table cannot tell, because a default route may or may not lead there.
-  const auto probed =
+  auto probed =
       install::check_route(state_directory_, {.ssh_address = settings.route_check->address,
                                               .ssh_port = settings.route_check->port,
                                               .jump_host = config_.jump_host});
