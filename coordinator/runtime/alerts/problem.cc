@@ -67,7 +67,8 @@ bool is_health_condition(const Problem& problem) {
   const ReasonCode reason = problem.reason;
   return reason != Reason::NotMonitored && reason != Reason::ClusterNotServing &&
          reason != Reason::NodeLost && reason != Reason::NodeRefused &&
-         reason != Reason::NodeNotServing && reason != Reason::OperationBlocked;
+         reason != Reason::NodeNotServing && reason != Reason::OperationBlocked &&
+         reason != Reason::DataDiffers;
 }
 
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix) {
