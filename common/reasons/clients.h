@@ -28,6 +28,10 @@ REASON(ClientPathBroken)  // The node cannot reach a member that the other nodes
 REASON(RoutingTablesUnusable)  // The agent cannot log in as skep_monitor or read its tables.
 REASON(NoWriter)  // Members are serving, but none is the writer.
 REASON(EndpointNotReady)  // The members are serving, but a proxy or DNS does not lead to them.
+
+// Scheduled events.
+REASON(EventsNotRunning)  // event_scheduler is on, but the writer cannot start it.
+REASON(EventsHeld)  // Some events are off, although nobody has disabled them.
 // clang-format on
 
 }  // namespace skep::Reason::inline clients_codes

@@ -51,6 +51,10 @@ REASON(InitScriptUnfinished)  // An init script was started earlier and has not 
 REASON(UnknownUser)  // The applied skep.yaml declares no such user.
 REASON(PasswordUnknown)  // No member has confirmed the user's stored password.
 REASON(PasswordNotGenerated)  // Skep cannot rotate a password that the operator supplies.
+
+// Repairing one table.
+REASON(TableNotRepairable)  // `skep repair` cannot rewrite this table safely.
+REASON(RepairOvertaken)  // The table or a member was replaced before the rows were rewritten.
 // clang-format on
 
 }  // namespace skep::Reason::inline operations_codes

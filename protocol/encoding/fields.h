@@ -353,6 +353,13 @@ void fields(M& m, F&& f) {
   f("evidence", m.evidence);
 }
 
+template <Is<SchedulerStatus> M, typename F>
+void fields(M& m, F&& f) {
+  f("running", m.running);
+  f("obstacle", m.obstacle);
+  f("held", m.held);
+}
+
 template <Is<RoutingStatus> M, typename F>
 void fields(M& m, F&& f) {
   f("writer", m.writer);
@@ -368,6 +375,8 @@ void fields(M& m, F&& f) {
   f("account_revision", m.account_revision);
   f("dns_only", m.dns_only);
   f("dns_writer", m.dns_writer);
+  f("proxy_holding", m.proxy_holding);
+  f("scheduler", m.scheduler);
 }
 
 template <Is<UnmetPrecondition> M, typename F>
@@ -734,6 +743,8 @@ void fields(M& m, F&& f) {
   f("previous", m.previous);
   f("job", m.job);
   f("checksums", m.checksums);
+  f("repair", m.repair);
+  f("keeps_proxy", m.keeps_proxy);
 }
 
 template <Is<TaskStatus> M, typename F>
@@ -758,6 +769,7 @@ void fields(M& m, F&& f) {
   f("settings", m.settings);
   f("sentinel", m.sentinel);
   f("fast_failover", m.fast_failover);
+  f("converts_tables", m.converts_tables);
   f("run", m.run);
   f("stopped", m.stopped);
   f("donors", m.donors);
@@ -798,6 +810,8 @@ void fields(M& m, F&& f) {
   f("writer_port", m.writer_port);
   f("reader_port", m.reader_port);
   f("drain_timeout_ms", m.drain_timeout);
+  f("transaction_timeout_ms", m.transaction_timeout);
+  f("exclusive_handover", m.exclusive_handover);
   f("virtual_ip", m.virtual_ip);
   f("bridge_address", m.bridge_address);
   f("monitor", m.monitor);

@@ -41,6 +41,15 @@ struct MemberVerdict {
   bool operator==(const MemberVerdict&) const = default;
 };
 
+/// Scheduled events on the node's member.
+struct SchedulerStatus {
+  bool running = false;
+  std::string obstacle{};  // For display: why the writer has long been unable to run them.
+  /// Some of the events that are off although nobody has disabled them, such as "shop.cleanup".
+  std::vector<std::string> held{};
+  bool operator==(const SchedulerStatus&) const = default;
+};
+
 struct RoutingStatus {
   NodeId writer;                 // The writer's machine. Empty if there is none, or if it is down.
   std::uint64_t version = 0;     // Of the newest writer record that this node has seen, or 0.
@@ -56,8 +65,10 @@ struct RoutingStatus {
   std::string store_error;  // For display: why the routing tables cannot be used. Usually empty.
   /// The MonitorLogin::revision that all responding members have reached. 0 if it is unknown.
   std::uint64_t account_revision = 0;
-  bool dns_only = false;  // The node is not meant to run a proxy (NodeSpec::is_published()).
-  NodeId dns_writer{};    // If so, the writer that it has registered in Consul. May be empty.
+  bool dns_only = false;       // The node is not meant to run a proxy (NodeSpec::is_published()).
+  NodeId dns_writer{};         // If so, the writer that it has registered in Consul. May be empty.
+  bool proxy_holding = false;  // New connections to the writer port wait for a handover.
+  SchedulerStatus scheduler{};
   bool operator==(const RoutingStatus&) const = default;
 };
 

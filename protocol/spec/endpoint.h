@@ -46,6 +46,10 @@ struct EndpointSpec {
   std::uint16_t reader_port = 3308;
   /// How long existing connections may stay on a member or proxy that gets no new ones.
   Duration drain_timeout{30'000};
+  /// How much longer they may stay in order to finish a transaction.
+  Duration transaction_timeout{15'000};
+  /// When the writer moves, new connections wait until the old writer has none left.
+  bool exclusive_handover = false;
   std::string virtual_ip;  // An IPv4 address that one working proxy holds. Empty for none.
   MonitorLogin monitor;
   Switchover switchover;
@@ -54,6 +58,8 @@ struct EndpointSpec {
   /// The members on which `skep verify --data` found other rows than on the rest. They become the
   /// writer only if no other member can.
   std::vector<NodeId> differing{};
+
+  Duration max_drain_time() const { return drain_timeout + transaction_timeout; }
   bool operator==(const EndpointSpec&) const = default;
 };
 

@@ -52,6 +52,8 @@ struct GaleraSpec {
   bool sentinel = true;
   /// Lets members drop a crashed peer as soon as its agent reports the exit (agent/failover).
   bool fast_failover = true;
+  /// The writer converts new tables of other engines to InnoDB (agent/catalog/table_converter.h).
+  bool converts_tables = false;
 
   bool run = false;      // Start the member and keep it running.
   bool stopped = false;  // Shut the member down cleanly and leave it stopped (`skep down`).

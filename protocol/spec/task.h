@@ -15,6 +15,7 @@
 #include "protocol/spec/accounts.h"
 #include "protocol/spec/checksums.h"
 #include "protocol/spec/galera.h"
+#include "protocol/spec/repair.h"
 
 namespace skep::protocol {
 
@@ -31,13 +32,14 @@ enum class TaskKind : std::uint8_t {
   RunInitScripts,    // Runs those scripts of NodeSpec::accounts that have not run yet.
   BackupJob,         // Has the backup service run TaskSpec::job. Withdrawing it cancels the job.
   ChecksumTables,    // Reads the page of tables that TaskSpec::checksums describes.
+  RepairTable,       // Runs the phase of a table's repair that TaskSpec::repair describes.
 };
 
 constexpr auto enum_names(TaskKind) {
   return std::to_array<std::string_view>({"drain", "update_packages", "reboot", "validate_settings",
                                           "apply_settings", "check_upgrade", "upgrade_tables",
                                           "set_data_aside", "apply_accounts", "run_init_scripts",
-                                          "backup_job", "checksum_tables"});
+                                          "backup_job", "checksum_tables", "repair_table"});
 }
 
 struct TaskSpec {
@@ -47,6 +49,8 @@ struct TaskSpec {
   ServerSettings previous{};              // ApplySettings: the settings that the member has now.
   std::optional<BackupJobRequest> job{};  // BackupJob.
   std::optional<ChecksumRequest> checksums{};  // ChecksumTables.
+  std::optional<RepairRequest> repair{};       // RepairTable.
+  bool keeps_proxy = false;  // Drain: the proxy will keep running, so its clients may stay.
   bool operator==(const TaskSpec&) const = default;
 };
 
