@@ -37,6 +37,14 @@ const Server* find_server(const Port& port, const NodeId& node) {
   return found == port.servers.end() ? nullptr : &*found;
 }
 
+/// `line` has the form "0x55: proto=tcpv4 src=10.77.0.1:40312 fe=writer be=writer srv=sw1 ...".
+void add_client(const std::string& line, State& state) {
+  Port& port = text_between(line, " fe=", " ") == "writer" ? state.writer : state.reader;
+  const auto server =
+      std::ranges::find(port.servers, NodeId(text_between(line, " srv=", " ")), &Server::node);
+  if (server != port.servers.end()) server->clients.push_back(text_between(line, " src=", " "));
+}
+
 void open_server(const std::string& name, const Server* observed, const Server& desired,
                  std::vector<std::string>& commands) {
   if (observed == nullptr) {
@@ -90,12 +98,17 @@ CallProxy show_state() {
   return {.commands = {kShowStat}};
 }
 
+CallProxy show_clients() {
+  return {.commands = {kShowStat, "show sess"}};
+}
+
 Result<State> read_state(const EffectResult& result) {
   ASSIGN_OR_RETURN(const auto response, as<ProxyResponse>(result));
   State state;
   std::optional<Columns> columns;
   int frontends = 0;
   for (const std::string& line : split_lines(response.text)) {
+    if (line.starts_with("0x")) add_client(line, state);
     const std::vector<std::string> row = split(line, ',');
     if (line.starts_with("# pxname,svname,")) columns = find_columns(row);
     if (!columns ||

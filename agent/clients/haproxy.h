@@ -33,7 +33,8 @@ struct Server {
   NodeId node;
   std::string address;  // "10.77.0.11:3306"
   ServerState state = ServerState::Ready;
-  std::uint32_t connections = 0;  // Only observed.
+  std::uint32_t connections = 0;       // Only observed.
+  std::vector<std::string> clients{};  // Only observed, by show_clients(): "10.77.0.1:40312".
   bool operator==(const Server&) const = default;
 };
 
@@ -43,6 +44,12 @@ struct Port {
   std::vector<Server> servers{};
   bool operator==(const Port&) const = default;
 };
+
+/// While this server of the writer port is Ready, the port *holds*: the server's address refuses
+/// new connections, which are retried until a member is Ready. No node can have that name.
+///
+/// Setting the port's maxconn to 0 would be simpler, but raising it again deadlocks HAProxy 2.6.12.
+inline constexpr std::string_view kHoldServer = "_hold";
 
 struct State {
   Port writer{};
@@ -55,6 +62,8 @@ std::string source_addresses(const protocol::NodeSpec& spec);
 
 /// Returns the probe for read_state().
 CallProxy show_state();
+/// Like show_state(), but also fills in Server::clients.
+CallProxy show_clients();
 
 /// Parses the response to show_state() or change_state(). Passes on the error of a failed call,
 /// which means that the proxy is down. Returns Code::Corrupt for a malformed response.

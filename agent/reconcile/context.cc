@@ -17,6 +17,7 @@ protocol::NodeSpec with_applied_settings(protocol::NodeSpec desired,
   desired.endpoint.reader_port = applied.endpoint.reader_port;
   desired.endpoint.virtual_ip = applied.endpoint.virtual_ip;
   desired.endpoint.bridge_address = applied.endpoint.bridge_address;
+  desired.endpoint.exclusive_handover = applied.endpoint.exclusive_handover;
   return desired;
 }
 

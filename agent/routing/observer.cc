@@ -17,6 +17,7 @@ constexpr Duration kConfirmationInterval{500};
 /// A node without a working member is not notified of views, so it polls while the writer fails.
 constexpr Duration kFailoverInterval{100};
 constexpr Duration kMaxFailoverTime{8'000};
+constexpr Duration kHandoverInterval{200};
 
 bool is_data_member(const protocol::Peer& peer) {
   return !peer.arbitrator && !peer.private_address.empty();
@@ -74,6 +75,10 @@ void Observer::expect_change(Tick now) {
   }
 }
 
+void Observer::hurry(Tick now) {
+  if (std::exchange(hurry_until_, now + 2 * kHandoverInterval) <= now) expect_change(now);
+}
+
 std::vector<protocol::Peer> Observer::start_probes(Tick now) {
   std::vector<protocol::Peer> started;
   for (auto& [node, target] : targets_) {
@@ -98,6 +103,7 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
       .newest_seqno = view != nullptr ? view->last_committed : -1,
       .absent = is_outside(view, target.peer) || (node == spec.node && local.stopped)};
   target.tracker.add(read_sample(result), expected, now);
+  target.answered = result.has_value();
   // The first round also waits for the verdict on a member that answers but seems to be down.
   const bool undecided = result && before == Usability::Unknown && target.tracker.is_changing() &&
                          !target.tracker.sample();
@@ -145,6 +151,7 @@ Duration Observer::interval(const Target& target, const LocalMember& local, Tick
       writer_failing_since_ && now - *writer_failing_since_ < kMaxFailoverTime;
   if (failing_over && !local.synced && target.tracker.sample() && !target.tracker.is_changing())
     longest = kFailoverInterval;
+  if (now < hurry_until_) longest = std::min(longest, kHandoverInterval);
   return std::clamp(now - change_expected_at_, kMinProbeInterval, longest);
 }
 
@@ -176,15 +183,20 @@ Member Observer::assess(const Target& target) const {
   const bool steady =
       !tracker.is_changing() && (!tracker.access_error() || usability == Usability::RejectsQueries);
   const bool unreachable = usability == Usability::Unreachable;
-  return {.peer = target.peer,
-          .usability = usability,
-          .evidence = tracker.verdict().evidence,
-          .certain = steady && !unreachable && !tracker.verdict().catching_up &&
-                     target.observed_at >= record_since_,
-          .responds = steady && tracker.sample(),
-          .unreachable_only_here = unreachable,
-          .accepts_our_proxy = target.accepts_our_proxy,
-          .access_error = tracker.access_error()};
+  Member member{.peer = target.peer,
+                .usability = usability,
+                .evidence = tracker.verdict().evidence,
+                .certain = steady && !unreachable && !tracker.verdict().catching_up &&
+                           target.observed_at >= record_since_,
+                .responds = steady && tracker.sample(),
+                .unreachable_only_here = unreachable,
+                .accepts_our_proxy = target.accepts_our_proxy,
+                .access_error = tracker.access_error()};
+  if (target.answered && tracker.sample()) {
+    if (target.observed_at >= record_since_) member.runs_events = tracker.sample()->runs_events;
+    member.redirect_url = tracker.sample()->redirect_url;
+  }
+  return member;
 }
 
 std::optional<Snapshot> Observer::snapshot(const protocol::NodeSpec& spec, Tick now) const {

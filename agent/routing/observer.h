@@ -19,6 +19,8 @@ class Observer {
 
   /// Probes all members at once, and then at intervals that grow back to the usual one.
   void expect_change(Tick now);
+  /// Probes several times a second, for as long as this keeps being called.
+  void hurry(Tick now);
 
   /// Returns the members whose probes are due and not in flight. Call on_result() once for each.
   std::vector<protocol::Peer> start_probes(Tick now);
@@ -37,6 +39,7 @@ class Observer {
     std::optional<Tick> due = Tick{};  // Unset while a probe is in flight.
     Tick started_at{};
     std::optional<Tick> observed_at;  // When the latest finished probe started.
+    bool answered = false;            // That probe has logged in.
     bool accepts_our_proxy = true;
   };
 
@@ -52,6 +55,7 @@ class Observer {
   Tick record_since_{};
   std::set<NodeId> odd_catalogs_;  // See find_odd_catalogs().
   Tick change_expected_at_{};
+  Tick hurry_until_{};
   std::optional<Tick> writer_failing_since_;
 };
 

@@ -13,6 +13,7 @@ constexpr std::size_t kStatusQuery = 1;
 constexpr std::size_t kVariablesQuery = 2;
 constexpr std::size_t kTablesQuery = 3;
 constexpr std::size_t kCatalogsQuery = 4;
+constexpr std::size_t kHandoversQuery = 5;
 
 void read_status(std::string_view name, const std::string& value, Sample& sample) {
   if (name == "wsrep_cluster_status") sample.primary = value == "Primary";
@@ -35,9 +36,11 @@ RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& 
   sql.statements.emplace_back("SHOW GLOBAL STATUS LIKE 'wsrep_%'");
   sql.statements.emplace_back(
       "SELECT @@global.read_only OR @@global.tx_read_only, @@global.wsrep_on,"
-      " @@global.wsrep_reject_queries, @@global.proxy_protocol_networks, USER()");
+      " @@global.wsrep_reject_queries, @@global.proxy_protocol_networks, USER(),"
+      " @@global.event_scheduler /*M!110300 , @@global.redirect_url */");
   sql.statements.push_back(select_tables(spec));
   sql.statements.push_back(select_catalogs(spec));
+  sql.statements.push_back(select_handovers(spec));
   return sql;
 }
 
@@ -50,7 +53,7 @@ Result<Sample> read_sample(const EffectResult& result) {
   };
   if (remote == nullptr || remote->completed.size() <= kVariablesQuery) return failure();
   const auto& variables = remote->completed[kVariablesQuery].rows;
-  if (variables.size() != 1 || variables[0].size() != 5) return failure();
+  if (variables.size() != 1 || variables[0].size() < 6) return failure();
 
   Sample sample;
   for (const auto& row : remote->completed[kStatusQuery].rows) {
@@ -59,6 +62,8 @@ Result<Sample> read_sample(const EffectResult& result) {
   sample.read_only = variables[0][0] != "0";
   sample.wsrep_on = variables[0][1] != "0";
   sample.rejects_queries = variables[0][2] != "NONE";
+  sample.runs_events = variables[0][5] == "ON";
+  if (variables[0].size() > 6) sample.redirect_url = variables[0][6];
   for (const std::string& network : split(variables[0][3], ',')) {
     if (network == "*" || variables[0][4].ends_with("@" + trim(network)))
       sample.accepts_our_proxy = true;
@@ -69,6 +74,8 @@ Result<Sample> read_sample(const EffectResult& result) {
           : Result<Tables>(failure());
   if (remote->completed.size() > kCatalogsQuery)
     sample.tables->catalogs = parse_catalogs(remote->completed[kCatalogsQuery]);
+  if (remote->completed.size() > kHandoversQuery)
+    sample.tables->handovers = parse_handovers(remote->completed[kHandoversQuery]);
   return sample;
 }
 

@@ -25,20 +25,37 @@ class ProxyDriver {
   /// Observes the proxy again at once, because it may have been restarted.
   void recheck();
 
+  /// Returns what the other nodes need to know about this proxy, as of the last call of next().
+  const HandoverRecord& handover() const { return handover_; }
+
   /// Sets the `proxy_` fields.
   void report(protocol::RoutingStatus& status) const;
 
  private:
-  using DrainDeadlines = std::map<NodeId, Tick>;
+  using DrainStarts = std::map<NodeId, Tick>;
 
+  /// What one port should do with each member.
+  struct PortPlan {
+    std::vector<Access> access;
+    Duration drain_timeout;
+  };
+
+  haproxy::State desired_state(const protocol::NodeSpec& spec, const Snapshot& snapshot, Tick now);
+  bool must_hold(const protocol::NodeSpec& spec, const Snapshot& snapshot, Tick now);
   haproxy::Port desired_port(const protocol::NodeSpec& spec, const Snapshot& snapshot,
-                             const std::vector<Access>& access, const haproxy::Port& observed,
-                             DrainDeadlines& deadlines, Tick now);
+                             const PortPlan& plan, const haproxy::Port& observed,
+                             DrainStarts& starts, Tick now);
+  void request_closing(const haproxy::Server& server, bool forced);
 
   std::optional<haproxy::State> observed_;
   haproxy::State desired_;
-  DrainDeadlines writer_deadlines_;
-  DrainDeadlines reader_deadlines_;
+  DrainStarts writer_drains_;
+  DrainStarts reader_drains_;
+  std::optional<Tick> stop_expected_since_;  // A drain task is preparing the proxy's own stop.
+  std::optional<Tick> holding_since_;
+  NodeId previous_writer_;  // While holding. No member, if the agent has restarted since.
+  HandoverRecord handover_;
+  bool closing_ = false;  // Some clients should be disconnected, so they have to be listed.
   bool in_flight_ = false;
   bool changing_ = false;       // The last call was a change.
   std::uint32_t failures_ = 0;  // Consecutive failed calls.

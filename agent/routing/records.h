@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 
 #include "common/ids.h"
@@ -30,6 +31,17 @@ struct CatalogRecord {
   std::uint64_t accounts = 0;
   std::uint64_t schemas = 0;
   bool operator==(const CatalogRecord&) const = default;
+};
+
+/// A row of skep.handover: what one node's proxy is still waiting for.
+struct HandoverRecord {
+  /// With an exclusive handover, the last WriterRecord::version for which the writer port has had
+  /// no connections to any other member.
+  std::uint64_t version = 0;
+  /// The addresses of clients that their member should disconnect: "10.77.0.1:40312".
+  std::set<std::string> clients{};
+  bool forced = false;  // Even in the middle of a transaction.
+  bool operator==(const HandoverRecord&) const = default;
 };
 
 }  // namespace skep::agent::routing

@@ -14,11 +14,14 @@ enum class RequestKind : std::uint8_t {
   Record,
   Reachability,
   Catalog,
+  Handover,
   Marker,
   Check,
   Repair,
   Proxy,
-  Dns
+  Dns,
+  Clients,
+  Events
 };
 
 struct RequestId {

@@ -14,7 +14,7 @@ namespace skep::agent::routing {
 enum class Access : std::uint8_t {
   Open,   // It gets new connections.
   Keep,   // Its connections stay for as long as they like.
-  Drain,  // Its connections stay for EndpointSpec::drain_timeout.
+  Drain,  // Its connections stay for EndpointSpec::drain_timeout, and to finish a transaction.
   Close,
 };
 

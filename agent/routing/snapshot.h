@@ -34,6 +34,10 @@ struct Member {
   bool accepts_our_proxy = true;       // It accepts PROXY headers from this node.
   std::optional<Error> access_error{};
   bool differs = false;  // Its accounts, schemas or rows are known to differ from the others'.
+  /// Whether its event scheduler is on. Unset unless a probe that is newer than the writer record
+  /// has succeeded.
+  std::optional<bool> runs_events{};
+  std::optional<std::string> redirect_url{};  // Unset if it is unknown or not supported.
 };
 
 struct Snapshot {

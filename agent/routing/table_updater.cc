@@ -49,6 +49,16 @@ const Member* member_for_write(const Snapshot& snapshot, const NodeId& preferred
   return chosen;
 }
 
+/// Clients that have gone need no write, because the list expires.
+bool is_handover_stored(const Tables& tables, const NodeId& node, const HandoverRecord& wanted) {
+  if (!tables.handovers) return true;
+  const auto row = tables.handovers->find(node);
+  const HandoverRecord stored = row == tables.handovers->end() ? HandoverRecord{} : row->second;
+  return (wanted.version == 0 || stored.version == wanted.version) &&
+         (wanted.clients.empty() || stored.forced == wanted.forced) &&
+         std::ranges::includes(stored.clients, wanted.clients);
+}
+
 }  // namespace
 
 bool TableUpdater::Pacer::start(bool needed, Duration first_delay, Tick now) {
@@ -59,7 +69,8 @@ bool TableUpdater::Pacer::start(bool needed, Duration first_delay, Tick now) {
 }
 
 void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snapshot,
-                           const LocalMember& local, Tick now, std::vector<Request>& requests) {
+                           const LocalMember& local, const HandoverRecord& handover, Tick now,
+                           std::vector<Request>& requests) {
   if (local.synced && check_due_ && *check_due_ <= now && !repair_.in_flight) {
     check_due_.reset();
     requests.push_back({{RequestKind::Check}, check_tables(spec)});
@@ -92,6 +103,12 @@ void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snaps
   member = changed ? member_for_write(snapshot, snapshot.record.writer) : nullptr;
   if (catalog_.start(member != nullptr, kRepairRetryDelay, now))
     write(RequestKind::Catalog, *member, store_catalog(spec, *local.catalog));
+
+  member = is_handover_stored(*snapshot.tables, spec.node, handover)
+               ? nullptr
+               : member_for_write(snapshot, snapshot.record.writer);
+  if (handover_.start(member != nullptr, kWriteRetryDelay, now))
+    write(RequestKind::Handover, *member, store_handover(spec, handover));
 }
 
 std::optional<WriterRecord> TableUpdater::next_record(const protocol::NodeSpec& spec,
@@ -152,10 +169,11 @@ void TableUpdater::on_result(RequestKind kind, const EffectResult& result, Tick 
     return;
   }
   if (kind == RequestKind::Repair && check_due_) check_due_ = now;
-  Pacer& pacer = kind == RequestKind::Record    ? record_
-                 : kind == RequestKind::Repair  ? repair_
-                 : kind == RequestKind::Catalog ? catalog_
-                                                : reachability_;
+  Pacer& pacer = kind == RequestKind::Record     ? record_
+                 : kind == RequestKind::Repair   ? repair_
+                 : kind == RequestKind::Catalog  ? catalog_
+                 : kind == RequestKind::Handover ? handover_
+                                                 : reachability_;
   pacer.in_flight = false;
   pacer.not_before = now + pacer.delay;
   const auto* remote = result ? std::get_if<RemoteRows>(&*result) : nullptr;

@@ -13,9 +13,9 @@ namespace skep::agent::routing {
 
 class TableUpdater {
  public:
-  /// Appends the checks and writes that are needed now.
+  /// Appends the checks and writes that are needed now. `handover` is that of this node's proxy.
   void advance(const protocol::NodeSpec& spec, const Snapshot& snapshot, const LocalMember& local,
-               Tick now, std::vector<Request>& requests);
+               const HandoverRecord& handover, Tick now, std::vector<Request>& requests);
   /// Takes the result of a request that advance() has made.
   void on_result(RequestKind kind, const EffectResult& result, Tick now);
 
@@ -42,6 +42,7 @@ class TableUpdater {
   Pacer record_;
   Pacer reachability_;
   Pacer catalog_;
+  Pacer handover_;
   Pacer repair_;
   std::optional<Tick> check_due_ = Tick{};  // Unset while a check is in flight.
   std::optional<Error> damage_;             // What the latest check has found.

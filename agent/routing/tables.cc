@@ -41,6 +41,15 @@ constexpr std::array kRoutingTables{
                   " accounts bigint(20) unsigned, definitions bigint(20) unsigned",
                   "cluster, node", kHasPlainName},
                  kWritable},
+    RoutingTable{{"handover",
+                  "cluster char(36), node varchar(255), version bigint(20) unsigned,"
+                  " clients varchar(12000), forced tinyint(1), written bigint(20)",
+                  "cluster, node", kHasPlainName},
+                 kWritable},
+    RoutingTable{
+        {"event_status", "id char(32), cluster char(36), modified bigint(20), enabled tinyint(1)",
+         "id", "TRUE", 100'000},
+        "Select"},
     RoutingTable{
         {"monitor_account",
          "cluster varchar(64), revision bigint(20) unsigned, requires_tls tinyint(1)", "cluster"},
@@ -150,6 +159,24 @@ std::map<NodeId, CatalogRecord> parse_catalogs(const Rows& rows) {
   return catalogs;
 }
 
+std::string select_handovers(const protocol::NodeSpec& spec) {
+  return "SELECT version, node, IF(ABS(UNIX_TIMESTAMP() - 1e0 * written) <= 10, clients, ''),"
+         " forced FROM " +
+         rows_of_peers("handover", spec);
+}
+
+std::map<NodeId, HandoverRecord> parse_handovers(const Rows& rows) {
+  std::map<NodeId, HandoverRecord> handovers;
+  for (const auto& row : rows.rows) {
+    if (row.size() != 4) continue;
+    HandoverRecord& handover = handovers[NodeId(row[1])];
+    parse_integer_into(row[0], handover.version);
+    for (std::string& client : split(row[2], ',')) handover.clients.insert(std::move(client));
+    handover.forced = row[3] == "1";
+  }
+  return handovers;
+}
+
 std::string store_record(const protocol::NodeSpec& spec, const WriterRecord& record) {
   return upsert("writer", spec, record.writer,
                 fmt::format("{}, {}", record.version, record.switchover),
@@ -169,6 +196,14 @@ std::string store_catalog(const protocol::NodeSpec& spec, const CatalogRecord& c
       "catalog", spec, spec.node,
       fmt::format("{}, {}, {}", quote_string(catalog.series), catalog.accounts, catalog.schemas),
       "series = VALUES(series), accounts = VALUES(accounts), definitions = VALUES(definitions)");
+}
+
+std::string store_handover(const protocol::NodeSpec& spec, const HandoverRecord& handover) {
+  return upsert("handover", spec, spec.node,
+                fmt::format("{}, {}, {:d}, UNIX_TIMESTAMP()", handover.version,
+                            quote_string(join(handover.clients, ",")), handover.forced),
+                "version = VALUES(version), clients = VALUES(clients), forced = VALUES(forced),"
+                " written = VALUES(written)");
 }
 
 bool is_outdated(const AccountRecord& account, const protocol::MonitorLogin& login) {

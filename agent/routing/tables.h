@@ -29,7 +29,11 @@ struct Tables {
   std::map<NodeId, std::vector<std::string>> unreachable;
   /// Unset if skep.catalog cannot be read. Agents of version 1.0 neither create nor fill it.
   std::optional<std::map<NodeId, CatalogRecord>> catalogs;
+  std::optional<std::map<NodeId, HandoverRecord>> handovers;  // Likewise.
 };
+
+/// The most clients that fit into a HandoverRecord.
+constexpr std::size_t kMaxHandoverClients = 500;
 
 /// Returns the highest version that a writer record can have on a member at `seqno`. Each version
 /// takes a commit, so the limit grows as fast as the version. A fixed limit would have a last valid
@@ -49,6 +53,11 @@ Tables parse_tables(const Rows& rows, std::int64_t seqno);
 std::string select_catalogs(const protocol::NodeSpec& spec);
 std::map<NodeId, CatalogRecord> parse_catalogs(const Rows& rows);
 
+/// Returns the query for parse_handovers(). It omits the clients of a row that is 10 s old, because
+/// their ports may have been reused.
+std::string select_handovers(const protocol::NodeSpec& spec);
+std::map<NodeId, HandoverRecord> parse_handovers(const Rows& rows);
+
 /// Returns a statement that stores `record` unless the table has the same or a higher version.
 std::string store_record(const protocol::NodeSpec& spec, const WriterRecord& record);
 
@@ -58,6 +67,9 @@ std::string store_unreachable(const protocol::NodeSpec& spec,
 
 /// Returns a statement that replaces this node's row in skep.catalog.
 std::string store_catalog(const protocol::NodeSpec& spec, const CatalogRecord& catalog);
+
+/// Returns a statement that replaces this node's row in skep.handover.
+std::string store_handover(const protocol::NodeSpec& spec, const HandoverRecord& handover);
 
 /// Returns whether the account lacks the passwords or the TLS requirement of `login`.
 bool is_outdated(const AccountRecord& account, const protocol::MonitorLogin& login);

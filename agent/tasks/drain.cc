@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "agent/clients/connections.h"
 #include "agent/clients/database.h"
 #include "agent/clients/haproxy.h"
 #include "agent/effects/results.h"
@@ -13,18 +14,22 @@
 namespace skep::agent::tasks {
 namespace {
 
-constexpr Duration kDrainPollInterval{250};
 constexpr Duration kProcessListTimeout{3'000};
 
-/// Selects the number of client connections and their highest ID. Only TCP connections have a port
-/// in HOST, which excludes system threads, the agent and mariabackup. Replicas never disconnect.
+/// Only TCP connections have a port in HOST, which excludes system threads, the agent and
+/// mariabackup. Replicas never disconnect.
+std::string is_client(std::optional<std::uint64_t> highest_id) {
+  const std::string condition = "HOST LIKE '%:%' AND COMMAND <> 'Binlog Dump'";
+  return highest_id ? condition + " AND ID <= " + std::to_string(*highest_id) : condition;
+}
+
+/// Selects the number of client connections and their highest ID.
 RunSql count_connections(std::optional<std::uint64_t> highest_id) {
-  std::string query =
-      "SELECT COUNT(*), COALESCE(MAX(ID), 0) FROM information_schema.PROCESSLIST"
-      " WHERE HOST LIKE '%:%' AND COMMAND <> 'Binlog Dump'";
-  if (highest_id) query += " AND ID <= " + std::to_string(*highest_id);
   return {.socket = std::string(database::kSocket),
-          .statements = {"SET SESSION wsrep_sync_wait=0", std::move(query)},
+          .statements = {"SET SESSION wsrep_sync_wait=0",
+                         "SELECT COUNT(*), COALESCE(MAX(ID), 0) FROM information_schema.PROCESSLIST"
+                         " WHERE " +
+                             is_client(highest_id)},
           .timeout = kProcessListTimeout};
 }
 
@@ -37,7 +42,12 @@ std::uint64_t count_forwarded(const haproxy::Port& port) {
 }  // namespace
 
 Result<Step> DrainTask::next(const TaskInput& input) {
-  if (polling_ == Polling::Nothing) {
+  const bool overdue = input.elapsed >= input.context.spec.endpoint.drain_timeout;
+  if (polling_ == Polling::Nothing && overdue && member_connections_ > 0U) {
+    polling_ = Polling::Closing;
+    return Execute{activity_, close_idle_connections(is_client(highest_id_))};
+  }
+  if (polling_ == Polling::Nothing || polling_ == Polling::Closing) {
     polling_ = Polling::Member;
     return Execute{activity_, count_connections(highest_id_)};
   }
@@ -62,16 +72,17 @@ void DrainTask::on_member_result(const EffectResult& result) {
 
 Step DrainTask::on_proxy_result(const TaskInput& input) {
   const auto state = haproxy::read_state(input.result);
-  const auto forwarded =
-      state ? count_forwarded(state->writer) + count_forwarded(state->reader) : 0;
+  const protocol::NodeSpec& spec = input.context.spec;
+  const auto forwarded = state && !spec.task->keeps_proxy
+                             ? count_forwarded(state->writer) + count_forwarded(state->reader)
+                             : 0;
   const bool known = member_connections_ && (state || state.error().code != Code::TimedOut);
   if (known) {
     if (*member_connections_ + forwarded == 0) return Succeeded{"all clients have disconnected"};
     activity_ = fmt::format("waiting for clients to disconnect ({} on the member, {} on the proxy)",
                             *member_connections_, forwarded);
   }
-  if (input.elapsed < input.context.spec.endpoint.drain_timeout)
-    return Sleep{activity_, kDrainPollInterval};
+  if (input.elapsed < spec.endpoint.max_drain_time()) return Sleep{activity_, kCloseInterval};
   return Succeeded{"stopped " + activity_};
 }
 

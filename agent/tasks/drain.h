@@ -9,15 +9,18 @@
 
 namespace skep::agent::tasks {
 
-/// Waits, for up to EndpointSpec::drain_timeout, until the node's proxy has no connections and the
-/// member has none of those that it had at the start. The coordinator assigns the task once no
-/// proxy sends clients here, so later ones connect directly and would keep coming. Never fails.
+/// Waits until the member has none of the connections that it had at the start, and the node's
+/// proxy has none at all, unless TaskSpec::keeps_proxy. The coordinator assigns the task once no
+/// proxy sends clients here, so later ones connect directly and would keep coming.
+///
+/// After EndpointSpec::drain_timeout, it closes the member's connections between transactions, and
+/// routing does the same for the proxy's. It gives up after transaction_timeout more. Never fails.
 class DrainTask : public Task {
  public:
   Result<Step> next(const TaskInput& input) override;
 
  private:
-  enum class Polling : std::uint8_t { Nothing, Member, Proxy };
+  enum class Polling : std::uint8_t { Nothing, Closing, Member, Proxy };
 
   void on_member_result(const EffectResult& result);
   Step on_proxy_result(const TaskInput& input);

@@ -17,18 +17,17 @@ constexpr std::size_t kMaxAllowedClients = 64;
 constexpr std::size_t kMaxCertificateNames = 64;
 constexpr const char* kDefaultBridgeAddress = "172.17.0.1";
 
-void read_drain_timeout(Section& section, Duration& timeout) {
-  const Tree* value = section.find("drain_timeout");
+void read_drain_timeout(Section& section, const std::string& key, Duration& timeout) {
+  const Tree* value = section.find(key);
   std::string text;
-  if (value == nullptr || !section.read_scalar(*value, section.full_key("drain_timeout"), text))
-    return;
+  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), text)) return;
   const bool minutes = text.ends_with('m');
   const auto count = parse_integer<std::uint16_t>(text.substr(0, text.size() - 1));
   const Duration parsed = std::chrono::seconds(count.value_or(0) * (minutes ? 60 : 1));
   if (count && (minutes || text.ends_with('s')) && parsed <= kMaxDrainTimeout) {
     timeout = parsed;
   } else {
-    section.add_error(*value, "drain_timeout",
+    section.add_error(*value, key,
                       "\"" + text + "\" is not a duration from 0s to 10m, such as 30s");
   }
 }
@@ -175,13 +174,19 @@ void read_client(Section section, Diagnostics& warnings, Config& config) {
   read_port(section, "writer_port", config.client.writer_port);
   read_port(section, "reader_port", config.client.reader_port);
   check_distinct_ports(section, config);
-  read_drain_timeout(section, config.client.drain_timeout);
+  read_drain_timeout(section, "drain_timeout", config.client.drain_timeout);
+  read_drain_timeout(section, "transaction_timeout", config.client.transaction_timeout);
   read_virtual_ip(section, warnings, config);
   read_allowed_clients(section, warnings, config);
   read_client_tls(section, config);
   read_docker_bridge(section, config);
   check_secure_transport(section, config);
   read_publish(section, warnings, config);
+  section.read_choice("handover", {"overlap", "exclusive"},
+                      [&](std::size_t n) { config.client.exclusive_handover = n == 1; });
+  if (config.client.exclusive_handover && !config.galera.publish)
+    section.add_error(*section.find("handover"), "handover",
+                      "exclusive needs the proxies, which `publish: false` stops");
   section.report_unknown_keys();
 }
 

@@ -17,6 +17,16 @@ std::string proxy_statistics(const std::string& name, const agent::haproxy::Port
   return text;
 }
 
+std::string proxy_sessions(const std::string& name, const agent::haproxy::Port& port) {
+  std::string text;
+  for (const auto& server : port.servers) {
+    for (const std::string& client : server.clients)
+      text += "0x1: proto=tcpv4 src=" + client + " fe=" + name + " srv=" + server.node.value +
+              " ts=0\n";
+  }
+  return text;
+}
+
 }  // namespace
 
 FakeProgram::RunResult FakeProxy::start(const std::string& /*name*/,
@@ -43,6 +53,8 @@ agent::EffectResult FakeProxy::handle(const agent::CallProxy& call) {
 std::string FakeProxy::run(const std::vector<std::string>& command) {
   using enum agent::haproxy::ServerState;
   const std::string& verb = command.at(0);
+  if (command.at(1) == "sess")
+    return proxy_sessions("writer", state_.writer) + proxy_sessions("reader", state_.reader);
   if (verb == "show") {
     return "# pxname,svname,scur,status,addr,\n" + proxy_statistics("writer", state_.writer) +
            proxy_statistics("reader", state_.reader);
@@ -66,6 +78,7 @@ std::string FakeProxy::run(const std::vector<std::string>& command) {
     port.servers.erase(server);
   } else if (verb == "shutdown") {
     server->connections = 0;
+    server->clients.clear();
   } else if (command.at(3) == "addr") {
     server->address = command.at(4) + ":" + command.at(6);
   } else {

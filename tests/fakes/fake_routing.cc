@@ -50,6 +50,15 @@ agent::Rows catalog_rows(const FakeRoutingTables& tables) {
   return rows;
 }
 
+agent::Rows handover_rows(const FakeRoutingTables& tables) {
+  agent::Rows rows;
+  for (const auto& [node, handover] : tables.handovers) {
+    rows.rows.push_back({std::to_string(handover.version), node, join(handover.clients, ","),
+                         handover.forced ? "1" : "0"});
+  }
+  return rows;
+}
+
 bool are_tables_intact(const FakeRoutingTables& tables) {
   return tables.exist && tables.damage == TableDamage::None &&
          tables.record.version <= agent::routing::max_writer_version(tables.seqno);
@@ -63,6 +72,10 @@ void insert_routing_row(const std::string& statement, FakeRoutingTables& tables)
   } else if (statement.starts_with("INSERT INTO skep.catalog")) {
     tables.catalogs[values.at(1)] = {values.at(2), std::stoull(values.at(3)),
                                      std::stoull(values.at(4))};
+  } else if (statement.starts_with("INSERT INTO skep.handover")) {
+    const std::vector<std::string> clients = split(values.at(3), ',');
+    tables.handovers[values.at(1)] = {
+        std::stoull(values.at(2)), {clients.begin(), clients.end()}, values.at(4) == "1"};
   } else if (std::stoull(values.at(2)) > tables.record.version) {
     tables.record = {std::stoull(values.at(2)), NodeId(values.at(1)), std::stoull(values.at(3))};
   }
@@ -76,7 +89,8 @@ Result<agent::Rows> run_routing_statement(const std::string& statement,
   if (statement.starts_with("SELECT @@")) {
     return agent::Rows{{{member.read_only ? "1" : "0", member.wsrep_on ? "1" : "0",
                          member.rejects_queries ? "ALL" : "NONE", member.proxy_networks,
-                         "skep_monitor@" + member.client_address}}};
+                         "skep_monitor@" + member.client_address, member.runs_events ? "ON" : "OFF",
+                         member.redirect_url}}};
   }
   if (!ready || member.rejects_queries)
     return Error{Code::Unavailable, "1047 WSREP is not ready", Reason::SqlServerError};
@@ -84,6 +98,7 @@ Result<agent::Rows> run_routing_statement(const std::string& statement,
   if (tables.damage == TableDamage::Unreadable)
     return Error{Code::Unavailable, "1054 Unknown column", Reason::SqlServerError};
   if (statement.starts_with("SELECT node")) return catalog_rows(tables);
+  if (statement.starts_with("SELECT version")) return handover_rows(tables);
   if (statement.starts_with("SELECT ")) return routing_rows(statement, tables);
   if (member.read_only) return Error{Code::Unavailable, "1290 read-only", Reason::SqlServerError};
   if (tables.damage == TableDamage::RejectsWrites)
@@ -122,6 +137,23 @@ std::optional<agent::EffectResult> run_routing_check(const agent::RunSql& sql,
   if (!contains(sql.statements.back(), "lacks privileges on skep.")) return std::nullopt;
   if (are_tables_intact(tables)) return agent::Rows{};
   return agent::sql_error(1146, "skep.writer is missing or was changed");
+}
+
+bool switch_scheduler(const agent::RunSql& sql, const FakeRoutingTables& tables,
+                      bool& runs_events) {
+  if (contains(sql.statements, "SET GLOBAL event_scheduler = OFF")) {
+    runs_events = false;
+    return true;
+  }
+  const std::string& last = sql.statements.back();
+  if (!contains(last, "SET GLOBAL event_scheduler = ON")) return false;
+  if (std::stoull(text_between(last, "@version = ", " ")) == tables.record.version)
+    runs_events = true;
+  return true;
+}
+
+bool selects_events(const agent::RunSql& sql) {
+  return contains(sql.statements.back(), "END AS need");
 }
 
 bool run_routing_setup(const agent::RunSql& sql, FakeRoutingTables& tables) {

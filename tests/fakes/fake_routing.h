@@ -29,8 +29,9 @@ struct FakeRoutingTables {
   std::map<std::string, agent::routing::AccountRecord> accounts;  // By cluster ID.
   bool exist = false;
   agent::routing::WriterRecord record;
-  std::map<std::string, std::string> unreachable;                   // By observer.
-  std::map<std::string, agent::routing::CatalogRecord> catalogs{};  // By node.
+  std::map<std::string, std::string> unreachable;                     // By observer.
+  std::map<std::string, agent::routing::CatalogRecord> catalogs{};    // By node.
+  std::map<std::string, agent::routing::HandoverRecord> handovers{};  // By node.
   TableDamage damage = TableDamage::None;
   std::int64_t seqno = 0;  // The highest wsrep_last_committed of a member that has been queried.
   bool operator==(const FakeRoutingTables&) const = default;
@@ -49,6 +50,8 @@ struct FakeClientPort {
   bool wsrep_on = true;
   bool rejects_queries = false;
   bool too_many_connections = false;
+  bool runs_events = false;
+  std::string redirect_url{};
   std::string proxy_networks = "*";
   std::string client_address{};  // Where the member sees the connection come from.
   std::string certificate{};     // See fake_certificates.h. If empty, every client trusts it.
@@ -61,6 +64,12 @@ agent::EffectResult run_remote_sql(const agent::RunRemoteSql& sql, const FakeCli
 /// Returns the result of `sql` if it checks whether the tables are intact.
 std::optional<agent::EffectResult> run_routing_check(const agent::RunSql& sql,
                                                      const FakeRoutingTables& tables);
+
+/// Returns whether `sql` starts or stops the event scheduler. If so, applies it to `runs_events`.
+bool switch_scheduler(const agent::RunSql& sql, const FakeRoutingTables& tables, bool& runs_events);
+
+/// Returns whether `sql` selects the events that need something.
+bool selects_events(const agent::RunSql& sql);
 
 /// Returns whether `sql` creates the monitor account and the tables. If so, applies it to `tables`.
 bool run_routing_setup(const agent::RunSql& sql, FakeRoutingTables& tables);

@@ -47,6 +47,9 @@ defaults
 
 constexpr const char* kTryOtherReaders = "  retries 2\n  option redispatch 1\n";
 
+/// Lets a new connection wait for the longest handover. HAProxy retries once a second.
+constexpr const char* kAwaitWriter = "  retries 700\n  option redispatch 1\n";
+
 constexpr const char* kKeepalivedTemplate =
     R"(# Written by Skep. Manual changes will be overwritten.
 global_defs {{
@@ -139,6 +142,7 @@ Service haproxy_service(const protocol::NodeSpec& spec, std::uint32_t cores) {
                   fmt::arg("threads", std::max(1U, cores / kCoresPerThread)),
                   fmt::arg("address", spec.self().private_address)) +
       listen_section(spec, "writer", spec.endpoint.writer_port) + bridge_binding(spec.endpoint) +
+      (spec.endpoint.exclusive_handover ? kAwaitWriter : "") +
       listen_section(spec, "reader", spec.endpoint.reader_port) + kTryOtherReaders;
   // With -dR, HAProxy fails instead of sharing a port with another program.
   docker::ContainerSpec container = host_container(

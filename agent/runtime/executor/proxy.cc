@@ -16,7 +16,8 @@
 namespace skep::agent::executor {
 namespace {
 
-constexpr Bytes kMaxProxyResponse = mib(1);
+/// A list of sessions has about 300 bytes for each.
+constexpr Bytes kMaxProxyResponse = mib(16);
 
 Error proxy_error() {
   return {Code::Unavailable, std::string("HAProxy's admin socket: ") + std::strerror(errno)};

@@ -22,7 +22,7 @@
 namespace skep::coordinator::operations {
 namespace {
 
-/// Added to client.drain_timeout, which the agent enforces.
+/// Added to the limits of a drain, which the agent enforces.
 constexpr Duration kDrainTaskMargin{30'000};
 /// The agent gives MariaDB 300 s to shut down before it kills it.
 constexpr Duration kStopStepTimeout{420'000};
@@ -54,6 +54,14 @@ std::optional<RestartObstacle> check_can_return(const StepInput& input) {
   if (const auto* restart = std::get_if<RestartParams>(&input.operation.params))
     kind = restart->reboot || restart->update_packages ? RestartKind::Host : RestartKind::Member;
   return find_restart_obstacle(input, *input.node, kind);
+}
+
+bool stops_only_member(const OperationParams& params) {
+  if (const auto* restart = std::get_if<RestartParams>(&params))
+    return !restart->reboot && !restart->update_packages;
+  if (const auto* change = std::get_if<ReconfigureParams>(&params)) return change->to.publish;
+  return std::holds_alternative<UpgradeParams>(params) ||
+         std::holds_alternative<ResyncParams>(params);
 }
 
 }  // namespace
@@ -103,8 +111,10 @@ Outcome drain_member(const StepInput& input) {
   const bool assigned = input.state.has(fact::kTask.of(input.name));
   if (!assigned && gets_new_clients(input.fleet, *input.node) && input.elapsed <= kRerouteTimeout)
     return Wait{"sending new clients to the other nodes"};
-  Outcome outcome = run_task(input, {.kind = protocol::TaskKind::Drain},
-                             input.config.client.drain_timeout + kDrainTaskMargin);
+  Outcome outcome = run_task(
+      input,
+      {.kind = protocol::TaskKind::Drain, .keeps_proxy = stops_only_member(input.operation.params)},
+      input.config.client.max_drain_time() + kDrainTaskMargin);
   if (std::holds_alternative<Failed>(outcome)) return Done{};
   return outcome;
 }

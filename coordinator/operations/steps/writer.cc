@@ -33,9 +33,10 @@ Outcome move_writer(const StepInput& input) {
     if (node.phase != Phase::Online || !node.health) return true;
     const protocol::RoutingStatus& routing = node.health->routing;
     const NodeId& target = routing.dns_only ? routing.dns_writer : routing.proxy_writer;
-    return target.empty() || target == input.name;
+    return !routing.proxy_holding && (target.empty() || target == input.name);
   });
-  const bool timed_out = input.elapsed > kSwitchoverTimeout;
+  const Duration handover = moved ? input.config.client.transaction_timeout : Duration{0};
+  const bool timed_out = input.elapsed > kSwitchoverTimeout + handover;
   if (moved && (followed || timed_out)) return Done{};
   if (!timed_out) return Wait{"waiting for the proxies"};
   return Failed{{Code::TimedOut,

@@ -156,6 +156,9 @@ void add_database_settings(const Config& config, const protocol::ServerSettings&
     add("client.allow", ApplyBy::Online, allowed->empty() ? "[]" : join(*allowed, ", "));
   add("client.drain_timeout", ApplyBy::Online,
       std::to_string(client.drain_timeout.count() / 1000) + "s");
+  add("client.transaction_timeout", ApplyBy::Online,
+      std::to_string(client.transaction_timeout.count() / 1000) + "s");
+  add("client.handover", ApplyBy::RestartProxy, client.exclusive_handover ? "exclusive" : "");
   add("client.tls.names", ApplyBy::Online, join(config.client_tls.names, ", "));
 }
 

@@ -41,7 +41,7 @@ std::optional<Decision> continue_permit_drain(const PolicyInput& input, const No
   const std::uint64_t task = state.get(fact::kPermitDrainTask);
   const bool succeeded = node.health && node.health->task && node.health->task->id == task &&
                          node.health->task->state == protocol::TaskState::Succeeded;
-  if (succeeded || elapsed > kRerouteTimeout + input.config.client.drain_timeout) {
+  if (succeeded || elapsed > kRerouteTimeout + input.config.client.max_drain_time()) {
     // Another node may have failed since the permit was granted. It is then requested again.
     if (!describe_disruption_obstacle(input, node).empty() ||
         is_held_by_precondition(input, node)) {

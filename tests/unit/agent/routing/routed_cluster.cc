@@ -14,6 +14,7 @@ std::string describe_port(const haproxy::Port& port) {
   std::string draining;
   for (const haproxy::Server& server : port.servers) {
     if (server.state == haproxy::ServerState::Ready) ready.insert(server.node.value);
+    if (server.node.value == haproxy::kHoldServer) continue;
     if (server.state == haproxy::ServerState::Draining) draining += " (" + server.node.value + ")";
   }
   return (port.listening ? join(ready, " ") : "refuses") + draining;
@@ -40,7 +41,9 @@ RoutedCluster::RoutedCluster() {
 
 void RoutedCluster::run(Duration time) {
   for (const Tick end = now_ + time; now_ < end; now_ += kStep) {
+    if (invariant) invariant();
     for (Node& node : nodes) {
+      if (node.agent_is_down) continue;
       while (!node.results.empty() && node.results.begin()->first <= now_) {
         const auto& [id, result] = node.results.begin()->second;
         node.router.on_result(id, result, now_);
@@ -89,10 +92,57 @@ EffectResult RoutedCluster::execute(Node& node, const Effect& effect) {
     node.files.erase(removal->path);
     return Done{};
   }
-  if (auto result = fakes::run_routing_check(std::get<RunSql>(effect), tables)) return *result;
-  ++repairs;
-  EXPECT_TRUE(fakes::run_routing_setup(std::get<RunSql>(effect), tables));
+  return run_sql(node, std::get<RunSql>(effect));
+}
+
+EffectResult RoutedCluster::run_sql(Node& node, const RunSql& sql) {
+  const std::string& last = sql.statements.back();
+  if (auto result = fakes::run_routing_check(sql, tables)) return *result;
+  if (fakes::selects_events(sql)) return node.events;
+  if (fakes::switch_scheduler(sql, tables, node.member.runs_events)) return Rows{};
+  if (contains(last, "mysql.event")) {
+    node.event_changes.push_back(last);
+    node.events = {};
+  } else if (contains(last, "KILL CONNECTION")) {
+    close_clients(node, last);
+  } else if (last.starts_with("SET GLOBAL redirect_url")) {
+    node.member.redirect_url = text_between(last, "'", "'");
+  } else {
+    ++repairs;
+    EXPECT_TRUE(fakes::run_routing_setup(sql, tables));
+  }
   return Rows{};
+}
+
+void RoutedCluster::close_clients(const Node& member, const std::string& statement) {
+  const NodeId& name = spec.peers[static_cast<std::size_t>(&member - nodes.data())].node;
+  for (Node& node : nodes) {
+    for (haproxy::Server& server : node.proxy.state().writer.servers) {
+      std::erase_if(server.clients, [&](const std::string& client) {
+        return server.node == name && contains(statement, "'" + client + "'") &&
+               !(contains(statement, "INNODB_TRX") && in_transaction.contains(client));
+      });
+      server.connections = static_cast<std::uint32_t>(server.clients.size());
+    }
+  }
+}
+
+void RoutedCluster::connect(std::size_t node, const std::string& client) {
+  auto& servers = nodes[node].proxy.state().writer.servers;
+  const auto server =
+      std::ranges::find(servers, haproxy::ServerState::Ready, &haproxy::Server::state);
+  ASSERT_NE(server, servers.end());
+  server->clients.push_back(client);
+  ++server->connections;
+}
+
+std::string RoutedCluster::clients() const {
+  std::set<std::string> all;
+  for (const Node& node : nodes) {
+    for (const haproxy::Server& server : node.proxy.state().writer.servers)
+      all.insert(server.clients.begin(), server.clients.end());
+  }
+  return join(all, " ");
 }
 
 void RoutedCluster::send_spec(const std::set<std::size_t>& recipients) {

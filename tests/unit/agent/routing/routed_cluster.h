@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <array>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -31,6 +32,9 @@ class RoutedCluster : public testing::Test {
     std::multimap<Tick, std::pair<RequestId, EffectResult>> results;
     int proxy_changes = 0;
     std::set<std::string> files;
+    bool agent_is_down = false;
+    Rows events;  // What it answers when asked which events need something.
+    std::vector<std::string> event_changes;
   };
 
   /// Runs until the routes have settled, with sw1 as the writer.
@@ -40,6 +44,11 @@ class RoutedCluster : public testing::Test {
   void send_spec(const std::set<std::size_t>& recipients = {0, 1, 2});
   /// Makes `members` the Primary component, and notifies all nodes.
   void install_view(const std::set<std::size_t>& members);
+
+  /// Adds a client to the writer port of a proxy.
+  void connect(std::size_t node, const std::string& client);
+  /// Returns the clients of all writer ports: "a:1 b:2".
+  std::string clients() const;
 
   /// Each describes one port of a proxy: "sw2 (sw1)" if sw2 is ready and sw1 is draining.
   std::string writer_port(std::size_t node) const;
@@ -52,9 +61,13 @@ class RoutedCluster : public testing::Test {
   fakes::FakeRoutingTables tables;
   int failed_logins = 0;
   int repairs = 0;
+  std::set<std::string> in_transaction;  // Addresses of clients.
+  std::function<void()> invariant;       // Called after every step.
 
  private:
   EffectResult execute(Node& node, const Effect& effect);
+  EffectResult run_sql(Node& node, const RunSql& sql);
+  void close_clients(const Node& member, const std::string& statement);
 
   Tick now_{1h};
   std::uint64_t view_ = 0;

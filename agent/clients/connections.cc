@@ -1,0 +1,37 @@
+#include "agent/clients/connections.h"
+
+#include <fmt/format.h>
+
+#include "agent/clients/database.h"
+
+namespace skep::agent {
+namespace {
+
+/// A connection may end by itself meanwhile (1094), or be committing (1095).
+constexpr std::string_view kKillEach =
+    "BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1094, 1095 BEGIN END;"
+    " FOR client IN (SELECT ID FROM information_schema.PROCESSLIST WHERE {}) DO"
+    " KILL CONNECTION client.ID; END FOR; END";
+
+}  // namespace
+
+RunSql close_connections(const std::string& condition) {
+  return {.socket = std::string(database::kSocket),
+          .statements = {"SET SESSION wsrep_on = OFF, sql_select_limit = 100000",
+                         fmt::format(kKillEach, condition)}};
+}
+
+RunSql close_idle_connections(const std::string& condition) {
+  // The list of transactions is a cache. It is current if it has the one that is started here.
+  RunSql sql = close_connections(
+      condition +
+      " AND COMMAND = 'Sleep'"
+      " AND ID NOT IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX)"
+      " AND CONNECTION_ID() IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX)");
+  sql.statements.insert(sql.statements.begin() + 1,
+                        {"SET TRANSACTION ISOLATION LEVEL REPEATABLE READ",
+                         "START TRANSACTION WITH CONSISTENT SNAPSHOT"});
+  return sql;
+}
+
+}  // namespace skep::agent

@@ -1,0 +1,81 @@
+#include "agent/routing/client_mover.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "agent/clients/connections.h"
+#include "agent/clients/database.h"
+#include "agent/routing/routes.h"
+#include "common/log.h"
+#include "common/sql.h"
+#include "common/strings.h"
+#include "protocol/mariadb/server_settings.h"
+
+namespace skep::agent::routing {
+namespace {
+
+constexpr Duration kMoverRetryDelay{2'000};
+
+/// Returns the listed clients as SQL strings.
+std::vector<std::string> listed_clients(const Snapshot& snapshot, bool forced) {
+  std::vector<std::string> clients;
+  if (!snapshot.tables || !snapshot.tables->handovers) return clients;
+  for (const auto& [node, handover] : *snapshot.tables->handovers) {
+    if (handover.forced == forced)
+      std::ranges::transform(handover.clients, std::back_inserter(clients), quote_string);
+  }
+  return clients;
+}
+
+/// The server sends redirect_url to each client that logs in, and some drivers follow it. A
+/// certificate that the operator has supplied is not valid for the writer's address.
+std::string wanted_redirect(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
+  const Member* writer = active_writer(snapshot);
+  if (!spec.self().drained || writer == nullptr || writer->peer.node == spec.node ||
+      !spec.is_published() || !spec.endpoint.monitor.server_name.empty())
+    return "";
+  return fmt::format("mariadb://{}:{}", writer->peer.private_address, writer->peer.client_port);
+}
+
+std::optional<RunSql> next_move(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
+  const Member* own = snapshot.find(spec.node);
+  if (own == nullptr || own->usability == Usability::Down) return std::nullopt;
+  for (const bool forced : {true, false}) {
+    const std::vector<std::string> clients = listed_clients(snapshot, forced);
+    // Sessions on the Unix socket and the server's own threads have no port.
+    const std::string condition = "HOST LIKE '%:%' AND HOST IN (" + join(clients, ", ") + ")";
+    if (!clients.empty())
+      return forced ? close_connections(condition) : close_idle_connections(condition);
+  }
+  const std::string url = wanted_redirect(spec, snapshot);
+  if (own->redirect_url.value_or(url) == url ||
+      protocol::option_value(spec.galera.settings, "redirect_url"))
+    return std::nullopt;
+  return RunSql{.socket = std::string(database::kSocket),
+                .statements = {"SET GLOBAL redirect_url = " + quote_string(url)}};
+}
+
+}  // namespace
+
+bool has_clients_to_close(const Snapshot& snapshot) {
+  return snapshot.tables && snapshot.tables->handovers &&
+         std::ranges::any_of(*snapshot.tables->handovers,
+                             [](const auto& row) { return !row.second.clients.empty(); });
+}
+
+std::optional<RunSql> ClientMover::next(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                                        Tick now) {
+  if (in_flight_ || now < not_before_) return std::nullopt;
+  auto sql = next_move(spec, snapshot);
+  in_flight_ = sql.has_value();
+  return sql;
+}
+
+void ClientMover::on_result(const EffectResult& result, Tick now) {
+  in_flight_ = false;
+  not_before_ = now + (result ? kCloseInterval : kMoverRetryDelay);
+  if (!result) log::warn("moving_clients_failed", {{"error", result.error().message}});
+}
+
+}  // namespace skep::agent::routing
