@@ -9,6 +9,7 @@
 #include "agent/clients/server_state.h"
 #include "common/strings.h"
 #include "protocol/mariadb/binlog_settings.h"
+#include "protocol/mariadb/events.h"
 #include "protocol/mariadb/server_settings.h"
 #include "protocol/mariadb/server_sizes.h"
 
@@ -128,6 +129,11 @@ OptionLines peer_options(const NodeSpec& spec) {
   return lines;
 }
 
+/// Overrides the setting, because only the agent of the writer may start the scheduler.
+std::string scheduler_option(const NodeSpec& spec) {
+  return protocol::wants_event_scheduler(spec.galera.settings) ? "event_scheduler=OFF\n" : "";
+}
+
 std::string server_section(const NodeSpec& spec, const HostFacts& host, const OptionLines& extra) {
   std::string text = "[mariadb]\n" + join(server_options(spec, host), "\n") + "\n" +
                      join(replication_options(spec, host), "\n") + "\n";
@@ -144,7 +150,8 @@ std::string config_text(const NodeSpec& spec, const HostFacts& host) {
   // In UBI images, clients look for the socket in another directory. Those of 11.8 would use TLS
   // even on the socket, so an expired certificate would break `skep sql` and mariadb-backup.
   return "# Written by Skep. Manual changes will be overwritten.\n" +
-         server_section(spec, host, spec.galera.settings) + join(peer_options(spec), "\n") +
+         server_section(spec, host, spec.galera.settings) + scheduler_option(spec) +
+         join(peer_options(spec), "\n") +
          "\n\n[client]\nsocket=/run/mysqld/mysqld.sock\nskip-ssl\n\n[sst]\nsst-syslog=-1\n" +
          tls_sst_options(spec.tls);
 }

@@ -7,9 +7,6 @@
 namespace skep::agent {
 namespace {
 
-/// The sentinel has up to 3,000 rows, and the SQL client reads no more than 4,096.
-constexpr int kMaxOwnTableRows = 4'000;
-
 /// One statement, so that its metadata lock keeps the table from becoming a view while
 /// information_schema opens it.
 constexpr std::string_view kHasDefinition = R"sql(
@@ -53,7 +50,7 @@ std::string unless_intact(const OwnTable& table, const std::string& statements) 
   const std::string has_valid_rows = fmt::format(
       "SELECT COUNT(*) <= {} AND COUNT(*) = COUNT(NULLIF(valid, FALSE))"
       " FROM (SELECT {} AS valid FROM {} LIMIT {}) AS checked",
-      kMaxOwnTableRows, table.valid_row, base_table(table.name), kMaxOwnTableRows + 1);
+      table.max_rows, table.valid_row, base_table(table.name), table.max_rows + 1);
   // The rows come second, because reading a generated column can take any time.
   return fmt::format(
       "BEGIN NOT ATOMIC DECLARE intact BOOL DEFAULT FALSE;"

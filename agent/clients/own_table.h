@@ -18,6 +18,8 @@ struct OwnTable {
   std::string_view columns;
   std::string_view key;                 // "cluster, node"
   std::string_view valid_row = "TRUE";  // An SQL condition that holds for all that Skep writes.
+  /// The sentinel has up to 3,000 rows, and the SQL client reads no more than 4,096.
+  int max_rows = 4'000;
 };
 
 /// Overrides the global settings that would disturb statements on these tables, and limits their
@@ -29,8 +31,8 @@ inline constexpr const char* kOwnTableSession =
     " lock_wait_timeout = 1, innodb_lock_wait_timeout = 1";
 
 /// Returns a statement that changes nothing, and fails with Reason::SqlTableMissing unless the
-/// table is intact: it has exactly its definition and no trigger, at most 4,000 rows, all of them
-/// valid, and AUTO_INCREMENT values to spare.
+/// table is intact: it has exactly its definition and no trigger, at most `max_rows` rows, all of
+/// them valid, and AUTO_INCREMENT values to spare.
 std::string check_table(const OwnTable& table);
 
 /// Returns statements that replace the table with an empty one, unless it is intact. They lift the

@@ -43,11 +43,17 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
   if (auto call = has_proxy ? proxy_.next(*spec_, snapshot, now) : std::nullopt)
     requests.push_back({{RequestKind::Proxy}, *std::move(call)});
   if (snapshot) {
-    tables_.advance(*spec_, *snapshot, local, now, requests);
+    tables_.advance(*spec_, *snapshot, local, has_proxy ? proxy_.handover() : HandoverRecord{}, now,
+                    requests);
     if (auto call = dns_.next(*spec_, *snapshot, now))
       requests.push_back({{RequestKind::Dns}, *std::move(call)});
     if (auto change = marker_.next(*spec_, *snapshot, local, now))
       requests.push_back({{RequestKind::Marker}, *std::move(change)});
+    if (auto sql = mover_.next(*spec_, *snapshot, now))
+      requests.push_back({{RequestKind::Clients}, *std::move(sql)});
+    if (auto sql = events_.next(*spec_, *snapshot, now))
+      requests.push_back({{RequestKind::Events}, *std::move(sql)});
+    if (status_.proxy_holding || has_clients_to_close(*snapshot)) observer_.hurry(now);
   }
   for (const protocol::Peer& member : observer_.start_probes(now))
     requests.push_back({{RequestKind::Probe, member.node}, probe_member(*spec_, member)});
@@ -68,6 +74,7 @@ void Router::on_result(const RequestId& id, const EffectResult& result, Tick now
     case RequestKind::Record:
     case RequestKind::Reachability:
     case RequestKind::Catalog:
+    case RequestKind::Handover:
     case RequestKind::Repair:
       tables_.on_result(id.kind, result, now);
       observer_.expect_change(now);
@@ -84,6 +91,12 @@ void Router::on_result(const RequestId& id, const EffectResult& result, Tick now
     case RequestKind::Dns:
       dns_.on_result(result, now);
       break;
+    case RequestKind::Clients:
+      mover_.on_result(result, now);
+      break;
+    case RequestKind::Events:
+      events_.on_result(result, now);
+      break;
   }
 }
 
@@ -96,6 +109,7 @@ void Router::update_status(const std::optional<Snapshot>& snapshot) {
     status_.dns_writer = dns_.listed_writer();
   }
   if (!snapshot) return;
+  status_.scheduler = events_.status();
   status_.version = snapshot->record.version;
   status_.switchover = snapshot->record.switchover;
   // A repair that is still running could undo the next phase of a rotation.

@@ -6,8 +6,10 @@
 #include <optional>
 #include <vector>
 
+#include "agent/routing/client_mover.h"
 #include "agent/routing/difference_marker.h"
 #include "agent/routing/dns_publisher.h"
+#include "agent/routing/event_scheduler.h"
 #include "agent/routing/observer.h"
 #include "agent/routing/proxy_driver.h"
 #include "agent/routing/request.h"
@@ -44,6 +46,8 @@ class Router {
   ProxyDriver proxy_;
   DnsPublisher dns_;
   DifferenceMarker marker_;
+  ClientMover mover_;
+  EventScheduler events_;
   protocol::RoutingStatus status_;
   bool changed_ = false;  // Something has happened since the last advance().
   std::optional<Tick> due_;

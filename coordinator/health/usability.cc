@@ -134,7 +134,9 @@ void check_client_paths(const Fleet& fleet, const NodeState& node, Tick now,
 void check_forwarding(const NodeState& node, Conditions& conditions) {
   const protocol::RoutingStatus& report = node.health->routing;
   const bool drained = !node.spec.sent || node.spec.sent->self().drained;
-  if (drained || !report.proxy_up || report.writer.empty() || !report.proxy_writer.empty()) return;
+  if (drained || !report.proxy_up || report.proxy_holding || report.writer.empty() ||
+      !report.proxy_writer.empty())
+    return;
   conditions
       .critical(Reason::EndpointNotReady, "this node's proxy does not forward to the writer",
                 kRouteChangeTimeout)
@@ -146,6 +148,22 @@ void check_forwarding(const NodeState& node, Conditions& conditions) {
               "skep ssh " + node.name.value + " -- iptables -t nat -S  # look for other rules"}};
 }
 
+void check_events(const NodeState& node, Conditions& conditions) {
+  const protocol::SchedulerStatus& scheduler = node.health->routing.scheduler;
+  if (!scheduler.obstacle.empty()) {
+    conditions.warn(Reason::EventsNotRunning, "the writer cannot start the event scheduler")
+        .explanation = {.evidence = {scheduler.obstacle}, .fix = {"skep status"}};
+  }
+  if (!scheduler.running || scheduler.held.empty()) return;
+  conditions.warn(Reason::EventsHeld, "these events are off: " + join(scheduler.held, ", "))
+      .explanation = {
+      .cause =
+          "They were imported or restored, or the member on which they were changed failed before "
+          "it had told the others whether they are enabled.",
+      .fix = {"skep scheduler status", "skep scheduler enable",
+              "Run ALTER EVENT ... DISABLE as its definer for one that should stay off."}};
+}
+
 }  // namespace
 
 void check_usability(const Fleet& fleet, const NodeState& node, Tick now, Conditions& conditions) {
@@ -154,6 +172,7 @@ void check_usability(const Fleet& fleet, const NodeState& node, Tick now, Condit
   check_own_member(fleet, node, now, conditions);
   check_client_paths(fleet, node, now, conditions);
   check_forwarding(node, conditions);
+  check_events(node, conditions);
   if (report->store_error.empty() ||
       member_verdict(fleet, node.name, now).usability == Usability::RejectsQueries)
     return;

@@ -90,7 +90,9 @@ std::optional<Assignment> online_assignment(std::string_view option) {
   std::ranges::replace(variable, '-', '_');
   if (std::ranges::count(kDynamicVariables, variable) == 0) return std::nullopt;
   auto value = to_sql_literal(trim(option.substr(equals + 1)));
-  if (!value) return std::nullopt;
+  // The server accepts this value only at its start.
+  if (!value || (variable == "event_scheduler" && to_lower(*value) == "'disabled'"))
+    return std::nullopt;
   return Assignment{std::move(variable), *std::move(value)};
 }
 

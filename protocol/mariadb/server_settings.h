@@ -17,6 +17,9 @@ namespace skep::protocol {
 /// rejects writes to them, and writes in a session that has turned wsrep_on off.
 inline constexpr std::string_view kStrictWsrepMode = "STRICT_REPLICATION,DISALLOW_LOCAL_GTID";
 
+/// With GaleraSpec::converts_tables, such tables can be created, but not written.
+inline constexpr std::string_view kConvertingWsrepMode = "DISALLOW_LOCAL_GTID";
+
 /// In GaleraSpec::settings this option has the form A=1;B=2, and is merged with Skep's own value.
 inline constexpr std::string_view kProviderOptions = "wsrep_provider_options";
 

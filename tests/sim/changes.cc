@@ -226,8 +226,9 @@ Command rebuild(World& world) {
 constexpr auto kSucceeds = OperationState::Succeeded;
 constexpr auto kFails = OperationState::Failed;
 
-// CommandParams is not listed, because the engine changes no node for it.
-static_assert(std::variant_size_v<OperationParams> == 12, "add the new kind of operation below");
+// CommandParams and RepairParams are not listed: they stop no member, and their work is on rows,
+// which are not modeled.
+static_assert(std::variant_size_v<OperationParams> == 13, "add the new kind of operation below");
 
 constexpr Change kChanges[] = {
     {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},

@@ -47,6 +47,7 @@ Config random_config(Rng& rng, std::size_t min_nodes, std::size_t max_nodes) {
   config.galera.series = kOldSeries;
   config.galera.image = "skep/mariadb:" + config.galera.series;
   config.galera.cluster_name = "vega";
+  config.galera.settings = {"event_scheduler=ON"};
   config.client.image = "skep/proxy:1";
   add_application(config, kFirstApplication);
   config.probe_image = "docker.io/busybox:1.36";

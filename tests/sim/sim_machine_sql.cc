@@ -51,6 +51,14 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
   if (auto answer = fakes::answer_precondition(sql)) return *answer;
   if (auto answer = fakes::run_routing_check(sql, cluster_.galera.tables(node_).routing))
     return *answer;
+  if (fakes::selects_events(sql) ||
+      fakes::switch_scheduler(sql, cluster_.galera.tables(node_).routing,
+                              cluster_.galera.variables(node_).runs_events))
+    return rows;
+  if (last.starts_with("SET GLOBAL redirect_url")) {
+    cluster_.galera.variables(node_).redirect_url = text_between(last, "'", "'");
+    return rows;
+  }
   if (last.starts_with("SELECT @@wsrep_provider_options"))
     return Rows{{std::vector{cluster_.galera.provider_options(node_)}}};
   if (last.starts_with("SET GLOBAL wsrep_provider_options")) {

@@ -101,6 +101,7 @@ std::unique_ptr<Checker> check_no_extra_machines();
 std::unique_ptr<Checker> check_same_series_sst();
 std::unique_ptr<Checker> check_safe_failover();
 std::unique_ptr<Checker> check_one_writer();
+std::unique_ptr<Checker> check_one_scheduler();
 std::unique_ptr<Checker> check_no_failback();
 std::unique_ptr<Checker> check_no_odd_writer();
 std::unique_ptr<Checker> check_tables_repaired();

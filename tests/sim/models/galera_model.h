@@ -112,6 +112,8 @@ struct ClientVariables {
   /// Counts the statements that have created or dropped a table on this member alone. If it is odd,
   /// the table exists.
   std::uint64_t local_ddl = 0;
+  bool runs_events = false;  ///< event_scheduler.
+  std::string redirect_url{};
 };
 
 class GaleraModel {

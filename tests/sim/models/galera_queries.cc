@@ -81,6 +81,8 @@ fakes::FakeClientPort GaleraModel::client_port(const NodeId& node) const {
           .incoming_addresses = db.phase == Phase::Synced ? incoming_addresses(db) : "",
           .last_committed = db.position.seqno,
           .read_only = db.variables.read_only,
+          .runs_events = db.variables.runs_events,
+          .redirect_url = db.variables.redirect_url,
           .proxy_networks = db.variables.proxy_networks};
 }
 

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "common/strings.h"
+#include "protocol/mariadb/server_settings.h"
 #include "tests/sim/models/galera_model.h"
 
 namespace skep::sim {
@@ -77,12 +78,13 @@ void GaleraModel::continue_start(const NodeId& node,
 
 std::string GaleraModel::configured(const NodeId& node, const std::string& option) const {
   const auto text = members_.at(node).host.files->read(std::string(agent::database::kConfigPath));
-  return text_between(text.value_or(""), option + "=", "\n");
+  return protocol::option_value(split_lines(text.value_or("")), option).value_or("");
 }
 
 void GaleraModel::launch_server(const NodeId& node, const datadir::Launch& launch, Epoch epoch) {
   Member& db = member(node);
-  db.variables = {.proxy_networks = configured(node, "proxy_protocol_networks")};
+  db.variables = {.proxy_networks = configured(node, "proxy_protocol_networks"),
+                  .runs_events = configured(node, "event_scheduler") == "ON"};
   db.certificates = installed_certificates(node);
   db.sst_method = launch.rsync ? "rsync" : "mariabackup";
   db.position = launch.position.value_or(Position{.uuid = std::string(kZeroUuid)});

@@ -1,0 +1,152 @@
+#include "agent/routing/event_scheduler.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/effects/limits.h"
+#include "agent/effects/results.h"
+#include "common/log.h"
+#include "common/strings.h"
+#include "protocol/mariadb/events.h"
+
+namespace skep::agent::routing {
+namespace {
+
+constexpr Duration kEventPollInterval{2'000};
+constexpr Duration kIdleEventPollInterval{10'000};
+constexpr Duration kStopRetryDelay{500};
+/// No other member may have run events for this long. Schedules have whole seconds, and the clocks
+/// differ a little, so an earlier start could repeat the last run.
+constexpr Duration kSchedulerGap{2'000};
+/// A member that is in the view but cannot be probed has by then been stopped by its own agent.
+constexpr Duration kUnknownSchedulerTimeout{20'000};
+constexpr Duration kReportObstacleAfter{60'000};
+constexpr std::size_t kMaxHeldNames = 10;
+
+bool is_wanted(const protocol::NodeSpec& spec) {
+  return protocol::wants_event_scheduler(spec.galera.settings);
+}
+
+/// The source of a live import runs the events, and their writes arrive by replication.
+bool is_importing(const protocol::NodeSpec& spec) {
+  return spec.live_import && !spec.live_import->has_ended();
+}
+
+const Member* find_other_scheduler(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
+  const auto found = std::ranges::find_if(snapshot.members, [&](const Member& member) {
+    return member.peer.node != spec.node && member.runs_events == true;
+  });
+  return found == snapshot.members.end() ? nullptr : &*found;
+}
+
+std::string display_name(const ScheduledEvent& event) {
+  std::string name = event.database + "." + event.name;
+  std::ranges::replace_if(
+      name, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
+  return name;
+}
+
+}  // namespace
+
+std::optional<RunSql> EventScheduler::next(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                                           Tick now) {
+  const Member* own = snapshot.find(spec.node);
+  if (own == nullptr) return std::nullopt;
+  if (std::exchange(first_call_, false)) may_be_on_ = is_wanted(spec);
+  const bool is_down = own->usability == Usability::Down;
+  const bool is_writer = snapshot.record.writer == spec.node && !is_down;
+  const bool taken_over = find_other_scheduler(spec, snapshot) != nullptr;
+  const bool allowed = is_writer && !is_importing(spec) && !taken_over;
+  const bool may_run = allowed && is_wanted(spec);
+  const std::string obstacle = describe_obstacle(spec, snapshot, now);
+
+  status_.running = !is_down && own->runs_events.value_or(status_.running);
+  if (status_.running || !is_writer || !is_wanted(spec) || is_importing(spec)) stopped_since_ = now;
+  const std::string& cause = obstacle.empty() ? error_ : obstacle;
+  status_.obstacle = now - stopped_since_ >= kReportObstacleAfter ? cause : "";
+
+  // A scheduler that was started by hand may stay on while its member is the writer.
+  const bool must_stop = (may_be_on_ && !may_run) || (own->runs_events == true && !allowed);
+  if (must_stop) {
+    changes_.clear();
+    starting_ = false;
+  }
+  if (awaiting_ != Awaiting::Nothing) return std::nullopt;
+  if (must_stop && snapshot.record.version > 0) {
+    if (now < next_stop_) return std::nullopt;
+    awaiting_ = Awaiting::Stop;
+    // After a failover, a run that was frozen or cut off may be one that the successor repeats.
+    return stop_scheduler(is_down || (taken_over && !is_writer));
+  }
+
+  const bool may_start = may_run && obstacle.empty() && own->runs_events == false;
+  starting_ = starting_ && may_start;
+  if (events_) plan_changes(spec, snapshot, may_run);
+  if (!changes_.empty()) {
+    awaiting_ = Awaiting::Change;
+    RunSql change = std::move(changes_.front());
+    changes_.pop_front();
+    return change;
+  }
+  if (is_down || now < due_) return std::nullopt;
+  due_ = now + (is_wanted(spec) ? kEventPollInterval : kIdleEventPollInterval);
+  starting_ = may_start;
+  awaiting_ = Awaiting::Events;
+  return select_events(spec);
+}
+
+/// Returns why another member may still be running events, or "".
+std::string EventScheduler::describe_obstacle(const protocol::NodeSpec& spec,
+                                              const Snapshot& snapshot, Tick now) {
+  const bool has_unknown = std::ranges::any_of(snapshot.members, [](const Member& member) {
+    return member.usability != Usability::Down && !member.runs_events;
+  });
+  const Member* other = find_other_scheduler(spec, snapshot);
+  if (other != nullptr || snapshot.record.writer != spec.node || snapshot.spec_outdated ||
+      (has_unknown && snapshot.record_age < kUnknownSchedulerTimeout))
+    last_seen_elsewhere_ = now;
+  if (other != nullptr)
+    return "the scheduler of " + other->peer.node.value + " is on, and its agent does not stop it";
+  const bool recent = std::min(now - last_seen_elsewhere_, snapshot.record_age) < kSchedulerGap;
+  return recent ? "another member may be running them" : "";
+}
+
+void EventScheduler::plan_changes(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                                  bool may_run) {
+  const std::vector<ScheduledEvent> events = *std::exchange(events_, std::nullopt);
+  status_.held.clear();
+  if (std::ranges::count(events, EventNeed::Record, &ScheduledEvent::need) > 0)
+    changes_.push_back(record_events(spec));
+  for (const ScheduledEvent& event : events) {
+    // A scheduler that starts would run an overdue event, which its predecessor may have done.
+    const bool skip = event.overdue && starting_;
+    if (skip) log::warn("overdue_event_disabled", {{"name", display_name(event)}});
+    if (skip || event.need == EventNeed::Disable)
+      changes_.push_back(change_locally({set_event_status(event, false, skip)}));
+    if (!skip && event.need == EventNeed::Enable)
+      changes_.push_back(change_locally({set_event_status(event, true, !may_run)}));
+    if (event.need == EventNeed::Held && status_.held.size() < kMaxHeldNames)
+      status_.held.push_back(display_name(event));
+  }
+  // The next poll shows whether all overdue events have been disabled.
+  if (!starting_ || std::ranges::any_of(events, &ScheduledEvent::overdue)) return;
+  may_be_on_ = true;
+  changes_.push_back(start_scheduler(spec, snapshot.record.version));
+}
+
+void EventScheduler::on_result(const EffectResult& result, Tick now) {
+  const Awaiting awaited = std::exchange(awaiting_, Awaiting::Nothing);
+  const auto rows = as<Rows>(result);
+  const std::string before =
+      std::exchange(error_, rows ? "" : truncated(rows.error().message, kMaxReportTextBytes));
+  // A server that is not running starts with its scheduler off.
+  const bool is_stopped = !rows && rows.error().code == Code::NotFound;
+  if (!rows && !is_stopped && error_ != before)
+    log::warn("event_query_failed", {{"error", error_}});
+  if (awaited == Awaiting::Events && rows) events_ = parse_events(*rows);
+  if (awaited != Awaiting::Stop) return;
+  next_stop_ = now + kStopRetryDelay;
+  if (rows || is_stopped) may_be_on_ = false;
+}
+
+}  // namespace skep::agent::routing
