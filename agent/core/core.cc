@@ -118,6 +118,7 @@ std::optional<Tick> Core::due() const {
   if (!s.pending_assign) due = earliest(due, s.task_runner.due());
   if (!s.pending_assign) due = earliest(due, s.precondition_monitor.due());
   due = earliest(due, s.catalog_scanner.due());
+  due = earliest(due, earliest(s.write_delay.due(), s.table_converter.due()));
   due = earliest(due, s.follower.due());
   if (s.connected) due = earliest(due, s.health_due);
   if (s.connected && s.hello_retry_pending) due = earliest(due, s.hello_retry_due);

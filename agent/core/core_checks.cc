@@ -1,4 +1,4 @@
-// Connects the precondition monitor, the catalog scanner and the import's follower to the core.
+// Connects the precondition monitor, agent/catalog and the import's follower to the core.
 
 #include <utility>
 
@@ -34,6 +34,15 @@ void Core::State::run_checks(Tick now) {
   if (const auto due = catalog_scanner.due(); due && *due <= now)
     start(catalog_scanner.next(now), ForCheck::Catalog, Lane::Catalog);
 
+  const bool converts =
+      spec->galera.converts_tables && !spec->paused && router.status().writer == spec->node;
+  write_delay.set_active(converts);
+  if (const auto due = write_delay.due(); due && *due <= now)
+    start({write_delay.next()}, ForCheck::WriteDelay, Lane::Routing);
+  table_converter.set_active(converts);
+  if (const auto due = table_converter.due(); due && *due <= now)
+    start({table_converter.next(now)}, ForCheck::Conversion, Lane::Routing);
+
   follower.set_member(monitor.member_running());
   if (const auto due = follower.due(); due && *due <= now)
     start(follower.next(now), ForCheck::Import, Lane::Routing);
@@ -59,6 +68,8 @@ void Core::State::on_check_results(ForCheck check, std::span<const EffectResult>
                                    Tick now) {
   status_dirty = precondition_monitor.is_rechecking();
   if (check == ForCheck::Catalog) return catalog_scanner.on_results(results, now);
+  if (check == ForCheck::WriteDelay) return write_delay.on_result(results.front(), now);
+  if (check == ForCheck::Conversion) return table_converter.on_result(results.front(), now);
   if (check == ForCheck::Import)
     return follower.on_results(results, router.status().writer == spec->node, now);
   preconditions_requested_at.reset();

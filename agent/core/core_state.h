@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "agent/catalog/scanner.h"
+#include "agent/catalog/table_converter.h"
 #include "agent/core/core.h"
 #include "agent/core/permit.h"
 #include "agent/core/report_queue.h"
@@ -55,7 +56,7 @@ struct ForLog {
 };
 struct ForTask {};
 struct ForRegistrar {};
-enum class ForCheck : std::uint8_t { Preconditions, Catalog, Import };
+enum class ForCheck : std::uint8_t { Preconditions, Catalog, Import, WriteDelay, Conversion };
 enum class ForFailover : std::uint8_t { ExitDetector, TimeoutOverride };
 using Purpose = std::variant<ForReconciler, ForProbe, ForStore, ForLog, routing::RequestId,
                              ForFailover, ForCheck, ForTask, ForRegistrar>;
@@ -108,6 +109,8 @@ struct Core::State {
   preconditions::Monitor precondition_monitor;
   std::optional<Tick> preconditions_requested_at;  // Set while their effects are in flight.
   catalog::Scanner catalog_scanner;
+  catalog::WriteDelay write_delay;
+  catalog::TableConverter table_converter;
   live_import::Follower follower;
   ReportQueue queue;
 

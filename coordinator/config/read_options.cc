@@ -60,8 +60,10 @@ void read_options(Section& galera, Diagnostics& warnings, const options::FileSou
                             .has_gcache = config.galera.gcache.count > 0};
   if (const auto& binlog = config.backup.binlog; binlog.enabled)
     keys.archived_binlog_limit = binlog.max_local_size;
-  galera.read_choice("unreplicated_writes", {"reject", "allow"},
-                     [&](std::size_t n) { keys.allows_unreplicated_writes = n == 1; });
+  galera.read_choice("unreplicated_writes", {"reject", "allow", "convert"}, [&](std::size_t n) {
+    config.galera.converts_tables = n == 2;
+    if (n > 0) keys.wsrep_mode = n == 1 ? "" : protocol::kConvertingWsrepMode;
+  });
   options::OptionFile written = read_config_file(galera, files, config);
   if (const Tree* settings = galera.find("settings")) {
     if (settings->kind != Tree::Kind::Map) {

@@ -129,9 +129,10 @@ std::string list_tables(const CatalogMembers& members, protocol::TableList Catal
 
 /// `galera.unreplicated_writes: allow` takes effect through this setting.
 bool allows_unreplicated_tables(const Config& config) {
-  return std::ranges::any_of(config.galera.settings, [](const std::string& line) {
-    return line.starts_with("wsrep_mode=") && !contains(line, "STRICT_REPLICATION");
-  });
+  return !config.galera.converts_tables &&
+         std::ranges::any_of(config.galera.settings, [](const std::string& line) {
+           return line.starts_with("wsrep_mode=") && !contains(line, "STRICT_REPLICATION");
+         });
 }
 
 void check_unsafe_tables(const CatalogMembers& members, const Config& config,

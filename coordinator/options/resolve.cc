@@ -140,20 +140,23 @@ class Resolver {
   }
 
   void merge_wsrep_mode() {
-    const bool strict = !keys_.allows_unreplicated_writes;
+    const std::string_view base = keys_.wsrep_mode;
     Option* option = find("wsrep_mode");
     if (option == nullptr) {
-      if (!strict) server_.push_back({"wsrep_mode", ""});
+      if (base != protocol::kStrictWsrepMode) server_.push_back({"wsrep_mode", std::string(base)});
       return;
     }
     const auto requested = split(to_upper(option->value.value_or("")), ',');
-    if (strict && requested.empty())
+    if (!base.empty() && requested.empty())
       report_managed(*option, "set `galera.unreplicated_writes: allow` instead");
-    auto flags = split(strict ? protocol::kStrictWsrepMode : "", ',');
+    auto flags = split(base, ',');
     for (const std::string& item : requested) {
       const std::string flag = trim(item);
       if (flag == "BINLOG_ROW_FORMAT_ONLY" || flag == "ALL") {
         report(Level::Error, *option, "refused: " + flag + " rejects CREATE USER and GRANT");
+      } else if (flag.starts_with("REPLICATE_") && base == protocol::kConvertingWsrepMode) {
+        report(Level::Error, *option,
+               "refused: with " + flag + ", a conversion can deadlock the cluster");
       } else if (flag.starts_with("REPLICATE_")) {
         report(Level::Warning, *option, flag + " is experimental and can make the members differ");
       }

@@ -4,10 +4,12 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/units.h"
 #include "coordinator/options/option.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::options {
 
@@ -15,7 +17,7 @@ namespace skep::coordinator::options {
 struct RelatedKeys {
   bool has_buffer_pool = false;
   bool has_gcache = false;
-  bool allows_unreplicated_writes = false;
+  std::string_view wsrep_mode = protocol::kStrictWsrepMode;  // From galera.unreplicated_writes.
   /// backup.binlog.max_local_size, if backups archive the binary log.
   std::optional<Bytes> archived_binlog_limit{};
 };
