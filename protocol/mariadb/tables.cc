@@ -34,16 +34,41 @@ std::string encode_column(const Column& column) {
   return "QUOTE(CAST(" + value + " AS BINARY))";
 }
 
-/// Returns the condition that a row's key is greater than @VARIABLE0, @VARIABLE1 and so on.
-std::string key_is_after(const Table& table, std::string_view variable, std::size_t part = 0) {
+/// Returns the condition that a row's key is greater than `values`, which are SQL expressions.
+std::string key_is_after(const Table& table, const std::vector<std::string>& values,
+                         std::size_t part = 0) {
   const std::string column = quote_identifier(table.key[part]);
-  if (part + 1 == table.key.size()) return fmt::format("({} > @{}{})", column, variable, part);
-  return fmt::format("({0} > @{1}{2} OR {0} = @{1}{2} AND {3})", column, variable, part,
-                     key_is_after(table, variable, part + 1));
+  if (part + 1 == table.key.size()) return fmt::format("({} > {})", column, values[part]);
+  return fmt::format("({0} > {1} OR {0} = {1} AND {2})", column, values[part],
+                     key_is_after(table, values, part + 1));
 }
 
-std::string qualified_name(const TableName& name) {
-  return quote_identifier(name.database) + "." + quote_identifier(name.table);
+bool is_binary_key(const Table& table, std::size_t part) {
+  return std::ranges::find(table.columns, table.key[part], &Column::name)->type.ends_with("binary");
+}
+
+/// Returns an expression for the key in @end0, @end1 and so on: "x3132,x616263" for (12, 'abc').
+std::string encode_position(const Table& table) {
+  std::vector<std::string> parts;
+  for (std::size_t i = 0; i < table.key.size(); ++i) {
+    parts.push_back(fmt::format("CONCAT('x', HEX(CONVERT(@end{} USING {})))", i,
+                                is_binary_key(table, i) ? "binary" : "utf8mb4"));
+  }
+  return parts.empty() ? "''" : "IF(@end0 IS NULL, '', CONCAT_WS(',', " + join(parts, ", ") + "))";
+}
+
+/// Returns a literal for each column of the key, or none if `position` does not fit the table.
+std::vector<std::string> decode_position(const Table& table, const std::string& position) {
+  std::vector<std::string> values = split(position, ',');
+  if (values.size() != table.key.size()) return {};
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (!values[i].starts_with('x') ||
+        values[i].find_first_not_of("0123456789ABCDEF", 1) != std::string::npos)
+      return {};
+    values[i] = fmt::format("{} X'{}'", is_binary_key(table, i) ? "_binary" : "_utf8mb4",
+                            values[i].substr(1));
+  }
+  return values;
 }
 
 void add_key_column(Table& table, const std::string& name, const std::string& position) {
@@ -54,6 +79,10 @@ void add_key_column(Table& table, const std::string& name, const std::string& po
 }
 
 }  // namespace
+
+std::string qualified_name(const TableName& name) {
+  return quote_identifier(name.database) + "." + quote_identifier(name.table);
+}
 
 std::string base_table_sql(const TableName& name) {
   return qualified_name(name) + " USE INDEX ()";
@@ -79,14 +108,18 @@ SELECT 'key', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, SEQ_IN_INDEX, ''
       condition, kStoresRows);
 }
 
-std::string list_names_sql(const TableName& after, std::size_t limit) {
+std::string list_names_sql(const TableName& after, std::size_t limit, std::int64_t changed_since) {
+  // CREATE_TIME is that of the definition's file. Reading it opens the table in its engine.
+  const std::string changed =
+      changed_since == 0 ? ""
+                         : fmt::format(" AND UNIX_TIMESTAMP(CREATE_TIME) >= {}", changed_since);
   return fmt::format(
       "SELECT TABLE_SCHEMA, TABLE_NAME, COUNT(*) OVER () FROM information_schema.TABLES"
       " WHERE {0} AND (BINARY TABLE_SCHEMA > {1} OR BINARY TABLE_SCHEMA = {1}"
       " AND BINARY TABLE_NAME > {2}) AND {3}"
       " ORDER BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME LIMIT {4}",
-      kIsComparedSchema, quote_string(after.database), quote_string(after.table), kStoresRows,
-      limit);
+      kIsComparedSchema, quote_string(after.database), quote_string(after.table),
+      kStoresRows + changed, limit);
 }
 
 Tables parse_tables(const std::vector<SqlRow>& rows) {
@@ -112,30 +145,38 @@ std::set<TableName> parse_views(const std::vector<SqlRow>& rows) {
   return views;
 }
 
-std::string checksum_chunk_sql(const TableName& name, const Table& table, bool first,
-                               std::uint64_t size) {
-  std::string source = base_table_sql(name);
-  std::string sql;
+Chunk select_chunk(const TableName& name, const Table& table, bool first, std::uint64_t size,
+                   const std::string& start) {
+  if (table.key.empty()) return {"SET @end0 = NULL;\n", base_table_sql(name)};
+  Chunk chunk;
   std::vector<std::string> key;
+  std::vector<std::string> after;
   std::vector<std::string> end;
   for (const std::string& column : table.key) {
-    sql += fmt::format("SET @start{0} = @end{0}; ", key.size());
+    chunk.prepare += fmt::format("SET @start{0} = @end{0}; ", key.size());
+    after.push_back(fmt::format("@start{}", key.size()));
     end.push_back(fmt::format("@end{}", key.size()));
     key.push_back(quote_identifier(column));
   }
-  sql += "SET @end0 = NULL;\n";
-  if (!key.empty()) {
-    source = qualified_name(name) + " FORCE INDEX (PRIMARY) WHERE " +
-             (first ? "TRUE" : key_is_after(table, "start"));
-    sql += fmt::format("SELECT {0} INTO {1} FROM {2} ORDER BY {0} LIMIT {3}, 1;\n", join(key, ", "),
-                       join(end, ", "), source, size - 1);
-    source += " AND (@end0 IS NULL OR NOT " + key_is_after(table, "end") + ")";
-  }
+  if (first) after = decode_position(table, start);
+  chunk.source = qualified_name(name) + " FORCE INDEX (PRIMARY) WHERE " +
+                 (after.empty() ? "TRUE" : key_is_after(table, after));
+  chunk.prepare +=
+      fmt::format("SET @end0 = NULL;\nSELECT {0} INTO {1} FROM {2} ORDER BY {0} LIMIT {3}, 1;\n",
+                  join(key, ", "), join(end, ", "), chunk.source, size - 1);
+  chunk.source += " AND (@end0 IS NULL OR NOT " + key_is_after(table, end) + ")";
+  return chunk;
+}
+
+std::string checksum_chunk_sql(const TableName& name, const Table& table, bool first,
+                               std::uint64_t size, const std::string& start) {
+  const Chunk chunk = select_chunk(name, table, first, size, start);
   std::string values = "''";
   for (const Column& column : table.columns) values += ", " + encode_column(column);
-  const std::string hash = "CAST(CONV(LEFT(MD5(CONCAT_WS(',', " + values + ")), 16), 16, 10)";
-  return sql + "SELECT @end0 IS NULL, COUNT(*), IFNULL(SUM(" + hash +
-         " AS UNSIGNED)), 0) % 18446744073709551616 FROM " + source + ";\n";
+  return fmt::format(
+      "{}SELECT {}, COUNT(*), IFNULL(SUM(CAST(CONV(LEFT(MD5(CONCAT_WS(',', {})), 16), 16, 10)"
+      " AS UNSIGNED)), 0) % 18446744073709551616 FROM {};\n",
+      chunk.prepare, encode_position(table), values, chunk.source);
 }
 
 std::uint64_t next_chunk_size(std::uint64_t size, Duration took) {

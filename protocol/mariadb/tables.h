@@ -26,6 +26,9 @@ inline std::string to_string(const TableName& name) {
   return name.database + "." + name.table;
 }
 
+/// Returns "`shop`.`orders`", for SQL.
+std::string qualified_name(const TableName& name);
+
 /// Returns the table for a FROM clause. If it has been replaced by a view, the statement fails
 /// without opening that, because a view accepts no index hint. No index is used.
 std::string base_table_sql(const TableName& name);
@@ -53,15 +56,26 @@ Tables parse_tables(const std::vector<SqlRow>& rows);
 std::set<TableName> parse_views(const std::vector<SqlRow>& rows);
 
 /// Lists the first `limit` of those tables that follow `after`, with the same job account. Each row
-/// has the database, the name, and the number of all tables that follow `after`.
-std::string list_names_sql(const TableName& after, std::size_t limit);
+/// has the database, the name, and the number of all tables that follow `after`. With
+/// `changed_since`, in seconds since 1970, it lists only tables that DDL has touched since then.
+std::string list_names_sql(const TableName& after, std::size_t limit, std::int64_t changed_since);
 
-/// Reads the first or the next `size` rows, or all rows of a table without a key. The position is
-/// kept in the session. The result is one row: whether the table has ended (0 or 1), the number of
-/// rows, and the sum of their hashes modulo 2^64. That sum does not depend on the order of the
-/// rows, and duplicates do not cancel each other. Like base_table_sql(), it never reads a view.
+/// The first or the next `size` rows of a table, or all rows if it has no key. The position is kept
+/// in the session. Like base_table_sql(), it never reads a view.
+struct Chunk {
+  std::string prepare;  // Statements that find its end. @end0 is NULL if the table ends first.
+  std::string source;   // What follows FROM.
+};
+
+/// The first chunk begins after `start`, which is empty or a result of checksum_chunk_sql().
+Chunk select_chunk(const TableName& name, const Table& table, bool first, std::uint64_t size,
+                   const std::string& start = "");
+
+/// Reads that chunk. The result is one row: its last key, or "" if the table has ended, the number
+/// of rows, and the sum of their hashes modulo 2^64. That sum does not depend on the order of the
+/// rows, and duplicates do not cancel each other.
 std::string checksum_chunk_sql(const TableName& name, const Table& table, bool first,
-                               std::uint64_t size);
+                               std::uint64_t size, const std::string& start = "");
 
 inline constexpr std::uint64_t kMinChunkRows = 1'000;
 /// Adapts the size so that a chunk takes about a quarter of a second.

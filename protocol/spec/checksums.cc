@@ -24,7 +24,8 @@ Result<bool> add_chunk(const std::vector<SqlRow>& result, TableChecksum& sum) {
     return Error{Code::Corrupt, "MariaDB returned no checksum"};
   sum.rows += rows;
   sum.checksum += checksum;
-  return result[0][0] == "0";
+  sum.end = result[0][0];
+  return !sum.end.empty();
 }
 
 bool has_same_content(const TableChecksum& a, const TableChecksum& b) {

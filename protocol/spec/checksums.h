@@ -15,8 +15,8 @@
 
 namespace skep::protocol {
 
-/// One task reads a *page* of at most this many tables. Whatever their names, its result then fits
-/// into a health sample and into the agent's record of the task.
+/// One task lists or reads a *page* of at most this many tables. Whatever their names, its result
+/// then fits into a health sample and into the agent's record of the task.
 inline constexpr std::size_t kTablesPerPage = 100;
 
 void fields(Is<TableName> auto& m, auto&& f) {
@@ -24,20 +24,38 @@ void fields(Is<TableName> auto& m, auto&& f) {
   f("table", m.table);
 }
 
+/// The part of a table that one snapshot covers.
+struct TableSlice {
+  TableName name{};
+  std::string start{};     // The TableChecksum::end of the previous slice. Empty for the first.
+  std::uint64_t rows = 0;  // A table without a key is read whole.
+  bool operator==(const TableSlice&) const = default;
+};
+
+void fields(Is<TableSlice> auto& m, auto&& f) {
+  f("name", m.name);
+  f("start", m.start);
+  f("rows", m.rows);
+}
+
 /// All `members` get the same task, with the same ID.
 struct ChecksumRequest {
-  std::vector<NodeId> members{};    // The first one runs the barrier.
-  std::vector<TableName> tables{};  // If empty, the member's first tables that follow `after`.
+  std::vector<NodeId> members{};  // The first one runs the barrier.
+  std::vector<TableSlice> slices{};
+  std::uint32_t rest = 1;  // The reader rests this many times as long as it works.
+  /// Without slices, the task only lists the member's first tables that follow `after`. See
+  /// list_names_sql().
   TableName after{};
-  std::uint64_t tables_done = 0;  // For display: how many earlier pages have had.
+  std::int64_t changed_since = 0;
   bool operator==(const ChecksumRequest&) const = default;
 };
 
 void fields(Is<ChecksumRequest> auto& m, auto&& f) {
   f("members", m.members);
-  f("tables", m.tables);
+  f("slices", m.slices);
+  f("rest", m.rest);
   f("after", m.after);
-  f("tables_done", m.tables_done);
+  f("changed_since", m.changed_since);
 }
 
 enum class TableKind : std::uint8_t { Absent, Table, View, Unreadable };
@@ -46,7 +64,7 @@ constexpr EnumNames<4> enum_names(TableKind) {
   return {"absent", "table", "view", "unreadable"};
 }
 
-/// One table on one server.
+/// One table, or a slice of it, on one server.
 struct TableChecksum {
   TableName name{};
   TableKind kind = TableKind::Absent;
@@ -55,6 +73,7 @@ struct TableChecksum {
   std::string columns{};     // A hash of their names and types.
   std::uint64_t rows = 0;
   std::uint64_t checksum = 0;
+  std::string end{};    // The last key that was read, if more rows may follow.
   std::string error{};  // For display: why it is Unreadable.
   bool operator==(const TableChecksum&) const = default;
 };
@@ -67,20 +86,26 @@ void fields(Is<TableChecksum> auto& m, auto&& f) {
   f("columns", m.columns);
   f("rows", m.rows);
   f("checksum", m.checksum);
+  f("end", m.end);
   f("error", m.error);
 }
 
 struct ChecksumResult {
-  std::int64_t seqno = -1;              // Of the snapshot.
-  std::vector<TableChecksum> tables{};  // In the order of their names.
-  bool more = false;                    // The page has ended before the last table.
+  std::int64_t seqno = -1;  // Of the snapshot.
+  /// One for each of the first slices, and at least one. Only the last can have an `end`.
+  std::vector<TableChecksum> tables{};
+  std::vector<TableName> listed{};  // In order.
+  std::uint64_t unlisted = 0;       // The number of tables that follow those.
+  std::int64_t listed_at = 0;       // The member's time before it listed them, in seconds.
   bool operator==(const ChecksumResult&) const = default;
 };
 
 void fields(Is<ChecksumResult> auto& m, auto&& f) {
   f("seqno", m.seqno);
   f("tables", m.tables);
-  f("more", m.more);
+  f("listed", m.listed);
+  f("unlisted", m.unlisted);
+  f("listed_at", m.listed_at);
 }
 
 /// Returns the entry for a table whose rows have yet to be added.

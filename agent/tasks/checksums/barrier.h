@@ -44,7 +44,7 @@ BEGIN NOT ATOMIC
   DECLARE seqno BIGINT;
   DECLARE barrier CURSOR FOR SELECT COUNT(*) FROM information_schema.PROCESSLIST
     WHERE STATE = 'Waiting for table metadata lock'
-      AND INFO LIKE 'ALTER TABLE skep_verify.barrier %';
+      AND INFO LIKE 'TRUNCATE TABLE skep_verify.barrier';
   REPEAT
     SET polls = polls + 1 + SLEEP(0.005);
     OPEN barrier; FETCH barrier INTO waiting; CLOSE barrier;
@@ -65,6 +65,7 @@ SAVEPOINT aligned)sql";
 std::string announce(const NodeId& node, std::uint64_t task);
 /// Fails unless all `members` announce themselves in time.
 std::string await_members(std::size_t members, std::uint64_t task);
-inline constexpr const char* kRunBarrier = "ALTER TABLE skep_verify.barrier COMMENT ''";
+/// Unlike other DDL, this does not make agent/catalog scan the schemas again.
+inline constexpr const char* kRunBarrier = "TRUNCATE TABLE skep_verify.barrier";
 
 }  // namespace skep::agent::tasks::barrier

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "agent/clients/database.h"
-#include "agent/effects/results.h"
 #include "agent/tasks/checksums/barrier.h"
 #include "common/job_account.h"
 #include "common/strings.h"
@@ -18,7 +17,9 @@ using protocol::TableKind;
 
 /// A listing opens every table, and a table without a key is a single chunk.
 constexpr Duration kTableReadTimeout = std::chrono::hours(6);
-constexpr Duration kMaxChunkRest{10'000};
+constexpr Duration kMaxChunkRest{20'000};
+/// No table is begun after this time. A snapshot keeps InnoDB from purging old row versions.
+constexpr Duration kMaxPageTime{20'000};
 constexpr std::size_t kMaxTableErrorBytes = 150;
 
 /// Root touches only Skep's own tables.
@@ -57,25 +58,18 @@ bool is_origin(const TaskInput& input) {
 
 }  // namespace
 
-Result<Step> ChecksumTablesTask::next(const TaskInput& input) {
-  const auto awaited = std::exchange(awaited_, std::nullopt);
-  if (!awaited) return (this->*handler_)(input, Rows{});
-  // Each effect is short, so that a long statement does not delay the node's next task.
-  if (input.result && std::holds_alternative<Done>(*input.result))
-    return send({.session = awaited->session}, handler_);
-  return (this->*handler_)(input, as<Rows>(input.result));
-}
-
-Result<Step> ChecksumTablesTask::send(RunInSession statements, Handler handler) {
-  handler_ = handler;
-  if (statements.wait > Duration{0}) awaited_ = statements;
-  return Execute{activity_, std::move(statements)};
-}
-
 Result<Step> ChecksumTablesTask::start(const TaskInput& input, const Result<Rows>& rows) {
   const auto& request = input.context.spec.task->checksums;
   if (!request || request->members.empty()) return Error{Code::Invalid, "the task names no member"};
   const std::string settings = barrier::kSessionSettings;
+  if (request->slices.empty()) {
+    set_activity("Listing the tables");
+    return send(as_lister(settings + "SET wsrep_sync_wait = 1; SELECT UNIX_TIMESTAMP();" +
+                          protocol::list_names_sql(request->after, protocol::kTablesPerPage,
+                                                   request->changed_since)),
+                &ChecksumTablesTask::on_names);
+  }
+  set_activity("Starting a snapshot");
   script_ = {as_root("control", settings + barrier::prepare_tables(is_origin(input))),
              as_lister(settings), as_root("gate", settings),
              as_reader(settings + barrier::kHoldSignal)};
@@ -114,33 +108,34 @@ Result<Step> ChecksumTablesTask::on_snapshot(const TaskInput& input, const Resul
   RETURN_IF_ERROR(rows);
   if (rows->rows.empty() || !parse_integer_into(rows->rows[0][0], result_.seqno))
     return Error{Code::Unavailable, "the members did not reach the same seqno in time"};
-  const protocol::ChecksumRequest& request = checksum_request(input);
-  names_ = request.tables;
-  if (!names_.empty()) return next_table(input, rows);
-  return send(as_lister(protocol::list_names_sql(request.after, protocol::kTablesPerPage)),
-              &ChecksumTablesTask::on_names);
-}
-
-Result<Step> ChecksumTablesTask::on_names(const TaskInput& input, const Result<Rows>& rows) {
-  RETURN_IF_ERROR(rows);
-  for (const SqlRow& row : rows->rows) {
-    if (row.size() != 3 || !parse_integer_into(row[2], tables_left_))
-      return Error{Code::Corrupt, "MariaDB returned a malformed list of tables"};
-    names_.push_back({row[0], row[1]});
-  }
-  result_.more = tables_left_ > names_.size();
+  work_started_ = input.elapsed;
   return next_table(input, rows);
 }
 
-Result<Step> ChecksumTablesTask::next_table(const TaskInput& /*input*/, const Result<Rows>& rows) {
-  // This fails if the snapshot has ended. The coordinator asks for the remaining tables again.
-  if (!rows || result_.tables.size() == names_.size()) {
-    result_.more = result_.more || result_.tables.size() < names_.size();
-    return Succeeded{.message = "read " + plural(result_.tables.size(), "table"),
+Result<Step> ChecksumTablesTask::on_names(const TaskInput& /*input*/, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  for (const SqlRow& row : rows->rows) {
+    if (row.size() == 1 && parse_integer_into(row[0], result_.listed_at)) continue;
+    if (row.size() != 3 || !parse_integer_into(row[2], result_.unlisted))
+      return Error{Code::Corrupt, "MariaDB returned a malformed list of tables"};
+    result_.listed.push_back({row[0], row[1]});
+  }
+  result_.unlisted -= result_.listed.size();
+  return Succeeded{.message = "listed " + plural(result_.listed.size(), "table"),
+                   .checksums = std::move(result_)};
+}
+
+Result<Step> ChecksumTablesTask::next_table(const TaskInput& input, const Result<Rows>& rows) {
+  const auto& slices = checksum_request(input).slices;
+  auto& tables = result_.tables;
+  // `rows` is an error if the snapshot has ended. The coordinator asks for the remaining tables.
+  if (!tables.empty() && (!rows || tables.size() == slices.size() || !tables.back().end.empty() ||
+                          input.elapsed > kMaxPageTime)) {
+    return Succeeded{.message = "read " + plural(tables.size(), "table"),
                      .checksums = std::move(result_)};
   }
-  result_.tables.push_back({names_[result_.tables.size()]});
-  return send(as_lister(protocol::list_tables_sql(result_.tables.back().name)),
+  tables.push_back({slices[tables.size()].name});
+  return send(as_lister(protocol::list_tables_sql(tables.back().name)),
               &ChecksumTablesTask::on_definition);
 }
 
@@ -153,33 +148,34 @@ Result<Step> ChecksumTablesTask::on_definition(const TaskInput& input, const Res
   table_ = tables.at(sum.name);
   sum = protocol::empty_checksum(sum.name, table_);
   chunk_rows_ = protocol::kMinChunkRows;
-  first_chunk_ = true;
   return next_chunk(input, rows);
 }
 
 Result<Step> ChecksumTablesTask::next_chunk(const TaskInput& input, const Result<Rows>& /*rows*/) {
   const protocol::TableChecksum& sum = result_.tables.back();
-  const std::uint64_t done = checksum_request(input).tables_done;
-  const std::string number =
-      tables_left_ == 0
-          ? "again"
-          : fmt::format("table {} of {}", done + result_.tables.size(), done + tables_left_);
-  activity_ = fmt::format("Comparing {} ({}): {} of about {} rows", to_string(sum.name), number,
-                          sum.rows, std::max(sum.rows, table_.estimated_rows));
+  const protocol::TableSlice& slice = checksum_request(input).slices[result_.tables.size() - 1];
+  set_activity(fmt::format("Comparing {}, which has about {} rows", to_string(sum.name),
+                           table_.estimated_rows));
   chunk_started_ = input.elapsed;
-  const bool first = std::exchange(first_chunk_, false);
-  return send(as_reader(protocol::checksum_chunk_sql(sum.name, table_, first, chunk_rows_) +
-                        protocol::kReleaseTables),
-              &ChecksumTablesTask::on_chunk);
+  // The slice ends at the same row on all members, whatever the sizes of their chunks.
+  const std::uint64_t size = std::clamp<std::uint64_t>(slice.rows - sum.rows, 1, chunk_rows_);
+  return send(
+      as_reader(protocol::checksum_chunk_sql(sum.name, table_, sum.end.empty(), size, slice.start) +
+                protocol::kReleaseTables),
+      &ChecksumTablesTask::on_chunk);
 }
 
 Result<Step> ChecksumTablesTask::on_chunk(const TaskInput& input, const Result<Rows>& rows) {
   if (!rows) return skip_table(rows.error());
-  ASSIGN_OR_RETURN(const bool more, protocol::add_chunk(rows->rows, result_.tables.back()));
-  const Duration took = input.elapsed - chunk_started_;
-  chunk_rows_ = protocol::next_chunk_size(chunk_rows_, took);
-  handler_ = more ? &ChecksumTablesTask::next_chunk : &ChecksumTablesTask::next_table;
-  return Sleep{activity_, std::min(took, kMaxChunkRest)};  // The reader works half of the time.
+  const protocol::ChecksumRequest& request = checksum_request(input);
+  protocol::TableChecksum& sum = result_.tables.back();
+  ASSIGN_OR_RETURN(const bool more, protocol::add_chunk(rows->rows, sum));
+  chunk_rows_ = protocol::next_chunk_size(chunk_rows_, input.elapsed - chunk_started_);
+  const Duration pause =
+      std::min<Duration>((input.elapsed - work_started_) * request.rest, kMaxChunkRest);
+  work_started_ = input.elapsed + pause;
+  const bool continues = more && sum.rows < request.slices[result_.tables.size() - 1].rows;
+  return rest(pause, continues ? &ChecksumTablesTask::next_chunk : &ChecksumTablesTask::next_table);
 }
 
 Result<Step> ChecksumTablesTask::skip_table(const Error& error) {

@@ -19,7 +19,9 @@ class ChecksumTaskTest : public testing::Test {
  protected:
   ChecksumTaskTest() {
     context.spec.node = NodeId("sw1");
-    context.spec.task = {.id = 4, .checksums = {{.members = {NodeId("sw1"), NodeId("sw2")}}}};
+    context.spec.task = {.id = 4,
+                         .checksums = {{.members = {NodeId("sw1"), NodeId("sw2")},
+                                        .slices = {{{"d", "a"}, "", 100}, {{"d", "b"}, "", 100}}}}};
   }
 
   Result<protocol::ChecksumResult> run() {
@@ -54,9 +56,9 @@ class ChecksumTaskTest : public testing::Test {
 
   EffectResult answer(const std::string& sql) {
     if (contains(sql, "SELECT @signal")) return Rows{{{"signal"}}};
-    if (sql.starts_with("ALTER TABLE")) ++barriers;
+    if (sql.starts_with("TRUNCATE TABLE")) ++barriers;
     if (contains(sql, "CONSISTENT SNAPSHOT")) return aligned ? Rows{{{"42"}}} : Rows{};
-    if (contains(sql, "COUNT(*) OVER")) return Rows{{{"d", "a", "3"}, {"d", "b", "3"}}};
+    if (contains(sql, "COUNT(*) OVER")) return Rows{{{"99"}, {"d", "a", "3"}, {"d", "b", "3"}}};
     const std::string table = text_between(sql, "TABLE_NAME = '", "'");
     if (contains(sql, "information_schema.COLUMNS"))
       return Rows{{{table == view ? "view" : "table", "d", table, "InnoDB", "", "5"}}};
@@ -64,7 +66,7 @@ class ChecksumTaskTest : public testing::Test {
     if (sql == protocol::kReleaseTables && snapshot_ended) return Error{Code::Unavailable, "1305"};
     if (!contains(sql, "MD5")) return Rows{};
     worked += 300ms;
-    return Rows{{{++chunks % 2 == 0 ? "1" : "0", "10", "7"}}};
+    return Rows{{{++chunks % 2 == 0 ? "" : "x39", "10", "7"}}};
   }
 
   Context context;
@@ -82,11 +84,26 @@ class ChecksumTaskTest : public testing::Test {
 TEST_F(ChecksumTaskTest, SumsTheChunksAndRestsHalfOfTheTime) {
   const auto result = run().value();
   EXPECT_EQ(result.seqno, 42);
-  EXPECT_TRUE(result.more);
   const auto is_summed =
       testing::AllOf(Field(&TableChecksum::rows, 20), Field(&TableChecksum::checksum, 14));
   EXPECT_THAT(result.tables, ElementsAre(is_summed, is_summed));
   EXPECT_EQ(rested, worked);
+}
+
+TEST_F(ChecksumTaskTest, ThePageEndsWithASliceThatEndsBeforeItsTable) {
+  context.spec.task->checksums->slices[0].rows = 10;
+  context.spec.task->checksums->rest = 39;
+  EXPECT_THAT(run()->tables, ElementsAre(Field(&TableChecksum::end, "x39")));
+  EXPECT_EQ(rested, 39 * worked);
+}
+
+TEST_F(ChecksumTaskTest, ListsTablesWithoutABarrier) {
+  context.spec.task->checksums->slices.clear();
+  const auto result = run().value();
+  EXPECT_THAT(result.listed, testing::SizeIs(2));
+  EXPECT_EQ(result.unlisted, 1U);
+  EXPECT_EQ(result.listed_at, 99);
+  EXPECT_EQ(barriers, 0);
 }
 
 TEST_F(ChecksumTaskTest, OnlyTheFirstMemberRunsTheBarrier) {
@@ -133,8 +150,18 @@ TEST(ChecksumResultTest, APageWithTheWorstNamesFitsIntoASampleAndIntoTheRecord) 
 TEST(ChecksumSqlTest, EveryReadHasAnIndexHintThatAViewWouldReject) {
   EXPECT_THAT(protocol::checksum_chunk_sql({"d", "t"}, {}, true, 10),
               testing::EndsWith(" FROM `d`.`t` USE INDEX ();\n"));
-  EXPECT_THAT(protocol::checksum_chunk_sql({"d", "t"}, {.key = {"a"}}, true, 10),
-              testing::Not(testing::ContainsRegex("`t` [^F]")));
+  EXPECT_THAT(
+      protocol::checksum_chunk_sql({"d", "t"}, {.columns = {{"a", "int"}}, .key = {"a"}}, true, 10),
+      testing::Not(testing::ContainsRegex("`t` [^F]")));
+}
+
+TEST(ChecksumSqlTest, AStartThatIsNoKeyIsIgnored) {
+  const protocol::Table table{.columns = {{"a", "varbinary"}}, .key = {"a"}};
+  const auto source = [&](const char* start) {
+    return protocol::select_chunk({"d", "t"}, table, true, 10, start).source;
+  };
+  EXPECT_THAT(source("x3132"), testing::HasSubstr("`a` > _binary X'3132'"));
+  for (const char* start : {"x31' OR '", "x31,x32", "31"}) EXPECT_EQ(source(start), source(""));
 }
 
 TEST(ChecksumSqlTest, TheChunkKeyEndsAtAColumnThatCannotDelimitChunks) {

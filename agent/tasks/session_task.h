@@ -1,0 +1,54 @@
+// The base of tasks that are a dialogue with MariaDB, on connections that stay open.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "agent/effects/results.h"
+#include "agent/tasks/task.h"
+
+namespace skep::agent::tasks {
+
+/// `Derived` is a chain of handlers that begins with its start(). Each sends statements and names
+/// the handler of their result.
+template <typename Derived>
+class SessionTask : public Task {
+ public:
+  Result<Step> next(const TaskInput& input) final {
+    auto& self = static_cast<Derived&>(*this);
+    const auto awaited = std::exchange(awaited_, std::nullopt);
+    if (!awaited) return (self.*handler_)(input, Rows{});
+    // Each effect is short, so that a long statement does not delay the node's next task.
+    if (input.result && std::holds_alternative<Done>(*input.result))
+      return send({.session = awaited->session}, handler_);
+    return (self.*handler_)(input, as<Rows>(input.result));
+  }
+
+  std::vector<Effect> cleanup() const final { return {CloseSessions{}}; }
+
+ protected:
+  using Handler = Result<Step> (Derived::*)(const TaskInput&, const Result<Rows>&);
+
+  /// If `statements` do not wait for their result, the handler gets no rows.
+  Result<Step> send(RunInSession statements, Handler handler) {
+    handler_ = handler;
+    if (statements.wait > Duration{0}) awaited_ = statements;
+    return Execute{activity_, std::move(statements)};
+  }
+
+  Result<Step> rest(Duration duration, Handler handler) {
+    handler_ = handler;
+    return Sleep{activity_, duration};
+  }
+
+  void set_activity(std::string activity) { activity_ = std::move(activity); }
+
+ private:
+  Handler handler_ = &Derived::start;
+  std::optional<RunInSession> awaited_;
+  std::string activity_ = "connecting to MariaDB";
+};
+
+}  // namespace skep::agent::tasks
