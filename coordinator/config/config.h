@@ -125,7 +125,8 @@ struct WatchConfig {
   std::string alertmanager{};  // The base URL, without /api/v2/alerts.
   std::string heartbeat{};     // A URL. Like the others, it may contain a token.
   std::string metrics = "127.0.0.1:9641";
-  Duration verify_data{0};  // The pause between comparisons of the members' rows.
+  /// The pause between comparisons of all rows. With 0, changed tables are not compared either.
+  Duration verify_data = std::chrono::days(7);
 
   bool operator==(const WatchConfig&) const = default;
 };

@@ -50,7 +50,9 @@ void read_verify_data(Section& section, Duration& interval) {
   const auto period = text.starts_with("every ") ? parse_period(text.substr(6)) : std::nullopt;
   if (period >= std::chrono::hours(1) && period <= std::chrono::days(365)) {
     interval = *period;
-  } else if (text != "off") {
+  } else if (text == "off") {
+    interval = Duration{0};
+  } else {
     section.add_error(*value, key, "expected `off`, or from `every 1h` to `every 365d`");
   }
 }

@@ -68,7 +68,7 @@ constexpr const char* kGaleraAndDisks = R"(
 #   init_scripts: []               # SQL files to run once, such as [schema.sql]
 #   sentinel: true                 # check replication by writing a test row every 10 s
 #   fast_failover: true            # drop a crashed member sooner (needs `skep serve`)
-#   unreplicated_writes: reject    # allow permits MyISAM and other tables that Galera ignores
+#   unreplicated_writes: reject    # convert makes new MyISAM tables InnoDB; allow permits them
 #   config_file: my.cnf            # example; MariaDB options from an existing file
 #   settings:                      # additional MariaDB options
 #     max_connections: 500         # example
@@ -110,7 +110,7 @@ constexpr const char* kCommon = R"(
 #   webhook: https://alerts.example.com/skep   # example; receives each alert as a JSON POST
 #   command: [/usr/local/bin/page, dba]        # example; receives each alert as JSON on stdin
 #   metrics: 127.0.0.1:9641                    # where Prometheus can scrape, or off
-#   verify_data: off                           # or every 30d: reads all rows on all members
+#   verify_data: every 7d                      # or off: slowly compares the members' rows
 
 ## The nodes' operating system packages.
 # packages:

@@ -8,6 +8,7 @@
 
 #include "common/machine_name.h"
 #include "common/strings.h"
+#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator {
 namespace {
@@ -17,6 +18,14 @@ using protocol::TableKind;
 using protocol::TableName;
 
 constexpr std::uint32_t kMaxTableAttempts = 3;
+/// The service has time to outlast a migration.
+constexpr std::uint32_t kMaxAutomaticAttempts = 10;
+/// The first slice is small, because what DDL does wrong usually shows in any row. Later ones adapt
+/// to take about half a minute.
+constexpr std::uint64_t kFirstSliceRows = 20'000;
+constexpr std::uint64_t kRequestedSliceRows = 500'000;
+constexpr Duration kShortSliceTime{15'000};
+constexpr Duration kLongSliceTime{45'000};
 /// A message names this many tables.
 constexpr std::size_t kMaxNamedTables = 5;
 /// Limits the size of the ledger's record, and of the view.
@@ -46,7 +55,8 @@ std::vector<std::uint64_t> group_readings(const Readings& readings) {
   return groups;
 }
 
-std::string describe_difference(const std::vector<NodeId>& members, const Readings& readings) {
+std::string describe_difference(const std::vector<NodeId>& members, const Readings& readings,
+                                bool is_whole) {
   const std::vector<std::uint64_t> groups = group_readings(readings);
   std::vector<std::string> odd;
   std::vector<std::string> counts;
@@ -62,39 +72,82 @@ std::string describe_difference(const std::vector<NodeId>& members, const Readin
     if (readings[0].kind == TableKind::Table && reading.columns != readings[0].columns)
       note = "; the columns differ";
   }
-  return fmt::format("differs {} ({}){}",
+  return fmt::format("differs {} ({}{}){}",
                      odd.size() == readings.size() ? "with no majority" : "on " + join(odd, ", "),
-                     join(counts, ", "), note);
+                     is_whole ? "" : "in one part, ", join(counts, ", "), note);
 }
 
-/// Members stay in one group as long as they agree about every table.
-void split_groups(const Readings& readings, DataCheck& check) {
-  const std::vector<std::uint64_t> by_table = group_readings(readings);
-  std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> numbers{{{0, 0}, 0}};
-  for (std::size_t i = 0; i < check.members.size(); ++i) {
-    std::uint64_t& group = check.groups[check.members[i]];
-    group = numbers.try_emplace({group, by_table[i]}, numbers.size()).first->second;
+/// Returns where the next slice starts, or "" if the table has ended on all members.
+std::string slice_end(const Readings& readings) {
+  return std::ranges::max(readings, {}, [](const TableChecksum& r) { return r.end.size(); }).end;
+}
+
+/// The entry stays if a member that it names was left out.
+void clear_difference(const TableName& name, Comparison& comparison) {
+  std::erase_if(comparison.differences, [&](const TableDifference& known) {
+    return known.table == name && std::ranges::all_of(known.groups, [&](const auto& entry) {
+             return std::ranges::count(comparison.check.members, entry.first) > 0;
+           });
+  });
+}
+
+void add_different_table(const PendingTable& table, const Readings& readings,
+                         Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  TableDifference difference{table.slice.name};
+  const std::vector<std::uint64_t> groups = group_readings(readings);
+  for (std::size_t i = 0; i < groups.size(); ++i) difference.groups[check.members[i]] = groups[i];
+  const bool is_known = std::ranges::count(comparison.differences, difference) > 0;
+  if (!is_known || !check.token.empty()) comparison.found_difference = true;
+  add_difference(std::move(difference), comparison.differences);
+  if (table.changed && check.whole) return;  // The listing of all tables reports it.
+  ++check.differing_tables;
+  const bool is_whole = table.slice.start.empty() && slice_end(readings).empty();
+  add_problem(printable_name(table.slice.name) + " " +
+                  describe_difference(check.members, readings, is_whole),
+              check);
+}
+
+void add_equal_slice(PendingTable table, const Readings& readings, Duration took,
+                     Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  table.equal_rows += readings.front().rows;
+  if (std::string end = slice_end(readings); !end.empty()) {
+    std::uint64_t& rows = table.slice.rows;
+    if (took < kShortSliceTime) rows *= 2;
+    if (took > kLongSliceTime) rows = std::max(rows / 2, protocol::kMinChunkRows);
+    return check.pending.push_back(
+        {{table.slice.name, std::move(end), rows}, table.changed, table.equal_rows});
   }
+  clear_difference(table.slice.name, comparison);
+  if (table.changed && check.whole) return;
+  ++check.equal_tables;
+  check.equal_rows += table.equal_rows;
 }
 
-void add_readings(UndecidedTable table, Readings readings, DataCheck& check) {
-  // The name is an application's, and reaches alerts and logs.
-  std::string name = to_string(table.name);
-  std::ranges::replace_if(
-      name, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
+/// Returns the table if it has to be read again at once.
+std::optional<PendingTable> add_readings(PendingTable table, Readings readings, Duration took,
+                                         Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  const std::string name = printable_name(table.slice.name);
   switch (judge_table(readings, table.previous)) {
     case TableVerdict::Equal:
-      ++check.equal_tables;
-      check.equal_rows += readings.front().rows;
-      return;
+      add_equal_slice(std::move(table), readings, took, comparison);
+      return std::nullopt;
     case TableVerdict::Different:
-      add_to(check.differing, name, kMaxNamedTables);
-      split_groups(readings, check);
-      return add_problem(name + " " + describe_difference(check.members, readings), check);
-    case TableVerdict::Dropped:
-      return add_to(check.dropped, name, kMaxNamedTables);
+      add_different_table(table, readings, comparison);
+      return std::nullopt;
     case TableVerdict::ReplacedByView:
-      return add_problem(name + " was not compared: it was replaced by a view", check);
+      // A migration may do that, so only a command makes a point of it.
+      if (!check.token.empty()) {
+        add_problem(name + " was not compared: it was replaced by a view", check);
+        return std::nullopt;
+      }
+      [[fallthrough]];
+    case TableVerdict::Dropped:
+      clear_difference(table.slice.name, comparison);
+      if (!table.changed) add_to(check.dropped, name, kMaxNamedTables);
+      return std::nullopt;
     case TableVerdict::Inconclusive:
       break;
   }
@@ -106,17 +159,59 @@ void add_readings(UndecidedTable table, Readings readings, DataCheck& check) {
     const auto member = static_cast<std::size_t>(failed - readings.begin());
     cause = check.members[member].value + ": " + failed->error;
   }
-  if (++table.attempts < kMaxTableAttempts) return check.undecided.push_back(std::move(table));
+  if (++table.attempts < (check.token.empty() ? kMaxAutomaticAttempts : kMaxTableAttempts))
+    return table;
   add_problem(name + " is inconclusive, so try again later: " + cause, check);
+  return std::nullopt;
 }
 
-/// Returns the last table that all members have reached, or nullopt if they have read all.
-std::optional<TableName> common_end(const std::vector<protocol::ChecksumResult>& page) {
-  std::optional<TableName> end;
-  for (const protocol::ChecksumResult& result : page) {
-    if (result.more && (!end || result.tables.back().name < *end)) end = result.tables.back().name;
+/// The slices of the page are the first pending tables. A member may have stopped early.
+void add_snapshot(const Page& page, Utc now, Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  if (check.seqno < 0) check.seqno = page.front().seqno;
+  std::size_t count = check.pending.size();
+  for (const protocol::ChecksumResult& result : page) count = std::min(count, result.tables.size());
+  std::vector<PendingTable> again;
+  for (std::size_t i = 0; i < count; ++i) {
+    Readings readings;
+    for (const protocol::ChecksumResult& result : page) readings.push_back(result.tables[i]);
+    if (check.pending[i].changed) comparison.history.changes_at = now;
+    if (auto table =
+            add_readings(check.pending[i], std::move(readings), now - check.changed_at, comparison))
+      again.push_back(*std::move(table));
   }
-  return end;
+  check.pending.erase(check.pending.begin(),
+                      check.pending.begin() + static_cast<std::ptrdiff_t>(count));
+  check.pending.insert(check.pending.begin(), again.begin(), again.end());
+}
+
+/// DDL runs on all members, so a table has changed only if all list it. After an SST, all files of
+/// one member are new. Otherwise one member is enough, because the others may lack the table.
+void add_listing(const Page& page, Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  const bool of_changes = check.task->checksums->changed_since != 0;
+  std::optional<TableListing>& listing = of_changes ? check.changes : check.listing;
+  std::optional<TableName> end;  // The last table that all members have reached, if more follow.
+  std::map<TableName, std::size_t> listed;
+  for (const protocol::ChecksumResult& result : page) {
+    if (result.unlisted > 0 && (!end || result.listed.back() < *end)) end = result.listed.back();
+    for (const TableName& name : result.listed) ++listed[name];
+  }
+  for (const auto& [name, members] : listed) {
+    if (end && name > *end) break;
+    if (of_changes && members == page.size()) add_changed_table(name, check);
+    if (!of_changes)
+      check.pending.push_back(
+          {{name, "", check.token.empty() ? kFirstSliceRows : kRequestedSliceRows}});
+  }
+  if (!of_changes) check.unlisted = page.front().unlisted;
+  if (listing->started_at == 0)
+    listing->started_at =
+        std::ranges::min(page, {}, &protocol::ChecksumResult::listed_at).listed_at;
+  if (of_changes ? !end : comparison.history.listed_at == 0)
+    comparison.history.listed_at = listing->started_at;
+  if (end) listing->after = *end;
+  if (!end) listing.reset();
 }
 
 }  // namespace
@@ -135,29 +230,18 @@ TableVerdict judge_table(const Readings& current, const Readings& previous) {
   return confirmed ? TableVerdict::Different : TableVerdict::Inconclusive;
 }
 
-void add_page(const std::vector<protocol::ChecksumResult>& page, DataCheck& check) {
-  const std::optional<TableName> end = common_end(page);
-  std::map<TableName, Readings> tables;
-  for (std::size_t i = 0; i < page.size(); ++i) {
-    for (const TableChecksum& reading : page[i].tables) {
-      if (end && reading.name > *end) continue;
-      tables.try_emplace(reading.name, page.size()).first->second[i] = reading;
-    }
-  }
-  if (check.seqno < 0) check.seqno = page.front().seqno;
-  if (check.task->checksums->tables.empty()) {
-    for (const auto& [name, readings] : tables) check.undecided.push_back({name});
-    check.tables_listed += tables.size();
-    check.listed_all = !end;
-    if (end) check.last_listed = *end;
-  }
-  for (UndecidedTable& table : std::exchange(check.undecided, {})) {
-    if (const auto read = tables.find(table.name); read != tables.end()) {
-      add_readings(std::move(table), std::move(read->second), check);
-    } else {
-      check.undecided.push_back(std::move(table));
-    }
-  }
+void add_page(const Page& page, Utc now, Comparison& comparison) {
+  if (comparison.check.task->checksums->slices.empty()) return add_listing(page, comparison);
+  add_snapshot(page, now, comparison);
+}
+
+void add_changed_table(const TableName& name, DataCheck& check) {
+  bool was_listed = false;  // As one of all tables, so it counts as that.
+  std::erase_if(check.pending, [&](const PendingTable& table) {
+    was_listed = was_listed || (table.slice.name == name && !table.changed);
+    return table.slice.name == name;
+  });
+  check.pending.insert(check.pending.begin(), {{name, "", kFirstSliceRows}, !was_listed});
 }
 
 void add_problem(std::string message, DataCheck& check) {

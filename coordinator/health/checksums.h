@@ -21,8 +21,22 @@ enum class TableVerdict : std::uint8_t {
 /// Judges a table by its readings in this snapshot and in the `previous` one, which may be empty.
 TableVerdict judge_table(const Readings& current, const Readings& previous);
 
-/// Adds the results of `check.task` to `check`. `page` has one for each member, of the same seqno.
-void add_page(const std::vector<protocol::ChecksumResult>& page, DataCheck& check);
+/// A check, and what it changes in the ledger.
+struct Comparison {
+  DataCheck check;
+  DataCheckHistory history;
+  TableDifferences differences;
+  bool found_difference = false;  // One that the operator has not acknowledged.
+};
+
+/// One result of `check.task` for each member. Those of a snapshot have the same seqno.
+using Page = std::vector<protocol::ChecksumResult>;
+
+/// Adds the listed tables to the pending ones, or judges those that were read.
+void add_page(const Page& page, Utc now, Comparison& comparison);
+
+/// Makes the table the next one to be read, from its beginning.
+void add_changed_table(const protocol::TableName& name, DataCheck& check);
 
 void add_problem(std::string message, DataCheck& check);
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
 #include "common/machine_name.h"
@@ -35,6 +36,27 @@ Condition& report_interrupted_copy(const protocol::SetAsideData& data, Condition
   return condition;
 }
 
+/// Each command names a member of the majority, if there is one.
+std::vector<std::string> repair_commands(const ClusterState& state, const NodeId& node) {
+  constexpr std::size_t kMaxRepairCommands = 3;
+  std::vector<std::string> commands;
+  for (const TableDifference& difference : recorded_differences(state)) {
+    const DataGroups& groups = difference.groups;
+    const std::string table = to_string(difference.table);
+    // The operator pastes the command, and an application has chosen the name.
+    const bool is_plain =
+        std::ranges::all_of(table, [](char c) { return is_letter_digit_or("._-", c); });
+    if (difference.table.table.empty() || commands.size() == kMaxRepairCommands ||
+        std::ranges::count(odd_members(groups), node) == 0)
+      continue;
+    const auto source = std::ranges::min_element(groups, {}, &DataGroups::value_type::second);
+    commands.push_back(fmt::format("skep repair {} --from {}  # or whichever member is right",
+                                   is_plain ? table : "DATABASE.TABLE",
+                                   configured_name(source->first).value));
+  }
+  return commands;
+}
+
 }  // namespace
 
 void check_set_aside_data(const NodeState& node, Conditions& conditions) {
@@ -59,20 +81,25 @@ void check_data_report(const NodeState& node, const ClusterState& state, Conditi
   if (tables.empty() || !has_odd_data(state, node.name)) return;
   std::map<std::uint64_t, std::vector<NodeId>> members;
   for (const auto& [member, group] : recorded_data_groups(state)) members[group].push_back(member);
-  std::string evidence = "`skep verify --data` found these groups of equal members:";
+  std::string evidence = "The comparison found these groups of equal members:";
   for (const auto& [group, equal] : members) evidence += " (" + join_names(equal) + ")";
 
   const std::string name = configured_name(node.name).value;
-  conditions.critical(Reason::DataDiffers, "members hold different data in " + tables).explanation =
-      {.cause =
-           "A write was not replicated (wsrep_on=OFF, or a table that is not InnoDB), or each "
-           "member computed its own values in an ALTER TABLE (DEFAULT UUID() or NOW(6)). Clients "
-           "get different results from different members.",
-       .evidence = {evidence},
-       .fix = {"skep resync " + name + "  # if the others are right",
-               "skep resync OTHER --from " + name + "  # for each of them, if this member is right",
-               "skep verify --data  # if it has received an SST since",
-               "skep acknowledge  # to accept the difference"}};
+  Condition& condition =
+      conditions.critical(Reason::DataDiffers, "members hold different data in " + tables);
+  condition.explanation = {
+      .cause =
+          "A write was not replicated (wsrep_on=OFF, or a table that is not InnoDB), or each "
+          "member computed its own values in an ALTER TABLE (DEFAULT UUID() or NOW(6)). Clients "
+          "get different results from different members.",
+      .evidence = {evidence},
+      .fix = {"skep resync " + name + "  # if the others are right",
+              "skep resync OTHER --from " + name + "  # for each of them, if this member is right",
+              "skep verify --data  # if it has received an SST since",
+              "skep acknowledge  # to accept the difference"}};
+  std::vector<std::string>& fix = condition.explanation.fix;
+  const std::vector<std::string> repairs = repair_commands(state, node.name);
+  fix.insert(fix.begin(), repairs.begin(), repairs.end());
 }
 
 }  // namespace skep::coordinator

@@ -13,9 +13,15 @@ namespace skep::coordinator {
 namespace {
 
 using protocol::TaskState;
-using Page = std::vector<protocol::ChecksumResult>;
 
 constexpr std::uint32_t kMaxFailedPages = 3;
+/// The service doubles its pause after each failure, so this many take over a quarter of an hour.
+constexpr std::uint32_t kFailedPagesToWarn = 10;
+constexpr std::uint32_t kMaxPauseDoublings = 9;
+/// ChecksumRequest::rest for the bulk of the service's work: each reader uses 2.5 % of one core.
+constexpr std::uint32_t kThrottledRest = 39;
+/// Lets a command see its result before the service replaces it.
+constexpr Duration kPauseBetweenChecks{10'000};
 /// A table's time of change has whole seconds, so the next snapshot must be at least that much
 /// later.
 constexpr Duration kSnapshotInterval{1'000};
@@ -39,27 +45,94 @@ const protocol::TaskStatus* page_status(const NodeState* node, const DataCheck& 
   return reported ? &*node->health->task : nullptr;
 }
 
-DataCheck start_data_check(const PolicyInput& input, const std::string& token) {
-  DataCheck check{.token = token, .state_uuid = input.state.get(fact::kStateUuid)};
+/// Returns the members that can read their tables. `left_out` gets a message for each other one.
+std::vector<NodeId> find_readers(const PolicyInput& input, std::vector<std::string>& left_out) {
+  std::vector<NodeId> members;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.arbitrator) continue;
     if (const std::string obstacle = describe_unable_to_read(input, &node); !obstacle.empty()) {
-      add_problem(node.name.value + " was not compared: " + obstacle, check);
+      left_out.push_back(node.name.value + " was not compared: " + obstacle);
     } else {
-      check.members.push_back(node.name);
+      members.push_back(node.name);
     }
   }
-  check.finished = check.members.size() < 2;
-  return check;
+  return members;
 }
 
-bool is_data_check_due(const PolicyInput& input) {
-  const Duration interval = input.config.watch.verify_data;
-  const auto last = input.state.find(fact::kDataCheck);
-  return input.request.kind() == RunKind::Watch && interval > Duration{0} &&
-         current_operation(input.state) == nullptr && !input.state.has(fact::kImportSource) &&
-         (!last || (last->finished && input.now.utc - last->changed_at >= interval)) &&
-         start_data_check(input, "").problems.count == 0;
+/// Returns all data members if the service may compare them now, and otherwise none.
+std::vector<NodeId> members_for_service(const PolicyInput& input) {
+  std::vector<std::string> left_out;
+  std::vector<NodeId> members = find_readers(input, left_out);
+  const bool allowed =
+      input.request.kind() == RunKind::Watch && input.config.watch.verify_data > Duration{0} &&
+      current_operation(input.state) == nullptr && !input.state.has(fact::kImportSource);
+  return allowed && left_out.empty() && members.size() > 1 ? members : std::vector<NodeId>{};
+}
+
+/// Returns a seqno after the last DDL, if all members have seen DDL after `noticed`, and it has
+/// since paused for two scans of their catalogs.
+std::optional<std::int64_t> find_new_ddl(const PolicyInput& input, std::int64_t noticed) {
+  std::optional<std::int64_t> latest;
+  for (const NodeId& member : members_for_service(input)) {
+    const auto& catalog = input.fleet.find(member)->health->catalog;
+    if (!catalog || catalog->schemas.valid.empty()) return std::nullopt;
+    const protocol::SeqnoRange& quiet = catalog->schemas.valid.back();
+    if (quiet.first <= noticed || quiet.last < quiet.first) return std::nullopt;
+    latest = std::max(latest.value_or(0), quiet.first);
+  }
+  return latest;
+}
+
+Comparison read_comparison(const ClusterState& state) {
+  Comparison comparison{state.find(fact::kDataCheck).value_or(DataCheck{.finished = true}),
+                        state.get(fact::kDataCheckHistory), recorded_differences(state)};
+  const std::string& uuid = state.get(fact::kStateUuid);
+  if (comparison.history.state_uuid != uuid) comparison.history = {.state_uuid = uuid};
+  return comparison;
+}
+
+/// A table that is known to differ may have been dropped, which no listing would show.
+void recheck_differences(Comparison& comparison) {
+  for (const TableDifference& difference : comparison.differences) {
+    if (!difference.table.table.empty()) add_changed_table(difference.table, comparison.check);
+  }
+}
+
+void start_check(const PolicyInput& input, const std::string& token, bool whole,
+                 Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  std::vector<std::string> left_out;
+  check = {.token = token,
+           .whole = whole,
+           .state_uuid = input.state.get(fact::kStateUuid),
+           .members = find_readers(input, left_out)};
+  for (std::string& message : left_out) add_problem(std::move(message), check);
+  check.finished = check.members.size() < 2;
+  if (!whole) return;
+  check.listing.emplace();
+  recheck_differences(comparison);
+}
+
+/// Starts the service's check of all tables if it is due, or adds the changed tables to any check.
+/// Returns whether it did.
+bool add_service_work(const PolicyInput& input, Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  DataCheckHistory& history = comparison.history;
+  if (check.finished && (members_for_service(input).empty() ||
+                         std::chrono::abs(input.now.utc - check.changed_at) < kPauseBetweenChecks))
+    return false;
+  if (check.finished &&
+      (!history.whole_at || input.now.utc - *history.whole_at >= input.config.watch.verify_data)) {
+    start_check(input, "", true, comparison);
+    return true;
+  }
+  const auto ddl = find_new_ddl(input, history.listed_seqno);
+  if (!ddl || history.listed_at == 0 || (!check.finished && check.changes)) return false;
+  if (check.finished) start_check(input, "", false, comparison);
+  history.listed_seqno = *ddl;
+  check.changes.emplace();
+  recheck_differences(comparison);
+  return true;
 }
 
 /// Returns nullopt while a member is still reading.
@@ -79,7 +152,10 @@ Result<std::optional<Page>> collect_page(const PolicyInput& input, const DataChe
     if (status->state == TaskState::Failed) return failure(status->message);
     if (status->state == TaskState::Running) continue;
     const auto& result = status->checksums;
-    if (!result || (result->more && result->tables.empty())) return failure("it read no table");
+    const bool reads = !check.task->checksums->slices.empty();
+    if (!result ||
+        (reads ? result->tables.empty() : result->unlisted > 0 && result->listed.empty()))
+      return failure("it read no table");
     if (!page.empty() && result->seqno != page.front().seqno)
       return Error{Code::Unavailable, "the members did not reach the same seqno in time"};
     page.push_back(*result);
@@ -87,88 +163,141 @@ Result<std::optional<Page>> collect_page(const PolicyInput& input, const DataChe
   return page.size() == check.members.size() ? std::optional(std::move(page)) : std::nullopt;
 }
 
-void end_page(const Result<std::optional<Page>>& page, DataCheck& check) {
+void finish_check(Utc now, Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  check.finished = true;
+  const bool complete = check.problems.count == check.differing_tables;
+  if (!complete && check.token.empty()) comparison.history.left_out = check.problems.first.back();
+  if (!check.whole) return;
+  if (complete || check.token.empty()) comparison.history.whole_at = now;
+  if (!complete) return;
+  comparison.history.left_out.clear();
+  if (check.differing_tables < comparison.differences.size()) {
+    std::erase_if(comparison.differences,
+                  [](const TableDifference& known) { return known.table.table.empty(); });
+  }
+}
+
+void end_page(const Result<std::optional<Page>>& page, Utc now, Comparison& comparison) {
+  DataCheck& check = comparison.check;
   check.failed_pages = page ? 0 : check.failed_pages + 1;
-  if (page) add_page(**page, check);
+  check.page_error = page ? "" : page.error().message;
+  if (page) add_page(**page, now, comparison);
   check.task.reset();
-  check.finished = check.listed_all && check.undecided.empty();
-  if (check.failed_pages < kMaxFailedPages) return;
+  if (!check.listing && !check.changes && check.pending.empty()) finish_check(now, comparison);
+  if (check.failed_pages < kMaxFailedPages || check.token.empty()) return;
   check.finished = true;
   add_problem((check.seqno < 0 ? "nothing was compared: " : "not all tables were compared: ") +
-                  page.error().message,
+                  check.page_error,
               check);
 }
 
-protocol::TaskSpec next_page_task(const ClusterState& state, const DataCheck& check) {
-  protocol::ChecksumRequest request{
-      .members = check.members, .after = check.last_listed, .tables_done = check.tables_listed};
-  for (const UndecidedTable& table : check.undecided) {
-    if (request.tables.size() < protocol::kTablesPerPage) request.tables.push_back(table.name);
-  }
-  return {.id = next_task_id(state),
-          .kind = protocol::TaskKind::ChecksumTables,
-          .checksums = std::move(request)};
+/// The first slices of changed tables come first, and are hardly throttled.
+bool is_urgent(const PendingTable& table) {
+  return table.changed && table.slice.start.empty();
 }
 
-/// Returns nullopt if there is nothing to do now.
-std::optional<DataCheck> continue_data_check(const PolicyInput& input) {
-  auto check = input.state.find(fact::kDataCheck);
-  if (!check || check->finished) return std::nullopt;
-  if (check->state_uuid != input.state.get(fact::kStateUuid)) {
-    DataCheck ended{.token = check->token, .members = check->members, .finished = true};
-    add_problem("nothing was compared: the cluster's data was replaced", ended);
-    return ended;
+protocol::ChecksumRequest next_page(const Comparison& comparison) {
+  const DataCheck& check = comparison.check;
+  protocol::ChecksumRequest request{.members = check.members};
+  const bool urgent = !check.pending.empty() && is_urgent(check.pending.front());
+  if (check.changes && (!urgent || check.changes->started_at == 0)) {
+    request.after = check.changes->after;
+    request.changed_since = comparison.history.listed_at;
+  } else if (check.pending.empty()) {
+    request.after = check.listing->after;
+  } else {
+    request.rest = urgent || !check.token.empty() ? 1 : kThrottledRest;
+    for (const PendingTable& table : check.pending) {
+      if (request.slices.size() == protocol::kTablesPerPage || (urgent && !is_urgent(table))) break;
+      request.slices.push_back(table.slice);
+      if (!table.slice.start.empty()) break;  // A key can be long.
+    }
   }
+  return request;
+}
+
+/// Ends a check that cannot or must not go on. Returns whether it did.
+bool cancel_check(const PolicyInput& input, DataCheck& check) {
   const RecordRequest& request = input.request.options<RecordRequest>();
-  if (request.stop_data_check && request.data_check == check->token) {
-    check->task.reset();
-    check->finished = true;
-    add_problem("not all tables were compared: the command was interrupted", *check);
-    return check;
+  const bool replaced = check.state_uuid != input.state.get(fact::kStateUuid);
+  const bool stopped = check.token.empty()
+                           ? input.config.watch.verify_data == Duration{0}
+                           : request.stop_data_check && request.data_check == check.token;
+  if (check.finished || (!replaced && !stopped)) return false;
+  if (replaced) check = {.token = check.token, .members = check.members};
+  check.task.reset();
+  check.finished = true;
+  add_problem(replaced ? "nothing was compared: the cluster's data was replaced"
+                       : "not all tables were compared: the command was interrupted",
+              check);
+  return true;
+}
+
+/// Returns whether the members can be given a page now. Those of the service's check can change.
+bool prepare_page(const PolicyInput& input, DataCheck& check) {
+  if (check.finished || !check.token.empty()) return !check.finished;
+  std::vector<NodeId> members = members_for_service(input);
+  if (members.empty()) return false;
+  if (std::exchange(check.members, std::move(members)) == check.members) return true;
+  for (PendingTable& table : check.pending) table.previous.clear();
+  return true;
+}
+
+/// Returns whether it has changed `comparison`.
+bool continue_comparison(const PolicyInput& input, Comparison& comparison) {
+  DataCheck& check = comparison.check;
+  const RecordRequest& request = input.request.options<RecordRequest>();
+  bool changed = true;
+  if (!request.data_check.empty() && !request.stop_data_check &&
+      request.data_check != check.token) {
+    start_check(input, request.data_check, true, comparison);
+  } else if (cancel_check(input, check)) {
+    return true;
+  } else if (check.task && check.token.empty() && current_operation(input.state) != nullptr) {
+    check.task.reset();
+    return true;
+  } else if (check.task) {
+    const auto page = collect_page(input, check);
+    if (page && !*page) return false;
+    end_page(page, input.now.utc, comparison);
+    if (!page || (!check.pending.empty() && check.pending.front().attempts > 0)) return true;
+    if (!check.finished) add_service_work(input, comparison);
+  } else {
+    const std::uint32_t doublings = check.token.empty() ? check.failed_pages : 0;
+    const Duration pause = kSnapshotInterval * (1 << std::min(doublings, kMaxPauseDoublings));
+    if (std::chrono::abs(input.now.utc - check.changed_at) < pause) return false;
+    changed = add_service_work(input, comparison);
   }
-  if (check->task) {
-    const auto page = collect_page(input, *check);
-    if (page && !*page) return std::nullopt;
-    end_page(page, *check);
-    if (check->finished || check->failed_pages > 0 || !check->undecided.empty()) return check;
-  } else if (std::chrono::abs(input.now.utc - check->changed_at) < kSnapshotInterval) {
-    return std::nullopt;
-  }
-  check->task = next_page_task(input.state, *check);
-  return check;
+  if (!prepare_page(input, check)) return changed;
+  check.task = {.id = next_task_id(input.state),
+                .kind = protocol::TaskKind::ChecksumTables,
+                .checksums = next_page(comparison)};
+  return true;
 }
 
 }  // namespace
 
 std::optional<FactUpdates> advance_data_check(const PolicyInput& input) {
-  const RecordRequest& request = input.request.options<RecordRequest>();
-  const std::string& token = request.data_check;
-  const bool requested = !token.empty() && !request.stop_data_check &&
-                         token != input.state.get(fact::kDataCheck).token;
-  std::optional<DataCheck> check;
-  if (requested || is_data_check_due(input)) {
-    check = start_data_check(input, token);
-    if (!check->finished) check->task = next_page_task(input.state, *check);
-  } else {
-    check = continue_data_check(input);
-  }
-  if (!check) return std::nullopt;
-  check->changed_at = input.now.utc;
+  Comparison comparison = read_comparison(input.state);
+  if (!continue_comparison(input, comparison)) return std::nullopt;
+  comparison.check.changed_at = input.now.utc;
 
   FactUpdates updates;
-  if (check->task) updates.set(fact::kLastTask, check->task->id);
-  // An earlier difference is cleared only if everything was compared.
-  const bool complete = check->listed_all && check->problems.count == 0;
-  if (check->finished && (complete || !check->groups.empty()))
-    updates.append(record_data_report(input.state, {check->groups, to_string(check->differing)}));
-  updates.set(fact::kDataCheck, *std::move(check));
+  if (comparison.check.task) updates.set(fact::kLastTask, comparison.check.task->id);
+  if (comparison.found_difference || comparison.differences != recorded_differences(input.state))
+    updates.append(
+        record_differences(input.state, comparison.differences, comparison.found_difference));
+  updates.set(fact::kDataCheckHistory, std::move(comparison.history));
+  updates.set(fact::kDataCheck, std::move(comparison.check));
   return updates;
 }
 
 std::optional<DataCheckView> build_data_check_view(const PolicyInput& input) {
-  auto check = input.state.find(fact::kDataCheck);
-  if (!check) return std::nullopt;
-  DataCheckView view{.check = *std::move(check), .due = continue_data_check(input).has_value()};
+  if (!input.state.has(fact::kDataCheck)) return std::nullopt;
+  Comparison comparison = read_comparison(input.state);
+  DataCheckView view{.check = comparison.check, .history = comparison.history};
+  view.due = continue_comparison(input, comparison);
   for (const NodeId& member : view.check.members) {
     const protocol::TaskStatus* status = page_status(input.fleet.find(member), view.check);
     if (status != nullptr && status->state == TaskState::Running) view.activity = status->message;
@@ -178,11 +307,14 @@ std::optional<DataCheckView> build_data_check_view(const PolicyInput& input) {
 
 void check_scheduled_data_check(const PolicyInput& input, Conditions& conditions) {
   const DataCheck& check = input.state.get(fact::kDataCheck);
-  if (input.config.watch.verify_data == Duration{0} || !check.finished || !check.token.empty() ||
-      check.problems.count == check.differing.count)
+  const DataCheckHistory& history = input.state.get(fact::kDataCheckHistory);
+  const bool failing = !check.finished && check.failed_pages >= kFailedPagesToWarn;
+  if (input.config.watch.verify_data == Duration{0} || (!failing && history.left_out.empty()) ||
+      history.state_uuid != input.state.get(fact::kStateUuid))
     return;
-  conditions.warn(Reason::DataCheckIncomplete, "the scheduled comparison left out some of the data")
-      .explanation = {.evidence = {check.problems.first.back()}, .fix = {"skep verify --data"}};
+  conditions.warn(Reason::DataCheckIncomplete, "the service could not compare some of the rows")
+      .explanation = {.evidence = {failing ? check.page_error : history.left_out},
+                      .fix = {"skep verify --data"}};
 }
 
 }  // namespace skep::coordinator

@@ -1,7 +1,7 @@
 // Takes a comparison of the members' rows from one page of tables to the next.
 //
-// This is not an operation, and nothing waits for it. Its task gives way to any other, and it ends
-// if a member stays away.
+// This is not an operation, and nothing waits for it. Its task gives way to any other. If a member
+// stays away, a command's comparison ends, and the service's waits.
 
 #pragma once
 
@@ -14,14 +14,14 @@
 
 namespace skep::coordinator {
 
-/// Returns the next changes to fact::kDataCheck, if any. The last ones also record the differences.
-/// A check starts if the request asks for one, or if `watch.verify_data` makes one due. Agents must
-/// have had time to connect.
+/// Returns the next changes to fact::kDataCheck, if any. They also record the differences.
+/// A check starts if the request asks for one. Unless `watch.verify_data` is off, the service also
+/// starts one when that is due, and after DDL. Agents must have had time to connect.
 std::optional<FactUpdates> advance_data_check(const PolicyInput& input);
 
 std::optional<DataCheckView> build_data_check_view(const PolicyInput& input);
 
-/// Warns if the last scheduled check has left something out.
+/// Warns if the service's checks have left something out, or keep failing.
 void check_scheduled_data_check(const PolicyInput& input, Conditions& conditions);
 
 }  // namespace skep::coordinator

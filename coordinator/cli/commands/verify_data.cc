@@ -6,6 +6,7 @@
 
 #include "common/random.h"
 #include "common/reasons/policy.h"
+#include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
@@ -33,7 +34,11 @@ Result<DataCheck> follow_data_check(const Invocation& invocation, const ClusterC
   const auto keep_watching = [&](const View& latest) {
     view = latest;
     if (!is_running()) return false;
-    if (!view.data_check->activity.empty()) progress.callback()(view.data_check->activity);
+    const DataCheck& check = view.data_check->check;
+    if (!view.data_check->activity.empty()) {
+      progress.callback()(view.data_check->activity + " (" +
+                          plural(check.pending.size() + check.unlisted, "table") + " left)");
+    }
     views_while_due = view.data_check->due ? views_while_due + 1 : 0;
     const bool all_reported = std::ranges::all_of(
         view.nodes, [](const NodeView& node) { return node.health.has_value(); });

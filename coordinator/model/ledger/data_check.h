@@ -17,12 +17,21 @@ namespace skep::coordinator {
 /// One table on all members, in the order of DataCheck::members.
 using Readings = std::vector<protocol::TableChecksum>;
 
-/// A table that the next snapshot has to read again.
-struct UndecidedTable {
-  protocol::TableName name{};
+/// A table that has been listed, and that a snapshot has yet to read.
+struct PendingTable {
+  protocol::TableSlice slice{};
+  bool changed = false;          // It was listed because of DDL.
+  std::uint64_t equal_rows = 0;  // In the earlier slices.
   std::uint32_t attempts = 0;
   Readings previous{};  // Of the last attempt that all members completed, if any.
-  bool operator==(const UndecidedTable&) const = default;
+  bool operator==(const PendingTable&) const = default;
+};
+
+/// A pass over the names of the tables, one page at a time.
+struct TableListing {
+  protocol::TableName after{};
+  std::int64_t started_at = 0;  // ChecksumResult::listed_at of the first page.
+  bool operator==(const TableListing&) const = default;
 };
 
 /// Counts texts, and keeps only the first few.
@@ -40,6 +49,7 @@ inline std::string to_string(const Excerpt& names) {
 
 struct DataCheck {
   std::string token{};  // Of the command that asked for it. Empty if the service did.
+  bool whole = true;    // Otherwise it compares only tables whose definitions have changed.
   std::string state_uuid{};
   std::vector<NodeId> members{};
   bool finished = false;
@@ -47,25 +57,45 @@ struct DataCheck {
 
   std::optional<protocol::TaskSpec> task{};  // The page that the members are reading.
   std::uint32_t failed_pages = 0;            // In a row.
-  protocol::TableName last_listed{};
-  std::uint64_t tables_listed = 0;
-  bool listed_all = false;
-  std::vector<UndecidedTable> undecided{};
+  std::string page_error{};                  // For display: why the last of them failed.
+  /// Of all tables, and of those that have changed. Each is unset once it has ended.
+  std::optional<TableListing> listing{};
+  std::optional<TableListing> changes{};
+  std::uint64_t unlisted = 0;  // For display: the tables that `listing` has yet to reach.
+  std::vector<PendingTable> pending{};
 
   std::int64_t seqno = -1;  // Of the first snapshot.
   std::uint64_t equal_tables = 0;
   std::uint64_t equal_rows = 0;
-  Excerpt problems{};   // For display: each member or table that was left out, or that differs.
-  Excerpt differing{};  // Names of tables.
+  Excerpt problems{};  // For display: each member or table that was left out, or that differs.
+  std::uint64_t differing_tables = 0;
   Excerpt dropped{};
-  DataGroups groups{};  // Empty until a table differs.
   bool operator==(const DataCheck&) const = default;
 };
 
-void fields(protocol::Is<UndecidedTable> auto& m, auto&& f) {
-  f("name", m.name);
+/// What outlasts a comparison.
+struct DataCheckHistory {
+  std::string state_uuid{};
+  std::optional<Utc> whole_at{};    // When the last comparison of all tables ended.
+  std::string left_out{};           // For display: what that could not compare, or "".
+  std::optional<Utc> changes_at{};  // When a table was last compared because of DDL.
+  /// All DDL up to this time of the members' clocks, and up to this seqno, has been noticed.
+  std::int64_t listed_at = 0;
+  std::int64_t listed_seqno = -1;
+  bool operator==(const DataCheckHistory&) const = default;
+};
+
+void fields(protocol::Is<PendingTable> auto& m, auto&& f) {
+  f("slice", m.slice);
+  f("changed", m.changed);
+  f("equal_rows", m.equal_rows);
   f("attempts", m.attempts);
   f("previous", m.previous);
+}
+
+void fields(protocol::Is<TableListing> auto& m, auto&& f) {
+  f("after", m.after);
+  f("started_at", m.started_at);
 }
 
 void fields(protocol::Is<Excerpt> auto& m, auto&& f) {
@@ -75,23 +105,33 @@ void fields(protocol::Is<Excerpt> auto& m, auto&& f) {
 
 void fields(protocol::Is<DataCheck> auto& m, auto&& f) {
   f("token", m.token);
+  f("whole", m.whole);
   f("state_uuid", m.state_uuid);
   f("members", m.members);
   f("finished", m.finished);
   f("changed_at_ms", m.changed_at);
   f("task", m.task);
   f("failed_pages", m.failed_pages);
-  f("last_listed", m.last_listed);
-  f("tables_listed", m.tables_listed);
-  f("listed_all", m.listed_all);
-  f("undecided", m.undecided);
+  f("page_error", m.page_error);
+  f("listing", m.listing);
+  f("changes", m.changes);
+  f("unlisted", m.unlisted);
+  f("pending", m.pending);
   f("seqno", m.seqno);
   f("equal_tables", m.equal_tables);
   f("equal_rows", m.equal_rows);
   f("problems", m.problems);
-  f("differing", m.differing);
+  f("differing_tables", m.differing_tables);
   f("dropped", m.dropped);
-  f("groups", m.groups);
+}
+
+void fields(protocol::Is<DataCheckHistory> auto& m, auto&& f) {
+  f("state_uuid", m.state_uuid);
+  f("whole_at_ms", m.whole_at);
+  f("left_out", m.left_out);
+  f("changes_at_ms", m.changes_at);
+  f("listed_at", m.listed_at);
+  f("listed_seqno", m.listed_seqno);
 }
 
 }  // namespace skep::coordinator

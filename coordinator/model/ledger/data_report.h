@@ -4,10 +4,11 @@
 
 #include <cstdint>
 #include <map>
-#include <string>
+#include <vector>
 
 #include "common/ids.h"
 #include "protocol/encoding/fields.h"
+#include "protocol/spec/checksums.h"
 
 namespace skep::coordinator {
 
@@ -15,16 +16,18 @@ namespace skep::coordinator {
 /// with the majority about every table.
 using DataGroups = std::map<NodeId, std::uint64_t>;
 
-/// Both fields are empty if all members hold the same data.
-struct DataReport {
+struct TableDifference {
+  /// Empty for the tables that exceed the ledger's limit, or that Skep 1.0 has found.
+  protocol::TableName table{};
   DataGroups groups{};
-  std::string tables{};  // For display: "shop.items, shop.orders and 3 more".
-  bool operator==(const DataReport&) const = default;
+  bool operator==(const TableDifference&) const = default;
 };
 
-void fields(protocol::Is<DataReport> auto& m, auto&& f) {
+void fields(protocol::Is<TableDifference> auto& m, auto&& f) {
+  f("table", m.table);
   f("groups", m.groups);
-  f("tables", m.tables);
 }
+
+using TableDifferences = std::vector<TableDifference>;
 
 }  // namespace skep::coordinator

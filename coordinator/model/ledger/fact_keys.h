@@ -74,14 +74,13 @@ struct JsonObject {
   bool operator==(const JsonObject&) const = default;
 };
 
-using FactValue =
-    std::variant<bool, std::uint64_t, Seqno, std::string, ClusterId, InstanceId, NodeId, Utc,
-                 Duration, DownState, Exclusion, QuorumRecoveryRequest,
-                 std::vector<QuorumRecoveryRequest>, JsonObject, protocol::Position,
-                 protocol::SavedView, protocol::QuorumRecovery, protocol::Stage,
-                 std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>, Maintenance,
-                 protocol::TaskSpec, protocol::ServerSettings, CredentialState,
-                 std::vector<IssuedCertificate>, protocol::SwarmKind, DataCheck>;
+using FactValue = std::variant<
+    bool, std::uint64_t, Seqno, std::string, ClusterId, InstanceId, NodeId, Utc, Duration,
+    DownState, Exclusion, QuorumRecoveryRequest, std::vector<QuorumRecoveryRequest>, JsonObject,
+    protocol::Position, protocol::SavedView, protocol::QuorumRecovery, protocol::Stage,
+    std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>, Maintenance,
+    protocol::TaskSpec, protocol::ServerSettings, CredentialState, std::vector<IssuedCertificate>,
+    protocol::SwarmKind, TableDifferences, DataCheckHistory, DataCheck>;
 
 enum class FactScope : std::uint8_t { Cluster, Node, Named };
 

@@ -200,6 +200,7 @@ struct RebuildView {
 
 struct DataCheckView {
   DataCheck check;
+  DataCheckHistory history{};
   std::string activity{};  // What a member is reading. May be empty.
   bool due = false;        // It does not continue until a coordinator runs that may write.
 };

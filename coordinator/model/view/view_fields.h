@@ -223,6 +223,7 @@ void fields(M& m, F&& f) {
 template <protocol::Is<DataCheckView> M, typename F>
 void fields(M& m, F&& f) {
   f("check", m.check);
+  f("history", m.history);
   f("activity", m.activity);
   f("due", m.due);
 }

@@ -89,7 +89,7 @@ FactUpdates forget_wiped_data(const PolicyInput& input) {
       {fact::kLastStoppedNode, kUnset}, {fact::kLastStoppedPosition, kUnset},
       {fact::kLastMember, kUnset},      {fact::kWipedEpoch, input.state.get(fact::kEpoch)},
       {fact::kGroupEpoch, kUnset}};
-  facts.append(record_data_report(input.state, {}));
+  facts.append(record_differences(input.state, {}));
   facts.unset(fact::kRestoredBackup);
   for (const NodeState& node : input.fleet.nodes) {
     facts.unset(fact::kExcluded.of(node.name));

@@ -2,10 +2,44 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "common/reasons/health.h"
+#include "common/strings.h"
 
 namespace skep::coordinator {
+namespace {
+
+constexpr std::size_t kMaxTableDifferences = 100;
+constexpr std::size_t kMaxNamedDifferences = 5;
+
+bool is_resolved(const TableDifference& difference) {
+  return odd_members(difference.groups).empty();
+}
+
+/// Leaves two members in one of `groups` only if they are in one of `by` as well.
+void split_groups(const DataGroups& by, DataGroups& groups) {
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> numbers{{{0, 0}, 0}};
+  for (const auto& [node, group] : by) groups.try_emplace(node, 0);
+  for (auto& [node, group] : groups) {
+    const std::uint64_t other = by.contains(node) ? by.at(node) : 0;
+    group = numbers.try_emplace({group, other}, numbers.size()).first->second;
+  }
+}
+
+std::string list_tables(const TableDifferences& differences) {
+  std::vector<std::string> names;
+  for (const TableDifference& difference : differences) {
+    if (names.size() == kMaxNamedDifferences)
+      return join(names, ", ") + " and " + std::to_string(differences.size() - names.size()) +
+             " more";
+    names.push_back(difference.table.table.empty() ? "some tables"
+                                                   : printable_name(difference.table));
+  }
+  return join(names, ", ");
+}
+
+}  // namespace
 
 std::vector<NodeId> odd_members(const DataGroups& groups) {
   std::map<std::uint64_t, std::size_t> sizes;
@@ -39,23 +73,60 @@ bool has_unique_rows(const ClusterState& state, const NodeId& node) {
   return has_odd_data(state, node) || (is_alone && groups.size() > 1);
 }
 
-FactUpdates record_data_report(const ClusterState& state, const DataReport& report) {
-  FactUpdates updates{{fact::kDifferingTables, report.tables}};
+TableDifferences recorded_differences(const ClusterState& state) {
+  const DataGroups members = recorded_data_groups(state);
+  TableDifferences differences = state.get(fact::kTableDifferences);
+  if (differences.empty()) differences.push_back({.groups = members});
+  for (TableDifference& difference : differences)
+    std::erase_if(difference.groups,
+                  [&](const auto& entry) { return !members.contains(entry.first); });
+  std::erase_if(differences, is_resolved);
+  return differences;
+}
+
+void add_difference(TableDifference difference, TableDifferences& differences) {
+  const auto find = [&] {
+    return std::ranges::find(differences, difference.table, &TableDifference::table);
+  };
+  if (find() == differences.end() && differences.size() >= kMaxTableDifferences) {
+    difference.table = {};
+    if (find() != differences.end()) split_groups(find()->groups, difference.groups);
+  }
+  if (find() == differences.end()) return differences.push_back(std::move(difference));
+  *find() = std::move(difference);
+}
+
+FactUpdates record_differences(const ClusterState& state, TableDifferences differences,
+                               bool raise) {
+  std::erase_if(differences, is_resolved);
+  DataGroups groups;
+  for (const TableDifference& difference : differences) split_groups(difference.groups, groups);
+  const bool raised = raise || state.has(fact::kDifferingTables);
+  FactUpdates updates{{fact::kDifferingTables, raised ? list_tables(differences) : ""},
+                      {fact::kTableDifferences, differences}};
   for (const NodeId& node : state.facts.nodes_with(fact::kDataGroup))
     updates.unset(fact::kDataGroup.of(node));
-  for (const auto& [node, group] : report.groups) {
+  for (const auto& [node, group] : groups) {
     // The machine may have been removed during the verification.
     if (state.has(fact::kAgentKey.of(node))) updates.set(fact::kDataGroup.of(node), group);
   }
   return updates;
 }
 
+std::string printable_name(const protocol::TableName& table) {
+  std::string name = to_string(table);
+  std::ranges::replace_if(
+      name, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
+  return name;
+}
+
 FactUpdates record_resync(const ClusterState& state, const NodeId& node, const NodeId& donor) {
-  DataReport report{recorded_data_groups(state), state.get(fact::kDifferingTables)};
-  report.groups.erase(node);
-  if (const auto group = state.find(fact::kDataGroup.of(donor))) report.groups[node] = *group;
-  if (odd_members(report.groups).empty()) report = {};
-  FactUpdates updates = record_data_report(state, report);
+  TableDifferences differences = recorded_differences(state);
+  for (auto& [table, groups] : differences) {
+    groups.erase(node);
+    if (groups.contains(donor)) groups[node] = groups.at(donor);
+  }
+  FactUpdates updates = record_differences(state, std::move(differences));
   // The sentinel check raises this again if members still differ.
   updates.unset(fact::kLatchedCondition.of(to_string(Reason::DataInconsistent)));
   return updates;

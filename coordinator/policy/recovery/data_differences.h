@@ -25,8 +25,19 @@ bool has_odd_data(const ClusterState& state, const NodeId& node);
 /// Returns whether the node is an odd member, or no other one is known to have the same rows.
 bool has_unique_rows(const ClusterState& state, const NodeId& node);
 
-/// Returns the changes that replace the recorded report with `report`.
-FactUpdates record_data_report(const ClusterState& state, const DataReport& report);
+/// Returns the tables that are known to differ, without the machines that have been removed since.
+TableDifferences recorded_differences(const ClusterState& state);
+
+/// Adds or replaces the entry of a table. Beyond 100 tables, it refines the one without a name.
+void add_difference(TableDifference difference, TableDifferences& differences);
+
+/// Returns the changes that replace the recorded differences. With `raise`, they need a new
+/// acknowledgement.
+FactUpdates record_differences(const ClusterState& state, TableDifferences differences,
+                               bool raise = false);
+
+/// Returns the table's name for a message. An application has chosen it.
+std::string printable_name(const protocol::TableName& table);
 
 /// Returns the changes that record that `node` now has the data of `donor`.
 FactUpdates record_resync(const ClusterState& state, const NodeId& node, const NodeId& donor);

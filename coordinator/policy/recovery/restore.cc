@@ -58,7 +58,7 @@ FactUpdates forget_replaced_history(const ClusterState& state) {
   FactUpdates facts{{fact::kLastCommonPosition, kUnset},
                     {fact::kLastStoppedNode, kUnset},
                     {fact::kLastStoppedPosition, kUnset}};
-  facts.append(record_data_report(state, {}));
+  facts.append(record_differences(state, {}));
   facts.append(forget_init_scripts(state));
   for (const auto& [reason, message] : state.facts.all(fact::kLatchedCondition))
     facts.unset(fact::kLatchedCondition.of(reason));

@@ -137,6 +137,28 @@ std::string import_headline(const std::optional<ImportView>& view) {
          "\n";
 }
 
+/// Returns a line such as "Rows compared 2 d ago · changed tables 5 min ago · comparing now".
+std::string data_check_headline(const View& view) {
+  if (!view.data_check) return "";
+  const DataCheckHistory& history = view.data_check->history;
+  const auto ago = [&](Utc at) { return short_age(std::max(Duration{0}, view.at - at)) + " ago"; };
+  std::string text =
+      history.whole_at ? "Rows compared " + ago(*history.whole_at) : "Rows not compared yet";
+  if (history.changes_at > history.whole_at)
+    text += " · changed tables " + ago(*history.changes_at);
+  const DataCheck& check = view.data_check->check;
+  if (!check.finished)
+    text += " · comparing, " + plural(check.pending.size() + check.unlisted, "table") + " left";
+  return text + "\n";
+}
+
+void data_check_fields(Fields& f, const DataCheckView& view) {
+  f("running", !view.check.finished);
+  f("all_tables_at", view.history.whole_at, "When the last comparison of all tables ended.");
+  f("changed_tables_at", view.history.changes_at,
+    "When a table was last compared because its definition had changed.");
+}
+
 void import_status_fields(Fields& f, const ImportView& view) {
   const protocol::ImportStatus& status = view.status;
   f("source", view.source, "Its URL, without the password.");
@@ -161,7 +183,7 @@ std::string status_text(const View& view, const Style& style) {
          "\n" + writer_and_backups_text(view, style) +
          (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
          load_headline(view, style) + swarm_headline(view) + security_text(view.security, view.at) +
-         import_headline(view.live_import) +
+         data_check_headline(view) + import_headline(view.live_import) +
          (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
          table_text(rows) + transfers_text(view) + conditions_text(view, style);
 }
@@ -189,6 +211,10 @@ void status_fields(Fields& f, const View& view) {
   f.when(view.live_import.has_value(), [&] {
     f.nested("import", view.live_import.value_or(ImportView{}), import_status_fields,
              "Present while the cluster is meant to follow the source of a live import.");
+  });
+  f.when(view.data_check.has_value(), [&] {
+    f.nested("row_comparison", view.data_check.value_or(DataCheckView{}), data_check_fields,
+             "Present once a comparison of the members' rows has started.");
   });
   f.when(view.swarm_kind == protocol::SwarmKind::Classic,
          [&] { f.nested("classic_swarm", view, classic_swarm_fields); });

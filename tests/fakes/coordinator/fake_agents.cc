@@ -140,16 +140,26 @@ void FakeAgent::run_task() {
 
 protocol::ChecksumResult FakeAgent::read_page(const protocol::ChecksumRequest& request) const {
   protocol::ChecksumResult result{.seqno = snapshot_seqno};
-  std::vector<protocol::TableName> names = request.tables;
-  if (names.empty()) {
-    auto next = tables.upper_bound(request.after);
-    while (next != tables.end() && names.size() < protocol::kTablesPerPage)
-      names.push_back((next++)->first);
-    result.more = next != tables.end();
+  for (const protocol::TableSlice& slice : request.slices) {
+    const auto table = tables.find(slice.name);
+    protocol::TableChecksum& sum = result.tables.emplace_back();
+    if (table != tables.end()) sum = table->second;
+    sum.name = slice.name;
+    const std::uint64_t start = parse_integer<std::uint64_t>(slice.start).value_or(0);
+    if (sum.rows - start > slice.rows) sum.end = std::to_string(start + slice.rows);
+    sum.rows = std::min(sum.rows - start, slice.rows);
+    if (!sum.end.empty()) break;
   }
-  for (const protocol::TableName& name : names) {
-    result.tables.push_back(tables.contains(name) ? tables.at(name) : protocol::TableChecksum{});
-    result.tables.back().name = name;
+  if (!request.slices.empty()) return result;
+  result.listed_at = ddl_clock;
+  for (auto next = tables.upper_bound(request.after); next != tables.end(); ++next) {
+    const auto altered_at = parse_integer<std::int64_t>(next->second.altered_at).value_or(0);
+    if (altered_at < request.changed_since) continue;
+    if (result.listed.size() < protocol::kTablesPerPage) {
+      result.listed.push_back(next->first);
+    } else {
+      ++result.unlisted;
+    }
   }
   return result;
 }
@@ -516,6 +526,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
                           .sequence = ++sequence_,
                           .generation = assigned_ ? state_.generation : 0};
   health.task = task_;
+  health.catalog = catalog;
   health.live_import = live_import;
   health.preconditions = preconditions;
   health.disk_percent = {{"system", 10}};

@@ -126,6 +126,9 @@ class FakeAgent {
   /// What its checksum tasks find. The entries need no name.
   std::map<protocol::TableName, protocol::TableChecksum> tables;
   std::int64_t snapshot_seqno = 7;
+  std::int64_t ddl_clock =
+      1;  // A table has changed if its `altered_at` is a number at least as high.
+  std::optional<protocol::Catalog> catalog{};
   std::set<protocol::TaskKind> endless_tasks;
   /// Tasks of these kinds fail. All others succeed at once.
   std::set<protocol::TaskKind> failing_tasks;

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "common/reasons/health.h"
+#include "common/reasons/operations.h"
 #include "coordinator/health/checksums.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -48,6 +49,7 @@ class DataCheckTest : public testing::Test {
  protected:
   DataCheckTest() {
     harness.cluster.reports_roles = true;
+    harness.config().watch.verify_data = 0s;
     harness.up();
     add_tables(250);
   }
@@ -64,6 +66,15 @@ class DataCheckTest : public testing::Test {
     harness.run(RecordRequest{.data_check = std::to_string(++commands)});
     return watch(5min).data_check.value().check;
   }
+  /// Changes a table as DDL does. It then has `odd_checksum` on sw2.
+  void alter(int number, std::uint64_t odd_checksum) {
+    ++ddl_seqno;
+    for (fakes::FakeAgent* agent : harness.agents()) {
+      agent->tables[table(number)].altered_at = std::to_string(agent->ddl_clock++);
+      agent->catalog = protocol::Catalog{.schemas = {.valid = {{ddl_seqno, ddl_seqno}}}};
+    }
+    harness.agent(2).tables[table(number)].checksum = odd_checksum;
+  }
   View watch(Duration time) { return harness.run(WatchRequest{}, time); }
   std::vector<NodeId> differing_nodes() { return harness.agent(1).spec()->endpoint.differing; }
   std::ptrdiff_t pages() {
@@ -72,6 +83,7 @@ class DataCheckTest : public testing::Test {
 
   BringUp harness;
   int commands = 0;
+  std::int64_t ddl_seqno = 0;
 };
 
 TEST_F(DataCheckTest, ReadsEachTableOnce) {
@@ -80,7 +92,7 @@ TEST_F(DataCheckTest, ReadsEachTableOnce) {
   EXPECT_THAT(check.problems.first, IsEmpty());
   EXPECT_EQ(check.equal_tables, 250U);
   EXPECT_EQ(check.equal_rows, 500U);
-  EXPECT_EQ(pages(), 3);
+  EXPECT_EQ(pages(), 6);
 }
 
 TEST_F(DataCheckTest, NamesTheOddMembersOfAllPagesUntilTheyAreEqual) {
@@ -104,7 +116,7 @@ TEST_F(DataCheckTest, NamesTheOddMembersOfAllPagesUntilTheyAreEqual) {
 }
 
 TEST_F(DataCheckTest, ACommandCanRunItWithoutTheService) {
-  for (int runs = 0; runs < 10; ++runs) {
+  for (int runs = 0; runs < 20; ++runs) {
     if (runs == 0 || harness.observe().data_check.value().due)
       harness.run(RecordRequest{.data_check = "a"});
     harness.advance(2s);
@@ -135,19 +147,98 @@ TEST_F(DataCheckTest, AnInterruptedCommandStopsOnlyItsOwnCheck) {
   EXPECT_FALSE(harness.agent(2).spec()->task);
 }
 
-TEST_F(DataCheckTest, TheServiceRunsItOnlyIfAskedAndWarnsIfItIsIncomplete) {
-  watch(1min);
-  EXPECT_EQ(pages(), 0);
-  harness.config().watch.verify_data = 720h;
-  watch(1min);
-  watch(1min);
-  EXPECT_EQ(pages(), 3);
+TEST_F(DataCheckTest, ALargeTableTakesSeveralSnapshots) {
+  for (fakes::FakeAgent* agent : harness.agents()) agent->tables[table(3)].rows = 2'000'000;
+  EXPECT_EQ(verify().equal_rows, 2'000'498U);
+}
 
+class ServiceCheckTest : public DataCheckTest {
+ protected:
+  ServiceCheckTest() { harness.config().watch.verify_data = 720h; }
+
+  static bool is_incomplete(const View& view) {
+    return std::ranges::count(view.verdict.conditions, Reason::DataCheckIncomplete,
+                              &ActiveCondition::reason) > 0;
+  }
+};
+
+TEST_F(ServiceCheckTest, ComparesEverythingOnceInEachInterval) {
+  EXPECT_TRUE(watch(2min).data_check.value().history.whole_at);
+  watch(2min);
+  EXPECT_EQ(pages(), 6);
   harness.shift_wall_clock(720h);
+  watch(2min);
+  EXPECT_EQ(pages(), 12);
+}
+
+TEST_F(ServiceCheckTest, ComparesOnlyTheAlteredTableAndClearsItsDifference) {
+  watch(2min);
+  alter(7, 2);
+  harness.agent(3).tables[table(8)].altered_at = "100";  // As after an SST.
+  EXPECT_EQ(watch(1min).data_check.value().check.equal_tables, 0U);
+  EXPECT_THAT(differing_nodes(), ElementsAre(node(2)));
+  alter(7, 1);
+  watch(1min);
+  EXPECT_THAT(differing_nodes(), IsEmpty());
+}
+
+TEST_F(ServiceCheckTest, AnAlteredTableDoesNotWaitForAHugeOne) {
+  for (fakes::FakeAgent* agent : harness.agents()) agent->tables[table(3)].rows = 1ULL << 62;
+  watch(20s);
+  alter(200, 2);
+  EXPECT_FALSE(watch(20s).data_check.value().check.finished);
+  EXPECT_THAT(differing_nodes(), ElementsAre(node(2)));
+}
+
+TEST_F(ServiceCheckTest, AnAcknowledgedDifferenceIsNotRaisedAgain) {
+  harness.agent(2).tables[table(7)].checksum = 2;
+  watch(2min);
+  harness.run(RecordRequest{});
+  alter(9, 1);
+  EXPECT_THAT(watch(1min).nodes[1].verdict.conditions, IsEmpty());
+  EXPECT_THAT(differing_nodes(), ElementsAre(node(2)));
+}
+
+TEST_F(ServiceCheckTest, RidesOutFailuresAndWarnsOnlyIfTheyLast) {
   harness.agent(2).failing_tasks = {TaskKind::ChecksumTables};
-  EXPECT_THAT(
-      watch(1min).verdict.conditions,
-      testing::Contains(testing::Field(&ActiveCondition::reason, Reason::DataCheckIncomplete)));
+  EXPECT_FALSE(is_incomplete(watch(5min)));
+  EXPECT_TRUE(is_incomplete(watch(15min)));
+  harness.agent(2).failing_tasks = {};
+  const View view = watch(10min);
+  EXPECT_FALSE(is_incomplete(view));
+  EXPECT_EQ(view.data_check.value().check.equal_tables, 250U);
+}
+
+class RepairTest : public DataCheckTest {
+ protected:
+  RepairTest() {
+    for (const int number : {7, 8}) harness.agent(2).tables[table(number)].checksum = 2;
+    verify();
+  }
+  OperationView repair(const protocol::TableName& name) {
+    return harness.run(OperateRequest{.operation = RepairParams{name, node(1)}}).operations.back();
+  }
+};
+
+TEST_F(RepairTest, AMemberDiffersUntilItsLastTableIsRepaired) {
+  EXPECT_EQ(repair(table(7)).state, OperationState::Succeeded);
+  EXPECT_THAT(differing_nodes(), ElementsAre(node(2)));
+  repair(table(8));
+  EXPECT_THAT(differing_nodes(), IsEmpty());
+}
+
+TEST_F(RepairTest, NothingIsRewrittenUnlessEveryMemberHasSavedItsRows) {
+  harness.agent(3).failing_tasks = {TaskKind::RepairTable};
+  const OperationView operation = repair(table(7));
+  EXPECT_EQ(operation.state, OperationState::Failed);
+  EXPECT_EQ(operation.steps.back().kind, StepKind::UnblockWrites);
+  EXPECT_EQ(std::ranges::count(operation.steps, StepKind::RewriteRows, &Step::kind), 0);
+}
+
+TEST_F(RepairTest, RefusesASystemTable) {
+  const View view =
+      harness.run(OperateRequest{.operation = RepairParams{{"mysql", "db"}, node(1)}});
+  EXPECT_EQ(view.error.value().reason, Reason::TableNotRepairable);
 }
 
 }  // namespace data_check_test
