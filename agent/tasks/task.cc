@@ -8,6 +8,7 @@
 #include "agent/tasks/checksums/checksum_tables.h"
 #include "agent/tasks/drain.h"
 #include "agent/tasks/host_tasks.h"
+#include "agent/tasks/repair/repair_table.h"
 #include "agent/tasks/set_data_aside.h"
 #include "agent/tasks/upgrade_tables.h"
 #include "agent/tasks/validate_settings.h"
@@ -39,6 +40,8 @@ std::unique_ptr<Task> make_task(const Context& context) {
       return std::make_unique<BackupJobTask>(context.spec);
     case TaskKind::ChecksumTables:
       return std::make_unique<ChecksumTablesTask>();
+    case TaskKind::RepairTable:
+      return std::make_unique<RepairTableTask>();
     case TaskKind::Drain:
       break;
   }

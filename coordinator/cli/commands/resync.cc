@@ -1,4 +1,4 @@
-// skep resync: replaces a member's data with a copy from another member.
+// skep resync and skep repair: replace a member's data, or one table, with another member's.
 
 #include "coordinator/policy/recovery/resync.h"
 
@@ -62,6 +62,26 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     return not_confirmed(cluster, "--yes");
   }
   return run_operation(invocation, context, {.operation = ResyncParams{node, donor}});
+}
+
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const RepairOptions& options) {
+  const std::size_t dot = options.table.find('.');
+  if (dot == 0 || dot == std::string::npos || dot + 1 == options.table.size())
+    return Error{Code::Invalid, "expected DATABASE.TABLE, such as shop.orders"};
+  ASSIGN_OR_RETURN(const auto source, find_data_node(context, options.source));
+  const std::string from = configured_name(source).value;
+  print_stderr(fmt::format(
+      "{0} will get the rows that it has on {1}, on all members.\n"
+      "Meanwhile, writes to it fail, and so do deletes in the tables that it refers to.\n",
+      sanitize(options.table), from));
+  if (!invocation.yes &&
+      !prompt_for_phrase("Each member's present rows will be kept in the database skep_repair.",
+                         "repair from " + from)) {
+    return not_confirmed(context.config.cluster, "--yes");
+  }
+  const RepairParams params{{options.table.substr(0, dot), options.table.substr(dot + 1)}, source};
+  return run_operation(invocation, context, {.operation = params});
 }
 
 }  // namespace skep::coordinator

@@ -137,6 +137,9 @@ struct RetryArguments {
     add({options.node});
     if (!options.donor.empty()) add({"--from", options.donor});
   }
+  void operator()(const RepairOptions& options) {
+    add({shell_word(options.table), "--from", options.source});
+  }
   void operator()(const SetAsideDeleteOptions& options) { add({options.node, options.name}); }
   void operator()(const PauseOptions& options) { add_nodes(options.nodes); }
   void operator()(const ResumeOptions& options) { add_nodes(options.nodes); }

@@ -16,6 +16,7 @@ constexpr const char* kRepairs =
     "  All members are down, and `skep up` will not start them       recover\n"
     "  The data is wrong or lost on every member                     restore\n"
     "  Docker, the swarm or Consul is broken, but the data is fine   rebuild\n"
+    "  One table's rows differ between the members                   repair\n"
     "  One member's data differs from that of the others             resync\n"
     "  A machine is dead, or needs another size or system            replace\n";
 

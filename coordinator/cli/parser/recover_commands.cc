@@ -18,6 +18,19 @@ void add_consistency_commands(const CommandGroup& group) {
                   "The member with the right data (default: one that is not known to differ)")
       ->option_text("DONOR");
 
+  auto repair = group.add<RepairOptions>(
+      {.name = "repair",
+       .summary = "Give one table the same rows on all members",
+       .details =
+           "Prompts, blocks writes to the table, and replaces its rows with those of SOURCE. "
+           "Each member's old rows are kept in the database skep_repair. No trigger or "
+           "cascade fires. If that is impossible, it refuses; use `skep resync` then.",
+       .examples = {"repair shop.orders --from sw1"}});
+  repair.app.add_option("TABLE", repair.options.table, "DATABASE.TABLE")->required();
+  repair.app.add_option("--from", repair.options.source, "The member with the right rows")
+      ->option_text("SOURCE")
+      ->required();
+
   auto acknowledge = group.add<AcknowledgeOptions>(
       {.name = "acknowledge",
        .summary = "Clear the conditions about data that differs or was set aside",

@@ -15,6 +15,7 @@
 #include "common/ids.h"
 #include "protocol/backup/target.h"
 #include "protocol/encoding/fields.h"
+#include "protocol/spec/checksums.h"
 
 namespace skep::coordinator {
 
@@ -101,6 +102,19 @@ struct ResyncParams {
 void fields(protocol::Is<ResyncParams> auto& m, auto&& f) {
   f("node", m.node);
   f("donor", m.donor);
+}
+
+/// Gives one table the rows that it has on `source`, and keeps each member's old rows.
+struct RepairParams {
+  static constexpr std::string_view kName = "repair";
+  protocol::TableName table{};
+  NodeId source{};
+  bool operator==(const RepairParams&) const = default;
+};
+
+void fields(protocol::Is<RepairParams> auto& m, auto&& f) {
+  f("table", m.table);
+  f("source", m.source);
 }
 
 /// Allows a node to erase and use a disk.
@@ -210,6 +224,6 @@ void fields(protocol::Is<CommandParams> auto& m, auto&& f) {
 using OperationParams =
     std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams, UpgradeParams,
                  GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams, RotateParams,
-                 RestoreParams, CommandParams>;
+                 RestoreParams, CommandParams, RepairParams>;
 
 }  // namespace skep::coordinator

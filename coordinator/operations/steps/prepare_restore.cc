@@ -86,6 +86,7 @@ bool concerns_old_data(const OperationParams& params) {
   return std::holds_alternative<UpgradeParams>(params) ||
          std::holds_alternative<ReconfigureParams>(params) ||
          std::holds_alternative<ResyncParams>(params) ||
+         std::holds_alternative<RepairParams>(params) ||
          std::holds_alternative<CommandParams>(params);
 }
 
@@ -129,7 +130,7 @@ Outcome stage_restore(const StepInput& input) {
 Outcome drain_cluster(const StepInput& input) {
   if (!is_draining_for_restore(input.state)) return Record{};
   return try_on_old_member(input, {.kind = protocol::TaskKind::Drain},
-                           input.config.client.drain_timeout + kLockoutStepTimeout);
+                           input.config.client.max_drain_time() + kLockoutStepTimeout);
 }
 
 /// Archives the old data's last transactions, so that a later restore can return to them.

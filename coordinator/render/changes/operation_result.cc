@@ -59,7 +59,7 @@ std::vector<std::string> steps_after_restore(const View& view) {
     steps.push_back("skep up  # once " + configured_name(node.name).value +
                     " is back: it was absent, and still has the old data");
   }
-  steps.emplace_back("skep sql  # any scheduled events are disabled: see restoring.md");
+  steps.emplace_back("skep scheduler status  # any scheduled events are off until you enable them");
   steps.emplace_back("skep set-aside list  # any old data is kept until you delete it");
   return steps;
 }
@@ -85,6 +85,15 @@ std::vector<std::string> remaining_steps(const View& view, const OperationView& 
   if (std::holds_alternative<ResyncParams>(operation.params))
     return {"skep verify --data",
             "skep set-aside list  # the old data is kept until you delete it"};
+  if (std::holds_alternative<RepairParams>(operation.params)) {
+    std::vector<std::string> saved;
+    for (const Step& step : operation.steps) {
+      if (step.kind == StepKind::SaveRows)
+        saved.push_back(to_string(protocol::saved_rows(operation.id, step.node)));
+    }
+    return {"Each member's old rows are in " + join(saved, ", ") + ".",
+            "Drop those tables when you no longer need them."};
+  }
   const auto* replace = std::get_if<ReplaceParams>(&operation.params);
   if (replace == nullptr) return {};
   if (!view.capabilities.manages_machines && replace->addresses.empty()) {

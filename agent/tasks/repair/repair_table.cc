@@ -1,0 +1,267 @@
+#include "agent/tasks/repair/repair_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/clients/database.h"
+#include "agent/tasks/repair/statements.h"
+#include "common/explanation.h"
+#include "common/job_account.h"
+#include "common/reasons/operations.h"
+#include "common/strings.h"
+
+namespace skep::agent::tasks {
+namespace {
+
+using protocol::qualified_name;
+using protocol::RepairPhase;
+using protocol::RepairRequest;
+using protocol::TableName;
+
+constexpr Duration kRepairStatementTimeout = std::chrono::hours(6);
+/// A chunk is one write set, which every member applies before later commits.
+constexpr Duration kCopyChunkTime{100};
+constexpr std::uint64_t kMaxCopyChunkRows = 16'384;
+
+/// Values are copied as they are, even if the table's rules have since become stricter. DDL must
+/// not time out, because it would still run on the other members.
+constexpr const char* kRepairSettings = R"sql(
+SET NAMES utf8mb4;
+SET SESSION sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00',
+  autocommit = 1, max_statement_time = 0, lock_wait_timeout = 86400, sql_big_selects = 1,
+  sql_select_limit = 18446744073709551615, foreign_key_checks = 0, check_constraint_checks = 0,
+  wsrep_sync_wait = 15, wsrep_OSU_method = 'TOI', wait_timeout = 604800;
+SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED
+)sql";
+
+/// It opens whatever has the table's name, which may be a view. So it can read no rows.
+RunInSession as_inspector(std::string sql) {
+  return {"inspector",
+          std::string(database::kSocket),
+          std::move(sql),
+          kRepairStatementTimeout,
+          {kDescribeTables, "TRIGGER ON *.*"}};
+}
+
+RunInSession as_repairer(std::string sql) {
+  return {"repairer",
+          std::string(database::kSocket),
+          std::move(sql),
+          kRepairStatementTimeout,
+          {"SELECT, INSERT, CREATE, DROP, ALTER, TRIGGER, SET USER ON *.*"}};
+}
+
+const RepairRequest& repair_request(const TaskInput& input) {
+  return *input.context.spec.task->repair;
+}
+
+std::string rename_table(const TableName& from, const TableName& to) {
+  return qualified_name(from) + " TO " + qualified_name(to);
+}
+
+std::string set_next_id(const TableName& table, const std::string& next_id) {
+  if (!is_digits(next_id)) return "";
+  return fmt::format("ALTER TABLE {} AUTO_INCREMENT = {};\n", qualified_name(table), next_id);
+}
+
+/// The table has been replaced, or writes were let in. Its rows may be newer than the saved ones.
+Error unguarded_error(const RepairRequest& request) {
+  return refusal(Reason::RepairOvertaken,
+                 to_string(request.table) +
+                     " has lost the triggers that block writes to it. Its rows were not changed");
+}
+
+Error altered_error(const RepairRequest& request) {
+  return {Code::Refused,
+          to_string(request.table) + " was altered during its repair",
+          Reason::TableNotRepairable,
+          {.fix = {"Give it the same columns as " + to_string(repair::original_table(request)) +
+                   ", and run `skep operation resume`."}}};
+}
+
+}  // namespace
+
+Result<Step> RepairTableTask::start(const TaskInput& input, const Result<Rows>& /*rows*/) {
+  if (!input.context.spec.task->repair) return Error{Code::Invalid, "the task names no table"};
+  return send(as_repairer(kRepairSettings), &RepairTableTask::on_connected);
+}
+
+Result<Step> RepairTableTask::on_connected(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const RepairRequest& request = repair_request(input);
+  const std::string settings = std::string(kRepairSettings) + ";";
+  set_activity("changing " + to_string(request.table));
+  if (request.phase == RepairPhase::Unblock || request.phase == RepairPhase::Undo)
+    return send(as_inspector(settings + repair::select_guards(request)),
+                &RepairTableTask::on_guards);
+  return send(as_inspector(settings + protocol::list_tables_sql(request.table)),
+              &RepairTableTask::on_columns);
+}
+
+Result<Step> RepairTableTask::on_columns(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const TableName& name = repair_request(input).table;
+  table_ = protocol::parse_tables(rows->rows)[name];
+  return send(as_inspector(repair::describe_table(name)), &RepairTableTask::on_description);
+}
+
+Result<Step> RepairTableTask::on_description(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const RepairRequest& request = repair_request(input);
+  if (request.phase == RepairPhase::Block) {
+    RETURN_IF_ERROR(repair::check_table(request, rows->rows, table_));
+    children_ = {request.table};
+    visited_ = {request.table};
+    return send(as_repairer(repair::guard_table(request, request.table, "table")),
+                &RepairTableTask::next_child);
+  }
+  if (table_.columns.empty() || rows->rows.empty())
+    return Error{Code::NotFound, to_string(request.table) + " no longer exists"};
+  next_id_ = rows->rows[0].back();
+  if (request.phase == RepairPhase::Rewrite) {
+    return send(as_inspector(repair::select_exists(repair::original_table(request)) +
+                             repair::select_exists(repair::stand_in_table(request)) +
+                             repair::select_guards(request, request.table)),
+                &RepairTableTask::on_progress);
+  }
+  const NodeId& node = input.context.spec.node;
+  const TableName saved = protocol::saved_rows(request.id, node);
+  return copy_rows(
+      fmt::format("CREATE DATABASE IF NOT EXISTS {0}; CREATE OR REPLACE TABLE {1} LIKE {2};"
+                  " ALTER TABLE {1} COMMENT {3};{4}",
+                  saved.database, qualified_name(saved), qualified_name(request.table),
+                  quote_string(to_string(request.table) + " on " + configured_name(node).value),
+                  set_next_id(saved, next_id_)),
+      request.table, saved, &RepairTableTask::finish);
+}
+
+Result<Step> RepairTableTask::next_child(const TaskInput& input, const Result<Rows>& rows) {
+  if (!rows || children_.empty()) return finish(input, rows);
+  const TableName child = std::move(children_.front());
+  children_.pop_front();
+  return send(as_inspector(repair::select_parent_keys(child)), &RepairTableTask::on_parent_keys);
+}
+
+/// A cascade fires no trigger, so it is stopped where it would begin. The table's own parents are
+/// guarded in any case, because they would not notice their children while it is being refilled.
+Result<Step> RepairTableTask::on_parent_keys(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const RepairRequest& request = repair_request(input);
+  const bool are_own_parents = visited_.size() == 1;
+  std::string sql;
+  for (const repair::ParentKey& key : repair::parse_parent_keys(rows->rows)) {
+    if (key.parent == request.table || (!are_own_parents && !key.changes_child)) continue;
+    sql += repair::guard_parent(request, key, fmt::format("parent{}", ++guarded_keys_));
+    if (visited_.insert(key.parent).second) children_.push_back(key.parent);
+  }
+  return send(as_repairer(sql + "DO 0"), &RepairTableTask::next_child);
+}
+
+/// The rows are: whether the original is aside, whether the stand-in is, and the table's guards.
+Result<Step> RepairTableTask::on_progress(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  if (rows->rows.size() < 2) return Error{Code::Corrupt, "MariaDB returned too few rows"};
+  const RepairRequest& request = repair_request(input);
+  if (rows->rows[0][0] == "1") return on_swapped(input, rows);
+  const bool has_stand_in = rows->rows[1][0] == "1";
+  if (rows->rows.size() == 2) {
+    if (has_stand_in) return finish(input, rows);
+    return unguarded_error(request);
+  }
+  const TableName stand_in = repair::stand_in_table(request);
+  const TableName saved = protocol::saved_rows(request.id, request.source);
+  return send(
+      as_repairer((has_stand_in ? "" : "RENAME TABLE " + rename_table(saved, stand_in) + ";") +
+                  repair::guard_table(request, stand_in, "stand_in") + "RENAME TABLE " +
+                  rename_table(request.table, repair::original_table(request)) + ", " +
+                  rename_table(stand_in, request.table)),
+      &RepairTableTask::on_swapped);
+}
+
+Result<Step> RepairTableTask::on_swapped(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const RepairRequest& request = repair_request(input);
+  const TableName original = repair::original_table(request);
+  return send(
+      as_inspector(protocol::list_tables_sql(original) + protocol::list_tables_sql(request.table) +
+                   repair::select_guards(request, original)),
+      &RepairTableTask::on_original_guards);
+}
+
+Result<Step> RepairTableTask::on_original_guards(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const RepairRequest& request = repair_request(input);
+  const TableName original = repair::original_table(request);
+  protocol::Tables tables = protocol::parse_tables(rows->rows);
+  if (tables[original].columns != tables[request.table].columns) return altered_error(request);
+  return copy_rows(
+      repair::drop_guards(rows->rows) + "TRUNCATE TABLE " + qualified_name(original) + ";",
+      request.table, original, &RepairTableTask::on_refilled);
+}
+
+Result<Step> RepairTableTask::on_refilled(const TaskInput& input, const Result<Rows>& /*rows*/) {
+  return send(as_inspector(protocol::list_tables_sql(repair_request(input).table)),
+              &RepairTableTask::swap_back);
+}
+
+Result<Step> RepairTableTask::swap_back(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const RepairRequest& request = repair_request(input);
+  if (protocol::parse_tables(rows->rows)[request.table].columns != table_.columns)
+    return altered_error(request);
+  const TableName original = repair::original_table(request);
+  return send(as_repairer(set_next_id(original, next_id_) + "RENAME TABLE " +
+                          rename_table(request.table, repair::stand_in_table(request)) + ", " +
+                          rename_table(original, request.table)),
+              &RepairTableTask::finish);
+}
+
+Result<Step> RepairTableTask::on_guards(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const RepairRequest& request = repair_request(input);
+  const TableName stand_in = repair::stand_in_table(request);
+  std::vector<std::string> saved;
+  for (const NodeId& member : request.members)
+    saved.push_back(qualified_name(protocol::saved_rows(request.id, member)));
+  const std::string sql =
+      repair::drop_guards(rows->rows) +
+      (request.phase == RepairPhase::Undo
+           ? "DROP TABLE IF EXISTS " + join(saved, ", ")
+           : "RENAME TABLE IF EXISTS " +
+                 rename_table(stand_in, protocol::saved_rows(request.id, request.source)));
+  return send(as_repairer(sql), &RepairTableTask::finish);
+}
+
+Result<Step> RepairTableTask::copy_rows(const std::string& prepare, TableName from, TableName to,
+                                        Handler then) {
+  from_ = std::move(from);
+  to_ = std::move(to);
+  after_copy_ = then;
+  return send(as_repairer(prepare + "SELECT TRUE, 0"), &RepairTableTask::next_chunk);
+}
+
+Result<Step> RepairTableTask::next_chunk(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  if (rows->rows.size() != 1 || rows->rows[0].size() != 2)
+    return Error{Code::Corrupt, "MariaDB returned no count of rows"};
+  copied_rows_ += parse_integer<std::uint64_t>(rows->rows[0][1]).value_or(0);
+  if (rows->rows[0][0] == "0") return (this->*after_copy_)(input, rows);
+  const bool first = chunk_rows_ == 0;
+  const bool was_quick =
+      input.elapsed - std::exchange(chunk_started_, input.elapsed) < kCopyChunkTime;
+  chunk_rows_ = std::clamp<std::uint64_t>(was_quick ? 2 * chunk_rows_ : chunk_rows_ / 2, 16,
+                                          kMaxCopyChunkRows);
+  set_activity(fmt::format("copied {} of about {} rows", copied_rows_,
+                           std::max(copied_rows_, table_.estimated_rows)));
+  return send(as_repairer(repair::copy_chunk(from_, to_, table_, first, chunk_rows_)),
+              &RepairTableTask::next_chunk);
+}
+
+Result<Step> RepairTableTask::finish(const TaskInput& /*input*/, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  return Succeeded{"copied " + plural(copied_rows_, "row")};
+}
+
+}  // namespace skep::agent::tasks

@@ -1,0 +1,175 @@
+// `skep repair`: gives one table the same rows on all members. Each step is one phase of the task
+// that agent/tasks/repair/README.md describes.
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "common/machine_name.h"
+#include "common/reasons/operations.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/operations/definitions.h"
+#include "coordinator/operations/steps/support.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/recovery/data_differences.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+using protocol::RepairPhase;
+
+/// The task copies a table of any size. It fails by itself if a statement hangs.
+constexpr Duration kRepairTaskTimeout = std::chrono::days(30);
+constexpr Duration kRepairRetryDelay{30'000};
+/// The share of each volume that must remain free.
+constexpr std::uint64_t kRepairReservePercent = 15;
+
+Error repair_refusal(const RepairParams& params, const std::string& obstacle) {
+  return refusal(
+      Reason::TableNotRepairable,
+      "cannot repair " + printable_name(params.table) + ": " + obstacle + ". Nothing was changed",
+      {.fix = {"skep resync NODE --from " + configured_name(params.source).value +
+               "  # for each member that differs; it replaces all of its data"}});
+}
+
+/// The catalogs name only their first objects, so others are judged by the sum of all.
+bool has_other_definition(const NodeState& a, const NodeState& b,
+                          const protocol::TableName& table) {
+  const auto& first = a.health->catalog;
+  const auto& second = b.health->catalog;
+  if (!first || !second || first->series != second->series) return false;
+  const auto checksum = [name =
+                             "table " + to_string(table)](const protocol::CatalogDigest& digest) {
+    const auto found = digest.objects.find(name);
+    if (found != digest.objects.end()) return found->second;
+    return digest.objects.size() < protocol::kMaxCatalogObjects ? 0 : digest.checksum;
+  };
+  return checksum(first->schemas) != checksum(second->schemas);
+}
+
+Bytes spare_space(const Fleet& fleet) {
+  std::optional<std::uint64_t> least;
+  for (const NodeState& node : fleet.nodes) {
+    if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
+    const protocol::Volume& volume = node.health->volumes.at("mysql");
+    const std::uint64_t usable = volume.size.count / 100 * (100 - kRepairReservePercent);
+    const std::uint64_t spare = usable - std::min(usable, volume.used.count);
+    least = std::min(least.value_or(spare), spare);
+  }
+  return Bytes{least.value_or(0)};
+}
+
+Outcome run_phase(const StepInput& input, RepairPhase phase) {
+  const auto& params = std::get<RepairParams>(input.operation.params);
+  protocol::RepairRequest request{.id = input.operation.id,
+                                  .phase = phase,
+                                  .table = params.table,
+                                  .source = params.source,
+                                  .free_space = spare_space(input.fleet)};
+  for (const NodeState& node : input.fleet.nodes) {
+    if (!node.arbitrator) request.members.push_back(node.name);
+  }
+  return run_task(input, {.kind = protocol::TaskKind::RepairTable, .repair = std::move(request)},
+                  kRepairTaskTimeout);
+}
+
+Outcome run_on_own_node(const StepInput& input, RepairPhase phase) {
+  if (input.node != nullptr) return run_phase(input, phase);
+  return Failed{refusal(Reason::RepairOvertaken, input.name.value + " was removed meanwhile")};
+}
+
+/// Writes stay blocked until these phases have run, so they are retried. They need only replicated
+/// tables, so another member runs them if the step's own has been removed.
+Outcome run_until_done(const StepInput& input, RepairPhase phase) {
+  const NodeState* node = input.node;
+  if (node == nullptr) node = &*std::ranges::find(input.fleet.nodes, false, &NodeState::arbitrator);
+  const Entry withdrawal = Put{{{fact::kTask.of(node->name), kUnset}}};
+  Outcome outcome = run_phase({input, input.operation, node->name, node, input.elapsed}, phase);
+  if (std::holds_alternative<Done>(outcome)) return Done{{withdrawal}};
+  auto* failed = std::get_if<Failed>(&outcome);
+  if (failed == nullptr || failed->error.reason == Reason::RepairOvertaken) return outcome;
+  if (input.elapsed > kRepairRetryDelay) return Record{{withdrawal}};
+  failed->error.explanation.cause =
+      "Writes to the table are blocked until the repair has finished.";
+  return Blocked{std::move(failed->error)};
+}
+
+bool has_rewritten(const Operation& operation) {
+  return std::ranges::any_of(operation.steps, [](const Step& step) {
+    return step.kind == StepKind::RewriteRows && step.state == StepState::Done;
+  });
+}
+
+}  // namespace
+
+Result<Plan> plan(const PolicyInput& input, const RepairParams& params) {
+  RETURN_IF_ERROR(require_running_cluster(input));
+  const NodeState* source = input.fleet.find(params.source);
+  if (source == nullptr || source->arbitrator) return unknown_node_error(params.source);
+  if (contains({"mysql", "sys", "skep", "skep_verify"}, params.table.database))
+    return repair_refusal(params, "it is a system table");
+  // A replica's writes fire no triggers.
+  if (input.state.has(fact::kImportSource))
+    return repair_refusal(params, "the writes of a live import cannot be blocked");
+
+  Plan result{.title = "Repair " + printable_name(params.table) + " from " + params.source.value,
+              .steps = {{StepKind::BlockWrites, params.source}}};
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.arbitrator) continue;
+    if (is_paused(input.state, node.name) || !is_known_serving(input, node)) {
+      return refusal(Reason::TableNotRepairable,
+                     node.name.value + " is paused or not serving, so its rows cannot be saved",
+                     {.fix = {"skep why " + configured_name(node.name).value}});
+    }
+    if (source->health && has_other_definition(node, *source, params.table))
+      return repair_refusal(params, "its definition differs on " + node.name.value);
+    result.steps.push_back({StepKind::SaveRows, node.name});
+  }
+  append_steps(result.steps, params.source, {StepKind::RewriteRows, StepKind::UnblockWrites});
+  return result;
+}
+
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
+                     const RepairParams& params) {
+  const Step& step = operation.steps[operation.current];
+  const NodeState* node = input.fleet.find(step.node);
+  const bool overtaken = node != nullptr && node->health && node->health->task &&
+                         node->health->task->reason == Reason::RepairOvertaken;
+  if ((is_committed(step) && !overtaken) || has_rewritten(operation)) {
+    return refusal(Reason::TableNotRepairable,
+                   "the rows are being replaced, so the repair has to finish",
+                   {.fix = {"skep operation resume"}});
+  }
+  return Steps{{StepKind::UnblockWrites, params.source}};
+}
+
+Outcome block_writes(const StepInput& input) {
+  Outcome outcome = run_on_own_node(input, RepairPhase::Block);
+  if (auto* failed = std::get_if<Failed>(&outcome);
+      failed != nullptr && failed->error.reason == Reason::TableNotRepairable)
+    failed->error.code = Code::Refused;
+  return outcome;
+}
+
+Outcome save_rows(const StepInput& input) {
+  return run_on_own_node(input, RepairPhase::Save);
+}
+
+Outcome rewrite_rows(const StepInput& input) {
+  Outcome outcome = run_until_done(input, RepairPhase::Rewrite);
+  if (auto* done = std::get_if<Done>(&outcome)) {
+    TableDifferences differences = recorded_differences(input.state);
+    std::erase_if(differences, [&](const TableDifference& difference) {
+      return difference.table == std::get<RepairParams>(input.operation.params).table;
+    });
+    done->entries.emplace_back(Put{record_differences(input.state, std::move(differences))});
+  }
+  return outcome;
+}
+
+Outcome unblock_writes(const StepInput& input) {
+  return run_until_done(input,
+                        has_rewritten(input.operation) ? RepairPhase::Unblock : RepairPhase::Undo);
+}
+
+}  // namespace skep::coordinator::operations
