@@ -8,6 +8,7 @@
 #include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/policy/security/client_tls.h"
+#include "coordinator/render/driver_settings.h"
 
 namespace skep::coordinator {
 namespace {
@@ -15,15 +16,6 @@ namespace {
 /// Returns whether `c` needs no quoting, both in a URL (RFC 3986, 2.3) and in a shell.
 bool is_unreserved(char c) {
   return is_letter_digit_or("._-", c);
-}
-
-std::string percent_encoded(const std::string& text) {
-  std::string encoded;
-  for (const char c : text) {
-    encoded += is_unreserved(c) ? std::string(1, c)
-                                : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return encoded;
 }
 
 std::string login_url(const ClientLogin& login, const Secret& password) {
@@ -68,7 +60,9 @@ Result<ClientLogin> client_login(const Config& config, const View& view,
                     .port = config.client.writer_port,
                     .reader_port = config.client.reader_port,
                     .database = default_database(config, user),
-                    .ca_file = config.security.tls ? ca_file : ""};
+                    .ca_file = config.security.tls ? ca_file : "",
+                    .server_name = protocol::kWriterName,
+                    .drain_timeout = config.client.drain_timeout};
   if (!config.galera.publish) {
     login.hosts = {protocol::kWriterName};
     login.port = login.reader_port = protocol::kOverlayClientPort;
@@ -77,6 +71,7 @@ Result<ClientLogin> client_login(const Config& config, const View& view,
   }
   if (has_supplied_certificate(config)) {
     login.hosts = config.client_tls.names;
+    login.server_name = login.hosts.front();
     return login;
   }
   if (!config.client.virtual_ip.empty()) login.hosts.push_back(config.client.virtual_ip);
@@ -98,11 +93,14 @@ std::string credentials_text(const ClientLogin& login, const Secret& password) {
                                   : fmt::format("reader port: {}", login.reader_port);
   return fmt::format(
       "User      {}\nPassword  {}\nHosts     {}\nPort      {} ({})\nDatabase  {}\n"
-      "CA file   {}\nURL       {}\n\n{}\n  {}\n",
+      "CA file   {}\n\n{}\n  {}\n\nFor an application, add --format {}.\n{}",
       login.user, password.reveal(), join(login.hosts, ", "), login.port, readers,
       login.database.empty() ? "-" : login.database,
-      login.ca_file.empty() ? "- (TLS is off)" : login.ca_file, login_url(login, password),
-      connect_heading(login), mariadb_command(login, shell_word(password.reveal())));
+      login.ca_file.empty() ? "- (TLS is off)" : login.ca_file, connect_heading(login),
+      mariadb_command(login, shell_word(password.reveal())), join(driver_formats(), " | "),
+      login.ca_file.empty()
+          ? ""
+          : "Error 1045 (access denied) can mean that the client did not use TLS.\n");
 }
 
 void credentials_fields(Fields& f, const View& view, const ClientLogin& login,
@@ -118,7 +116,7 @@ void credentials_fields(Fields& f, const View& view, const ClientLogin& login,
   f("database", login.database, "Empty if the user has no grant on a declared database.");
   f("ca_file", login.ca_file,
     "The absolute path of the CA certificates to trust. Empty if TLS is off.");
-  f("url", login_url(login, password));
+  f("url", login_url(login, password), "It has no TLS options, which the client must add.");
 }
 
 std::string connect_hint_text(const Config& config, const View& view, const std::string& ca_file,
@@ -137,6 +135,15 @@ std::string connect_hint_text(const Config& config, const View& view, const std:
   // sudo logs its arguments, so the password must be fetched inside it.
   return "\nConnect with:\n  " + (needs_sudo ? "sudo sh -c " + shell_word(command) : command) +
          "\n";
+}
+
+std::string percent_encoded(const std::string& text) {
+  std::string encoded;
+  for (const char c : text) {
+    encoded += is_unreserved(c) ? std::string(1, c)
+                                : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  }
+  return encoded;
 }
 
 std::string shell_word(const std::string& text) {

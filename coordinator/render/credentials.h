@@ -23,6 +23,8 @@ struct ClientLogin {
   std::string database;  // The first declared one that the user may use. Empty if there is none.
   std::string ca_file;   // Empty if TLS is off.
   bool overlay_only = false;  // `hosts` is the name of the writer on the overlay network.
+  std::string server_name{};  // Every member's certificate is valid for it.
+  Duration drain_timeout{0};
 };
 
 /// Fails with Reason::ClusterNotCreated if no node has an address yet.
@@ -39,6 +41,9 @@ void credentials_fields(Fields& f, const View& view, const ClientLogin& login,
 /// the shell can run this program. Returns "" if no user is declared.
 std::string connect_hint_text(const Config& config, const View& view, const std::string& ca_file,
                               const std::string& skep, bool needs_sudo);
+
+/// Quotes `text` for a part of a URL.
+std::string percent_encoded(const std::string& text);
 
 /// Quotes `text` for a POSIX shell if it contains special characters.
 std::string shell_word(const std::string& text);

@@ -3,8 +3,10 @@
 #include "coordinator/render/credentials.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "common/explanation.h"
+#include "common/files.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/commands.h"
@@ -17,6 +19,7 @@
 #include "coordinator/pki/client_certificate.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/policy/security/client_tls.h"
+#include "coordinator/render/driver_settings.h"
 
 namespace skep::coordinator {
 namespace {
@@ -68,13 +71,20 @@ Result<Secret> working_password(const ClusterContext& context, const std::string
 }
 
 /// The file is missing after `skep state import`, until a coordinator has run.
-Result<void> refresh_client_ca(const ClusterContext& context) {
+/// Returns the path to trust, which is `copy` unless that is empty.
+Result<std::string> refresh_client_ca(const ClusterContext& context, const std::string& copy) {
   ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
   const std::string& directory = context.state_dir;
   Config config = context.config;
   RETURN_IF_ERROR(load_supplied_certificate(directory, config.client_tls));
-  return publish_client_ca(directory,
-                           client_authorities(config, ledger->facts(), read_keyring(directory)));
+  const std::string authorities =
+      client_authorities(config, ledger->facts(), read_keyring(directory));
+  RETURN_IF_ERROR(publish_client_ca(directory, authorities));
+  if (copy.empty()) return client_ca_path(directory);
+  if (authorities.empty()) return Error{Code::Invalid, "TLS is off, so there is no CA to write"};
+  const std::string path = std::filesystem::absolute(copy).lexically_normal();
+  RETURN_IF_ERROR(replace_file(path, authorities));
+  return path;
 }
 
 }  // namespace
@@ -82,6 +92,13 @@ Result<void> refresh_client_ca(const ClusterContext& context) {
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const CredentialsOptions& options) {
   ASSIGN_OR_RETURN(const auto user, find_declared_user(context.config, options.user));
+
+  if (invocation.json && !options.format.empty())
+    return Error{Code::Invalid, "--format cannot be combined with -o json"};
+  // This comes first, so that a wrong path fails before the password has been rotated.
+  const bool needs_ca = !options.password_only || invocation.json || !options.ca_out.empty();
+  ASSIGN_OR_RETURN(const std::string ca_file,
+                   needs_ca ? refresh_client_ca(context, options.ca_out) : std::string());
 
   Result<View> view = View{};
   if (options.rotate) {
@@ -96,9 +113,16 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
 
   if (!options.rotate) view = read_view(context);
   if (!view) return view.error();
-  RETURN_IF_ERROR(refresh_client_ca(context));
-  ASSIGN_OR_RETURN(const auto login, client_login(context.config, sanitize_view(*view), user,
-                                                  client_ca_path(context.state_dir)));
+  ASSIGN_OR_RETURN(const auto login,
+                   client_login(context.config, sanitize_view(*view), user, ca_file));
+  if (!options.format.empty()) {
+    const DriverSettings settings = driver_settings(options.format, login, password);
+    print_stderr(settings.notes);
+    if (options.ca_out.empty() && !login.ca_file.empty())
+      print_stderr(
+          "The application must be able to read the CA file. --ca-out FILE makes a copy.\n");
+    return print_or_fail(settings.text);
+  }
   if (!invocation.json) return print_or_fail(credentials_text(login, password));
   print_json(render_json(credentials_fields, *view, login, password));
   return 0;
