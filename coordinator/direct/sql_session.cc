@@ -15,6 +15,7 @@
 
 #include "common/spawn.h"
 #include "common/strings.h"
+#include "coordinator/context/remote.h"
 
 namespace skep::coordinator {
 namespace {
@@ -47,6 +48,15 @@ Error client_error(const std::string& error_output) {
 }
 
 }  // namespace
+
+InContainer in_member_container(const ClusterContext& context, Machine machine) {
+  return [&context, machine = std::move(machine)](
+             std::vector<std::string> argv) -> Result<std::vector<std::string>> {
+    if (!machine.running) return Error{Code::Unavailable, "its machine is not running"};
+    argv.insert(argv.begin(), {"docker", "exec", "-i", member_container(machine.node.value)});
+    return ssh_arguments(context, machine, false, root_command(machine, argv));
+  };
+}
 
 std::vector<std::string> SqlSession::client_options() {
   return {"--batch",       "--skip-column-names", "--unbuffered",           "--skip-reconnect",

@@ -24,6 +24,9 @@ namespace skep::coordinator {
 using InContainer =
     std::function<Result<std::vector<std::string>>(const std::vector<std::string>&)>;
 
+/// Returns the way into the container of the machine's member. `context` must outlive it.
+InContainer in_member_container(const ClusterContext& context, Machine machine);
+
 /// The first error ends the session, so no later statement runs. The call then fails with
 /// Code::Invalid and MariaDB's message ("ERROR 1146 (42S02) at line 3: ..."), with
 /// Code::Unavailable if the client could not run, or with Code::TimedOut. A timeout counts from the

@@ -78,6 +78,8 @@ struct CredentialsOptions {
   std::string user;
   bool rotate = false;
   bool password_only = false;
+  std::string format{};  // One of driver_formats(), or empty.
+  std::string ca_out{};
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const CredentialsOptions&);
 
@@ -206,6 +208,12 @@ struct RecoverOptions {
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const RecoverOptions&);
 
+struct RepairOptions {
+  std::string table;  // "DATABASE.TABLE"
+  std::string source;
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const RepairOptions&);
+
 struct ReplaceOptions {
   NodeSelection nodes;
   std::vector<std::string> addresses;      // --with: the new host of each node.
@@ -246,6 +254,12 @@ struct RotateOptions {
   RotateParams params;
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const RotateOptions&);
+
+struct SchedulerOptions {
+  bool enable = false;
+  std::vector<std::string> names{};  // Each is DATABASE or DATABASE.EVENT. Empty means all.
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const SchedulerOptions&);
 
 struct ServeOptions {
   bool install = false;
@@ -368,11 +382,11 @@ using CommandOptions = std::variant<
     ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions,
     LocalListOptions, LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
     OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
-    RebuildOptions, RecoverOptions, ReplaceOptions, RestoreOptions, ResumeOptions, ResyncOptions,
-    RotateOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions,
-    SettleOptions, SqlOptions, SshOptions, StartOperationOptions, StateExportOptions,
-    StateImportOptions, StateRestoreOptions, StatusOptions, TopOptions, UiOptions, UninstallOptions,
-    UpOptions, VerifyOptions, WhyOptions>;
+    RebuildOptions, RecoverOptions, RepairOptions, ReplaceOptions, RestoreOptions, ResumeOptions,
+    ResyncOptions, RotateOptions, SchedulerOptions, ServeOptions, SetAsideDeleteOptions,
+    SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions, SshOptions,
+    StartOperationOptions, StateExportOptions, StateImportOptions, StateRestoreOptions,
+    StatusOptions, TopOptions, UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 /// Loads skep.yaml, executes the command and prints any error. Returns the exit status.
 int run_command(const Invocation& invocation, const CommandOptions& options);

@@ -11,6 +11,7 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/restore/params.h"
 #include "coordinator/cli/commands/restore/target.h"
+#include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/commands/up.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
@@ -122,6 +123,7 @@ struct ClusterRestore {
 
   Result<int> run(const RestoreParams& params) const {
     ASSIGN_OR_RETURN(const int status, run_operation(invocation, context, {.operation = params}));
+    if (status == 0) print_held_events(context);
     if (status != 0 || !options.recovery_key.empty()) return status;
     const auto ledger = read_ledger(context);
     if (ledger && (*ledger)->facts().get(fact::kClusterId) != params.origin) {
@@ -154,10 +156,7 @@ struct ClusterRestore {
   Result<RestoreParams> plan() const {
     ASSIGN_OR_RETURN(const auto point, resolve());
     print_stderr("Restore point:\n" + restoring::target_text(point) + "\n");
-    auto params = restoring::make_params(context.config, view, point, options.from_cluster);
-    if (params && protocol::option_value(params->server.settings, "event_scheduler"))
-      print_stderr("A restore disables scheduled events. Use ALTER EVENT to enable them again.\n");
-    return params;
+    return restoring::make_params(context.config, view, point, options.from_cluster);
   }
 
   bool may_be_reachable_from_nodes(const Error& error) const {

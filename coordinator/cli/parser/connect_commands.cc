@@ -1,6 +1,8 @@
 // The commands that give access to the database and the nodes.
 
+#include "common/strings.h"
 #include "coordinator/cli/parser/command_table.h"
+#include "coordinator/render/driver_settings.h"
 
 namespace skep::coordinator {
 namespace {
@@ -51,19 +53,44 @@ void add_import_command(const CommandGroup& group) {
       ->option_text("FILE");
 }
 
+void add_scheduler_commands(const CommandGroup& group) {
+  const CommandGroup scheduler = group.add_parent("scheduler", "List or enable scheduled events");
+  scheduler.add<SchedulerOptions>({.name = "status",
+                                   .summary = "Show the events, and the member that runs them",
+                                   .examples = {"scheduler status"}});
+  auto enable = scheduler.add<SchedulerOptions>(
+      {.name = "enable",
+       .summary = "Enable the events that an import or a restore has left off",
+       .details = "Each event keeps its definer. One that was disabled with ALTER EVENT stays so.",
+       .examples = {"scheduler enable", "scheduler enable shop crm.cleanup"}});
+  enable.options.enable = true;
+  enable.app.add_option("NAME", enable.options.names, "DATABASE or DATABASE.EVENT (default: all)");
+}
+
 }  // namespace
 
 void add_connect_commands(const CommandGroup& group) {
   auto credentials = group.add<CredentialsOptions>(
       {.name = "credentials",
-       .summary = "Print a user's password and connection URL",
-       .examples = {"credentials app", "credentials app -o json", "credentials app --rotate"}});
+       .summary = "Print a user's password and connection settings",
+       .examples = {"credentials app", "credentials app --format jdbc --ca-out /etc/app/ca.pem",
+                    "credentials app -o json", "credentials app --rotate"}});
   credentials.app.add_option("USER", credentials.options.user, "User name from skep.yaml")
       ->required();
   credentials.app.add_flag("--rotate", credentials.options.rotate,
                            "Generate a new password first. The old one stops working at once");
   credentials.app.add_flag("--password-only", credentials.options.password_only,
                            "Print nothing but the password");
+  credentials.app
+      .add_option("--format", credentials.options.format,
+                  "Print settings to paste into an application: " + join(driver_formats(), ", "))
+      ->option_text("FORMAT")
+      ->check(CLI::IsMember(driver_formats()).description(""))
+      ->excludes("--password-only");
+  credentials.app
+      .add_option("--ca-out", credentials.options.ca_out,
+                  "Write the CA certificates to this file, and name it in the settings")
+      ->option_text("FILE");
 
   auto sql = group.add<SqlOptions>(
       {.name = "sql",
@@ -76,6 +103,7 @@ void add_connect_commands(const CommandGroup& group) {
       ->option_text("STATEMENT");
 
   add_import_command(group);
+  add_scheduler_commands(group);
 
   auto ssh = group.add<SshOptions>(
       {.name = "ssh",

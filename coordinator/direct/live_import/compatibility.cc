@@ -93,9 +93,11 @@ Obstacles check_replication(const ServerFacts& source, const ServerFacts& cluste
     found.push_back({"the source has lower_case_table_names=" + source["lower_case_table_names"],
                      "Create the cluster with the same value in galera.settings."});
   }
-  if (cluster["event_scheduler"] == "ON" && !source.events.empty()) {
-    found.push_back({"events would run on both sides: " + shortened_names(source.events),
-                     "Turn event_scheduler off in galera.settings until the cutover."});
+  // A replica stops at a new MyISAM table only because the cluster refuses to create it.
+  if (cluster["wsrep_mode"] == protocol::kConvertingWsrepMode) {
+    found.push_back(
+        {"the cluster would accept a new MyISAM table, but not the source's rows for it",
+         "Remove `galera.unreplicated_writes: convert` until the cutover."});
   }
   return found;
 }

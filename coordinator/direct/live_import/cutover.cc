@@ -4,8 +4,11 @@
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
+#include "common/strings.h"
 #include "coordinator/direct/live_import/sequences.h"
 #include "coordinator/direct/live_import/server_facts.h"
+#include "coordinator/direct/scheduler.h"
+#include "protocol/mariadb/events.h"
 
 namespace skep::coordinator::live_import {
 namespace {
@@ -24,6 +27,16 @@ Result<void> check_unchanged(SqlSession& source, const GtidPosition& expected) {
                    "SET GLOBAL read_only = ON, GLOBAL event_scheduler = OFF;",
                    "Accounts with ALL PRIVILEGES on *.* can still write, so disconnect them. Then:",
                    "skep import cutover"}});
+}
+
+/// Replication has turned all events off. Those that the source has disabled must stay so.
+Result<void> copy_disabled_events(SqlSession& source, const Member& member) {
+  ASSIGN_OR_RETURN(const auto rows,
+                   source.query(std::string("SELECT ") + protocol::kEventKey +
+                                " FROM mysql.event AS e WHERE status = 'DISABLED'"));
+  std::vector<std::string> keys;
+  for (const SqlRow& row : rows) keys.push_back(join(row, ""));
+  return release_events(member.in_container, keys, false);
 }
 
 }  // namespace
@@ -48,6 +61,7 @@ Result<FinalState> verify_final_state(const Members& members, Record& record, co
   RETURN_IF_ERROR(catch_up(agents, position, on_progress));
 
   RETURN_IF_ERROR(copy_sequences(source, members.front()));
+  RETURN_IF_ERROR(copy_disabled_events(source, members.front()));
   const auto compared = compare_with_source(members, record, on_progress);
   // A firewall may have dropped the idle connection during a long comparison.
   ASSIGN_OR_RETURN(const auto fresh, members.front().connect_to(record.source));

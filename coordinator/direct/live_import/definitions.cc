@@ -93,6 +93,7 @@ Result<std::vector<dump::Step>> convert_all(dump::Converter& converter, const du
 
 Result<Definitions> read_definitions(const Member& member, const Source& source,
                                      const ServerFacts& facts, dump::Target target) {
+  target.runs_events = true;  // The source does, perhaps even after the cutover.
   ASSIGN_OR_RETURN(const auto tables, member.dump_from(source, tables_and_views(facts)));
   ASSIGN_OR_RETURN(const auto programs, read_programs(member, source, facts));
   ASSIGN_OR_RETURN(const auto accounts, member.dump_from(source, grant_tables(facts)));

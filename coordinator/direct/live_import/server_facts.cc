@@ -25,7 +25,6 @@ SELECT 'table', TABLE_SCHEMA, TABLE_NAME, TABLE_TYPE, ENGINE, DATA_LENGTH + INDE
   FROM information_schema.TABLES WHERE BINARY TABLE_SCHEMA {0};
 SELECT 'temporal', TABLE_SCHEMA, TABLE_NAME, '', '', 0 FROM information_schema.COLUMNS
   WHERE BINARY TABLE_SCHEMA {0} AND COLUMN_TYPE LIKE '%mariadb-5.3%';
-SELECT 'event', db, name, '', '', 0 FROM mysql.event;
 SHOW MASTER STATUS)";
 
 void add_global_privileges(const std::string& grant, ServerFacts& facts) {
@@ -38,7 +37,6 @@ void add_object(const SqlRow& row, ServerFacts& facts) {
   const std::string name = row[1] + "." + row[2];
   if (row[0] == "database") facts.databases[row[1]] = row[2];
   if (row[0] == "temporal") facts.old_temporal.insert(name);
-  if (row[0] == "event") facts.events.insert(name);
   if (row[0] != "table") return;
   facts.occupied.insert(row[1]);
   facts.size.count += parse_integer<std::uint64_t>(row[5]).value_or(0);

@@ -25,9 +25,8 @@ struct Start {
   }
 
   Result<void> read_both_sides() {
-    ASSIGN_OR_RETURN(
-        const auto member,
-        writer().connect_as({kDescribeTables, "SELECT ON mysql.event", "BINLOG MONITOR ON *.*"}));
+    ASSIGN_OR_RETURN(const auto member,
+                     writer().connect_as({kDescribeTables, "BINLOG MONITOR ON *.*"}));
     ASSIGN_OR_RETURN(auto ours, read_settings(*member));
     ASSIGN_OR_RETURN(auto theirs, read_settings(session));
     cluster = std::move(ours);

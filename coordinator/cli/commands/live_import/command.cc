@@ -9,6 +9,7 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/live_import/login.h"
 #include "coordinator/cli/commands/live_import/report.h"
+#include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/cluster_reader.h"
@@ -162,6 +163,7 @@ struct LiveImport {
   Result<Report> perform() {
     if (options.status) return status();
     if (!options.abort) return options.cutover ? cutover() : start();
+    progress.callback()("Removing any connection to a source");
     RETURN_IF_ERROR(detach());
     return record ? abort_report(*record) : no_import_report();
   }
@@ -187,6 +189,7 @@ Result<int> run_live_import(const Invocation& invocation, const ClusterContext& 
   if (!record) return import_failure(record.error());
   ASSIGN_OR_RETURN(const auto report,
                    LiveImport{invocation, context, options, destination, *record}.run());
+  if (options.cutover) print_held_events(context);
   if (!invocation.json) return print_or_fail(report.text);
   print_json(command_json(invocation, cluster, report_fields, report));
   return 0;

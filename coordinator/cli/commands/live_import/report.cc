@@ -58,7 +58,8 @@ Report source_report(const Source& source, const ServerFacts& facts, const dump:
 }
 
 Report no_import_report() {
-  return {"No import is in progress.\n", "none"};
+  return {"No import from a server is in progress. For that of a dump, see `skep operation`.\n",
+          "none"};
 }
 
 Report dry_run_report() {

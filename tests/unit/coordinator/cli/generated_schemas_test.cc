@@ -22,6 +22,7 @@
 #include "coordinator/render/errors.h"
 #include "coordinator/render/lists.h"
 #include "coordinator/render/results.h"
+#include "coordinator/render/scheduler.h"
 #include "coordinator/render/status/diagnosis.h"
 #include "coordinator/render/status/problems.h"
 #include "coordinator/render/status/status.h"
@@ -88,6 +89,8 @@ TEST_F(GeneratedSchemas, AreUpToDate) {
   expect_schema("error", error_fields, "skep -o json error",
                 "The output of a command that failed before it had a result of its own.");
   expect_schema("events", events_fields, "skep -o json events", "Recent events, oldest first.");
+  expect_schema("scheduler", scheduler_fields, "skep -o json scheduler status or enable",
+                "The scheduled events, and the member that runs them.");
   expect_schema("import", import_fields, "skep -o json import",
                 "What a dump contains, and how it is converted.");
   expect_schema("import-live", live_import::report_fields,
