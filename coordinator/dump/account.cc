@@ -6,6 +6,7 @@
 
 #include "common/sql.h"
 #include "common/strings.h"
+#include "coordinator/dump/target.h"
 
 namespace skep::coordinator::dump {
 namespace {
@@ -18,7 +19,7 @@ void add_method(Account& account, const SystemRow& source) {
   if (hash.empty()) hash = source["password"];
   constexpr std::size_t kOldHashLength = 16;
   if (plugin.empty() && hash.size() != kOldHashLength) plugin = "mysql_native_password";
-  if (plugin == "mysql_native_password" || plugin == "ed25519" || plugin == "unix_socket")
+  if (contains({"mysql_native_password", "ed25519", "unix_socket", kSha2Plugin}, plugin))
     account.methods.push_back({std::move(plugin), std::move(hash)});
 }
 

@@ -19,7 +19,7 @@ struct Authentication {
 struct Account {
   SystemRow row;  // With the columns of mysql.user.
   Privileges privileges;
-  std::vector<Authentication> methods;  // Only those that Skep's images support. May be empty.
+  std::vector<Authentication> methods;  // Only those that MariaDB supports. May be empty.
 
   bool is_role() const { return row["is_role"] == "Y"; }
 };

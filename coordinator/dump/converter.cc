@@ -72,6 +72,7 @@ std::optional<Step> Converter::convert(Statement statement) {
   if (object.kind == Kind::Account || object.kind == Kind::Extension) return std::nullopt;
   if (object.kind == Kind::Program) return std::exchange(program_, {});
   note_references(tokens, object);
+  statement.changes_rows = tokens.is(0, {"INSERT", "REPLACE", "UPDATE", "DELETE"});
   statement.text = with_certain_kind(tokens);
   if (object.kind == Kind::Use) return Use{std::move(statement), database_};
   return statement;
@@ -287,6 +288,9 @@ Result<Converter::Action> Converter::on_account(Tokens& tokens, Kind kind) {
                                  : rebuild(tokens));
   if (sql.empty()) return Action::Skip;
   RETURN_IF_ERROR(retain(sql.size()));
+  if (kind == Kind::Account && target_.has_sha2_plugin && contains(sql, kSha2Plugin) &&
+      !contains(account_statements_, kInstallSha2Plugin))
+    account_statements_.emplace_back(kInstallSha2Plugin);
   if (leading_keywords(tokens) == "INSTALL PLUGIN" && !tokens.is(2, {"IF"}))
     sql.replace(0, std::string_view("INSTALL PLUGIN").size(), "INSTALL PLUGIN IF NOT EXISTS");
   account_statements_.push_back(std::move(sql));
@@ -350,8 +354,9 @@ void Converter::list_programs(const std::vector<Program>& programs) {
     if (program.definer && owner.host && !target_.accounts.contains(owner.text()) &&
         !findings_.accounts.contains(owner.text()))
       findings_.missing_definers.insert(owner.text());
-    if (program.type == "EVENT" && target_.runs_events)
-      findings_.disabled_events.insert(program.full_name());
+    if (program.type == "EVENT" && !program.disabled)
+      (target_.runs_events ? findings_.disabled_events : findings_.dormant_events)
+          .insert(program.full_name());
     // A backtick that follows half a character would not end the definer's name.
     if (program.dialect.encoding != Dialect::Encoding::Other &&
         std::ranges::any_of(owner.text(), [](unsigned char c) { return c >= 0x80; }))

@@ -35,7 +35,8 @@ struct Findings {
   Names needs_password;      // Accounts whose authentication plugin is not available.
   Names missing_definers;    // Accounts that own a view or stored program, but will not exist.
   std::map<std::string, Names> definers;  // The views and stored programs of each account.
-  Names disabled_events;
+  Names disabled_events;                  // They are held until `skep scheduler enable`.
+  Names dormant_events;                   // They are enabled, but the scheduler is off.
   /// Everything that runs as root, in order and without passwords.
   std::vector<std::string> account_statements;
 };

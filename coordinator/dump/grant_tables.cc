@@ -33,6 +33,9 @@ class AccountScript {
     if (!account.is_role()) {
       if (std::ranges::count(account.methods, "ed25519", &Authentication::plugin) > 0)
         statements_.emplace_back("INSTALL PLUGIN IF NOT EXISTS ed25519 SONAME 'auth_ed25519'");
+      if (std::ranges::count(account.methods, kSha2Plugin, &Authentication::plugin) > 0 &&
+          !contains(statements_, kInstallSha2Plugin))
+        statements_.emplace_back(kInstallSha2Plugin);
       grantee = quote_account(row["user"], row["host"]);
       statements_.push_back("CREATE USER IF NOT EXISTS " + grantee + account_options(account));
     } else if (row["user"] == "PUBLIC") {
@@ -110,9 +113,12 @@ void add_grants(const SystemRows& rows, AccountScript& script) {
 
 std::vector<std::string> account_statements(const SystemRows& rows, const Target& target,
                                             Findings& findings) {
-  const std::vector<Account> accounts = read_accounts(rows, findings);
+  std::vector<Account> accounts = read_accounts(rows, findings);
   AccountScript script;
-  for (const Account& account : accounts) {
+  for (Account& account : accounts) {
+    std::erase_if(account.methods, [&](const Authentication& method) {
+      return method.plugin == kSha2Plugin && !target.has_sha2_plugin;
+    });
     const std::string name = account.is_role() ? account.row["user"] : account_name(account.row);
     if (target.protects(account.row["user"])) {
       findings.protected_accounts.insert(name);

@@ -68,6 +68,10 @@ std::optional<Program> parse_program(const Tokens& tokens) {
 void read_program_text(Tokens& tokens, Program& program) {
   if (program.type == "TRIGGER")
     program.table = read_name(Kind::Table, tokens, tokens.find(program.body, {"ON"}) + 1).name;
+  if (program.type == "EVENT") {
+    const std::size_t status = tokens.find(program.body, {"DISABLE", "DO"});
+    program.disabled = tokens.is(status, {"DISABLE"}) && !tokens.is(status + 1, {"ON"});
+  }
   program.dialect = tokens.dialect();
   program.text = tokens.text_from(program.body);
   for (std::size_t i = program.body; i < tokens.size(); i = tokens.find(i + 1, {"SECURITY"})) {
@@ -117,7 +121,8 @@ std::string provisional_sql(const Program& program, const AccountName& stand_in)
 }
 
 std::string disable_event_sql(const Program& event) {
-  return "ALTER" + definer_clause(event.owner()) + " EVENT " + event.written_name + " DISABLE";
+  return "ALTER" + definer_clause(event.owner()) + " EVENT " + event.written_name +
+         (event.disabled ? " DISABLE" : " DISABLE ON SLAVE");
 }
 
 }  // namespace skep::coordinator::dump

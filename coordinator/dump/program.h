@@ -40,6 +40,7 @@ struct Program {
 
   // Set by read_program_text().
   std::string table{};             // Of a trigger.
+  bool disabled = false;           // An event has DISABLE, and not DISABLE ON SLAVE.
   std::string text{};              // What follows the name.
   std::string provisional_text{};  // The same with SQL SECURITY DEFINER, if that differs.
   Dialect dialect{};
@@ -81,7 +82,7 @@ std::string program_sql(const Program& program);
 /// Returns a CREATE statement whose object has no rights of its own but those of `stand_in`.
 std::string provisional_sql(const Program& program, const AccountName& stand_in);
 
-/// Returns a statement that gives an event its definer and disables it.
+/// Returns a statement that gives an event its definer, and leaves it disabled or else held.
 std::string disable_event_sql(const Program& event);
 
 }  // namespace skep::coordinator::dump

@@ -23,6 +23,7 @@ struct Statement {
   std::string text;        // Without its delimiter and without leading comments. May be binary.
   std::uint64_t line = 0;  // Where the text starts, from 1.
   Dialect dialect{};
+  bool changes_rows = false;  // It is an INSERT, REPLACE, UPDATE or DELETE. Set by the converter.
 };
 
 class Splitter {

@@ -18,6 +18,11 @@ inline bool is_system_schema(const std::string& database) {
          to_lower(database) == "information_schema";
 }
 
+/// How MySQL 8 stores passwords. MariaDB has this plugin since 11.8.4, but not in every image.
+inline constexpr const char* kSha2Plugin = "caching_sha2_password";
+inline constexpr const char* kInstallSha2Plugin =
+    "INSTALL PLUGIN IF NOT EXISTS caching_sha2_password SONAME 'auth_mysql_sha2'";
+
 struct Target {
   std::string database;                  // For a dump that selects none. May be empty.
   std::set<std::string> tables;          // The existing tables and views, as "database.name".
@@ -27,7 +32,8 @@ struct Target {
   Bytes max_allowed_packet = mib(16);
   Server server{};
   std::set<std::string> databases{};
-  bool runs_events = false;  // event_scheduler is on.
+  bool runs_events = false;      // event_scheduler is on.
+  bool has_sha2_plugin = false;  // The image has kSha2Plugin.
 
   /// Returns whether a dump must not change the user, because Skep or the server manages it.
   /// Anonymous users are included, as they can hide other accounts.

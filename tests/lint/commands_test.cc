@@ -36,7 +36,6 @@ const Rule kRules[] = {
      {{"commands/ssh.cc", "interactive"},
       {"commands/sql.cc", "interactive"},
       {"commands/logs.cc", "interactive"},
-      {"commands/import.cc", "streams a file to a node"},
       {"commands/set_aside.cc", "streams a file from a node"},
       {"backup_client.cc", "submits typed jobs to the backup service"}}},
 };

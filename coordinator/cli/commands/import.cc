@@ -10,12 +10,16 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/live_import/command.h"
+#include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
 #include "coordinator/context/cluster_reader.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/direct/import/loader.h"
+#include "coordinator/direct/import/rehearsal.h"
 #include "coordinator/dump/dump_file.h"
 #include "coordinator/model/view/json_output.h"
+#include "protocol/mariadb/events.h"
 
 namespace skep::coordinator {
 namespace {
@@ -90,7 +94,8 @@ struct DumpImport {
   const ImportOptions& options;
   const ClusterContext& context;
   const View& view;
-  InContainer member;
+  Machine writer;
+  InContainer member = in_member_container(context, writer);
 
   Result<int> run() const {
     const std::string& cluster = context.config.cluster;
@@ -99,25 +104,46 @@ struct DumpImport {
     for (const auto& user : context.config.accounts.spec.users)
       target.declared_users.insert(user.name);
 
-    auto scan = convert_dump(options.file, target, ImportDisplay("Scanning").callback(), {});
-    if (!scan) return std::move(scan).error().within(options.file);
-    const dump::Findings& findings = scan->findings;
-    if (auto obstacles = import_obstacles(findings, view); !obstacles.empty()) {
-      return Error{Code::Refused,
-                   "cannot import " + options.file + "; nothing was changed",
-                   Reason::DumpNotImportable,
-                   {.evidence = std::move(obstacles)}};
-    }
+    // The scheduler is off for a moment after the writer has moved.
+    if (protocol::wants_event_scheduler(applied_config(context).galera.settings))
+      target.runs_events = true;
+
+    ASSIGN_OR_RETURN(const auto scan, check(target));
+    const dump::Findings& findings = scan.findings;
     if (!invocation.json)
       print(import_findings_text(options.file, findings, result_style(invocation)));
     if (options.dry_run) return report(findings);
     if (!confirmed(findings)) return not_confirmed(cluster, "--yes");
 
     const std::string title = "Import " + std::filesystem::path(options.file).filename().string();
+    const Tick started = SystemClock().now().tick;
     RETURN_IF_ERROR(run_as_operation(
         invocation, context, {.title = title},
-        [&](CommandOperation& operation) { return load(target, *scan, operation); }));
+        [&](CommandOperation& operation) { return load(target, scan, operation); }));
+    print_stderr(import_rate_text(findings.size, SystemClock().now().tick - started));
+    if (!findings.disabled_events.empty()) print_held_events(context);
     return report(findings);
+  }
+
+  /// Scans the dump, and tries its definitions on a scratch server. Changes nothing.
+  Result<dump::Scan> check(const dump::Target& target) const {
+    ASSIGN_OR_RETURN(auto rehearsal, Rehearsal::start(context, writer, target));
+    auto scan = convert_dump(options.file, target, ImportDisplay("Scanning").callback(),
+                             [&](const dump::Step& step) { return rehearsal.run(step); });
+    if (!scan) return std::move(scan).error().within(options.file);
+    ASSIGN_OR_RETURN(const auto trial, rehearsal.finish(*scan));
+    std::vector<std::string> obstacles = import_obstacles(scan->findings, view);
+    obstacles.insert(obstacles.end(), trial.failures.begin(), trial.failures.end());
+    if (trial.untried > 0) {
+      print_stderr("Could not try " + plural(trial.untried, "statement") +
+                   ", for lack of the tables or routines that they need.\n");
+    }
+    if (obstacles.empty()) return scan;
+    return Error{Code::Refused,
+                 "cannot import " + options.file + "; nothing was changed",
+                 Reason::DumpNotImportable,
+                 {.evidence = std::move(obstacles),
+                  .fix = {trial.suggestions.begin(), trial.suggestions.end()}}};
   }
 
   bool confirmed(const dump::Findings& findings) const {
@@ -162,7 +188,9 @@ struct DumpImport {
                               options.dry_run));
       return 0;
     }
-    if (options.dry_run) return print_or_fail("The scan found no obstacle. Nothing was changed.\n");
+    if (options.dry_run)
+      return print_or_fail(
+          "The scan found no obstacle, and the definitions work. Nothing was changed.\n");
     return print_or_fail("Imported " + plural(findings.tables.size(), "table") + " and " +
                          plural(findings.accounts.size(), "account") + ".\n");
   }
@@ -170,13 +198,8 @@ struct DumpImport {
 
 live_import::Member import_member(const ClusterContext& context,
                                   const std::vector<Machine>& machines, const NodeId& node) {
-  return {node, [&](live_import::Argv argv) -> Result<live_import::Argv> {
-            const auto machine = std::ranges::find(machines, node, &Machine::node);
-            if (machine == machines.end() || !machine->running)
-              return Error{Code::Unavailable, "its machine is not running"};
-            argv.insert(argv.begin(), {"docker", "exec", "-i", member_container(node.value)});
-            return ssh_arguments(context, *machine, false, root_command(*machine, argv));
-          }};
+  const auto machine = std::ranges::find(machines, node, &Machine::node);
+  return {node, in_member_container(context, machine == machines.end() ? Machine{} : *machine)};
 }
 
 Result<int> import_server(const Invocation& invocation, const ImportOptions& options,
@@ -210,9 +233,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     return with_fix({Code::Unavailable, "no member accepts writes"}, {"skep status"});
   ASSIGN_OR_RETURN(const auto machine, find_machine(context, view.writer.value));
   if (options.is_live()) return import_server(invocation, options, context, view, machine.node);
-  const std::vector<Machine> machines{machine};
-  const InContainer writer = import_member(context, machines, machine.node).in_container;
-  return DumpImport{invocation, options, context, view, writer}.run();
+  return DumpImport{invocation, options, context, view, machine}.run();
 }
 
 }  // namespace skep::coordinator

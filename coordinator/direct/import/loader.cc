@@ -27,6 +27,8 @@ SELECT 'collation', FULL_COLLATION_NAME
   FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY;
 SELECT 'sql_mode', @@GLOBAL.sql_mode;
 SELECT 'version', @@version;
+SELECT 'plugin', PLUGIN_NAME FROM information_schema.ALL_PLUGINS
+  WHERE PLUGIN_LIBRARY = 'auth_mysql_sha2.so';
 SELECT 'scheduler', @@event_scheduler;
 SELECT 'packet', @@max_allowed_packet)";
 
@@ -47,11 +49,18 @@ class DumpWriter {
     for (int i = 0; i < kImportSetupLines; ++i) lines_.add(0);
   }
 
+  /// Each commit takes a round trip to all members, so small changes of rows share a transaction.
   Result<void> write(const dump::Statement& statement) {
-    lines_.add(statement.line);
-    auto sent = session_->send(dump::single_statement(statement.text, target_.max_allowed_packet),
-                               kImportStatementTimeout);
-    return sent ? sent : located(sent.error());
+    if (!statement.changes_rows || batch_.count + statement.text.size() > kMaxBatchSize.count) {
+      RETURN_IF_ERROR(end_batch());
+    }
+    if (statement.changes_rows && statement.text.size() < kMaxBatchSize.count / 2) {
+      if (batch_.count == 0) {
+        RETURN_IF_ERROR(send("START TRANSACTION;\n", 0));
+      }
+      batch_.count += statement.text.size();
+    }
+    return send(dump::single_statement(statement.text, target_.max_allowed_packet), statement.line);
   }
 
   /// Adds the programs that come from a catalog, because the database's views may need them.
@@ -74,6 +83,7 @@ class DumpWriter {
   /// Waits until all statements have run, and returns the state of the session. The random number
   /// keeps a SELECT in the dump from posing as the end of the results.
   Result<dump::ProgramSettings> wait() {
+    RETURN_IF_ERROR(end_batch());
     const std::string number = std::to_string(SystemRandom().next());
     lines_.add(0);
     lines_.add(0);
@@ -92,6 +102,18 @@ class DumpWriter {
   }
 
  private:
+  static constexpr Bytes kMaxBatchSize = kib(256);
+
+  Result<void> send(const std::string& input, std::uint64_t line) {
+    lines_.add(line);
+    auto sent = session_->send(input, kImportStatementTimeout);
+    return sent ? sent : located(sent.error());
+  }
+
+  Result<void> end_batch() {
+    return std::exchange(batch_, {}).count == 0 ? Result<void>{} : send("COMMIT;\n", 0);
+  }
+
   Error located(const Error& error) const {
     return {Code::Unavailable, lines_.translate(error.message)};
   }
@@ -101,6 +123,7 @@ class DumpWriter {
   const dump::Scan& scan_;
   ProgramWriter& programs_;
   dump::LineMap lines_;
+  Bytes batch_{};  // Of the statements in the open transaction.
   std::set<std::string> selected_;
 };
 
@@ -165,6 +188,7 @@ Result<dump::Target> read_import_target(const InContainer& member) {
     if (row[0] == "sql_mode") target.server.sql_mode = row[1];
     if (row[0] == "version") target.server.version = numeric_version(row[1]);
     if (row[0] == "scheduler") target.runs_events = row[1] == "ON";
+    if (row[0] == "plugin") target.has_sha2_plugin = true;
     if (row[0] == "packet") parse_integer_into(row[1], target.max_allowed_packet.count);
   }
   return target;

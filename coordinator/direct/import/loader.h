@@ -12,7 +12,7 @@
 
 namespace skep::coordinator {
 
-/// Asks a member for the tables, accounts, collations and settings of the cluster.
+/// Asks a member for the tables, accounts, collations, plugins and settings of the cluster.
 Result<dump::Target> read_import_target(const InContainer& member);
 
 struct ImportWork {

@@ -1,5 +1,6 @@
 #include "coordinator/render/changes/import.h"
 
+#include <algorithm>
 #include <array>
 #include <vector>
 
@@ -27,8 +28,14 @@ constexpr auto kImportLists = std::to_array<ImportList>({
     {"needs_password", "Needs a new password", &dump::Findings::needs_password},
     {"missing_definers", "Definer does not exist", &dump::Findings::missing_definers},
     {"disabled_events", "Events to enable again", &dump::Findings::disabled_events},
+    {"dormant_events", "Off until event_scheduler is on", &dump::Findings::dormant_events},
     {"overwritten", "Existing tables changed", &dump::Findings::overwritten},
 });
+
+std::string bytes_per_second(Bytes size, Duration elapsed) {
+  const auto milliseconds = static_cast<std::uint64_t>(std::max<std::int64_t>(elapsed.count(), 1));
+  return format_bytes(Bytes{size.count * 1000 / milliseconds}) + "/s";
+}
 
 }  // namespace
 
@@ -76,6 +83,11 @@ void findings_fields(Fields& f, const dump::Findings& findings) {
   f("account_statements", findings.account_statements);
 }
 
+std::string import_rate_text(Bytes size, Duration elapsed) {
+  return "Loaded " + format_bytes(size) + " of SQL in " + format_duration(elapsed) + ", at " +
+         bytes_per_second(size, elapsed) + ".\n";
+}
+
 std::string import_progress_text(const std::string& activity, Bytes done, Bytes total,
                                  Duration elapsed) {
   std::string text = activity + " " + progress_bar(done, total) + " " + format_bytes(done) + " / " +
@@ -83,7 +95,8 @@ std::string import_progress_text(const std::string& activity, Bytes done, Bytes 
   if (done.count == 0 || done >= total) return text;
   const double left =
       static_cast<double>(total.count - done.count) / static_cast<double>(done.count);
-  return text + ", " + long_age(std::chrono::duration_cast<Duration>(elapsed * left)) + " left";
+  return text + ", " + bytes_per_second(done, elapsed) + ", " +
+         long_age(std::chrono::duration_cast<Duration>(elapsed * left)) + " left";
 }
 
 }  // namespace skep::coordinator

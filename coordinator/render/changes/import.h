@@ -31,4 +31,7 @@ void import_fields(Fields& f, const dump::Findings& findings, bool dry_run);
 std::string import_progress_text(const std::string& activity, Bytes done, Bytes total,
                                  Duration elapsed);
 
+/// Returns the line that reports the throughput of a load.
+std::string import_rate_text(Bytes size, Duration elapsed);
+
 }  // namespace skep::coordinator
