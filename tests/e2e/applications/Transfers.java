@@ -26,6 +26,8 @@ public class Transfers {
       connection.commit();
       outcome = committed;
     } catch (SQLException error) {
+      // While two members take writes, a transaction can conflict. Applications repeat it.
+      if ("40001".equals(error.getSQLState())) return;
       System.err.println(error.getSQLState() + " " + error.getMessage());
     }
     outcome.incrementAndGet();

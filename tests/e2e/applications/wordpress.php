@@ -20,6 +20,7 @@ require ABSPATH . 'wp-settings.php';
 require ABSPATH . 'wp-admin/includes/upgrade.php';
 
 if (!is_blog_installed()) wp_install('Blog', 'admin', 'admin@example.invalid', false);
+$EZSQL_ERROR = []; // WordPress has queried tables to see whether they exist.
 $post = wp_insert_post(['post_title' => $argv[1], 'post_status' => 'publish'], true);
 if (is_wp_error($post) || $EZSQL_ERROR) exit(1);
 echo wp_count_posts()->publish, "\n";

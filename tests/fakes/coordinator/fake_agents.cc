@@ -526,7 +526,6 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
                           .sequence = ++sequence_,
                           .generation = assigned_ ? state_.generation : 0};
   health.task = task_;
-  health.catalog = catalog;
   health.live_import = live_import;
   health.preconditions = preconditions;
   health.disk_percent = {{"system", 10}};
@@ -565,7 +564,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.good_samples = good_samples_;
   if (good_samples_ > kSamplesUntilScanned) {
     health.galera.sentinel = {.committed = database.seqno};
-    health.catalog.emplace();
+    health.catalog = catalog;
   }
   return health;
 }

@@ -128,7 +128,7 @@ class FakeAgent {
   std::int64_t snapshot_seqno = 7;
   std::int64_t ddl_clock =
       1;  // A table has changed if its `altered_at` is a number at least as high.
-  std::optional<protocol::Catalog> catalog{};
+  protocol::Catalog catalog{};
   std::set<protocol::TaskKind> endless_tasks;
   /// Tasks of these kinds fail. All others succeed at once.
   std::set<protocol::TaskKind> failing_tasks;

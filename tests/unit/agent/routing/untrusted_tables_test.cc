@@ -140,9 +140,9 @@ TEST(TableUpdaterTest, SettlesARecordOnWhichTheMembersDisagree) {
       .tables = Tables{.record = record}};
   TableUpdater updater;
   std::vector<Request> requests;
-  updater.advance(spec, snapshot, {}, Tick{1h}, requests);
+  updater.advance(spec, snapshot, {}, {}, Tick{1h}, requests);
   EXPECT_TRUE(requests.empty());
-  updater.advance(spec, snapshot, {}, Tick{1h} + 5s, requests);
+  updater.advance(spec, snapshot, {}, {}, Tick{1h} + 5s, requests);
   ASSERT_EQ(requests.size(), 1U);
   EXPECT_EQ(std::get<RunRemoteSql>(requests[0].effect).statements.back(),
             store_record(spec, {.version = 8, .writer = peer.node}));

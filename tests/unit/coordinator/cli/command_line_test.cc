@@ -242,8 +242,9 @@ TEST(CommandLineTest, EveryCommandHasHelpWithValidExamples) {
       }
     }
   }
-  // `restart` and `switchover` share StartOperationOptions, and `import` has three subcommands.
-  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> + 4);
+  // `restart` and `switchover` share StartOperationOptions, `scheduler` has two subcommands, and
+  // `import` three.
+  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> + 5);
 }
 
 }  // namespace command_line_test

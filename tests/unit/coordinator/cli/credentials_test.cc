@@ -73,7 +73,7 @@ TEST(ClientLoginTest, PrefersAServingNodeAndQuotesThePassword) {
   const auto login =
       client_login(config, view, {.name = "app", .grants = {{{"SELECT"}, "shop", "*"}}}, "/ca");
   const std::string text = credentials_text(login.value(), Secret("a@'/ é"));
-  EXPECT_THAT(text, HasSubstr("mysql://app:a%40%27%2F%20%C3%A9@10.0.0.2:3307/shop\n"));
+  EXPECT_THAT(text, testing::Not(HasSubstr("mysql://")));
   EXPECT_THAT(text, HasSubstr("mariadb -h 10.0.0.2 -P 3307 -u app -p'a@'\\''/ é' "
                               "--ssl-ca=/ca --ssl-verify-server-cert shop\n"));
 }

@@ -14,8 +14,11 @@ TEST(ClientConfigTest, ReadsAllKeys) {
       "client: {writer_port: 1, reader_port: 2, drain_timeout: 2m, virtual_ip: 10.1.1.9, image: "
       "p}");
   EXPECT_THAT(parsed.errors, testing::IsEmpty());
-  EXPECT_EQ(parsed.config.client,
-            (protocol::EndpointSpec{"p", 1, 2, Duration{120'000}, "10.1.1.9"}));
+  EXPECT_EQ(parsed.config.client, (protocol::EndpointSpec{.image = "p",
+                                                          .writer_port = 1,
+                                                          .reader_port = 2,
+                                                          .drain_timeout = Duration{120'000},
+                                                          .virtual_ip = "10.1.1.9"}));
 }
 
 TEST(ClientConfigTest, TheBridgeAddressFollowsDockersSetting) {

@@ -106,10 +106,10 @@ TEST_F(DataCheckTest, NamesTheOddMembersOfAllPagesUntilTheyAreEqual) {
   EXPECT_THAT(differing_nodes(), ElementsAre(node(1), node(3)));
 
   add_tables(250);
-  harness.agent(2).tables[table(7)] = {.kind = TableKind::Unreadable, .error = "1205"};
+  harness.agent(2).tables[table(249)] = {.kind = TableKind::Unreadable, .error = "1205"};
   EXPECT_THAT(verify().problems.first,
-              ElementsAre("d.t00007 is inconclusive, so try again later: sw2: 1205"));
-  EXPECT_THAT(differing_nodes(), testing::SizeIs(2));
+              ElementsAre("d.t00249 is inconclusive, so try again later: sw2: 1205"));
+  EXPECT_THAT(differing_nodes(), ElementsAre(node(3)));
   add_tables(250);
   verify();
   EXPECT_THAT(differing_nodes(), IsEmpty());

@@ -70,11 +70,15 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("issued_at_ms":0,"key_version":0,"profile":{"client":false,"common_name":"",)"
        R"("lifetime_ms":0,"names":[],"server":true},"request":""}])"},
       {{fact::kDataCheck, DataCheck{.token = "t"}},
-       R"({"changed_at_ms":0,"differing":{"count":0,"first":[]},"dropped":{"count":0,"first":[]},)"
-       R"("equal_rows":0,"equal_tables":0,"failed_pages":0,"finished":false,"groups":{},)"
-       R"("last_listed":{"database":"","table":""},"listed_all":false,"members":[],)"
-       R"("problems":{"count":0,"first":[]},"seqno":-1,"state_uuid":"","tables_listed":0,)"
-       R"("task":null,"token":"t","undecided":[]})"},
+       R"({"changed_at_ms":0,"changes":null,"differing_tables":0,"dropped":{"count":0,"first":[]},)"
+       R"("equal_rows":0,"equal_tables":0,"failed_pages":0,"finished":false,"listing":null,)"
+       R"("members":[],"page_error":"","pending":[],"problems":{"count":0,"first":[]},"seqno":-1,)"
+       R"("state_uuid":"","task":null,"token":"t","unlisted":0,"whole":true})"},
+      {{fact::kDataCheckHistory, DataCheckHistory{.listed_at = 7}},
+       R"({"changes_at_ms":null,"left_out":"","listed_at":7,"listed_seqno":-1,"state_uuid":"",)"
+       R"("whole_at_ms":null})"},
+      {{fact::kTableDifferences, TableDifferences{{{"d", "t"}, {{NodeId("sw1"), 1}}}}},
+       R"([{"groups":{"sw1":1},"table":{"database":"d","table":"t"}}])"},
       {{fact::kServerSettings, server}, server_json},
       {{fact::kSwarmKind, protocol::SwarmKind::Classic}, R"("classic")"},
       {{fact::kLastStage.of(kNode), protocol::Stage::Serving}, R"("serving")"}};
