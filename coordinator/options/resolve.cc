@@ -141,6 +141,9 @@ class Resolver {
 
   void merge_wsrep_mode() {
     const std::string_view base = keys_.wsrep_mode;
+    // A conversion aborts a waiting statement each time it takes a stronger lock.
+    if (base == protocol::kConvertingWsrepMode && find("wsrep_retry_autocommit") == nullptr)
+      server_.push_back({"wsrep_retry_autocommit", "10"});
     Option* option = find("wsrep_mode");
     if (option == nullptr) {
       if (base != protocol::kStrictWsrepMode) server_.push_back({"wsrep_mode", std::string(base)});
