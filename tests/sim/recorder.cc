@@ -21,6 +21,8 @@ constexpr Duration kMaxRebuildDeadline = 6h;
 }  // namespace
 
 std::optional<Duration> effect_deadline(const Effect& effect) {
+  // Its statements may take longer, but the effect does not wait for them.
+  if (const auto* sql = std::get_if<agent::RunInSession>(&effect)) return sql->wait + Duration{1};
   return std::visit(
       [](const auto& e) -> std::optional<Duration> {
         if constexpr (requires { e.timeout; }) return e.timeout;
