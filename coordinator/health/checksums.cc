@@ -161,6 +161,8 @@ std::optional<PendingTable> add_readings(PendingTable table, Readings readings, 
   }
   if (++table.attempts < (check.token.empty() ? kMaxAutomaticAttempts : kMaxTableAttempts))
     return table;
+  // A command's listing of all tables reports it.
+  if (table.changed && !check.token.empty()) return std::nullopt;
   add_problem(name + " is inconclusive, so try again later: " + cause, check);
   return std::nullopt;
 }

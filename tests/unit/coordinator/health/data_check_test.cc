@@ -154,7 +154,10 @@ TEST_F(DataCheckTest, ALargeTableTakesSeveralSnapshots) {
 
 class ServiceCheckTest : public DataCheckTest {
  protected:
-  ServiceCheckTest() { harness.config().watch.verify_data = 720h; }
+  ServiceCheckTest() {
+    watch(2min);  // Until the agents have scanned their catalogs.
+    harness.config().watch.verify_data = 720h;
+  }
 
   static bool is_incomplete(const View& view) {
     return std::ranges::count(view.verdict.conditions, Reason::DataCheckIncomplete,

@@ -61,8 +61,8 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("title":""}])"},
       {{fact::kMaintenance.of(kNode), Maintenance::Drained}, R"("drained")"},
       {{fact::kTask.of(kNode), protocol::TaskSpec{9, protocol::TaskKind::Reboot, server, server}},
-       R"({"checksums":null,"id":9,"job":null,"kind":"reboot","previous":)" + server_json +
-           R"(,"server":)" + server_json + "}"},
+       R"({"checksums":null,"id":9,"job":null,"keeps_proxy":false,"kind":"reboot","previous":)" +
+           server_json + R"(,"repair":null,"server":)" + server_json + "}"},
       {{fact::kCredential.of("gossip_key"), CredentialState{2, RotationPhase::Retire}},
        R"({"phase":"retire","version":2})"},
       {{fact::kCertificates.of(kNode), std::vector{IssuedCertificate{}}},
