@@ -91,16 +91,17 @@ std::string credentials_text(const ClientLogin& login, const Secret& password) {
   const std::string readers = login.overlay_only
                                   ? fmt::format("readers: {}", protocol::kReaderName)
                                   : fmt::format("reader port: {}", login.reader_port);
-  return fmt::format(
-      "User      {}\nPassword  {}\nHosts     {}\nPort      {} ({})\nDatabase  {}\n"
-      "CA file   {}\n\n{}\n  {}\n\nFor an application, add --format {}.\n{}",
-      login.user, password.reveal(), join(login.hosts, ", "), login.port, readers,
-      login.database.empty() ? "-" : login.database,
-      login.ca_file.empty() ? "- (TLS is off)" : login.ca_file, connect_heading(login),
-      mariadb_command(login, shell_word(password.reveal())), join(driver_formats(), " | "),
+  const char* tls_hint =
       login.ca_file.empty()
           ? ""
-          : "Error 1045 (access denied) can mean that the client did not use TLS.\n");
+          : "Error 1045 (access denied) can mean that the client did not use TLS.\n";
+  return fmt::format(
+      "User      {}\nPassword  {}\nHosts     {}\nPort      {} ({})\nDatabase  {}\n"
+      "CA file   {}\n\nFor an application, add --format {}.\n{}\n{}\n  {}\n",
+      login.user, password.reveal(), join(login.hosts, ", "), login.port, readers,
+      login.database.empty() ? "-" : login.database,
+      login.ca_file.empty() ? "- (TLS is off)" : login.ca_file, join(driver_formats(), " | "),
+      tls_hint, connect_heading(login), mariadb_command(login, shell_word(password.reveal())));
 }
 
 void credentials_fields(Fields& f, const View& view, const ClientLogin& login,
