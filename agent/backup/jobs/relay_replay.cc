@@ -10,6 +10,7 @@
 #include "agent/backup/repository/pipe_io.h"
 #include "common/reasons/backup.h"
 #include "common/spawn.h"
+#include "common/sql.h"
 #include "common/strings.h"
 
 namespace skep::backup {
@@ -29,6 +30,10 @@ BEGIN NOT ATOMIC waiting: FOR i IN 1..500 DO
                  AND IFNULL(state, '') NOT LIKE '%has read all%') THEN LEAVE waiting; END IF;
 END FOR; END //
 SHOW SLAVE STATUS)";
+
+constexpr const char* kSelectLoginPlugins = R"(
+SELECT PLUGIN_NAME, MIN(PLUGIN_LIBRARY) FROM information_schema.ALL_PLUGINS
+WHERE PLUGIN_TYPE = 'AUTHENTICATION' GROUP BY PLUGIN_NAME HAVING SUM(PLUGIN_STATUS = 'ACTIVE') = 0)";
 
 // Columns of SHOW SLAVE STATUS.
 constexpr std::size_t kRelayLogFile = 7;
@@ -122,6 +127,32 @@ Result<void> apply_binlog(int pipe, const std::function<bool()>& is_complete,
   return {};
 }
 
+/// INSTALL PLUGIN is not in the binary log, but a CREATE USER that needs the plugin is. Returns the
+/// names of those that were installed. One that cannot start did not run on the members either.
+Result<std::vector<std::string>> install_login_plugins(ScratchServer& server) {
+  ASSIGN_OR_RETURN(const auto available, server.query(kSelectLoginPlugins));
+  std::vector<std::string> installed;
+  for (const SqlRow& row : available) {
+    if (row.size() == 2 && server.query("INSTALL PLUGIN " + quote_identifier(row[0]) + " SONAME " +
+                                        quote_string(row[1])))
+      installed.push_back(row[0]);
+  }
+  return installed;
+}
+
+Result<void> uninstall_unused_plugins(ScratchServer& server,
+                                      const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    ASSIGN_OR_RETURN(
+        const auto users,
+        server.query("SELECT 1 FROM mysql.global_priv WHERE JSON_SEARCH(Priv, 'one', " +
+                     quote_string(name) + ", NULL, '$**.plugin') IS NOT NULL LIMIT 1"));
+    if (!users.empty()) continue;
+    RETURN_IF_ERROR(server.query("UNINSTALL PLUGIN " + quote_identifier(name)));
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<std::string> replay_server_options() {
@@ -140,6 +171,7 @@ Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan
   RETURN_IF_ERROR(server.query(
       "SET GLOBAL gtid_slave_pos=''; CHANGE MASTER TO MASTER_HOST='none', MASTER_USE_GTID=no;"
       "FLUSH RELAY LOGS"));
+  ASSIGN_OR_RETURN(const auto plugins, install_login_plugins(server));
   ASSIGN_OR_RETURN(auto pipe, make_pipe());
   const std::shared_future written =
       std::async(std::launch::async, [&] {
@@ -153,7 +185,9 @@ Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan
       scratch.temporary() + "/" + kRelayLogName, server);
   pipe.read.close();
   written.wait();
-  return applied ? written.get() : applied.error();
+  RETURN_IF_ERROR(applied);
+  RETURN_IF_ERROR(uninstall_unused_plugins(server, plugins));
+  return written.get();
 }
 
 }  // namespace skep::backup
