@@ -102,8 +102,17 @@ std::string Trial::add(const Step& step) {
 }
 
 std::string Trial::end(const Scan& scan) {
-  if (scan.account_statements.empty()) return "";
-  std::string input = attempt({"SET NAMES utf8mb4, sql_mode = 'NO_AUTO_CREATE_USER'"}, "");
+  std::string input;
+  for (const Program& program : scan.programs) {
+    if (!program.settings) continue;
+    has_late_routines_ = true;
+    input += attempt({"SET NAMES utf8mb4"}, "");
+    input += attempt({"USE " + quote_identifier(program.database)}, program.database);
+    input += attempt({"SET sql_mode = " + quote_string(program.settings->sql_mode)}, "");
+    input += add(program);
+  }
+  if (scan.account_statements.empty()) return input;
+  input += attempt({"SET NAMES utf8mb4, sql_mode = 'NO_AUTO_CREATE_USER'"}, "");
   for (const std::string& statement : scan.account_statements) {
     input += attempt({statement}, truncated(without_passwords(statement), kMaxTrialMessageBytes));
     attempts_.back().is_account = true;
@@ -149,7 +158,7 @@ TrialResult Trial::judge(const std::vector<std::string>& output, const Findings&
     result.suggestions.insert(failed.suggestions.begin(), failed.suggestions.end());
   }
   // An object is also missing if its definition has failed or was refused, which is then reported.
-  if (!result.failures.empty() || !findings.refusals.empty() ||
+  if (!result.failures.empty() || !findings.refusals.empty() || has_late_routines_ ||
       extends_cluster(*target_, findings)) {
     result.untried = missing.size();
   } else {

@@ -46,6 +46,9 @@ class Trial {
   const Target* target_;
   std::string database_;
   std::vector<Attempt> attempts_;
+  /// Routines from the rows of mysql.proc are known only at the end, after the views that call
+  /// them.
+  bool has_late_routines_ = false;
 };
 
 }  // namespace skep::coordinator::dump

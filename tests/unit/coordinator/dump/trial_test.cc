@@ -38,6 +38,17 @@ TEST_F(TrialTest, AMissingTableFailsUnlessTheClusterMayHaveIt) {
   EXPECT_THAT(trial.judge({kMissing}, findings).failures, IsEmpty());
 }
 
+TEST_F(TrialTest, ARoutineFromTheCatalogIsTriedLastSoItsCallersAreUndecided) {
+  trial.end({.programs = {{.verb = "CREATE",
+                           .type = "FUNCTION",
+                           .database = "shop",
+                           .name = "twice",
+                           .settings = ProgramSettings{}}}});
+  EXPECT_EQ(trial.judge({kMissing}, findings).untried, 1U);
+  EXPECT_THAT(trial.judge({"ERROR 1193 (HY000) at line 7: bad"}, findings).failures,
+              ElementsAre("shop.twice: ERROR 1193: bad"));
+}
+
 TEST_F(TrialTest, SendsNoRowsAndShowsNoPassword) {
   EXPECT_EQ(trial.add(Statement{.text = "INSERT INTO t VALUES (1)", .changes_rows = true}), "");
   trial.end({.account_statements = {"CREATE USER a IDENTIFIED BY 'secret' PASSWORD HISTORY 1"}});
