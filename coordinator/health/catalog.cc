@@ -9,6 +9,7 @@
 #include "common/reasons/health.h"
 #include "common/strings.h"
 #include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator {
 namespace {
@@ -38,14 +39,6 @@ constexpr CatalogPart kCatalogParts[]{
     {&Catalog::schemas, Reason::SchemasDiffer, "schemas", false,
      "A change did not replicate: it used wsrep_on=OFF or wsrep_OSU_method=RSU, failed on some "
      "members, or was made in the data directory."}};
-
-bool share_a_seqno(const CatalogDigest& a, const CatalogDigest& b) {
-  return std::ranges::any_of(a.valid, [&](const protocol::SeqnoRange& x) {
-    return std::ranges::any_of(b.valid, [&](const protocol::SeqnoRange& y) {
-      return std::max(x.first, y.first) <= std::min(x.last, y.last);
-    });
-  });
-}
 
 /// Returns false for a name beyond the end of a truncated list.
 bool lacks_object(const CatalogDigest& digest, const std::string& name) {

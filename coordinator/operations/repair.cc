@@ -21,6 +21,8 @@ using protocol::RepairPhase;
 /// The task copies a table of any size. It fails by itself if a statement hangs.
 constexpr Duration kRepairTaskTimeout = std::chrono::days(30);
 constexpr Duration kRepairRetryDelay{30'000};
+/// Members read their catalogs at different times, and a large one only every few minutes.
+constexpr Duration kCatalogAgreementTimeout = std::chrono::minutes(15);
 /// The share of each volume that must remain free.
 constexpr std::uint64_t kRepairReservePercent = 15;
 
@@ -35,6 +37,7 @@ Error repair_refusal(const RepairParams& params, const std::string& obstacle) {
 /// The catalogs name only their first objects, so others are judged by the sum of all.
 bool has_other_definition(const NodeState& a, const NodeState& b,
                           const protocol::TableName& table) {
+  if (!a.health || !b.health) return false;
   const auto& first = a.health->catalog;
   const auto& second = b.health->catalog;
   if (!first || !second || first->series != second->series) return false;
@@ -121,8 +124,6 @@ Result<Plan> plan(const PolicyInput& input, const RepairParams& params) {
                      node.name.value + " is paused or not serving, so its rows cannot be saved",
                      {.fix = {"skep why " + configured_name(node.name).value}});
     }
-    if (source->health && has_other_definition(node, *source, params.table))
-      return repair_refusal(params, "its definition differs on " + node.name.value);
     result.steps.push_back({StepKind::SaveRows, node.name});
   }
   append_steps(result.steps, params.source, {StepKind::RewriteRows, StepKind::UnblockWrites});
@@ -144,6 +145,16 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
 }
 
 Outcome block_writes(const StepInput& input) {
+  const auto& params = std::get<RepairParams>(input.operation.params);
+  if (input.node != nullptr && !input.state.has(fact::kTask.of(input.name))) {
+    for (const NodeState& node : input.fleet.nodes) {
+      if (!has_other_definition(node, *input.node, params.table)) continue;
+      if (input.elapsed < kCatalogAgreementTimeout &&
+          !share_a_seqno(node.health->catalog->schemas, input.node->health->catalog->schemas))
+        return Wait{"waiting for " + node.name.value + " to report the same definition"};
+      return Failed{repair_refusal(params, "its definition differs on " + node.name.value)};
+    }
+  }
   Outcome outcome = run_on_own_node(input, RepairPhase::Block);
   if (auto* failed = std::get_if<Failed>(&outcome);
       failed != nullptr && failed->error.reason == Reason::TableNotRepairable)

@@ -132,6 +132,14 @@ FactUpdates record_resync(const ClusterState& state, const NodeId& node, const N
   return updates;
 }
 
+bool share_a_seqno(const protocol::CatalogDigest& a, const protocol::CatalogDigest& b) {
+  return std::ranges::any_of(a.valid, [&](const protocol::SeqnoRange& x) {
+    return std::ranges::any_of(b.valid, [&](const protocol::SeqnoRange& y) {
+      return std::max(x.first, y.first) <= std::min(x.last, y.last);
+    });
+  });
+}
+
 FactUpdates record_acknowledgement(const ClusterState& state) {
   FactUpdates updates{{fact::kDifferingTables, kUnset}};
   for (const auto& [reason, message] : state.facts.all(fact::kLatchedCondition))

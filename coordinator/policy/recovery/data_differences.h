@@ -10,6 +10,7 @@
 
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/ledger/data_report.h"
+#include "protocol/report/catalog.h"
 
 namespace skep::coordinator {
 
@@ -41,6 +42,10 @@ std::string printable_name(const protocol::TableName& table);
 
 /// Returns the changes that record that `node` now has the data of `donor`.
 FactUpdates record_resync(const ClusterState& state, const NodeId& node, const NodeId& donor);
+
+/// Returns whether two members' digests were valid at the same position. Otherwise a difference
+/// between them may be a change that only one of them has reported.
+bool share_a_seqno(const protocol::CatalogDigest& a, const protocol::CatalogDigest& b);
 
 /// Returns the changes that clear Reason::DataDiffers and all latched conditions.
 FactUpdates record_acknowledgement(const ClusterState& state);
