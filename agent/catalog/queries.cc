@@ -113,7 +113,8 @@ FROM information_schema.TABLES WHERE TABLE_SCHEMA {0} AND ENGINE <> 'InnoDB')sql
 // COLUMN_KEY also marks a unique key that InnoDB uses as the primary key.
 constexpr std::string_view kWithoutPrimaryKey = R"sql(
 SELECT BINARY CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name FROM information_schema.TABLES
-  WHERE TABLE_SCHEMA {0} AND TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED')
+  WHERE TABLE_SCHEMA {0} AND TABLE_SCHEMA <> 'skep_repair'
+    AND TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED')
 EXCEPT SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) FROM information_schema.COLUMNS
   WHERE TABLE_SCHEMA {0} AND COLUMN_KEY = 'PRI')sql";
 

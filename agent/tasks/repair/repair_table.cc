@@ -73,6 +73,14 @@ Error unguarded_error(const RepairRequest& request) {
                      " has lost the triggers that block writes to it. Its rows were not changed");
 }
 
+/// Nothing is left to repair, so the operation must not insist on finishing.
+Error dropped_error(const RepairRequest& request) {
+  return refusal(Reason::RepairOvertaken,
+                 to_string(request.table) + " was dropped or renamed during its repair",
+                 {.fix = {"If " + to_string(repair::original_table(request)) +
+                          " exists, drop it. It is the same table, partly refilled."}});
+}
+
 Error altered_error(const RepairRequest& request) {
   return {Code::Refused,
           to_string(request.table) + " was altered during its repair",
@@ -117,8 +125,7 @@ Result<Step> RepairTableTask::on_description(const TaskInput& input, const Resul
     return send(as_repairer(repair::guard_table(request, request.table, "table")),
                 &RepairTableTask::next_child);
   }
-  if (table_.columns.empty() || rows->rows.empty())
-    return Error{Code::NotFound, to_string(request.table) + " no longer exists"};
+  if (table_.columns.empty() || rows->rows.empty()) return dropped_error(request);
   next_id_ = rows->rows[0].back();
   if (request.phase == RepairPhase::Rewrite) {
     return send(as_inspector(repair::select_exists(repair::original_table(request)) +
@@ -166,10 +173,8 @@ Result<Step> RepairTableTask::on_progress(const TaskInput& input, const Result<R
   const RepairRequest& request = repair_request(input);
   if (rows->rows[0][0] == "1") return on_swapped(input, rows);
   const bool has_stand_in = rows->rows[1][0] == "1";
-  if (rows->rows.size() == 2) {
-    if (has_stand_in) return finish(input, rows);
-    return unguarded_error(request);
-  }
+  if (has_stand_in && rows->rows.size() == 2) return finish(input, rows);
+  if (!repair::is_guarded(rows->rows)) return unguarded_error(request);
   const TableName stand_in = repair::stand_in_table(request);
   const TableName saved = protocol::saved_rows(request.id, request.source);
   return send(
@@ -202,7 +207,9 @@ Result<Step> RepairTableTask::on_original_guards(const TaskInput& input, const R
 }
 
 Result<Step> RepairTableTask::on_refilled(const TaskInput& input, const Result<Rows>& /*rows*/) {
-  return send(as_inspector(protocol::list_tables_sql(repair_request(input).table)),
+  const RepairRequest& request = repair_request(input);
+  return send(as_inspector(protocol::list_tables_sql(request.table) +
+                           repair::select_guards(request, request.table)),
               &RepairTableTask::swap_back);
 }
 
@@ -211,6 +218,11 @@ Result<Step> RepairTableTask::swap_back(const TaskInput& input, const Result<Row
   const RepairRequest& request = repair_request(input);
   if (protocol::parse_tables(rows->rows)[request.table].columns != table_.columns)
     return altered_error(request);
+  // The stand-in has taken writes, which the copy may have missed.
+  if (!repair::is_guarded(rows->rows)) {
+    return send(as_repairer(repair::guard_table(request, request.table, "stand_in")),
+                &RepairTableTask::on_swapped);
+  }
   const TableName original = repair::original_table(request);
   return send(as_repairer(set_next_id(original, next_id_) + "RENAME TABLE " +
                           rename_table(request.table, repair::stand_in_table(request)) + ", " +
@@ -239,6 +251,8 @@ Result<Step> RepairTableTask::copy_rows(const std::string& prepare, TableName fr
   from_ = std::move(from);
   to_ = std::move(to);
   after_copy_ = then;
+  chunk_rows_ = 0;
+  copied_rows_ = 0;
   return send(as_repairer(prepare + "SELECT TRUE, 0"), &RepairTableTask::next_chunk);
 }
 

@@ -15,6 +15,7 @@ using protocol::qualified_name;
 
 /// A table without a usable key is copied in one transaction.
 constexpr Bytes kMaxKeylessSize = mib(128);
+constexpr const char* kWriteEvents[] = {"INSERT", "UPDATE", "DELETE"};
 
 std::string name_prefix(const RepairRequest& request) {
   return fmt::format("skep_repair_{}_", request.id);
@@ -78,9 +79,10 @@ std::string describe_table(const TableName& table) {
 Result<void> check_table(const RepairRequest& request, const std::vector<SqlRow>& description,
                          const protocol::Table& table) {
   const std::string name = to_string(request.table);
-  const std::string obstacle = description.empty() || description[0].size() != 4
-                                   ? "there is no such table"
-                                   : describe_obstacle(request, description[0], table);
+  if (description.empty() || description[0].size() != 4)
+    return refusal(Reason::TableNotRepairable,
+                   "cannot repair " + name + ": there is no such table");
+  const std::string obstacle = describe_obstacle(request, description[0], table);
   if (obstacle.empty()) return {};
   return refusal(Reason::TableNotRepairable,
                  "cannot repair " + name + ": " + obstacle + ". Nothing was changed",
@@ -116,8 +118,7 @@ std::vector<ParentKey> parse_parent_keys(const std::vector<SqlRow>& rows) {
 std::string guard_table(const RepairRequest& request, const TableName& table,
                         const std::string& name) {
   std::string sql;
-  for (const char* event : {"INSERT", "UPDATE", "DELETE"})
-    sql += create_guard(request, table, name, event);
+  for (const char* event : kWriteEvents) sql += create_guard(request, table, name, event);
   return sql;
 }
 
@@ -138,7 +139,12 @@ std::string select_guards(const RepairRequest& request) {
 }
 
 std::string select_guards(const RepairRequest& request, const TableName& only) {
-  return select_guards(request) + " AND " + is_table(only, "EVENT_OBJECT");
+  return select_guards(request) + " AND DEFINER = 'root@localhost' AND " +
+         is_table(only, "EVENT_OBJECT");
+}
+
+bool is_guarded(const std::vector<SqlRow>& rows) {
+  return std::ranges::count(rows, 2U, &SqlRow::size) == std::ssize(kWriteEvents);
 }
 
 std::string drop_guards(const std::vector<SqlRow>& guards) {

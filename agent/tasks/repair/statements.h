@@ -44,6 +44,8 @@ std::string guard_parent(const RepairRequest& request, const ParentKey& key,
 /// Selects the database and name of each guard, of all tables or of `only`.
 std::string select_guards(const RepairRequest& request);
 std::string select_guards(const RepairRequest& request, const TableName& only);
+/// Returns whether `rows` include all guards of one table. Other rows must have another width.
+bool is_guarded(const std::vector<SqlRow>& rows);
 std::string drop_guards(const std::vector<SqlRow>& guards);
 
 /// Selects 1 or 0.

@@ -26,7 +26,10 @@ void add_consistency_commands(const CommandGroup& group) {
            "Each member's old rows are kept in the database skep_repair. No trigger or "
            "cascade fires. If that is impossible, it refuses; use `skep resync` then.",
        .examples = {"repair shop.orders --from sw1"}});
-  repair.app.add_option("TABLE", repair.options.table, "DATABASE.TABLE")->required();
+  repair.app
+      .add_option("TABLE", repair.options.table,
+                  "DATABASE.TABLE, unquoted. The first dot separates them")
+      ->required();
   repair.app.add_option("--from", repair.options.source, "The member with the right rows")
       ->option_text("SOURCE")
       ->required();

@@ -36,6 +36,13 @@ TEST(RepairStatementsTest, AParentIsGuardedOnlyInTheColumnsOfTheKey) {
   EXPECT_THAT(sql, testing::Not(HasSubstr("INSERT")));
 }
 
+TEST(RepairStatementsTest, ATableThatHasLostOneGuardIsUnguarded) {
+  std::vector<SqlRow> rows{{"0"}, {"1"}, {"d", "update"}, {"d", "delete"}};
+  EXPECT_FALSE(is_guarded(rows));
+  rows.push_back({"d", "insert"});
+  EXPECT_TRUE(is_guarded(rows));
+}
+
 TEST(RepairStatementsTest, TheNameOfTheSavedRowsKeepsTheEndOfALongNodeName) {
   const auto saved = protocol::saved_rows(12, NodeId(std::string(62, 'n') + "7"));
   EXPECT_EQ(saved.table, "r12_" + std::string(59, 'n') + "7");
