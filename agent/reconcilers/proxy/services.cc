@@ -47,8 +47,10 @@ defaults
 
 constexpr const char* kTryOtherReaders = "  retries 2\n  option redispatch 1\n";
 
-/// Lets a new connection wait for the longest handover. HAProxy retries once a second.
-constexpr const char* kAwaitWriter = "  retries 700\n  option redispatch 1\n";
+/// Lets a new connection wait for the longest handover. HAProxy retries once a second. A pool does
+/// not notice that an idle connection was closed, and the handover must not wait for that.
+constexpr const char* kAwaitWriter =
+    "  retries 700\n  option redispatch 1\n  timeout client-fin 250ms\n";
 
 constexpr const char* kKeepalivedTemplate =
     R"(# Written by Skep. Manual changes will be overwritten.
