@@ -190,6 +190,19 @@ TEST_F(AlertsTest, DoesNotResolveUnobservableProblem) {
   EXPECT_EQ(alerts.firing().size(), 2U);
 }
 
+// The ledger records a difference of rows, so its end is known before the agents have reported.
+TEST_F(AlertsTest, ResolvesADataDifferenceWhileHealthIsUnknown) {
+  const Problem differs{.node = NodeId("sw2"), .reason = Reason::DataDiffers};
+  const Problem held{.node = NodeId("sw2"), .reason = Reason::EventsHeld};
+  ASSERT_THAT(run_for({differs, held}, 2 * kAlertFireDelay), SizeIs(2));
+  for (Duration passed{0}; passed < 2 * kAlertResolveDelay; passed += kStep) {
+    now.tick += kStep;
+    alerts.update({}, now, AlertTracker::Unknown::Health);
+  }
+  ASSERT_THAT(alerts.firing(), SizeIs(1));
+  EXPECT_EQ(alerts.firing()[0].problem.reason, Reason::EventsHeld);
+}
+
 TEST_F(AlertsTest, ResolvesProblemThatClearedWhileServiceWasDown) {
   run_for({lost("sw2")}, Duration(20'000));
   alerts = AlertTracker(ledger);
