@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "agent/clients/database.h"
-#include "agent/tasks/repair/statements.h"
 #include "common/explanation.h"
 #include "common/job_account.h"
 #include "common/reasons/operations.h"
@@ -99,13 +98,30 @@ Result<Step> RepairTableTask::start(const TaskInput& input, const Result<Rows>& 
 Result<Step> RepairTableTask::on_connected(const TaskInput& input, const Result<Rows>& rows) {
   RETURN_IF_ERROR(rows);
   const RepairRequest& request = repair_request(input);
-  const std::string settings = std::string(kRepairSettings) + ";";
   set_activity("changing " + to_string(request.table));
+  unread_ = {request.table, repair::original_table(request)};
+  for (const TableName& table : unread_) keys_[table] = {};
+  return send(
+      as_inspector(std::string(kRepairSettings) + ";" + repair::select_parent_keys(request.table)),
+      &RepairTableTask::on_parent_keys);
+}
+
+Result<Step> RepairTableTask::on_parent_keys(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const RepairRequest& request = repair_request(input);
+  const auto& keys = keys_[unread_.front()] = repair::parse_parent_keys(rows->rows);
+  unread_.pop_front();
+  for (const repair::ParentKey& key : keys) {
+    if (keys_.try_emplace(key.parent).second) unread_.push_back(key.parent);
+  }
+  if (!unread_.empty()) {
+    return send(as_inspector(repair::select_parent_keys(unread_.front())),
+                &RepairTableTask::on_parent_keys);
+  }
+  ancestors_ = repair::order_ancestors(request, keys_);
   if (request.phase == RepairPhase::Unblock || request.phase == RepairPhase::Undo)
-    return send(as_inspector(settings + repair::select_guards(request)),
-                &RepairTableTask::on_guards);
-  return send(as_inspector(settings + protocol::list_tables_sql(request.table)),
-              &RepairTableTask::on_columns);
+    return send(as_inspector(repair::select_guards(request)), &RepairTableTask::on_guards);
+  return send(as_inspector(protocol::list_tables_sql(request.table)), &RepairTableTask::on_columns);
 }
 
 Result<Step> RepairTableTask::on_columns(const TaskInput& input, const Result<Rows>& rows) {
@@ -120,10 +136,10 @@ Result<Step> RepairTableTask::on_description(const TaskInput& input, const Resul
   const RepairRequest& request = repair_request(input);
   if (request.phase == RepairPhase::Block) {
     RETURN_IF_ERROR(repair::check_table(request, rows->rows, table_));
-    children_ = {request.table};
-    visited_ = {request.table};
-    return send(as_repairer(repair::guard_table(request, request.table, "table")),
-                &RepairTableTask::next_child);
+    if (!ancestors_) return repair::repair_refusal(request, "its foreign keys lead into a cycle");
+    return send(as_repairer(paused(input, repair::guard_table(request, request.table, "table") +
+                                              repair::guard_parents(request, keys_))),
+                &RepairTableTask::finish);
   }
   if (table_.columns.empty() || rows->rows.empty()) return dropped_error(request);
   next_id_ = rows->rows[0].back();
@@ -144,28 +160,6 @@ Result<Step> RepairTableTask::on_description(const TaskInput& input, const Resul
       request.table, saved, &RepairTableTask::finish);
 }
 
-Result<Step> RepairTableTask::next_child(const TaskInput& input, const Result<Rows>& rows) {
-  if (!rows || children_.empty()) return finish(input, rows);
-  const TableName child = std::move(children_.front());
-  children_.pop_front();
-  return send(as_inspector(repair::select_parent_keys(child)), &RepairTableTask::on_parent_keys);
-}
-
-/// A cascade fires no trigger, so it is stopped where it would begin. The table's own parents are
-/// guarded in any case, because they would not notice their children while it is being refilled.
-Result<Step> RepairTableTask::on_parent_keys(const TaskInput& input, const Result<Rows>& rows) {
-  RETURN_IF_ERROR(rows);
-  const RepairRequest& request = repair_request(input);
-  const bool are_own_parents = visited_.size() == 1;
-  std::string sql;
-  for (const repair::ParentKey& key : repair::parse_parent_keys(rows->rows)) {
-    if (key.parent == request.table || (!are_own_parents && !key.changes_child)) continue;
-    sql += repair::guard_parent(request, key, fmt::format("parent{}", ++guarded_keys_));
-    if (visited_.insert(key.parent).second) children_.push_back(key.parent);
-  }
-  return send(as_repairer(sql + "DO 0"), &RepairTableTask::next_child);
-}
-
 /// The rows are: whether the original is aside, whether the stand-in is, and the table's guards.
 Result<Step> RepairTableTask::on_progress(const TaskInput& input, const Result<Rows>& rows) {
   RETURN_IF_ERROR(rows);
@@ -177,11 +171,12 @@ Result<Step> RepairTableTask::on_progress(const TaskInput& input, const Result<R
   if (!repair::is_guarded(rows->rows)) return unguarded_error(request);
   const TableName stand_in = repair::stand_in_table(request);
   const TableName saved = protocol::saved_rows(request.id, request.source);
+  const std::string swap = "RENAME TABLE " +
+                           rename_table(request.table, repair::original_table(request)) + ", " +
+                           rename_table(stand_in, request.table) + ";";
   return send(
       as_repairer((has_stand_in ? "" : "RENAME TABLE " + rename_table(saved, stand_in) + ";") +
-                  repair::guard_table(request, stand_in, "stand_in") + "RENAME TABLE " +
-                  rename_table(request.table, repair::original_table(request)) + ", " +
-                  rename_table(stand_in, request.table)),
+                  repair::guard_table(request, stand_in, "stand_in") + paused(input, swap)),
       &RepairTableTask::on_swapped);
 }
 
@@ -201,9 +196,9 @@ Result<Step> RepairTableTask::on_original_guards(const TaskInput& input, const R
   const TableName original = repair::original_table(request);
   protocol::Tables tables = protocol::parse_tables(rows->rows);
   if (tables[original].columns != tables[request.table].columns) return altered_error(request);
-  return copy_rows(
-      repair::drop_guards(rows->rows) + "TRUNCATE TABLE " + qualified_name(original) + ";",
-      request.table, original, &RepairTableTask::on_refilled);
+  return copy_rows(paused(input, repair::drop_guards(rows->rows) + "TRUNCATE TABLE " +
+                                     qualified_name(original) + ";"),
+                   request.table, original, &RepairTableTask::on_refilled);
 }
 
 Result<Step> RepairTableTask::on_refilled(const TaskInput& input, const Result<Rows>& /*rows*/) {
@@ -224,9 +219,10 @@ Result<Step> RepairTableTask::swap_back(const TaskInput& input, const Result<Row
                 &RepairTableTask::on_swapped);
   }
   const TableName original = repair::original_table(request);
-  return send(as_repairer(set_next_id(original, next_id_) + "RENAME TABLE " +
-                          rename_table(request.table, repair::stand_in_table(request)) + ", " +
-                          rename_table(original, request.table)),
+  const std::string swap = "RENAME TABLE " +
+                           rename_table(request.table, repair::stand_in_table(request)) + ", " +
+                           rename_table(original, request.table) + ";";
+  return send(as_repairer(paused(input, set_next_id(original, next_id_) + swap)),
               &RepairTableTask::finish);
 }
 
@@ -237,13 +233,22 @@ Result<Step> RepairTableTask::on_guards(const TaskInput& input, const Result<Row
   std::vector<std::string> saved;
   for (const NodeId& member : request.members)
     saved.push_back(qualified_name(protocol::saved_rows(request.id, member)));
+  std::vector<SqlRow> guards = rows->rows;
+  std::erase_if(guards, repair::is_pause_guard);
+  // The second pass finds only those that an interrupted pause has left on a former ancestor.
   const std::string sql =
+      (rows->rows.empty() ? "" : paused(input, repair::drop_guards(guards))) +
       repair::drop_guards(rows->rows) +
       (request.phase == RepairPhase::Undo
            ? "DROP TABLE IF EXISTS " + join(saved, ", ")
            : "RENAME TABLE IF EXISTS " +
                  rename_table(stand_in, protocol::saved_rows(request.id, request.source)));
   return send(as_repairer(sql), &RepairTableTask::finish);
+}
+
+std::string RepairTableTask::paused(const TaskInput& input, const std::string& ddl) const {
+  return repair::with_inserts_paused(repair_request(input),
+                                     ancestors_.value_or(std::vector<TableName>{}), ddl);
 }
 
 Result<Step> RepairTableTask::copy_rows(const std::string& prepare, TableName from, TableName to,

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <deque>
-#include <set>
+#include <optional>
 #include <string>
+#include <vector>
 
+#include "agent/tasks/repair/statements.h"
 #include "agent/tasks/session_task.h"
 
 namespace skep::agent::tasks {
@@ -16,12 +18,9 @@ class RepairTableTask final : public SessionTask<RepairTableTask> {
 
  private:
   Result<Step> on_connected(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> on_parent_keys(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_columns(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_description(const TaskInput& input, const Result<Rows>& rows);
-
-  // Block.
-  Result<Step> next_child(const TaskInput& input, const Result<Rows>& rows);
-  Result<Step> on_parent_keys(const TaskInput& input, const Result<Rows>& rows);
 
   // Rewrite.
   Result<Step> on_progress(const TaskInput& input, const Result<Rows>& rows);
@@ -33,6 +32,9 @@ class RepairTableTask final : public SessionTask<RepairTableTask> {
   // Unblock and Undo.
   Result<Step> on_guards(const TaskInput& input, const Result<Rows>& rows);
 
+  /// Returns the statements that run `ddl` safely. All DDL on the table must go through this.
+  std::string paused(const TaskInput& input, const std::string& ddl) const;
+
   /// Runs `prepare`, copies all rows, and continues with `then`.
   Result<Step> copy_rows(const std::string& prepare, protocol::TableName from,
                          protocol::TableName to, Handler then);
@@ -42,9 +44,9 @@ class RepairTableTask final : public SessionTask<RepairTableTask> {
   protocol::Table table_;
   std::string next_id_;  // The table's AUTO_INCREMENT, or "".
 
-  std::deque<protocol::TableName> children_;  // Those whose parents have yet to be guarded.
-  std::set<protocol::TableName> visited_;
-  int guarded_keys_ = 0;
+  std::deque<protocol::TableName> unread_;  // Those whose foreign keys have yet to be selected.
+  repair::ForeignKeys keys_;
+  std::optional<std::vector<protocol::TableName>> ancestors_;
 
   protocol::TableName from_;
   protocol::TableName to_;

@@ -16,6 +16,7 @@ using protocol::qualified_name;
 /// A table without a usable key is copied in one transaction.
 constexpr Bytes kMaxKeylessSize = mib(128);
 constexpr const char* kWriteEvents[] = {"INSERT", "UPDATE", "DELETE"};
+constexpr const char* kPauseName = "pause";
 
 std::string name_prefix(const RepairRequest& request) {
   return fmt::format("skep_repair_{}_", request.id);
@@ -27,6 +28,11 @@ std::string is_table(const TableName& table, std::string_view prefix = "TABLE") 
                      quote_string(table.table));
 }
 
+std::string guard_name(const RepairRequest& request, const std::string& name,
+                       std::string_view event) {
+  return name_prefix(request) + name + "_" + to_lower(event);
+}
+
 /// The definer must exist on all members, which a job account does not.
 std::string create_guard(const RepairRequest& request, const TableName& table,
                          const std::string& name, std::string_view event,
@@ -35,8 +41,18 @@ std::string create_guard(const RepairRequest& request, const TableName& table,
       "CREATE OR REPLACE DEFINER = root@localhost TRIGGER {} BEFORE {} ON {} FOR EACH ROW"
       " IF {} THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT ="
       " 'Writes are blocked while Skep repairs a table (operation {})'; END IF;\n",
-      qualified_name({table.database, name_prefix(request) + name + "_" + to_lower(event)}), event,
+      qualified_name({table.database, guard_name(request, name, event)}), event,
       qualified_name(table), condition, request.id);
+}
+
+std::string guard_parent(const RepairRequest& request, const ParentKey& key,
+                         const std::string& name) {
+  std::vector<std::string> changes;
+  for (const std::string& column : key.columns)
+    changes.push_back(
+        fmt::format("NOT BINARY OLD.{0} <=> BINARY NEW.{0}", quote_identifier(column)));
+  return create_guard(request, key.parent, name, "DELETE") +
+         create_guard(request, key.parent, name, "UPDATE", join(changes, " OR "));
 }
 
 /// Returns "" if the table can be repaired.
@@ -78,16 +94,20 @@ std::string describe_table(const TableName& table) {
 
 Result<void> check_table(const RepairRequest& request, const std::vector<SqlRow>& description,
                          const protocol::Table& table) {
-  const std::string name = to_string(request.table);
-  if (description.empty() || description[0].size() != 4)
+  if (description.empty() || description[0].size() != 4) {
     return refusal(Reason::TableNotRepairable,
-                   "cannot repair " + name + ": there is no such table");
+                   "cannot repair " + to_string(request.table) + ": there is no such table");
+  }
   const std::string obstacle = describe_obstacle(request, description[0], table);
-  if (obstacle.empty()) return {};
-  return refusal(Reason::TableNotRepairable,
-                 "cannot repair " + name + ": " + obstacle + ". Nothing was changed",
-                 {.fix = {"skep resync NODE --from " + configured_name(request.source).value +
-                          "  # for each member that differs; it replaces all of its data"}});
+  return obstacle.empty() ? Result<void>{} : repair_refusal(request, obstacle);
+}
+
+Error repair_refusal(const RepairRequest& request, const std::string& obstacle) {
+  return refusal(
+      Reason::TableNotRepairable,
+      "cannot repair " + to_string(request.table) + ": " + obstacle + ". Nothing was changed",
+      {.fix = {"skep resync NODE --from " + configured_name(request.source).value +
+               "  # for each member that differs; it replaces all of its data"}});
 }
 
 std::string select_parent_keys(const TableName& child) {
@@ -115,6 +135,23 @@ std::vector<ParentKey> parse_parent_keys(const std::vector<SqlRow>& rows) {
   return keys;
 }
 
+std::optional<std::vector<TableName>> order_ancestors(const RepairRequest& request,
+                                                      const ForeignKeys& keys) {
+  std::vector<TableName> ordered;
+  for (ForeignKeys left = keys; !left.empty();) {
+    const auto next = std::ranges::find_if(left, [&](const auto& child) {
+      return std::ranges::none_of(child.second, [&](const ParentKey& key) {
+        return key.parent != child.first && left.contains(key.parent);
+      });
+    });
+    if (next == left.end()) return std::nullopt;
+    if (next->first != request.table && next->first != original_table(request))
+      ordered.push_back(next->first);
+    left.erase(next);
+  }
+  return ordered;
+}
+
 std::string guard_table(const RepairRequest& request, const TableName& table,
                         const std::string& name) {
   std::string sql;
@@ -122,14 +159,36 @@ std::string guard_table(const RepairRequest& request, const TableName& table,
   return sql;
 }
 
-std::string guard_parent(const RepairRequest& request, const ParentKey& key,
-                         const std::string& name) {
-  std::vector<std::string> changes;
-  for (const std::string& column : key.columns)
-    changes.push_back(
-        fmt::format("NOT BINARY OLD.{0} <=> BINARY NEW.{0}", quote_identifier(column)));
-  return create_guard(request, key.parent, name, "DELETE") +
-         create_guard(request, key.parent, name, "UPDATE", join(changes, " OR "));
+std::string guard_parents(const RepairRequest& request, const ForeignKeys& keys) {
+  std::string sql;
+  std::vector<TableName> children{request.table};
+  int count = 0;
+  for (std::size_t i = 0; i < children.size(); ++i) {
+    for (const ParentKey& key : keys.at(children[i])) {
+      // A cascade fires no trigger, so it is stopped where it would begin. The table's own parents
+      // are guarded in any case, because they do not notice their children while it is refilled.
+      if (key.parent == request.table || (i > 0 && !key.changes_child)) continue;
+      sql += guard_parent(request, key, fmt::format("parent{}", ++count));
+      if (std::ranges::count(children, key.parent) == 0) children.push_back(key.parent);
+    }
+  }
+  return sql;
+}
+
+std::string with_inserts_paused(const RepairRequest& request,
+                                const std::vector<TableName>& ancestors, const std::string& ddl) {
+  std::string sql;
+  std::vector<SqlRow> guards;
+  for (const TableName& table : ancestors) {
+    const std::string name = fmt::format("{}{}", kPauseName, guards.size() + 1);
+    sql += create_guard(request, table, name, "INSERT");
+    guards.insert(guards.begin(), {table.database, guard_name(request, name, "INSERT")});
+  }
+  return sql + ddl + drop_guards(guards);
+}
+
+bool is_pause_guard(const SqlRow& guard) {
+  return guard.size() == 2 && contains(guard[1], kPauseName);
 }
 
 std::string select_guards(const RepairRequest& request) {

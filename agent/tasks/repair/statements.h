@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +26,8 @@ std::string describe_table(const TableName& table);
 Result<void> check_table(const RepairRequest& request, const std::vector<SqlRow>& description,
                          const protocol::Table& table);
 
+Error repair_refusal(const RepairRequest& request, const std::string& obstacle);
+
 /// A foreign key, from the child's point of view.
 struct ParentKey {
   TableName parent;
@@ -34,12 +38,26 @@ struct ParentKey {
 std::string select_parent_keys(const TableName& child);
 std::vector<ParentKey> parse_parent_keys(const std::vector<SqlRow>& rows);
 
+/// The foreign keys of the table and of its *ancestors*: all that it refers to, however indirectly.
+using ForeignKeys = std::map<TableName, std::vector<ParentKey>>;
+
+/// Returns the ancestors, each after those that it refers to. Returns nullopt if there is a cycle,
+/// other than a table that refers to itself.
+std::optional<std::vector<TableName>> order_ancestors(const RepairRequest& request,
+                                                      const ForeignKeys& keys);
+
 /// Each returns statements that create *guards*: triggers that refuse writes. `name` makes their
 /// names unique within the repair. A parent can still get new rows, and change its other columns.
 std::string guard_table(const RepairRequest& request, const TableName& table,
                         const std::string& name);
-std::string guard_parent(const RepairRequest& request, const ParentKey& key,
-                         const std::string& name);
+std::string guard_parents(const RepairRequest& request, const ForeignKeys& keys);
+
+/// Returns statements that run `ddl` while the ancestors refuse inserts, which would deadlock with
+/// it on the other members.
+std::string with_inserts_paused(const RepairRequest& request,
+                                const std::vector<TableName>& ancestors, const std::string& ddl);
+/// Takes a row of select_guards(). Returns whether with_inserts_paused() has left that guard.
+bool is_pause_guard(const SqlRow& guard);
 
 /// Selects the database and name of each guard, of all tables or of `only`.
 std::string select_guards(const RepairRequest& request);

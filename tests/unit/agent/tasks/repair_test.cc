@@ -31,9 +31,26 @@ TEST(RepairStatementsTest, AParentIsGuardedOnlyInTheColumnsOfTheKey) {
   const auto keys = parse_parent_keys(
       {{"a", "d", "p", "x", "1"}, {"a", "d", "p", "y`", "1"}, {"b", "e", "q", "id", "0"}});
   ASSERT_EQ(keys.size(), 2U);
-  const std::string sql = guard_parent({}, keys[0], "parent1");
+  const std::string sql =
+      guard_parents({.table = {"d", "t"}}, {{{"d", "t"}, {keys[0]}}, {{"d", "p"}, {}}});
   EXPECT_THAT(sql, HasSubstr("NEW.`x` OR NOT BINARY OLD.`y```"));
   EXPECT_THAT(sql, testing::Not(HasSubstr("INSERT")));
+}
+
+TEST(RepairStatementsTest, AncestorsArePausedFromTheTopAndResumedFromTheBottom) {
+  const TableName item{"d", "item"};
+  const TableName order{"d", "order"};
+  const TableName user{"e", "user"};
+  const RepairRequest request{.id = 7, .table = item};
+  ForeignKeys keys{{item, {{user}, {order}}}, {order, {{user}}}, {user, {{user}}}};
+  const auto ancestors = order_ancestors(request, keys);
+  ASSERT_EQ(ancestors, (std::vector{user, order}));
+  EXPECT_THAT(with_inserts_paused(request, *ancestors, "DDL;"),
+              testing::ContainsRegex("INSERT ON `e`.`user`.*INSERT ON `d`.`order`.*DDL;"
+                                     "DROP.*`d`.`skep_repair_7_pause2_insert`.*pause1_insert"));
+
+  keys[user].push_back({order});
+  EXPECT_EQ(order_ancestors(request, keys), std::nullopt);
 }
 
 TEST(RepairStatementsTest, ATableThatHasLostOneGuardIsUnguarded) {
