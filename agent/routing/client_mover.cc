@@ -1,16 +1,11 @@
 #include "agent/routing/client_mover.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "agent/clients/connections.h"
-#include "agent/clients/database.h"
-#include "agent/routing/routes.h"
 #include "common/log.h"
 #include "common/sql.h"
 #include "common/strings.h"
-#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::routing {
 namespace {
@@ -28,16 +23,6 @@ std::vector<std::string> listed_clients(const Snapshot& snapshot, bool forced) {
   return clients;
 }
 
-/// The server sends redirect_url to each client that logs in, and some drivers follow it. A
-/// certificate that the operator has supplied is not valid for the writer's address.
-std::string wanted_redirect(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
-  const Member* writer = active_writer(snapshot);
-  if (!spec.self().drained || writer == nullptr || writer->peer.node == spec.node ||
-      !spec.is_published() || !spec.endpoint.monitor.server_name.empty())
-    return "";
-  return fmt::format("mariadb://{}:{}", writer->peer.private_address, writer->peer.client_port);
-}
-
 std::optional<RunSql> next_move(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
   const Member* own = snapshot.find(spec.node);
   if (own == nullptr || own->usability == Usability::Down) return std::nullopt;
@@ -48,12 +33,7 @@ std::optional<RunSql> next_move(const protocol::NodeSpec& spec, const Snapshot& 
     if (!clients.empty())
       return forced ? close_connections(condition) : close_idle_connections(condition);
   }
-  const std::string url = wanted_redirect(spec, snapshot);
-  if (own->redirect_url.value_or(url) == url ||
-      protocol::option_value(spec.galera.settings, "redirect_url"))
-    return std::nullopt;
-  return RunSql{.socket = std::string(database::kSocket),
-                .statements = {"SET GLOBAL redirect_url = " + quote_string(url)}};
+  return std::nullopt;
 }
 
 }  // namespace

@@ -1,5 +1,4 @@
-// Helps clients off the node's own member: closes the connections that the proxies have listed in
-// skep.handover, and points new direct connections to the writer while the node is drained.
+// Closes those connections to the node's own member that the proxies have listed in skep.handover.
 
 #pragma once
 

@@ -192,10 +192,8 @@ Member Observer::assess(const Target& target) const {
                 .unreachable_only_here = unreachable,
                 .accepts_our_proxy = target.accepts_our_proxy,
                 .access_error = tracker.access_error()};
-  if (target.answered && tracker.sample()) {
-    if (target.observed_at >= record_since_) member.runs_events = tracker.sample()->runs_events;
-    member.redirect_url = tracker.sample()->redirect_url;
-  }
+  if (target.answered && tracker.sample() && target.observed_at >= record_since_)
+    member.runs_events = tracker.sample()->runs_events;
   return member;
 }
 

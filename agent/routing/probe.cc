@@ -37,7 +37,7 @@ RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& 
   sql.statements.emplace_back(
       "SELECT @@global.read_only OR @@global.tx_read_only, @@global.wsrep_on,"
       " @@global.wsrep_reject_queries, @@global.proxy_protocol_networks, USER(),"
-      " @@global.event_scheduler /*M!110300 , @@global.redirect_url */");
+      " @@global.event_scheduler");
   sql.statements.push_back(select_tables(spec));
   sql.statements.push_back(select_catalogs(spec));
   sql.statements.push_back(select_handovers(spec));
@@ -63,7 +63,6 @@ Result<Sample> read_sample(const EffectResult& result) {
   sample.wsrep_on = variables[0][1] != "0";
   sample.rejects_queries = variables[0][2] != "NONE";
   sample.runs_events = variables[0][5] == "ON";
-  if (variables[0].size() > 6) sample.redirect_url = variables[0][6];
   for (const std::string& network : split(variables[0][3], ',')) {
     if (network == "*" || variables[0][4].ends_with("@" + trim(network)))
       sample.accepts_our_proxy = true;

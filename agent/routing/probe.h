@@ -25,7 +25,6 @@ struct Sample {
   bool rejects_queries = false;
   bool accepts_our_proxy = false;  // It accepts PROXY headers from the address that it sees.
   bool runs_events = false;
-  std::optional<std::string> redirect_url;  // Unset before MariaDB 11.3.
   Result<Tables> tables;
 };
 

@@ -37,7 +37,6 @@ struct Member {
   /// Whether its event scheduler is on. Unset unless a probe that is newer than the writer record
   /// has succeeded.
   std::optional<bool> runs_events{};
-  std::optional<std::string> redirect_url{};  // Unset if it is unknown or not supported.
 };
 
 struct Snapshot {

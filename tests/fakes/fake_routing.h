@@ -51,7 +51,6 @@ struct FakeClientPort {
   bool rejects_queries = false;
   bool too_many_connections = false;
   bool runs_events = false;
-  std::string redirect_url{};
   std::string proxy_networks = "*";
   std::string client_address{};  // Where the member sees the connection come from.
   std::string certificate{};     // See fake_certificates.h. If empty, every client trusts it.

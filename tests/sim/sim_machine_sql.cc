@@ -55,10 +55,6 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
       fakes::switch_scheduler(sql, cluster_.galera.tables(node_).routing,
                               cluster_.galera.variables(node_).runs_events))
     return rows;
-  if (last.starts_with("SET GLOBAL redirect_url")) {
-    cluster_.galera.variables(node_).redirect_url = text_between(last, "'", "'");
-    return rows;
-  }
   if (last.starts_with("SELECT @@wsrep_provider_options"))
     return Rows{{std::vector{cluster_.galera.provider_options(node_)}}};
   if (last.starts_with("SET GLOBAL wsrep_provider_options")) {

@@ -113,7 +113,6 @@ struct ClientVariables {
   /// the table exists.
   std::uint64_t local_ddl = 0;
   bool runs_events = false;  ///< event_scheduler.
-  std::string redirect_url{};
 };
 
 class GaleraModel {

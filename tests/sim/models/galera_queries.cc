@@ -82,7 +82,6 @@ fakes::FakeClientPort GaleraModel::client_port(const NodeId& node) const {
           .last_committed = db.position.seqno,
           .read_only = db.variables.read_only,
           .runs_events = db.variables.runs_events,
-          .redirect_url = db.variables.redirect_url,
           .proxy_networks = db.variables.proxy_networks};
 }
 

@@ -74,17 +74,6 @@ TEST_F(HandoverTest, OnlyAProxyThatIsAboutToStopLosesItsClients) {
   }
 }
 
-TEST_F(HandoverTest, ADrainedMemberRedirectsDirectClientsToTheWriter) {
-  spec.peers[0].drained = true;
-  send_spec();
-  run(3s);
-  EXPECT_EQ(nodes[0].member.redirect_url, "mariadb://10.0.0.2:3306");
-  spec.peers[0].drained = false;
-  send_spec();
-  run(3s);
-  EXPECT_EQ(nodes[0].member.redirect_url, "");
-}
-
 TEST_F(HandoverTest, ExclusiveHoldsAllProxiesUntilTheLastTransactionHasEnded) {
   require_exclusive();
   switch_to("sw2");

@@ -105,8 +105,6 @@ EffectResult RoutedCluster::run_sql(Node& node, const RunSql& sql) {
     node.events = {};
   } else if (contains(last, "KILL CONNECTION")) {
     close_clients(node, last);
-  } else if (last.starts_with("SET GLOBAL redirect_url")) {
-    node.member.redirect_url = text_between(last, "'", "'");
   } else {
     ++repairs;
     EXPECT_TRUE(fakes::run_routing_setup(sql, tables));
