@@ -73,7 +73,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const std::string from = configured_name(source).value;
   print_stderr(fmt::format(
       "{0} will get the rows that it has on {1}, on all members.\n"
-      "Meanwhile, writes to it fail, and so do deletes in the tables that it refers to.\n",
+      "Meanwhile, writes to it fail. So do deletes in the tables that it refers to, and for a\n"
+      "moment inserts.\n",
       sanitize(options.table), from));
   if (!invocation.yes &&
       !prompt_for_phrase("Each member's present rows will be kept in the database skep_repair.",
