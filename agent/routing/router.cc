@@ -38,7 +38,8 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
   if (!spec_ || !needed) return {};
 
   std::vector<Request> requests;
-  const auto snapshot = observer_.snapshot(*spec_, now);
+  auto snapshot = observer_.snapshot(*spec_, now);
+  if (snapshot) snapshot->stand_in = tables_.choose_stand_in(*spec_, *snapshot, now);
   const bool has_proxy = spec_->is_published();
   if (auto call = has_proxy ? proxy_.next(*spec_, snapshot, now) : std::nullopt)
     requests.push_back({{RequestKind::Proxy}, *std::move(call)});

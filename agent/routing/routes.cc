@@ -37,7 +37,8 @@ ReaderClass reader_class(const Member& member, const Member* writer) {
 }  // namespace
 
 const Member* active_writer(const Snapshot& snapshot) {
-  const Member* writer = snapshot.find(snapshot.record.writer);
+  const Member* writer =
+      snapshot.find(snapshot.stand_in.empty() ? snapshot.record.writer : snapshot.stand_in);
   if (writer == nullptr || writer->usability == Usability::Down) return nullptr;
   const auto is_drained = [](const Member& member) { return member.peer.drained; };
   return std::ranges::all_of(snapshot.members, is_drained) ? nullptr : writer;

@@ -18,7 +18,7 @@ enum class Access : std::uint8_t {
   Close,
 };
 
-/// Returns the recorded writer, or null if it is down or all members are drained.
+/// Returns the recorded writer or its stand-in, or null if it is down or all members are drained.
 const Member* active_writer(const Snapshot& snapshot);
 
 /// Each returns one entry for each of Snapshot::members.

@@ -46,6 +46,7 @@ struct Snapshot {
   WriterRecord record;           // The newest that this node has seen, even if the table lost it.
   Duration record_age{0};        // The time since this node first saw `record`.
   bool record_disputed = false;  // A member has another record with the same version.
+  NodeId stand_in{};             // Gets the writer's clients while no successor can be recorded.
   std::optional<Tables> tables;  // From the most advanced member that could read them.
   std::vector<std::string> unreachable;  // The members of the view that this node cannot reach.
   /// The lowest AccountRecord::revision among the members that could read it.

@@ -23,6 +23,8 @@ constexpr Duration kCheckInterval{10'000};
 /// How long a member that differs has to be the only choice. Just after a view change, a better one
 /// may not have answered yet.
 constexpr Duration kLastResortDelay{5'000};
+/// A write that takes this long is waiting behind something, such as ALTER TABLE.
+constexpr Duration kStandInDelay{1'000};
 /// Much longer than a new spec takes to reach all nodes, or a lost connection to be noticed.
 constexpr Duration kFalseRevisionDelay{15'000};
 /// A node without a coordinator may have missed rotations, but not this many.
@@ -109,6 +111,15 @@ void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snaps
                : member_for_write(snapshot, snapshot.record.writer);
   if (handover_.start(member != nullptr, kWriteRetryDelay, now))
     write(RequestKind::Handover, *member, store_handover(spec, handover));
+}
+
+NodeId TableUpdater::choose_stand_in(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                                     Tick now) {
+  // Two nodes could choose different members.
+  if (spec.endpoint.exclusive_handover) return {};
+  const Member* successor = likely_successor(snapshot, spec.node);
+  const bool overdue = time_true(successor != nullptr, writer_gone_since_, now) >= kStandInDelay;
+  return overdue ? successor->peer.node : NodeId{};
 }
 
 std::optional<WriterRecord> TableUpdater::next_record(const protocol::NodeSpec& spec,

@@ -16,6 +16,8 @@ class TableUpdater {
   /// Appends the checks and writes that are needed now. `handover` is that of this node's proxy.
   void advance(const protocol::NodeSpec& spec, const Snapshot& snapshot, const LocalMember& local,
                const HandoverRecord& handover, Tick now, std::vector<Request>& requests);
+  /// Returns the member for Snapshot::stand_in, or an empty ID. Call before each advance().
+  NodeId choose_stand_in(const protocol::NodeSpec& spec, const Snapshot& snapshot, Tick now);
   /// Takes the result of a request that advance() has made.
   void on_result(RequestKind kind, const EffectResult& result, Tick now);
 
@@ -48,6 +50,7 @@ class TableUpdater {
   std::optional<Error> damage_;             // What the latest check has found.
   std::optional<Tick> record_lost_since_;
   std::optional<Tick> last_resort_since_;
+  std::optional<Tick> writer_gone_since_;
   std::optional<Tick> failing_since_;
   std::optional<Tick> account_outdated_since_;
   std::optional<Tick> revision_false_since_;

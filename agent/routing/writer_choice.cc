@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <limits>
 
+#include "common/strings.h"
+
 namespace skep::agent::routing {
 namespace {
 
@@ -60,6 +62,23 @@ std::optional<WriterRecord> propose_writer(const Snapshot& snapshot,
     proposal = WriterRecord{current.version + 1, member.peer.node, current.switchover};
   }
   return proposal;
+}
+
+const Member* likely_successor(const Snapshot& snapshot, const NodeId& self) {
+  const Member* writer = snapshot.find(snapshot.record.writer);
+  if (writer == nullptr || !snapshot.tables) return nullptr;
+  const bool is_down = writer->usability == Usability::Down && writer->certain;
+  if (!is_down && writer->usability != Usability::Unreachable) return nullptr;
+  // The other nodes have seen this node's vote, and disagree.
+  const auto vote = snapshot.tables->unreachable.find(self);
+  if (writer->unreachable_only_here && vote != snapshot.tables->unreachable.end() &&
+      contains(vote->second, writer->peer.node.value)) {
+    return nullptr;
+  }
+  const auto successor = std::ranges::find_if(snapshot.members, [](const Member& member) {
+    return member.responds && candidate_class(member) == WriterClass::Usable;
+  });
+  return successor == snapshot.members.end() ? nullptr : &*successor;
 }
 
 }  // namespace skep::agent::routing

@@ -17,4 +17,8 @@ namespace skep::agent::routing {
 std::optional<WriterRecord> propose_writer(const Snapshot& snapshot,
                                            const protocol::Switchover& request);
 
+/// Returns the member that will probably succeed a writer that is gone, if this node has something
+/// to store about that. Otherwise returns null.
+const Member* likely_successor(const Snapshot& snapshot, const NodeId& self);
+
 }  // namespace skep::agent::routing

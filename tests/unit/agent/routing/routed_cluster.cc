@@ -68,6 +68,8 @@ EffectResult RoutedCluster::execute(Node& node, const Effect& effect) {
     if (node.cannot_reach.contains(target)) return Error{Code::TimedOut, "timed out"};
     if (!nodes[target].running) return Error{Code::Unavailable, "refused"};
     if (nodes[target].denies_logins) return sql_error(1045, "Access denied");
+    const bool writes = contains(sql->statements.back(), "INTO skep.");
+    if (writes && commits_blocked) return Error{Code::TimedOut, "timed out"};
     EffectResult result = fakes::run_remote_sql(*sql, nodes[target].member, tables);
     if (!result) ++failed_logins;
     return result;

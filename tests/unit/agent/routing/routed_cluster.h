@@ -59,6 +59,7 @@ class RoutedCluster : public testing::Test {
   protocol::NodeSpec spec;
   std::array<Node, 3> nodes;
   fakes::FakeRoutingTables tables;
+  bool commits_blocked = false;
   int failed_logins = 0;
   int repairs = 0;
   std::set<std::string> in_transaction;  // Addresses of clients.

@@ -58,6 +58,30 @@ TEST_F(RouterTest, UnpublishedMembersFailOverInDnsWithTheirOverlayAddresses) {
   EXPECT_EQ(nodes[2].proxy_changes, 0);
 }
 
+TEST_F(RouterTest, AStandInGetsTheClientsOfACrashedWriterWhileCommitsAreBlocked) {
+  commits_blocked = true;
+  nodes[0].running = false;
+  run(10s);  // The new view waits behind the commits as well.
+  EXPECT_EQ(writer_port(0), "sw2");
+  EXPECT_EQ(writer_port(2), "sw2 (sw1)");
+  EXPECT_EQ(tables.record.writer, NodeId("sw1"));
+  commits_blocked = false;
+  install_view({1, 2});
+  run(5s);
+  expect_writer_ports("sw2");
+  EXPECT_EQ(tables.record.writer, NodeId("sw2"));
+}
+
+TEST_F(RouterTest, AnExclusiveHandoverHasNoStandIn) {
+  spec.endpoint.exclusive_handover = true;
+  send_spec();
+  commits_blocked = true;
+  nodes[0].running = false;
+  install_view({1, 2});
+  run(10s);
+  expect_writer_ports("refuses");
+}
+
 TEST_F(RouterTest, IsolatedNodeRefusesClients) {
   nodes[2].cannot_reach = {0, 1};
   install_view({0, 1});
