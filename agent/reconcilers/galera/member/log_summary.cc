@@ -27,7 +27,9 @@ std::string describe_phase(const std::vector<std::string>& log) {
       {"restore pc from disk successfully", "waiting for the last Primary Component's members"},
       {"State transfer required",           "requesting a state transfer"},
       {"No donor candidates",               "waiting for a free donor"},
-      {"Running: 'wsrep_sst_",              "receiving a full copy from a donor (SST)"},
+      {"Running: 'wsrep_sst_",              "waiting for a state transfer from a donor"},
+      {"Proceeding with SST",               "receiving a full copy from a donor (SST)"},
+      {"Running IST",                       "starting, to receive missed transactions (IST)"},
       {"Receiving IST",                     "receiving missed transactions from a donor (IST)"},
       {"IST received",                      "finishing its state transfer"},
       {"Shifting JOINER -> JOINED",         "catching up with the cluster"},
@@ -42,10 +44,12 @@ std::string describe_phase(const std::vector<std::string>& log) {
 }
 
 std::optional<protocol::TransferKind> transfer_kind(const std::vector<std::string>& log) {
-  // Check for SST first, because it also logs an IST (galera.md 10.6).
-  if (log_contains(log, "Running: 'wsrep_sst_") && log_contains(log, "--role 'joiner'"))
+  // The SST script runs before an IST as well, and an SST ends with an IST (galera.md 10.6).
+  const bool bypassed = log_contains(log, "Running IST");
+  if (!bypassed && log_contains(log, "Running: 'wsrep_sst_") &&
+      log_contains(log, "--role 'joiner'"))
     return protocol::TransferKind::Sst;
-  if (log_contains(log, "Receiving IST") || log_contains(log, "IST received"))
+  if (bypassed || log_contains(log, "Receiving IST") || log_contains(log, "IST received"))
     return protocol::TransferKind::Ist;
   if (!log.empty() && log.size() < kLogLines) return protocol::TransferKind::None;
   return std::nullopt;

@@ -442,6 +442,10 @@ TEST(GaleraFactsTest, DerivesPhaseAndTransferFromLog) {
       "requesting a state transfer");
   EXPECT_EQ(transfer_kind({"Running: 'wsrep_sst_mariabackup --role 'joiner'", "IST received: x"}),
             protocol::TransferKind::Sst);
+  const std::vector<std::string> bypass{"Running: 'wsrep_sst_mariabackup --role 'joiner'",
+                                        "'xtrabackup_ist' received from donor: Running IST"};
+  EXPECT_EQ(describe_phase({bypass[0]}), "waiting for a state transfer from a donor");
+  EXPECT_EQ(transfer_kind(bypass), protocol::TransferKind::Ist);
   EXPECT_EQ(transfer_kind({"Receiving IST: 3 writesets"}), protocol::TransferKind::Ist);
   EXPECT_EQ(transfer_kind({"an unrelated line"}), protocol::TransferKind::None);
   EXPECT_EQ(transfer_kind(std::vector<std::string>(400, "a truncated log")), std::nullopt);
