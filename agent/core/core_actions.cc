@@ -241,9 +241,8 @@ void Core::State::execute(std::vector<Effect> effects, Purpose purpose) {
   if (std::holds_alternative<ForFailover>(purpose)) lane = Lane::Member;
   if (std::holds_alternative<routing::RequestId>(purpose)) lane = Lane::Routing;
   const auto* probe = std::get_if<ForProbe>(&purpose);
-  // These wait for a busy server. There, they delay nothing, and nothing delays them.
-  if (probe != nullptr && (probe->id == ProbeId::Sessions || probe->id == ProbeId::Sentinel))
-    lane = Lane::Routing;
+  // There, they delay nothing, and nothing delays them.
+  if (probe != nullptr && may_wait_long(probe->id)) lane = Lane::Routing;
   if (std::holds_alternative<ForRegistrar>(purpose)) {
     lane = Lane::Routing;
     is_info_request.clear();  // An application's stuck container must not get Docker restarted.

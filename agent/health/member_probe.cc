@@ -11,6 +11,7 @@
 
 #include "agent/clients/garbd.h"
 #include "agent/health/limits.h"
+#include "agent/health/stall_probes.h"
 #include "agent/workload/counters.h"
 #include "common/strings.h"
 
@@ -180,10 +181,8 @@ Duration MemberProbe::on_result(const EffectResult& result, HealthState& state, 
   state.member = read_member(result);
   state.member_at = now;
   const std::uint64_t work = read_apply_work(result);
-  if (std::exchange(state.run.apply_work, work) != work ||
-      state.member.last_committed != previous_seqno) {
-    state.run.applied_at = now;
-  }
+  const bool seqno_moved = state.member.last_committed != previous_seqno;
+  if (std::exchange(state.run.apply_work, work) != work || seqno_moved) state.run.applied_at = now;
   state.socket_closed = !result && result.error().code == Code::NotFound;
   state.run.sql_error.reset();
   if (!result && !state.socket_closed) state.run.sql_error = result.error().message;
@@ -198,6 +197,7 @@ Duration MemberProbe::on_result(const EffectResult& result, HealthState& state, 
     state.good_samples = 0;
     state.check_container = true;
   }
+  track_blocked_commits(state, seqno_moved, now);
   return member_interval(state, now);
 }
 

@@ -21,6 +21,7 @@
 #include "agent/health/member_probe.h"
 #include "agent/health/server_probes.h"
 #include "agent/health/sessions_probe.h"
+#include "agent/health/stall_probes.h"
 #include "agent/health/volume_probes.h"
 #include "common/strings.h"
 #include "protocol/mariadb/server_sizes.h"
@@ -64,6 +65,10 @@ auto with_probe(ProbeId id, Function function) {
       return function(SentinelProbe());
     case ProbeId::Sessions:
       return function(SessionsProbe());
+    case ProbeId::Blocker:
+      return function(BlockerProbe());
+    case ProbeId::DiskWrite:
+      return function(DiskWriteProbe());
     case ProbeId::CpuPressure:
       return function(CpuPressureProbe());
     case ProbeId::ServerState:
@@ -172,6 +177,7 @@ std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
     if (reported_name(id, state_) != nullptr) attempts_.try_emplace(id, Attempt{now});
     state_.due[i] = now;  // Tells the probe when it started.
     if (id == ProbeId::Container) state_.check_container = false;
+    with_probe(id, [&](const Probe& p) { p.on_start(state_, now); });
     started.emplace_back(id, with_probe(id, [&](const Probe& p) { return p.request(state_); }));
   }
   return started;
@@ -298,6 +304,7 @@ protocol::Health HealthMonitor::sample(Tick now) const {
   health.good_samples = state_.good_samples;
   health.set_aside = state_.set_aside;
   health.failing_probes = failing_probes(now);
+  health.stall = report_stall(state_, now);
   if (BackupProbe().enabled(state_)) health.backup = state_.backup;
   if (health.galera.answered) {
     health.workload = state_.run.workload.summarize();

@@ -17,6 +17,8 @@ class Probe {
   /// Returns whether the probe should run in this state.
   virtual bool enabled(const HealthState& state) const = 0;
   virtual Effect request(const HealthState& state) const = 0;
+  /// Called when request() is sent.
+  virtual void on_start(HealthState& /*state*/, Tick /*now*/) const {}
   /// Records the result of request(), and returns the time until the next run.
   virtual Duration on_result(const EffectResult& result, HealthState& state, Tick now) const = 0;
 };

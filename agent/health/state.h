@@ -32,12 +32,20 @@ enum class ProbeId : std::uint8_t {
   Transfer,
   Sentinel,
   Sessions,
+  Blocker,
+  DiskWrite,
   CpuPressure,
   ServerState,
   Backup,
   SetAside,
 };
 inline constexpr std::size_t kProbeCount = static_cast<std::size_t>(ProbeId::SetAside) + 1;
+
+/// Returns whether the probe waits for a server or a disk that may be busy.
+constexpr bool may_wait_long(ProbeId probe) {
+  return probe == ProbeId::Sentinel || probe == ProbeId::Sessions || probe == ProbeId::Blocker ||
+         probe == ProbeId::DiskWrite;
+}
 
 /// What is known about the current run of the MariaDB container. Reset when it starts or stops.
 struct MemberRun {
@@ -68,6 +76,14 @@ struct MemberRun {
   /// The last checksum of the replication test table (sentinel.h), and when it was read.
   std::optional<protocol::Sentinel> sentinel;
   Tick sentinel_at{};
+
+  // Stalls (stall_probes.h).
+  Tick committed_at{};                       // When the seqno last changed.
+  std::optional<Tick> causal_read_since;     // The sentinel probe has not returned.
+  std::optional<Tick> commit_waiting_since;  // The process list shows a client's commit waiting.
+  std::optional<Tick> blocked_since;
+  Duration lock_wait{0};
+  std::optional<protocol::Blocker> blocker;
 
   workload::History workload;
   std::optional<protocol::SessionSummary> sessions;
@@ -121,6 +137,7 @@ struct HealthState {
   protocol::ManagerStatus manager;
   Tick manager_changed_at{};
   Disks disks;
+  std::optional<Tick> disk_write_since;  // DiskWriteProbe has not returned.
   bool docker_uses_thin_pool = false;
   Disks pool;  // The thin pool, as "pool" and "pool_metadata".
   std::optional<protocol::BackupStatus> backup;

@@ -112,6 +112,12 @@ std::optional<Bytes> History::gcache_rate() const {
   return Bytes{bytes * 1'000 / static_cast<std::uint64_t>(period.count())};
 }
 
+bool History::is_paused() const {
+  // The two durations come from different clocks.
+  return !intervals_.empty() &&
+         intervals_.back().work.paused >= intervals_.back().work.period * 0.9;
+}
+
 protocol::Workload History::summarize() const {
   return {.connections = static_cast<std::uint32_t>(last_.connections),
           .running_threads = static_cast<std::uint32_t>(last_.running_threads),

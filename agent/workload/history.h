@@ -21,6 +21,10 @@ class History {
 
   /// Returns the parts of the workload that come from counters, as of the last reading.
   protocol::Workload summarize() const;
+  /// Returns whether flow control was in force for all of the time between the last two readings.
+  bool is_paused() const;
+  /// Returns whether this member's own flow control request was in force at the last reading.
+  bool requests_pause() const { return last_.requests_pause; }
 
  private:
   /// What happened between two readings.

@@ -251,6 +251,24 @@ void fields(M& m, F&& f) {
   f("text", m.text);
 }
 
+template <Is<Blocker> M, typename F>
+void fields(M& m, F&& f) {
+  f("kind", m.kind);
+  f("thread", m.thread);
+  f("replicated", m.replicated);
+  f("table", m.table);
+  f("progress", m.progress);
+}
+
+template <Is<StallReport> M, typename F>
+void fields(M& m, F&& f) {
+  f("commits_blocked_ms", m.commits_blocked);
+  f("lock_wait_ms", m.lock_wait);
+  f("disk_wait_ms", m.disk_wait);
+  f("requests_pause", m.requests_pause);
+  f("blocker", m.blocker);
+}
+
 template <Is<SessionSummary> M, typename F>
 void fields(M& m, F&& f) {
   f("max_connections", m.max_connections);
@@ -482,6 +500,7 @@ void fields(M& m, F&& f) {
   f("backup", m.backup);
   f("failing_probes", m.failing_probes);
   f("live_import", m.live_import);
+  f("stall", m.stall);
 }
 
 template <Is<LogLines> M, typename F>

@@ -16,6 +16,7 @@
 #include "protocol/report/catalog.h"
 #include "protocol/report/precondition_status.h"
 #include "protocol/report/routing_status.h"
+#include "protocol/report/stall.h"
 #include "protocol/report/workload.h"
 #include "protocol/spec/live_import.h"
 #include "protocol/spec/manager.h"
@@ -168,6 +169,7 @@ struct Health {
   std::vector<FailingProbe> failing_probes{};
   /// Set during a live import, while the member is part of the Primary Component.
   std::optional<ImportStatus> live_import{};
+  StallReport stall{};
   bool operator==(const Health&) const = default;
 };
 

@@ -34,7 +34,7 @@ struct RunningStatement {
 struct SessionSummary {
   std::uint32_t max_connections = 0;
   Duration longest_transaction{0};
-  bool applier_blocked = false;              // A replication thread is waiting for a lock.
+  bool applier_blocked = false;              // Unused since 1.1, which has StallReport::blocker.
   std::vector<RunningStatement> statements;  // Longest first.
   bool operator==(const SessionSummary&) const = default;
 };

@@ -134,6 +134,12 @@ NodeSpec sample_spec() {
 
 namespace {
 
+StallReport sample_stall() {
+  const RunningStatement thread{7, "app", "shop", Duration{9'000}, "copy", "ALTER TABLE t FORCE"};
+  return {Duration{8'000}, Duration{7'000}, Duration{6'000}, true,
+          Blocker{BlockerKind::WriteSet, thread, true, "shop.t", "9 rows changed"}};
+}
+
 Workload sample_workload() {
   const Duration period{10'000};
   const RunningStatement statement{7, "app", "shop", period, "Sending data", "SELECT ?"};
@@ -235,7 +241,8 @@ std::vector<Envelope> messages_of_all_kinds() {
                                              .follower = NodeId("sw2"),
                                              .position = "0-1-5",
                                              .lag = milliseconds(3000),
-                                             .error = "e"}}},
+                                             .error = "e"},
+                 .stall = sample_stall()}},
       {5, LogLines{.container = "db-sw1", .lines = {"one", "two"}, .dropped = 3}},
       {6, LogRequest{.container = "db-sw1", .lines = 100}},
       {7, Refusal{.sequence = 2, .message = "term 2 is stale; this node has seen term 3"}},

@@ -214,6 +214,7 @@ EffectResult ScriptedNode::execute(const Effect& effect) {
   if (std::holds_alternative<RunSql>(effect)) {
     if (auto answer = fakes::answer_precondition(std::get<RunSql>(effect))) return *answer;
     const std::string& statement = std::get<RunSql>(effect).statements.back();
+    if (contains(statement, "summary_by_digest")) return EffectResult(Rows{});
     const bool rows = statement.starts_with("SELECT COALESCE");
     if (rows || statement.starts_with("SELECT 0")) {
       executed.emplace_back(rows ? "read the sentinel" : "read the position");

@@ -98,11 +98,12 @@ TEST(WorkloadProbes, SessionsAreRedactedAndTheirFailureIsHarmless) {
   HealthState state;
   state.good_samples = 2;
   Rows rows;
-  rows.rows.assign(50, {"500", "3", "1", "34", "app", "", "2656", "User sleep", "DO f('secret')"});
+  rows.rows.assign(50,
+                   {"500", "3", "", "", "34", "app", "", "2656", "User sleep", "DO f('secret')"});
   SessionsProbe().on_result(EffectResult(rows), state, Tick{});
   const protocol::RunningStatement statement{34, "app", "", 2'656ms, "User sleep", "DO f(?)"};
   const std::vector statements(protocol::kMaxRunningStatements, statement);
-  EXPECT_EQ(state.run.sessions, (protocol::SessionSummary{500, 3s, true, statements}));
+  EXPECT_EQ(state.run.sessions, (protocol::SessionSummary{500, 3s, false, statements}));
 
   SessionsProbe().on_result(Error{Code::TimedOut, "timed out"}, state, Tick{});
   EXPECT_FALSE(state.run.sessions);
@@ -113,7 +114,7 @@ TEST(WorkloadProbes, SessionsAreRedactedAndTheirFailureIsHarmless) {
 TEST(WorkloadProbes, ListsASessionThatIsIdleInATransaction) {
   HealthState state;
   Rows rows;
-  rows.rows.push_back({"500", "63", "0", "34", "app", "shop", "62000", "", ""});
+  rows.rows.push_back({"500", "63", "", "", "34", "app", "shop", "62000", "", ""});
   SessionsProbe().on_result(EffectResult(rows), state, Tick{});
   EXPECT_EQ(state.run.sessions.value().statements.at(0),
             (protocol::RunningStatement{34, "app", "shop", 62s, "", "(idle in transaction)"}));

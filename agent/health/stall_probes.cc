@@ -1,0 +1,98 @@
+#include "agent/health/stall_probes.h"
+
+#include <algorithm>
+
+#include "agent/health/limits.h"
+#include "agent/health/sessions_probe.h"
+#include "agent/workload/blocker.h"
+
+namespace skep::agent {
+namespace {
+
+constexpr Duration kBlockerTimeout{3'000};
+/// Each timeout leaves behind a process that cannot be killed.
+constexpr Duration kDiskWriteTimeout = std::chrono::minutes(30);
+/// Shorter waits are common, and not worth a search for their cause.
+constexpr Duration kMinSuspiciousWait{2'000};
+
+/// Returns since when something has been waiting to commit or to be applied.
+std::optional<Tick> waiting_since(const HealthState& state, Tick now) {
+  const MemberRun& run = state.run;
+  if (!state.member.answered || state.member.cluster_status != "Primary") return std::nullopt;
+  if (run.workload.is_paused()) return now - kHeartbeatInterval;
+  return run.commit_waiting_since ? run.commit_waiting_since : run.causal_read_since;
+}
+
+}  // namespace
+
+void track_blocked_commits(HealthState& state, bool seqno_moved, Tick now) {
+  MemberRun& run = state.run;
+  // What was seen waiting before a commit says nothing about the time after it.
+  if (seqno_moved) {
+    run.committed_at = now;
+    run.commit_waiting_since.reset();
+    run.causal_read_since.reset();
+  }
+  const std::optional<Tick> waiting = waiting_since(state, now);
+  if (seqno_moved || !waiting) {
+    run.blocked_since.reset();
+  } else if (!run.blocked_since && now - *waiting >= kMinSuspiciousWait) {
+    run.blocked_since = std::max(*waiting, run.committed_at);
+  }
+  if (!BlockerProbe().enabled(state)) run.blocker.reset();
+}
+
+protocol::StallReport report_stall(const HealthState& state, Tick now) {
+  const MemberRun& run = state.run;
+  // A probe that hangs must not make the stall look longer than it is known to be.
+  const Tick probed_at = state.member_at.value_or(now);
+  return {.commits_blocked = probed_at - run.blocked_since.value_or(probed_at),
+          .lock_wait = run.lock_wait,
+          .disk_wait = now - state.disk_write_since.value_or(now),
+          .requests_pause = state.member.answered && run.workload.requests_pause(),
+          .blocker = run.blocker};
+}
+
+bool BlockerProbe::enabled(const HealthState& state) const {
+  const MemberRun& run = state.run;
+  return state.member.answered && (run.blocked_since || run.lock_wait >= kMinSuspiciousWait);
+}
+
+Effect BlockerProbe::request(const HealthState& state) const {
+  RunSql sql{
+      .socket = state.socket, .statements = workload::list_threads(), .timeout = kBlockerTimeout};
+  sql.statements.insert(sql.statements.begin(), kProcessListSession);
+  return sql;
+}
+
+Duration BlockerProbe::on_result(const EffectResult& result, HealthState& state, Tick) const {
+  const auto threads = as<Rows>(result);
+  state.run.blocker = threads ? workload::find_blocker(*threads) : std::nullopt;
+  return kHeartbeatInterval;
+}
+
+bool DiskWriteProbe::enabled(const HealthState& state) const {
+  if (state.arbitrator() || !state.member_expected() || state.context.spec.paused) return false;
+  // The others soon evict a member whose disk hangs, and it then neither stops nor starts.
+  const bool out_of_service = state.good_samples == 0 && state.highest_seqno >= 0;
+  return state.run.blocked_since || out_of_service;
+}
+
+Effect DiskWriteProbe::request(const HealthState& state) const {
+  // A frozen file system holds up the first command, and a hung device the second.
+  return RunTool{.argv = {"find", state.context.spec.disk.mysql_path, "-maxdepth", "0", "-exec",
+                          "touch", "-c", "{}", ";", "-exec", "sync", "{}", ";"},
+                 .timeout = kDiskWriteTimeout,
+                 .idle_timeout = kDiskWriteTimeout};
+}
+
+void DiskWriteProbe::on_start(HealthState& state, Tick now) const {
+  state.disk_write_since = now;
+}
+
+Duration DiskWriteProbe::on_result(const EffectResult&, HealthState& state, Tick) const {
+  state.disk_write_since.reset();
+  return kHeartbeatInterval;
+}
+
+}  // namespace skep::agent

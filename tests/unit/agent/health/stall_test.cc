@@ -1,0 +1,184 @@
+// The rows are those of MariaDB 11.8, during stalls that were caused on purpose.
+
+#include <gmock/gmock.h>
+
+#include "agent/health/member_probe.h"
+#include "agent/health/server_probes.h"
+#include "agent/health/sessions_probe.h"
+#include "agent/health/stall_probes.h"
+#include "agent/workload/blocker.h"
+
+namespace skep::agent {
+namespace stall_test {
+
+using protocol::BlockerKind;
+
+struct ThreadRow {
+  std::string id;
+  std::string user = "system user";
+  std::string state{};
+  std::string info{};
+  std::string percent{};
+  std::string rows_changed{};
+  std::string locked{};
+  std::string written{};
+};
+
+std::optional<protocol::Blocker> blocker_among(const std::vector<ThreadRow>& threads) {
+  Rows rows;
+  for (const ThreadRow& t : threads) {
+    rows.rows.push_back({t.id, t.user, "shop", "9000", t.state, t.info, "1",
+                         t.percent.empty() ? "0" : "4", t.percent, t.rows_changed, t.locked,
+                         t.written});
+  }
+  return workload::find_blocker(rows);
+}
+
+const ThreadRow kIdleApplier{.id = "2", .state = "wsrep applier committed"};
+const ThreadRow kWaitingClient{"30", "app", "Waiting for certification",
+                               "INSERT INTO t VALUES (1)"};
+
+TEST(Blocker, IsNobodyWhereAllThreadsOnlyWait) {
+  EXPECT_FALSE(blocker_among({kIdleApplier, kWaitingClient}));
+  EXPECT_FALSE(blocker_among({{"35", "app", "Waiting to execute in isolation", "DROP TABLE t"}}));
+}
+
+TEST(Blocker, IsTheSchemaChangeWithItsProgressAndWithoutLiterals) {
+  const auto blocker = blocker_among(
+      {kIdleApplier,
+       {"14", "app", "copy to tmp table", "/* x */ ALTER TABLE t COMMENT 'a'", "44"}});
+  ASSERT_TRUE(blocker);
+  EXPECT_EQ(blocker->kind, BlockerKind::SchemaChange);
+  EXPECT_EQ(blocker->thread.text, "ALTER TABLE t COMMENT ?");
+  EXPECT_EQ(blocker->progress, "44 % of stage 1 of 4");
+  EXPECT_FALSE(blocker->replicated);
+}
+
+TEST(Blocker, IsTheWriteSetThatAnApplierWorksOn) {
+  const auto blocker = blocker_among({kIdleApplier,
+                                      {.id = "6",
+                                       .state = "Update_rows_log_event::find_row()",
+                                       .rows_changed = "304",
+                                       .written = "shop.log"}});
+  ASSERT_TRUE(blocker);
+  EXPECT_EQ(blocker->kind, BlockerKind::WriteSet);
+  EXPECT_EQ(blocker->table, "shop.log");
+  EXPECT_EQ(blocker->progress, "304 rows changed");
+}
+
+TEST(Blocker, IsTheHolderOfTheLockOnTheWaitersTable) {
+  const auto blocker = blocker_among(
+      {{.id = "8", .state = "Waiting to execute in isolation", .info = "insert into orders ()"},
+       {.id = "12", .user = "report", .locked = "shop.items"},
+       {.id = "13", .user = "dump", .locked = "shop.orders"}});
+  ASSERT_TRUE(blocker);
+  EXPECT_EQ(blocker->kind, BlockerKind::Lock);
+  EXPECT_EQ(blocker->thread.id, 13U);
+  EXPECT_EQ(blocker->table, "shop.orders");
+}
+
+TEST(Blocker, IsNotASchemaChangeThatItselfWaitsForALock) {
+  const ThreadRow ddl{
+      .id = "2", .state = "Waiting for table metadata lock", .info = "DROP TABLE t"};
+  EXPECT_EQ(blocker_among({ddl, {.id = "17", .user = "dump", .locked = "."}}).value().thread.id,
+            17U);
+  // Without the plugin, the holder is unknown.
+  EXPECT_EQ(blocker_among({ddl}), protocol::Blocker{.kind = BlockerKind::Lock});
+}
+
+TEST(Blocker, IsADeadlockIfOnlyAppliersHoldLocks) {
+  const char* waiting = "Waiting for table metadata lock";
+  const auto blocker = blocker_among(
+      {{.id = "6", .state = waiting, .info = "CREATE TRIGGER x", .locked = "shop.child"},
+       {.id = "2", .state = "Waiting for certification", .written = "shop.parent"}});
+  EXPECT_EQ(blocker.value().kind, BlockerKind::Deadlock);
+}
+
+TEST(Blocker, TellsSchemaChangesFromTransactions) {
+  for (const char* ddl : {"OPTIMIZE TABLE t", "create index i on t (a)", "TRUNCATE t",
+                          "SET STATEMENT lock_wait_timeout=? FOR ALTER TABLE t FORCE"}) {
+    EXPECT_TRUE(workload::is_schema_change(ddl)) << ddl;
+  }
+  for (const char* other : {"", "SET STATEMENT", "UPDATE t SET a = ?", "DROP TEMPORARY TABLE t",
+                            "CREATE TABLE c AS SELECT * FROM t"}) {
+    EXPECT_FALSE(workload::is_schema_change(other)) << other;
+  }
+}
+
+class BlockedCommits : public testing::Test {
+ protected:
+  /// Probes the member every two seconds, and returns for how long it reports commits as blocked.
+  Duration after(Duration time) {
+    for (const Tick end = now + time; now < end;) {
+      now += 2s;
+      seqno += commits_per_probe;
+      paused_ns += paused ? 2'000'000'000 : 0;
+      const Rows status{{{"wsrep_cluster_status", "Primary"},
+                         {"wsrep_last_committed", std::to_string(seqno)},
+                         {"wsrep_flow_control_paused_ns", std::to_string(paused_ns)}}};
+      MemberProbe().on_result(EffectResult(status), state, now);
+    }
+    return report_stall(state, now).commits_blocked;
+  }
+
+  void see_commit_of_age(const char* milliseconds) {
+    const Rows rows{{{"500", "0", milliseconds, "", "", "", "", "", "", ""}}};
+    SessionsProbe().on_result(EffectResult(rows), state, now);
+  }
+
+  HealthState state;
+  Tick now{1h};
+  std::int64_t seqno = 100;
+  int commits_per_probe = 0;
+  bool paused = false;
+  std::uint64_t paused_ns = 0;
+};
+
+TEST_F(BlockedCommits, AnIdleMemberIsNotBlocked) {
+  EXPECT_EQ(after(60s), 0s);
+  EXPECT_FALSE(BlockerProbe().enabled(state));
+}
+
+TEST_F(BlockedCommits, FlowControlCountsOnlyWhileNothingCommits) {
+  paused = true;
+  commits_per_probe = 1;
+  EXPECT_EQ(after(60s), 0s);
+  commits_per_probe = 0;
+  EXPECT_EQ(after(10s), 10s);
+  EXPECT_TRUE(BlockerProbe().enabled(state));
+  commits_per_probe = 1;
+  EXPECT_EQ(after(2s), 0s);
+}
+
+TEST_F(BlockedCommits, TheTimeOfAStatementBeforeItsCommitDoesNotCount) {
+  after(60s);
+  see_commit_of_age("50000");
+  EXPECT_EQ(after(2s), 6s);
+  see_commit_of_age("");
+  EXPECT_EQ(after(2s), 0s);
+}
+
+TEST_F(BlockedCommits, ACausalReadCountsBeyondItsTimeout) {
+  after(60s);
+  SentinelProbe().on_start(state, now);
+  EXPECT_EQ(after(20s), 20s);
+  SentinelProbe().on_result(Error{Code::TimedOut, "timed out"}, state, now);
+  EXPECT_EQ(after(10s), 30s);
+}
+
+TEST_F(BlockedCommits, ASentinelThatFailsAtOnceIsNoStall) {
+  after(60s);
+  SentinelProbe().on_start(state, now);
+  SentinelProbe().on_result(Error{Code::Unavailable, "denied"}, state, now);
+  EXPECT_EQ(after(20s), 0s);
+}
+
+TEST_F(BlockedCommits, AWriteToTheDiskIsPendingUntilItsResult) {
+  DiskWriteProbe().on_start(state, now);
+  EXPECT_EQ(report_stall(state, now + 7s).disk_wait, 7s);
+  DiskWriteProbe().on_result(EffectResult(ToolResult{}), state, now + 8s);
+  EXPECT_EQ(report_stall(state, now + 9s).disk_wait, 0s);
+}
+
+}  // namespace stall_test
+}  // namespace skep::agent
