@@ -35,6 +35,9 @@ REASON(MemberNotSynced)  // The member is joining or acting as a donor.
 REASON(MemberLagging)  // The member is many write sets behind the most advanced one.
 REASON(TransferInProgress)  // The member is receiving a state transfer.
 REASON(TransferStalled)  // A state transfer has stopped making progress.
+REASON(CommitsStalled)  // Commits are waiting, and none gets through. Subject: the cause.
+REASON(TableLocked)  // Clients wait for a table that a session has locked.
+REASON(VolumeUnresponsive)  // A write to the data volume does not complete.
 REASON(MemberSlow)  // The member holds back the writes of the whole cluster.
 REASON(FlowControlHigh)  // Flow control holds back writes, and no single member is the cause.
 REASON(ConflictRateHigh)  // Too many write sets fail certification or are aborted.

@@ -66,7 +66,6 @@ constexpr Duration kMinRequestingTime{7'500};
 /// Fractions of the time for which writes are paused.
 constexpr double kSlowMemberPause = 0.05;
 constexpr double kOverloadPause = 0.10;
-constexpr double kStalledPause = 0.90;
 /// With two data members, only one applies the writer's changes, so it has no peer to compare with.
 constexpr double kSlowOnlyReplicaPause = 0.80;
 /// The fraction of all pauses that a slow member causes.
@@ -74,7 +73,6 @@ constexpr double kSlowMemberShare = 0.85;
 /// A member whose receive queue averages this many write sets is near its own limit.
 constexpr std::uint32_t kBusyReceiveQueue = 3;
 constexpr Duration kOverloadWarnAfter{60'000};
-constexpr Duration kStalledCriticalAfter{60'000};
 
 double time_fraction(Duration part, Duration whole) {
   if (whole <= Duration{0}) return 0;
@@ -83,11 +81,6 @@ double time_fraction(Duration part, Duration whole) {
 
 double recently_paused(const protocol::Workload& workload) {
   return time_fraction(workload.recent.paused, workload.recent.period);
-}
-
-/// A very slow disk can also pause writes 99 % of the time, but then some get through.
-bool is_stalled(const protocol::Workload& workload) {
-  return workload.recent.write_sets == 0 && recently_paused(workload) >= kStalledPause;
 }
 
 /// Returns the node's workload if its member keeps requesting flow control, and otherwise null.
@@ -117,27 +110,18 @@ bool is_slow_member(const Fleet& fleet, const NodeState& node) {
 Explanation explain_slow_member(const NodeState& node, const protocol::Workload& workload) {
   const std::string& name = node.name.value;
   const protocol::FlowControlShare& own = workload.flow_control;
-  Explanation explanation{
-      .cause =
-          "Galera pauses writes on all members while one of them falls behind. This one is "
-          "probably short of CPU time or disk speed, or busy with its own clients.",
-      .evidence = {fmt::format("it requested {:.0f} % of the pauses in the last {} s",
-                               100 * time_fraction(own.caused, own.paused),
-                               own.period.count() / 1'000),
-                   "its receive queue averaged " + plural(own.mean_receive_queue, "write set") +
-                       ", while the other members kept up"},
-      .fix = {"skep top  # look for long statements on " + name,
-              "skep ssh " + name + " -- vmstat 1 5  # look for CPU load and I/O wait",
-              "skep replace " + configured_name(node.name).value +
-                  "  # if the machine itself is at fault"}};
-  if (workload.sessions && workload.sessions->applier_blocked) {
-    explanation.cause =
-        "A session on this member holds a lock, such as LOCK TABLES, that replication is waiting "
-        "for. Galera pauses writes on all members until it is released.";
-    explanation.fix = {"skep sql " + name + " -e 'SHOW PROCESSLIST'  # find the session",
-                       "skep sql " + name + " -e 'KILL ID'  # end it"};
-  }
-  return explanation;
+  return {.cause =
+              "Galera pauses writes on all members while one of them falls behind. This one is "
+              "probably short of CPU time or disk speed, or busy with its own clients.",
+          .evidence = {fmt::format("it requested {:.0f} % of the pauses in the last {} s",
+                                   100 * time_fraction(own.caused, own.paused),
+                                   own.period.count() / 1'000),
+                       "its receive queue averaged " + plural(own.mean_receive_queue, "write set") +
+                           ", while the other members kept up"},
+          .fix = {"skep top  # look for long statements on " + name,
+                  "skep ssh " + name + " -- vmstat 1 5  # look for CPU load and I/O wait",
+                  "skep replace " + configured_name(node.name).value +
+                      "  # if the machine itself is at fault"}};
 }
 
 }  // namespace
@@ -150,21 +134,18 @@ void check_slow_member(const Fleet& fleet, const NodeState& node, Conditions& co
       Reason::MemberSlow, fmt::format("cannot keep up with replication, so flow control pauses the "
                                       "cluster's writes {:.0f} % of the time",
                                       100 * paused));
-  if (is_stalled(workload)) condition.critical_after = kStalledCriticalAfter;
   condition.explanation = explain_slow_member(node, workload);
 }
 
 void check_flow_control(const Fleet& fleet, Conditions& conditions) {
   std::vector<std::string> requesters;
   double paused = 0;
-  bool stalled = false;
   for (const NodeState& node : fleet.nodes) {
     const protocol::Workload* workload = requester_workload(node);
     if (workload == nullptr) continue;
     if (is_slow_member(fleet, node)) return;
     requesters.push_back(node.name.value);
     paused = std::max(paused, recently_paused(*workload));
-    stalled = stalled || is_stalled(*workload);
   }
   if (paused < kOverloadPause) return;
   Condition& condition = conditions.warn(
@@ -172,8 +153,7 @@ void check_flow_control(const Fleet& fleet, Conditions& conditions) {
       fmt::format("writes arrive faster than the members apply them, so flow control pauses them "
                   "{:.0f} % of the time",
                   100 * paused),
-      stalled ? Duration{0} : kOverloadWarnAfter);
-  if (stalled) condition.critical_after = kStalledCriticalAfter;
+      kOverloadWarnAfter);
   condition.explanation = {
       .cause =
           "No single member is slow. The cluster is at its write capacity, or is applying a "

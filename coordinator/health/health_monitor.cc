@@ -129,6 +129,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
   const Tick now = input.now.tick;
   Conditions conditions;
   const bool torn_down = is_torn_down(input);
+  if (!torn_down) stalls_.evaluate(input.fleet, now, conditions);
   for (const NodeState& node : input.fleet.nodes) {
     conditions.set_node(node.name);
     const Trend& trend = trends_[node.name];
@@ -136,7 +137,9 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_set_aside_data(node, conditions);
     check_data_report(node, input.state, conditions);
     check_certificate_expiry(input, node, conditions);
-    check_slow_member(input.fleet, node, conditions);
+    check_local_waits(node, conditions);
+    // Behind a stall, any member that waits would look slow.
+    if (!stalls_.is_stalled()) check_slow_member(input.fleet, node, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.info(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
       continue;
@@ -170,7 +173,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
       quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
     if (expected.members > 0 && !is_draining_for_restore(input.state))
       check_writer(input.fleet, now, conditions);
-    check_flow_control(input.fleet, conditions);
+    if (!stalls_.is_stalled()) check_flow_control(input.fleet, conditions);
     check_backup_reports(input, conditions);
     check_scheduled_data_check(input, conditions);
     check_import(input, conditions);

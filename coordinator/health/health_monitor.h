@@ -14,6 +14,7 @@
 #include "coordinator/health/catalog.h"
 #include "coordinator/health/consistency.h"
 #include "coordinator/health/quorum.h"
+#include "coordinator/health/stall.h"
 #include "coordinator/health/trend.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/nodes/fleet.h"
@@ -40,6 +41,9 @@ class HealthMonitor {
   /// and whenever a node changes state.
   std::vector<Condition> evaluate(const PolicyInput& input, const Keyring& keyring = {});
 
+  /// Returns each stall that was a condition once, after it has ended.
+  std::optional<Stall> take_ended_stall() { return stalls_.take_ended(); }
+
   /// Returns the node's conditions as of the last evaluate().
   Verdict node_health(const NodeState& node, Tick now) const;
   /// Returns the cluster-wide conditions, and the nodes' warnings and critical conditions.
@@ -63,6 +67,7 @@ class HealthMonitor {
   ConsistencyChecker consistency_;
   CatalogChecker catalog_;
   QuorumChecker quorum_;
+  StallChecker stalls_;
   std::map<Key, TrackedCondition> tracked_;
 };
 

@@ -250,10 +250,11 @@ std::vector<std::string> suggest_fix(const PolicyInput& input, const NodeState& 
   return fix;
 }
 
-/// Returns the condition of a precondition that keeps the member from working, or null.
+/// Returns the condition of a disk or precondition that keeps the member from working, or null.
 const ActiveCondition* find_root_cause(const NodeView& view) {
   if (!view.health) return nullptr;
   for (const ActiveCondition& condition : view.verdict.conditions) {
+    if (condition.reason == Reason::VolumeUnresponsive) return &condition;
     const auto matches = std::ranges::count(view.health->preconditions.unmet, condition.reason,
                                             &protocol::UnmetPrecondition::reason);
     if (matches > 0 && condition.severity == Severity::Critical) return &condition;
@@ -295,9 +296,12 @@ void explain_verdict(NodeView& view) {
   const bool generic = why.reason == Reason::None || why.reason == Reason::Reconciling ||
                        why.reason == Reason::MemberNotReady;
   const ActiveCondition* cause = find_root_cause(view);
+  // Behind a hung disk, any step of the agent can be the one that waits.
+  const bool disk_hangs = cause != nullptr && cause->reason == Reason::VolumeUnresponsive &&
+                          view.condition == NodeCondition::None && !generic;
   const bool symptom =
       cause != nullptr &&
-      (why.reason == Reason::ChangeFailed || why.reason == Reason::MemberCrashLoop ||
+      (disk_hangs || why.reason == Reason::ChangeFailed || why.reason == Reason::MemberCrashLoop ||
        why.reason == Reason::MemberStarting || why.reason == Reason::ClientPortUnreachable);
   if ((!generic && !symptom) || view.verdict.severity < Severity::Warning) return;
   const ActiveCondition& worst = cause != nullptr ? *cause : view.verdict.conditions.front();

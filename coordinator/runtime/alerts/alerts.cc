@@ -52,6 +52,11 @@ Utc parse_alert_time(const std::string& text) {
   return Utc(std::chrono::seconds(::timegm(&at)));
 }
 
+/// A stall has lasted that long before it becomes a condition.
+Duration fire_delay(const Problem& problem) {
+  return problem.reason == Reason::CommitsStalled ? Duration{0} : kAlertFireDelay;
+}
+
 std::string cooldown_key(const Problem& problem) {
   return alert_key(problem) + "/" + std::string(to_string(problem.node_reason));
 }
@@ -118,7 +123,7 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
       continue;
     }
     const bool fires = present && !entry.firing &&
-                       now.tick - *entry.first_seen >= kAlertFireDelay &&
+                       now.tick - *entry.first_seen >= fire_delay(entry.problem) &&
                        may_fire(entry.problem, now.tick);
     if (fires || std::exchange(entry.escalated, false)) {
       entry.firing = true;

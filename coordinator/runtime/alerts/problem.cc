@@ -22,6 +22,8 @@ bool is_raft_condition(ReasonCode reason) {
 /// Returns true if `condition` is explained by `nodes`, which are paused or already have an alert.
 bool is_redundant(const ActiveCondition& condition, const View& view,
                   const std::set<NodeId>& nodes) {
+  // The node's alert may have fired before this cause was known.
+  if (condition.reason == Reason::VolumeUnresponsive) return false;
   if (!condition.node.empty()) return nodes.contains(condition.node);
   if (condition.reason == Reason::OperationBlocked) return false;
   const bool about_raft = is_raft_condition(condition.reason);

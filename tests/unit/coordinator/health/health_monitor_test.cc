@@ -545,9 +545,11 @@ TEST_F(HealthMonitorTest, NamesSlowMemberFromOneSampleAndEscalatesOnlyAStall) {
   EXPECT_EQ(describe_not_serving(fleet.nodes[1], membership(fleet, kUuid), kUuid), "")
       << "operations must be able to continue";
 
-  health(2).workload->recent.paused = seconds(10);
-  advance(minutes(1));
-  EXPECT_EQ(cluster().severity, Severity::Critical);
+  for (const int number : {1, 2, 3}) health(number).stall.commits_blocked = seconds(10);
+  advance(seconds(2));
+  EXPECT_EQ(cluster().reason, Reason::CommitsStalled);
+  EXPECT_EQ(cluster().conditions.size(), 1U);
+  for (const int number : {1, 2, 3}) health(number).stall = {};
   health(2).workload->recent.paused = seconds(0);
   report_all();
   EXPECT_EQ(cluster().severity, Severity::Ok);

@@ -59,9 +59,6 @@ TEST_F(WorkloadTest, BlamesTheRequesterAndNotItsVictims) {
   request_pauses(3, 100);
   EXPECT_EQ(findings(), "sw3:MemberSlow");
   EXPECT_THAT(last.message, testing::HasSubstr("50 % of the time"));
-  workload(3).sessions.emplace().applier_blocked = true;
-  EXPECT_EQ(findings(), "sw3:MemberSlow");
-  EXPECT_THAT(last.explanation.cause, testing::HasSubstr("holds a lock"));
 }
 
 TEST_F(WorkloadTest, IgnoresASinglePause) {

@@ -94,6 +94,10 @@ TEST_F(AlertsTest, IgnoresShortProblem) {
   EXPECT_THAT(run_for({}, Duration(60'000)), IsEmpty());
 }
 
+TEST_F(AlertsTest, AStallFiresWithoutDelay) {
+  EXPECT_THAT(run_for({{.reason = Reason::CommitsStalled, .critical = true}}, kStep), SizeIs(1));
+}
+
 TEST_F(AlertsTest, FlappingProblemFiresOnce) {
   std::vector<Alert> all = run_for({lost("sw2")}, Duration(20'000));
   for (int i = 0; i < 10; ++i) {
