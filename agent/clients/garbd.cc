@@ -4,12 +4,14 @@
 
 #include "agent/clients/galera_tls.h"
 #include "common/strings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::garbd {
 
 std::string config_fingerprint(const protocol::NodeSpec& spec, const std::string& revision) {
   return docker::fingerprint(spec.galera.image + "\n" + spec.galera.cluster_name + "\n" +
-                             spec.network.name + "\n" + revision);
+                             spec.network.name + "\n" + revision +
+                             join(protocol::membership_timers(spec.galera.settings), ";"));
 }
 
 docker::ContainerSpec container(const protocol::NodeSpec& spec, const std::string& revision) {
@@ -18,6 +20,8 @@ docker::ContainerSpec container(const protocol::NodeSpec& spec, const std::strin
   for (const protocol::Peer& peer : spec.peers) peers.push_back(peer.overlay_address + ":4567");
   std::vector<std::string> options = database::tls_provider_options(spec.tls);
   options.emplace_back("pc.recovery=true");
+  for (const std::string& timer : protocol::membership_timers(spec.galera.settings))
+    options.push_back(timer);
   const std::string directory(kWorkDirectory);
   return {
       .image = spec.galera.image,

@@ -1,4 +1,4 @@
-// Reads MariaDB's options: galera.settings, galera.config_file and galera.unreplicated_writes.
+// Reads MariaDB's options: galera.settings, and the other keys of `galera` that become options.
 
 #include <utility>
 
@@ -64,6 +64,8 @@ void read_options(Section& galera, Diagnostics& warnings, const options::FileSou
     config.galera.converts_tables = n == 2;
     if (n > 0) keys.wsrep_mode = n == 1 ? "" : protocol::kConvertingWsrepMode;
   });
+  galera.read_choice("timers", {"default", "lan"},
+                     [&](std::size_t n) { keys.lan_timers = n == 1; });
   options::OptionFile written = read_config_file(galera, files, config);
   if (const Tree* settings = galera.find("settings")) {
     if (settings->kind != Tree::Kind::Map) {

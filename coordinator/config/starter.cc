@@ -68,6 +68,7 @@ constexpr const char* kGaleraAndDisks = R"(
 #   init_scripts: []               # SQL files to run once, such as [schema.sql]
 #   sentinel: true                 # check replication by writing a test row every 10 s
 #   fast_failover: true            # drop a crashed member sooner (needs `skep serve`)
+#   timers: default                # lan drops a lost machine sooner; for reliable networks
 #   unreplicated_writes: reject    # convert makes new MyISAM tables InnoDB; allow permits them
 #   config_file: my.cnf            # example; MariaDB options from an existing file
 #   settings:                      # additional MariaDB options

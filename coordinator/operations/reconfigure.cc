@@ -12,7 +12,10 @@ namespace {
 
 bool must_restart(const NodeState& node, const protocol::ServerSettings& current,
                   const ReconfigureParams& params) {
-  if (node.arbitrator) return current.image != params.to.image;
+  if (node.arbitrator) {
+    return current.image != params.to.image || protocol::membership_timers(current.settings) !=
+                                                   protocol::membership_timers(params.to.settings);
+  }
   // An online change sets only the variables in which `from` and `to` differ.
   return current != params.from || protocol::needs_restart(params.from, params.to);
 }

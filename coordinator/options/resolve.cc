@@ -5,6 +5,7 @@
 
 #include "common/strings.h"
 #include "coordinator/options/binary_log.h"
+#include "coordinator/options/defaults.h"
 #include "coordinator/options/rules.h"
 #include "coordinator/options/spelling.h"
 #include "protocol/mariadb/server_settings.h"
@@ -37,6 +38,8 @@ class Resolver {
     apply_rules(Scope::Provider, provider_);
     merge_wsrep_mode();
     complete_binary_log(server_);
+    add_monitoring_options(server_);
+    if (keys_.lan_timers) add_lan_timers(provider_);
     std::vector<std::string> provider_lines;
     for (const Option& option : provider_) provider_lines.push_back(to_line(option));
     if (!provider_.empty())

@@ -47,6 +47,12 @@ std::pair<unsigned, unsigned> series_numbers(std::string_view series) {
 
 }  // namespace
 
+std::vector<std::string> membership_timers(const std::vector<std::string>& settings) {
+  auto options = split(option_value(settings, kProviderOptions).value_or(""), ';');
+  std::erase_if(options, [](const std::string& option) { return !option.starts_with("evs."); });
+  return options;
+}
+
 std::optional<std::string> option_value(const std::vector<std::string>& lines,
                                         std::string_view name) {
   constexpr std::string_view kLoose = "loose_";

@@ -27,6 +27,10 @@ inline constexpr std::string_view kProviderOptions = "wsrep_provider_options";
 std::optional<std::string> option_value(const std::vector<std::string>& lines,
                                         std::string_view name);
 
+/// Returns the provider options among `settings` that decide when a node is dropped, as NAME=VALUE.
+/// Arbitrators need them too.
+std::vector<std::string> membership_timers(const std::vector<std::string>& settings);
+
 /// Parses a number that may have one of the suffixes of option files, such as "64M".
 std::optional<std::uint64_t> parse_option_size(std::string_view text);
 

@@ -49,6 +49,14 @@ TEST_F(GarbdTest, RestartsForAnImageButNotForPeersOrSettings) {
   EXPECT_TRUE(change().disruptive);
 }
 
+TEST_F(GarbdTest, GetsTheMembersTimersButNoOtherProviderOption) {
+  spec.galera.settings = {"wsrep_provider_options=gcs.fc_limit=64"};
+  EXPECT_TRUE(satisfied());
+  spec.galera.settings[0] += ";evs.suspect_timeout=PT1S";
+  EXPECT_TRUE(change().disruptive);
+  EXPECT_TRUE(garbd::container(spec, "").command.back().ends_with("true;evs.suspect_timeout=PT1S"));
+}
+
 TEST_F(GarbdTest, RestartsUnderAPermitForNewCertificates) {
   spec.tls.identities = {{.domain = protocol::TrustDomain::Galera}};
   facts.revision = "2";

@@ -120,7 +120,7 @@ galera:
   EXPECT_EQ(config.engine.log_max_file, 5U);
   EXPECT_EQ(config.consul.datacenter, "tor01");
   EXPECT_EQ(config.galera.client_port, 3316);
-  EXPECT_EQ(config.galera.settings, std::vector<std::string>{"max_connections=400"});
+  EXPECT_EQ(config.galera.settings.back(), "max_connections=400");
 }
 
 TEST(ConfigTest, ReportsAllErrorsInFileOrder) {

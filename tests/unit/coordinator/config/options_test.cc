@@ -18,7 +18,8 @@ using testing::IsEmpty;
 
 class OptionsTest : public testing::Test {
  protected:
-  /// Returns the members' options, and sets `errors` and `warnings`.
+  /// Returns the members' options, and sets `errors` and `warnings`. Those for monitoring go to
+  /// `monitoring` instead.
   std::vector<std::string> parse(const std::string& settings, const std::string& keys = "") {
     const auto read = [this](const std::string& path) -> Result<std::string> {
       if (!files.contains(path)) return Error{Code::NotFound, path + " is missing"};
@@ -34,7 +35,13 @@ class OptionsTest : public testing::Test {
                      {read, list});
     errors = config_warnings_text("skep.yaml", parsed.errors);
     warnings = config_warnings_text("skep.yaml", parsed.warnings);
-    return parsed.config.galera.settings;
+    std::vector<std::string> others;
+    monitoring.clear();
+    for (const std::string& line : parsed.config.galera.settings) {
+      const bool monitors = line.starts_with("performance_schema") || line.ends_with("lock_info");
+      (monitors ? monitoring : others).push_back(line);
+    }
+    return others;
   }
 
   std::vector<std::string> parse_file(const std::string& text, const std::string& settings = "") {
@@ -44,9 +51,29 @@ class OptionsTest : public testing::Test {
 
   std::map<std::string, std::string> files;
   std::string backup = "false";
+  std::vector<std::string> monitoring;
   std::string errors;
   std::string warnings;
 };
+
+TEST_F(OptionsTest, TurnsOnDigestsUnlessTheOperatorDecides) {
+  parse("performance_schema_digests_size: 9000");
+  EXPECT_THAT(monitoring, testing::IsSupersetOf(
+                              {"performance_schema=ON", "performance_schema_digests_size=9000"}));
+  EXPECT_THAT(monitoring, testing::Not(testing::Contains("performance_schema_digests_size=2000")));
+  parse("performance_schema: OFF");
+  EXPECT_THAT(monitoring,
+              testing::ElementsAre("plugin_load_add=metadata_lock_info", "performance_schema=OFF"));
+}
+
+TEST_F(OptionsTest, TheOperatorsTimersOverrideTheLanProfile) {
+  EXPECT_THAT(parse("wsrep_provider_options: evs.suspect_timeout=PT2S", "timers: lan"),
+              testing::ElementsAre(testing::AllOf(testing::HasSubstr("keepalive_period=PT0.1S"),
+                                                  testing::HasSubstr("suspect_timeout=PT2S"),
+                                                  testing::Not(testing::HasSubstr("PT1S")))));
+  parse("", "timers: wan");
+  EXPECT_THAT(errors, testing::HasSubstr("galera.timers"));
+}
 
 TEST_F(OptionsTest, NoRuleIsHiddenByAnEarlierOne) {
   for (const options::Rule& rule : options::all_rules())

@@ -1,0 +1,53 @@
+#include "coordinator/options/defaults.h"
+
+#include <algorithm>
+#include <string>
+
+#include "coordinator/options/spelling.h"
+
+namespace skep::coordinator::options {
+namespace {
+
+bool has_option(const std::vector<Option>& options, const std::string& name) {
+  return std::ranges::count(options, name, &Option::name) > 0;
+}
+
+/// They go first, because the later of two repeatable options wins.
+void prepend_missing(std::vector<Option> defaults, std::vector<Option>& options) {
+  std::erase_if(defaults, [&](const Option& option) {
+    return has_option(options, option.name) && !is_repeatable(option.name);
+  });
+  options.insert(options.begin(), defaults.begin(), defaults.end());
+}
+
+}  // namespace
+
+void add_monitoring_options(std::vector<Option>& server) {
+  const std::string schema = "performance_schema";
+  if (!has_option(server, schema)) {
+    prepend_missing({{schema, "ON"},
+                     {schema + "_instrument", "wait/%=OFF"},
+                     // Prepared statements are not counted without it.
+                     {schema + "_consumer_events_statements_current", "ON"},
+                     {schema + "_digests_size", "2000"},
+                     // These five would take 80 MB.
+                     {schema + "_events_statements_history_size", "0"},
+                     {schema + "_events_statements_history_long_size", "0"},
+                     {schema + "_accounts_size", "0"},
+                     {schema + "_hosts_size", "0"},
+                     {schema + "_users_size", "0"}},
+                    server);
+  }
+  // It tells who holds a lock. Nothing but an error is logged if an image lacks it.
+  prepend_missing({{"plugin_load_add", "metadata_lock_info"}}, server);
+}
+
+void add_lan_timers(std::vector<Option>& provider) {
+  prepend_missing({{"evs.suspect_timeout", "PT1S"},
+                   {"evs.inactive_check_period", "PT0.25S"},
+                   {"evs.keepalive_period", "PT0.1S"},
+                   {"evs.join_retrans_period", "PT0.1S"}},
+                  provider);
+}
+
+}  // namespace skep::coordinator::options
