@@ -65,6 +65,8 @@ auto with_probe(ProbeId id, Function function) {
       return function(SentinelProbe());
     case ProbeId::Sessions:
       return function(SessionsProbe());
+    case ProbeId::Digests:
+      return function(DigestsProbe());
     case ProbeId::Blocker:
       return function(BlockerProbe());
     case ProbeId::DiskWrite:
@@ -310,6 +312,7 @@ protocol::Health HealthMonitor::sample(Tick now) const {
     health.workload = state_.run.workload.summarize();
     health.workload->gcache_size = protocol::gcache_size(state_.context.spec);
     health.workload->cpu_stall_percent = state_.run.cpu_stall_percent;
+    health.workload->queries = state_.run.digests.summary();
     if (SessionsProbe().enabled(state_)) health.workload->sessions = state_.run.sessions;
   }
   return health;

@@ -15,6 +15,7 @@ namespace {
 
 constexpr Duration kSessionsInterval{4'000};
 constexpr Duration kSessionsTimeout{3'000};
+constexpr Duration kDigestsInterval{10'000};
 constexpr Duration kMinCommitWait{1'000};
 /// A query that has timed out may still occupy a connection, so it is not repeated soon.
 constexpr Duration kSessionsRetryInterval{12'000};
@@ -99,6 +100,24 @@ Duration SessionsProbe::on_result(const EffectResult& result, HealthState& state
   if (committing >= kMinCommitWait)
     run.commit_waiting_since = now - std::min(committing, kSessionsInterval);
   return kSessionsInterval;
+}
+
+bool DigestsProbe::enabled(const HealthState& state) const {
+  return state.member.answered && state.member.ready;
+}
+
+Effect DigestsProbe::request(const HealthState& state) const {
+  RunSql sql{.socket = state.socket,
+             .statements = state.run.digests.next_statements(),
+             .timeout = kSessionsTimeout};
+  sql.statements.insert(sql.statements.begin(), kProcessListSession);
+  return sql;
+}
+
+Duration DigestsProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+  const auto rows = as<Rows>(result);
+  if (rows) state.run.digests.add(*rows, now);
+  return rows && state.run.digests.must_reset() ? Duration{0} : kDigestsInterval;
 }
 
 }  // namespace skep::agent

@@ -11,6 +11,7 @@
 
 #include "agent/clients/server_state.h"
 #include "agent/reconcile/context.h"
+#include "agent/workload/digests.h"
 #include "agent/workload/history.h"
 #include "common/time.h"
 #include "protocol/report/health.h"
@@ -32,6 +33,7 @@ enum class ProbeId : std::uint8_t {
   Transfer,
   Sentinel,
   Sessions,
+  Digests,
   Blocker,
   DiskWrite,
   CpuPressure,
@@ -44,7 +46,7 @@ inline constexpr std::size_t kProbeCount = static_cast<std::size_t>(ProbeId::Set
 /// Returns whether the probe waits for a server or a disk that may be busy.
 constexpr bool may_wait_long(ProbeId probe) {
   return probe == ProbeId::Sentinel || probe == ProbeId::Sessions || probe == ProbeId::Blocker ||
-         probe == ProbeId::DiskWrite;
+         probe == ProbeId::DiskWrite || probe == ProbeId::Digests;
 }
 
 /// What is known about the current run of the MariaDB container. Reset when it starts or stops.
@@ -86,6 +88,7 @@ struct MemberRun {
   std::optional<protocol::Blocker> blocker;
 
   workload::History workload;
+  workload::DigestHistory digests;
   std::optional<protocol::SessionSummary> sessions;
   std::vector<std::string> cpu_pressure_paths;  // Those that have not yet been found missing.
   std::optional<std::uint32_t> cpu_stall_percent;

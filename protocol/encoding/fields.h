@@ -298,6 +298,23 @@ void fields(M& m, F&& f) {
   f("mean_receive_queue", m.mean_receive_queue);
 }
 
+template <Is<QueryDigest> M, typename F>
+void fields(M& m, F&& f) {
+  f("id", m.id);
+  f("database", m.database);
+  f("text", m.text);
+  f("calls", m.calls);
+  f("time_us", m.time_us);
+  f("rows_examined", m.rows_examined);
+}
+
+template <Is<QueryStatistics> M, typename F>
+void fields(M& m, F&& f) {
+  f("period_ms", m.period);
+  f("total_time_us", m.total_time_us);
+  f("digests", m.digests);
+}
+
 template <Is<Workload> M, typename F>
 void fields(M& m, F&& f) {
   f("connections", m.connections);
@@ -310,6 +327,7 @@ void fields(M& m, F&& f) {
   f("recent", m.recent);
   f("flow_control", m.flow_control);
   f("sessions", m.sessions);
+  f("queries", m.queries);
 }
 
 template <Is<GaleraTransfer> M, typename F>

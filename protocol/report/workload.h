@@ -13,6 +13,7 @@
 
 #include "common/time.h"
 #include "common/units.h"
+#include "protocol/report/query_statistics.h"
 
 namespace skep::protocol {
 
@@ -76,6 +77,7 @@ struct Workload {
   RecentWork recent;
   FlowControlShare flow_control;
   std::optional<SessionSummary> sessions;  // Unset if their query has failed or not yet run.
+  std::optional<QueryStatistics> queries{};
   bool operator==(const Workload&) const = default;
 };
 

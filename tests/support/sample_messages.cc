@@ -152,7 +152,8 @@ Workload sample_workload() {
           .cpu_stall_percent = 4,
           .recent = {period, 6'000, 1'000, 1'020, 3, 45'000, 12, period / 10},
           .flow_control = {2 * period, period / 5, period / 8, period, 21},
-          .sessions = SessionSummary{500, period, true, {statement}}};
+          .sessions = SessionSummary{500, period, true, {statement}},
+          .queries = QueryStatistics{period, 90, {{"c0", "shop", "SELECT ?", 3, 80, 7}}}};
 }
 
 }  // namespace
