@@ -40,13 +40,14 @@ _skep() {
   esac
   local choices
   case $command in
-    '') choices="init check plan up status top alerts ui why verify events logs diagnose credentials env restore backup recover restart rotate switchover replace resync acknowledge set-aside operation pause resume down rebuild uninstall machine serve state ssh sql import disk local --version $global" ;;
+    '') choices="init check plan up status top queries alerts ui why verify events logs diagnose credentials env restore backup recover restart rotate switchover replace resync repair scheduler acknowledge set-aside operation pause resume down rebuild uninstall machine serve state ssh sql import disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
     import) choices="status cutover abort --database --dry-run --check --from --password-file --ca-file $global" ;;
-    credentials) choices="--rotate --password-only $global" ;;
+    credentials) choices="--rotate --password-only --format --ca-out $global" ;;
     plan) choices="--exit-code $global" ;;
     status) choices="--watch --exit-code $global" ;;
     top) choices="--once $global" ;;
+    queries) choices="$(_skep_nodes) --sort --full $global" ;;
     alerts) choices='test' ;;
     ui) choices="--listen --new-token $global" ;;
     why) choices="$(_skep_nodes) $global" ;;

@@ -335,6 +335,13 @@ struct StatusOptions {
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const StatusOptions&);
 
+struct QueriesOptions {
+  std::string node;           // Empty for all members.
+  std::string sort = "time";  // Or "calls" or "rows".
+  bool full = false;
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const QueriesOptions&);
+
 struct TopOptions {
   bool once = false;
 };
@@ -382,10 +389,10 @@ using CommandOptions = std::variant<
     ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions,
     LocalListOptions, LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
     OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
-    RebuildOptions, RecoverOptions, RepairOptions, ReplaceOptions, RestoreOptions, ResumeOptions,
-    ResyncOptions, RotateOptions, SchedulerOptions, ServeOptions, SetAsideDeleteOptions,
-    SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions, SshOptions,
-    StartOperationOptions, StateExportOptions, StateImportOptions, StateRestoreOptions,
+    QueriesOptions, RebuildOptions, RecoverOptions, RepairOptions, ReplaceOptions, RestoreOptions,
+    ResumeOptions, ResyncOptions, RotateOptions, SchedulerOptions, ServeOptions,
+    SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions,
+    SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions, StateRestoreOptions,
     StatusOptions, TopOptions, UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 /// Loads skep.yaml, executes the command and prints any error. Returns the exit status.

@@ -57,6 +57,21 @@ void add_monitoring_commands(const CommandGroup& group) {
   top.app.add_flag("--once", top.options.once,
                    "Print the figures once, as with -o json or without a terminal");
 
+  auto queries = group.add<QueriesOptions>(
+      {.name = "queries",
+       .summary = "Rank the statements of the last five minutes by their cost",
+       .details = "Statements that differ only in their literals count as one. The columns are "
+                  "their total response time (TIME), its share of all statements' (SHARE), their "
+                  "number (CALLS), the time of one (MEAN), and the rows that they read (EXAMINED).",
+       .examples = {"queries", "queries --sort rows", "queries sw2 --full"}});
+  queries.app.add_option("NODE", queries.options.node, "Count only this node's statements");
+  queries.app
+      .add_option("--sort", queries.options.sort, "Rank by time (the default), calls or rows")
+      ->option_text("MEASURE")
+      ->check(CLI::IsMember({"time", "calls", "rows"}).description(""));
+  queries.app.add_flag("--full", queries.options.full,
+                       "Wrap long statements instead of cutting them");
+
   group.add_parent("alerts", "Test the delivery of alerts")
       .add<AlertsTestOptions>(
           {.name = "test",

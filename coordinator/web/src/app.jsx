@@ -9,6 +9,7 @@ import { Database } from "./sections/database.jsx";
 import { Events } from "./sections/events.jsx";
 import { Header } from "./sections/header.jsx";
 import { Problems } from "./sections/problems.jsx";
+import { Queries } from "./sections/queries.jsx";
 import { Summary } from "./sections/summary.jsx";
 import { Timeline } from "./sections/timeline.jsx";
 import { Topology } from "./sections/topology.jsx";
@@ -42,7 +43,9 @@ export function App(state) {
   );
 }
 
-function Dashboard({ status, problems, history, timeline, operations, backups, events, stale }) {
+function Dashboard(state) {
+  const { status, problems, history, queries, timeline, operations, backups, events, stale } =
+    state;
   const changing = Boolean(timeline?.running || status.operation);
   const progress = (
     <Timeline key="timeline" bringUp={timeline} operations={operations?.operations} />
@@ -57,6 +60,7 @@ function Dashboard({ status, problems, history, timeline, operations, backups, e
       {changing && progress}
       <Charts history={history} />
       <Database status={status} />
+      <Queries ranking={queries} />
       {!changing && progress}
       <Backups backup={status.backup} list={backups} now={status.at} />
       <Events events={events?.events} />

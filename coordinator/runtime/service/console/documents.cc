@@ -8,6 +8,7 @@
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/status/database.h"
 #include "coordinator/render/status/problems.h"
+#include "coordinator/render/status/queries.h"
 #include "coordinator/render/status/status.h"
 #include "coordinator/render/status/timeline.h"
 
@@ -35,6 +36,9 @@ void StatusDocuments::publish(const View& observed, const std::string& directory
   feed.publish("operations",
                [view] { return render_json(operation_list_fields, sanitize_view(*view)); });
   feed.publish("problems", [view] { return render_json(problems_fields, sanitize_view(*view)); });
+  feed.publish("queries", [view] {
+    return render_json(queries_fields, *view, rank_queries(*view, &protocol::QueryDigest::time_us));
+  });
   feed.sample([&] { return sample_json(observed); }, now);
 
   if (is_bring_up(observed)) {

@@ -12,7 +12,7 @@ namespace skep::coordinator {
 
 class StatusDocuments {
  public:
-  /// Publishes `status`, `operations`, `problems` and `timeline`, and takes a sample if one is due.
+  /// Publishes the documents that come from a View, and takes a sample if one is due.
   /// `directory` is the state directory.
   void publish(const View& observed, const std::string& directory, ConsoleFeed& feed, Tick now);
 

@@ -25,6 +25,7 @@
 #include "coordinator/render/scheduler.h"
 #include "coordinator/render/status/diagnosis.h"
 #include "coordinator/render/status/problems.h"
+#include "coordinator/render/status/queries.h"
 #include "coordinator/render/status/status.h"
 #include "coordinator/render/status/timeline.h"
 #include "coordinator/render/status/top.h"
@@ -142,6 +143,8 @@ TEST_F(GeneratedSchemas, AreUpToDate) {
                 "The health of the cluster and its nodes.");
   expect_schema("timeline", bring_up_fields, "The console's timeline",
                 "The running bring-up, or the last one that changed something.");
+  expect_schema("queries", queries_fields, "skep -o json queries",
+                "The kinds of statement that have cost the most in the last five minutes.");
   expect_schema("top", top_fields, "skep -o json top",
                 "The load on each node and its longest-running statements.");
   expect_schema("ui", ui_fields, "skep -o json ui", "The link to the web console.");
