@@ -18,6 +18,14 @@ constexpr Duration kConfirmationInterval{500};
 constexpr Duration kFailoverInterval{100};
 constexpr Duration kMaxFailoverTime{8'000};
 constexpr Duration kHandoverInterval{200};
+constexpr std::size_t kTimedProbes = 9;
+constexpr Duration kSlowResponse{100};
+
+Duration median_response(std::vector<Duration> times) {
+  if (times.size() < kTimedProbes) return Duration{0};
+  std::ranges::sort(times);
+  return times[times.size() / 2];
+}
 
 bool is_data_member(const protocol::Peer& peer) {
   return !peer.arbitrator && !peer.private_address.empty();
@@ -104,6 +112,10 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
       .absent = is_outside(view, target.peer) || (node == spec.node && local.stopped)};
   target.tracker.add(read_sample(result), expected, now);
   target.answered = result.has_value();
+  ++target.probes;
+  if (target.response_times.size() == kTimedProbes)
+    target.response_times.erase(target.response_times.begin());
+  target.response_times.push_back(now - target.started_at);
   // The first round also waits for the verdict on a member that answers but seems to be down.
   const bool undecided = result && before == Usability::Unknown && target.tracker.is_changing() &&
                          !target.tracker.sample();
@@ -151,6 +163,10 @@ Duration Observer::interval(const Target& target, const LocalMember& local, Tick
       writer_failing_since_ && now - *writer_failing_since_ < kMaxFailoverTime;
   if (failing_over && !local.synced && target.tracker.sample() && !target.tracker.is_changing())
     longest = kFailoverInterval;
+  // At a fixed interval, probes would fall into step with a member that pauses periodically.
+  if (longest == kProbeInterval && target.answered &&
+      std::ranges::max(target.response_times) >= kSlowResponse)
+    longest -= Duration(target.probes * 618U % 1'000U);
   if (now < hurry_until_) longest = std::min(longest, kHandoverInterval);
   return std::clamp(now - change_expected_at_, kMinProbeInterval, longest);
 }
@@ -191,7 +207,8 @@ Member Observer::assess(const Target& target) const {
                 .responds = steady && tracker.sample(),
                 .unreachable_only_here = unreachable,
                 .accepts_our_proxy = target.accepts_our_proxy,
-                .access_error = tracker.access_error()};
+                .access_error = tracker.access_error(),
+                .response_time = median_response(target.response_times)};
   if (target.answered && tracker.sample() && target.observed_at >= record_since_)
     member.runs_events = tracker.sample()->runs_events;
   return member;

@@ -41,6 +41,8 @@ class Observer {
     std::optional<Tick> observed_at;  // When the latest finished probe started.
     bool answered = false;            // That probe has logged in.
     bool accepts_our_proxy = true;
+    std::vector<Duration> response_times;  // Of the latest probes, oldest first.
+    std::uint32_t probes = 0;
   };
 
   /// Returns the sample with the newest view and, within it, the highest seqno, or null.

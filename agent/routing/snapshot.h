@@ -33,7 +33,8 @@ struct Member {
   bool unreachable_only_here = false;  // It is Unreachable, but not for a majority of the nodes.
   bool accepts_our_proxy = true;       // It accepts PROXY headers from this node.
   std::optional<Error> access_error{};
-  bool differs = false;  // Its accounts, schemas or rows are known to differ from the others'.
+  Duration response_time{0};  // See protocol::MemberVerdict.
+  bool differs = false;       // Its accounts, schemas or rows are known to differ from the others'.
   /// Whether its event scheduler is on. Unset unless a probe that is newer than the writer record
   /// has succeeded.
   std::optional<bool> runs_events{};

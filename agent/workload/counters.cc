@@ -43,6 +43,10 @@ Counters read_counters(const Rows& status, const protocol::GaleraSample& member)
   for (const auto& row : status.rows) {
     if (row.size() < 2) continue;
     if (row[0] == kRequestsPause) counters.requests_pause = row[1] == "true";
+    if (row[0] == "wsrep_evs_repl_latency") {  // "min/avg/max/deviation/count"
+      parse_integer_into(row[1].substr(row[1].rfind('/') + 1), counters.messages);
+      counters.latency_us = counters.messages * member.load.latency_us;
+    }
     for (const auto& [name, field] : kVariables) {
       if (row[0] == name) parse_integer_into(row[1], counters.*field);
     }

@@ -24,6 +24,10 @@ struct Counters {
   std::uint64_t own_pause_requests = 0;
   std::uint64_t all_pause_requests = 0;
 
+  // Totals since Galera last reset its statistics, which it does once a minute.
+  std::uint64_t messages = 0;
+  std::uint64_t latency_us = 0;
+
   // Current values.
   std::uint64_t connections = 0;
   std::uint64_t running_threads = 0;

@@ -43,6 +43,7 @@ void History::add(const Counters& counters, Tick now) {
   } else {
     const auto grown = [&](auto field) { return growth(last_.*field, counters.*field); };
     const Duration paused(static_cast<Duration::rep>(grown(&Counters::paused_ns) / 1'000'000));
+    if (counters.messages < last_.messages) last_.messages = last_.latency_us = 0;
     intervals_.push_back({.work = {.period = period,
                                    .queries = grown(&Counters::queries),
                                    .commits = grown(&Counters::commits),
@@ -52,6 +53,8 @@ void History::add(const Counters& counters, Tick now) {
                                    .page_misses = grown(&Counters::page_misses),
                                    .paused = paused},
                           .bytes = grown(&Counters::sent_bytes) + grown(&Counters::received_bytes),
+                          .messages = grown(&Counters::messages),
+                          .latency_us = grown(&Counters::latency_us),
                           .pause_share = pause_share(last_, counters),
                           .receive_queue = counters.synced ? counters.receive_queue : 0});
     intervals_.erase(intervals_.begin(), intervals_.end() - std::ssize(latest(kGcachePeriod)));
@@ -68,6 +71,8 @@ std::span<const History::Interval> History::latest(Duration period) const {
 
 protocol::RecentWork History::recent_work() const {
   protocol::RecentWork sum;
+  std::uint64_t messages = 0;
+  std::uint64_t latency_us = 0;
   for (const Interval& interval : latest(kRecentPeriod)) {
     sum.period += interval.work.period;
     sum.queries += interval.work.queries;
@@ -77,7 +82,11 @@ protocol::RecentWork History::recent_work() const {
     sum.page_requests += interval.work.page_requests;
     sum.page_misses += interval.work.page_misses;
     sum.paused += interval.work.paused;
+    messages += interval.messages;
+    latency_us += interval.latency_us;
   }
+  if (messages > 0)
+    sum.replication_latency = Duration(static_cast<Duration::rep>(latency_us / messages / 1'000));
   return sum;
 }
 

@@ -31,7 +31,9 @@ class History {
   struct Interval {
     protocol::RecentWork work;
     std::uint64_t bytes = 0;  // Of write sets.
-    double pause_share = 0;   // The fraction of `work.paused` that this member caused.
+    std::uint64_t messages = 0;
+    std::uint64_t latency_us = 0;  // The sum over `messages`.
+    double pause_share = 0;        // The fraction of `work.paused` that this member caused.
     std::uint32_t receive_queue = 0;
   };
 

@@ -287,6 +287,7 @@ void fields(M& m, F&& f) {
   f("page_requests", m.page_requests);
   f("page_misses", m.page_misses);
   f("paused_ms", m.paused);
+  f("replication_latency_ms", m.replication_latency);
 }
 
 template <Is<FlowControlShare> M, typename F>
@@ -387,6 +388,7 @@ void fields(M& m, F&& f) {
   f("node", m.node);
   f("usability", m.usability);
   f("evidence", m.evidence);
+  f("response_time_ms", m.response_time);
 }
 
 template <Is<SchedulerStatus> M, typename F>

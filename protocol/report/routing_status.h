@@ -37,7 +37,8 @@ constexpr EnumNames<10> enum_names(Usability) {
 struct MemberVerdict {
   NodeId node;
   Usability usability = Usability::Unknown;
-  std::string evidence;  // For display: the error or the value that led to the verdict.
+  std::string evidence;       // For display: the error or the value that led to the verdict.
+  Duration response_time{0};  // The median of the last nine probes, or 0 before there are nine.
   bool operator==(const MemberVerdict&) const = default;
 };
 

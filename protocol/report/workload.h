@@ -50,6 +50,8 @@ struct RecentWork {
   std::uint64_t page_requests = 0;  // Reads from the buffer pool.
   std::uint64_t page_misses = 0;    // Those of them that went to the disk.
   Duration paused{0};               // The time in flow control, whichever member requested it.
+  /// The mean time in which this member's messages were acknowledged by all others.
+  Duration replication_latency{0};
   bool operator==(const RecentWork&) const = default;
 };
 

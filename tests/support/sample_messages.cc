@@ -150,7 +150,7 @@ Workload sample_workload() {
           .gcache_size = mib(128),
           .gcache_rate = kib(200),
           .cpu_stall_percent = 4,
-          .recent = {period, 6'000, 1'000, 1'020, 3, 45'000, 12, period / 10},
+          .recent = {period, 6'000, 1'000, 1'020, 3, 45'000, 12, period / 10, period / 100},
           .flow_control = {2 * period, period / 5, period / 8, period, 21},
           .sessions = SessionSummary{500, period, true, {statement}},
           .queries = QueryStatistics{period, 90, {{"c0", "shop", "SELECT ?", 3, 80, 7}}}};

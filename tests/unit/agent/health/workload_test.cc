@@ -61,6 +61,18 @@ TEST_F(HistoryTest, SingleRequestInForceCausesTheWholePause) {
   EXPECT_EQ(history.summarize().flow_control, (protocol::FlowControlShare{20s, 20s, 20s, 20s, 32}));
 }
 
+TEST_F(HistoryTest, TheLatencyIsThatOfRecentMessagesAlsoAcrossGalerasReset) {
+  counters.messages = 9'000;
+  counters.latency_us = 9'000'000;
+  for (int i = 0; i < 6; ++i) read_after(2s);
+  counters.messages += 10;
+  counters.latency_us += 4'000'000;
+  EXPECT_EQ(read_after(2s).recent.replication_latency, 400ms);
+  counters.messages = 10;
+  counters.latency_us = 2'000'000;
+  EXPECT_EQ(read_after(2s).recent.replication_latency, 300ms);
+}
+
 TEST_F(HistoryTest, SingleBurstDoesNotRaiseTheMeanQueue) {
   read_after(2s);
   counters.receive_queue = 30;
