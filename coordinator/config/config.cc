@@ -107,6 +107,8 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   const ProviderSchema& provider = read_provider(top, providers, config, subnets);
   top.read_choice("recover", {"auto", "ask"},
                   [&](std::size_t n) { config.recover = static_cast<RecoveryMode>(n); });
+  top.read_choice("slow_member", {"auto", "eject", "report"},
+                  [&](std::size_t n) { config.slow_member = static_cast<SlowMemberPolicy>(n); });
   top.read_choice("drift", {"repair", "report"},
                   [&](std::size_t n) { config.report_drift = n == 1; });
   read_motd(top, config);

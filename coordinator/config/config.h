@@ -82,6 +82,14 @@ inline std::string find_host_key(const HostKeys& keys, const std::string& addres
 /// recovers by itself or waits for `skep recover`.
 enum class RecoveryMode : std::uint8_t { Automatic, Manual };
 
+/// Whether the service ejects a member that holds back the cluster. Auto does if three voters
+/// remain.
+enum class SlowMemberPolicy : std::uint8_t { Auto, Eject, Report };
+
+constexpr protocol::EnumNames<3> enum_names(SlowMemberPolicy) {
+  return {"auto", "eject", "report"};
+}
+
 /// An arbitrator runs garbd instead of MariaDB. It votes in Galera but stores no data.
 enum class NodeRole : std::uint8_t { Data, Arbitrator };
 
@@ -177,6 +185,7 @@ struct Config {
   /// The image of the container that tests Docker's overlay network from each node.
   std::string probe_image;
   RecoveryMode recover = RecoveryMode::Automatic;
+  SlowMemberPolicy slow_member = SlowMemberPolicy::Auto;
   std::map<std::string, RegistryAccount> registries{};  // By host, such as "r.example:5000".
   /// All available archives, and the logins of `registries`. Set when a run starts.
   protocol::ImageSources image_sources{};

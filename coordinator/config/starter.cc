@@ -89,6 +89,10 @@ constexpr const char* kCommon = R"(
 ## once every node is back. `ask` waits for you to run `skep recover`.
 # recover: auto
 
+## `eject` stops a member for a while if it holds back the others, and `report` only reports it.
+## `auto` ejects it if at least three nodes remain.
+# slow_member: auto
+
 ## Who may connect to the database. Skep sets up the nodes' firewalls accordingly.
 # client:
 #   allow: [10.0.9.0/24]           # example; by default the nodes' private network

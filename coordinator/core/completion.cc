@@ -174,6 +174,12 @@ std::optional<RunOutcome> CompletionChecker::check_erasure() {
 std::optional<RunOutcome> CompletionChecker::check_operating() {
   if (is_discarding_cluster(run_.policy_input())) return std::nullopt;
   const ClusterState& state = run_.state();
+  const Operation* operation = current_operation(state);
+  if (run_.request().options<OperateRequest>().detach && operation != nullptr &&
+      operation->request_token == run_.request().token() &&
+      operation->steps[operation->current].kind == StepKind::StayOut) {
+    return RunOutcome{};
+  }
   const bool running = is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown);
   // Lost or damaged data may be the reason for a restore, whose steps have their own time limits.
   const bool restoring = current_operation(state) == unfinished_restore(state) &&

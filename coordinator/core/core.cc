@@ -148,6 +148,8 @@ void Core::evaluate_health() {
       run_.save(Put{{{fact::kLatchedCondition.of(to_string(critical.reason)), critical.message}}});
     run_.log_event(critical.node, "", EventKind::HealthCritical, critical.message);
   }
+  if (const NodeState* slow = monitor_.find_slow_member(run_.fleet(), run_.now().tick))
+    operations_.on_slow_member(*slow);
   if (const auto stall = monitor_.take_ended_stall(); stall && run_.request().maintains()) {
     const std::string length = std::to_string(stall->duration.count() / 1'000) + " s";
     run_.log_event({}, "", EventKind::StallEnded, "no commit for " + length + ": " + stall->cause,

@@ -105,6 +105,14 @@ Result<void> OperationRunner::evaluate() {
   return check_followed();
 }
 
+void OperationRunner::on_slow_member(const NodeState& node) {
+  if (run_.request().kind() != RunKind::Watch || !run_.may_write() || !observed_) return;
+  const auto params = operations::implied_ejection(run_.policy_input(), node);
+  if (!params) return;
+  if (auto decision = operations::submit(run_.policy_input(), *params))
+    record(*std::move(decision));
+}
+
 Result<void> OperationRunner::accept_request() {
   const auto* operate = std::get_if<OperateRequest>(&run_.request());
   if (operate == nullptr) return {};

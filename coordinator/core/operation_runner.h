@@ -27,6 +27,8 @@ class OperationRunner {
   /// Records all decisions that are due. Fails if the request is refused, or if the operation that
   /// it follows is blocked, has failed or was aborted.
   Result<void> evaluate();
+  /// Starts an ejection of a member that has long been slow, if this is the service and may do so.
+  void on_slow_member(const NodeState& node);
   /// Returns whether the request still has an operation to start or to wait for.
   bool is_busy() const;
   /// Returns false while an unfinished operation has not been checked against fresh reports. Its

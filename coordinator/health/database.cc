@@ -12,8 +12,6 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr Duration kMaxWorkloadAge{10'000};
-
 /// Returns the fraction of `whole` that is not in `part`, or nullopt if `whole` is zero.
 std::optional<double> remaining_fraction(std::uint64_t part, std::uint64_t whole) {
   if (whole == 0) return std::nullopt;
@@ -45,19 +43,6 @@ void add_sessions(const protocol::SessionSummary& sessions, DatabaseView& view) 
 }
 
 }  // namespace
-
-const protocol::Workload* current_workload(const NodeState& node) {
-  if (node.phase != Phase::Online || node.history.samples == 0 || !node.health) return nullptr;
-  const protocol::Health& health = *node.health;
-  return health.workload && health.age <= kMaxWorkloadAge ? &*health.workload : nullptr;
-}
-
-std::optional<Duration> ist_window(const protocol::Workload& workload) {
-  if (!workload.gcache_rate) return std::nullopt;
-  const std::uint64_t rate = std::max<std::uint64_t>(workload.gcache_rate->count, 1);
-  constexpr std::uint64_t kMaxSeconds = kMaxIstWindow / std::chrono::seconds(1);
-  return std::chrono::seconds(std::min(workload.gcache_size.count / rate, kMaxSeconds));
-}
 
 std::optional<DatabaseView> build_database_view(const NodeState& node, const Verdict& verdict) {
   const protocol::Workload* workload = current_workload(node);

@@ -4,19 +4,11 @@
 
 #include <optional>
 
-#include "common/time.h"
-#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/nodes/workload.h"
 #include "coordinator/model/view/database_view.h"
 #include "coordinator/model/view/verdict.h"
 
 namespace skep::coordinator {
-
-/// Returns null unless the agent is online and MariaDB has recently answered it.
-const protocol::Workload* current_workload(const NodeState& node);
-
-/// Returns how long the recent writes would take to fill the gcache, up to kMaxIstWindow. Returns
-/// nullopt if their rate is not known yet.
-std::optional<Duration> ist_window(const protocol::Workload& workload);
 
 /// Returns nullopt if there is no current workload. `verdict` is the node's own.
 std::optional<DatabaseView> build_database_view(const NodeState& node, const Verdict& verdict);

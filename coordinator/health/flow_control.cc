@@ -11,19 +11,93 @@
 #include "common/machine_name.h"
 #include "common/reasons/health.h"
 #include "common/strings.h"
-#include "coordinator/health/database.h"
 #include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/nodes/routing.h"
+#include "coordinator/model/nodes/workload.h"
 #include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
 namespace {
 
+/// Below this many recent commits, the delays do not add up to a problem.
+constexpr std::uint64_t kMinDelayedCommits = 10;
+
+std::vector<std::string> with_ejection(const NodeId& node, std::vector<std::string> fix) {
+  const std::string name = configured_name(node).value;
+  fix.insert(fix.begin(), "skep eject " + name + "  # do without it for now, with less redundancy");
+  fix.push_back("skep replace " + name + "  # if the machine itself is at fault");
+  return fix;
+}
+
+// Finds a member that keeps pausing, as a swapping or stuttering machine does. Each commit waits
+// for its acknowledgement, so its queue need not grow.
+
+/// On a LAN, an acknowledgement takes about a millisecond, and a probe about twenty.
+constexpr Duration kSlowAcknowledgement{50};
+constexpr Duration kLateResponse{200};
+constexpr int kLateResponseFactor = 5;
+/// A member that waits this much for the CPU, and has the most queries, is only busy.
+constexpr std::uint32_t kBusyPercent = 25;
+
+/// Returns the longest time that any member's messages have recently taken to reach all others.
+Duration acknowledgement_time(const Fleet& fleet) {
+  Duration longest{0};
+  for (const NodeState& node : fleet.nodes) {
+    const protocol::Workload* workload = current_workload(node);
+    if (workload != nullptr && workload->recent.commits >= kMinDelayedCommits)
+      longest = std::max(longest, workload->recent.replication_latency);
+  }
+  return longest;
+}
+
+/// Returns the shortest time in which any other node gets an answer from `member`.
+Duration response_time(const Fleet& fleet, const NodeId& member, Tick now) {
+  std::optional<Duration> shortest;
+  for (const NodeState& node : fleet.nodes) {
+    const protocol::RoutingStatus* report = routing_report(node, now);
+    if (report == nullptr || node.name == member) continue;
+    for (const protocol::MemberVerdict& verdict : report->members) {
+      if (verdict.node == member)
+        shortest = std::min(verdict.response_time, shortest.value_or(verdict.response_time));
+    }
+  }
+  return shortest.value_or(Duration{0});
+}
+
+bool check_late_member(const Fleet& fleet, const NodeState& node, Tick now,
+                       Conditions& conditions) {
+  const protocol::Workload* own = current_workload(node);
+  const Duration late = response_time(fleet, node.name, now);
+  if (own == nullptr || node.health->galera.state != "Synced" || late < kLateResponse) return false;
+  const Duration delay = acknowledgement_time(fleet);
+  Duration others{0};
+  bool is_busiest = true;
+  for (const NodeState& other : fleet.nodes) {
+    const protocol::Workload* peer = current_workload(other);
+    if (other.name == node.name || peer == nullptr) continue;
+    others = std::max(others, response_time(fleet, other.name, now));
+    is_busiest = is_busiest && own->recent.queries > peer->recent.queries;
+  }
+  const bool is_busy = is_busiest && own->cpu_stall_percent.value_or(100) >= kBusyPercent;
+  if (delay < kSlowAcknowledgement || late < kLateResponseFactor * others || is_busy) return false;
+  const std::string message =
+      fmt::format("responds late, so each commit in the cluster waits about {} ms", delay.count());
+  conditions.warn(Reason::MemberSlow, message).explanation = {
+      .cause =
+          "Each commit waits until all members have received it. This one keeps pausing: it "
+          "swaps, its hypervisor is overloaded, or its network loses packets.",
+      .evidence = {fmt::format(
+          "it answers a probe in {} ms, and the other members in at most {} ms", late.count(),
+          others.count())},
+      .fix = with_ejection(node.name, {"skep ssh " + node.name.value +
+                                       " -- vmstat 1 5  # look for swapping and stolen time"})};
+  return true;
+}
+
 // Finds a member that is denied CPU time. Such a member is late to acknowledge write sets, which
 // delays every commit without any flow control (agent/workload/README.md).
 
 constexpr std::uint32_t kStarvedPercent = 50;
-/// Below this many recent commits, the delays do not add up to a problem.
-constexpr std::uint64_t kMinDelayedCommits = 10;
 /// After this many samples, the kernel's average no longer reflects the member's start.
 constexpr std::uint32_t kSettledSamples = 10;
 
@@ -56,9 +130,8 @@ void check_cpu_starvation(const Fleet& fleet, const NodeState& node, Conditions&
           "Each commit waits until all members have received it. A CPU limit or another "
           "process keeps this member from running.",
       .evidence = {fmt::format("the other members wait at most {} % of the time", others_stalled)},
-      .fix = {"skep ssh " + machine + " -- top -b -n 1  # look for other busy processes",
-              "skep replace " + configured_name(node.name).value +
-                  "  # if the machine itself is at fault"}};
+      .fix = with_ejection(
+          node.name, {"skep ssh " + machine + " -- top -b -n 1  # look for other busy processes"})};
 }
 
 /// Four probe intervals. A single pause of a few seconds touches fewer.
@@ -110,24 +183,29 @@ bool is_slow_member(const Fleet& fleet, const NodeState& node) {
 Explanation explain_slow_member(const NodeState& node, const protocol::Workload& workload) {
   const std::string& name = node.name.value;
   const protocol::FlowControlShare& own = workload.flow_control;
-  return {.cause =
-              "Galera pauses writes on all members while one of them falls behind. This one is "
-              "probably short of CPU time or disk speed, or busy with its own clients.",
-          .evidence = {fmt::format("it requested {:.0f} % of the pauses in the last {} s",
-                                   100 * time_fraction(own.caused, own.paused),
-                                   own.period.count() / 1'000),
-                       "its receive queue averaged " + plural(own.mean_receive_queue, "write set") +
-                           ", while the other members kept up"},
-          .fix = {"skep top  # look for long statements on " + name,
-                  "skep ssh " + name + " -- vmstat 1 5  # look for CPU load and I/O wait",
-                  "skep replace " + configured_name(node.name).value +
-                      "  # if the machine itself is at fault"}};
+  return {
+      .cause =
+          "Galera pauses writes on all members while one of them falls behind. This one is "
+          "probably short of CPU time or disk speed, or busy with its own clients.",
+      .evidence = {fmt::format("it requested {:.0f} % of the pauses in the last {} s",
+                               100 * time_fraction(own.caused, own.paused),
+                               own.period.count() / 1'000),
+                   "its receive queue averaged " + plural(own.mean_receive_queue, "write set") +
+                       ", while the other members kept up"},
+      .fix = with_ejection(
+          node.name, {"skep top  # look for long statements on " + name,
+                      "skep ssh " + name + " -- vmstat 1 5  # look for CPU load and I/O wait"})};
 }
 
 }  // namespace
 
-void check_slow_member(const Fleet& fleet, const NodeState& node, Conditions& conditions) {
-  if (!is_slow_member(fleet, node)) return check_cpu_starvation(fleet, node, conditions);
+void check_slow_member(const Fleet& fleet, const NodeState& node, Tick now,
+                       Conditions& conditions) {
+  if (!is_slow_member(fleet, node)) {
+    if (!check_late_member(fleet, node, now, conditions))
+      check_cpu_starvation(fleet, node, conditions);
+    return;
+  }
   const protocol::Workload& workload = *current_workload(node);
   const double paused = recently_paused(workload);
   Condition& condition = conditions.warn(
@@ -135,6 +213,15 @@ void check_slow_member(const Fleet& fleet, const NodeState& node, Conditions& co
                                       "cluster's writes {:.0f} % of the time",
                                       100 * paused));
   condition.explanation = explain_slow_member(node, workload);
+}
+
+bool are_commits_held_back(const Fleet& fleet) {
+  constexpr double kHarmfulPause = 0.25;
+  return acknowledgement_time(fleet) >= kSlowAcknowledgement ||
+         std::ranges::any_of(fleet.nodes, [](const NodeState& node) {
+           const protocol::Workload* workload = current_workload(node);
+           return workload != nullptr && recently_paused(*workload) >= kHarmfulPause;
+         });
 }
 
 void check_flow_control(const Fleet& fleet, Conditions& conditions) {

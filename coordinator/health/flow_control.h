@@ -11,9 +11,12 @@
 namespace skep::coordinator {
 
 /// Adds Reason::MemberSlow if `node` keeps causing flow control while the other members keep up,
-/// or else if it lacks CPU time (cpu_starvation.h).
+/// if it is late to respond, or if it lacks CPU time.
 /// It is a warning at once, because the agent has already seen it last.
-void check_slow_member(const Fleet& fleet, const NodeState& node, Conditions& conditions);
+void check_slow_member(const Fleet& fleet, const NodeState& node, Tick now, Conditions& conditions);
+
+/// Returns whether flow control or the wait for acknowledgements costs clients much of their time.
+bool are_commits_held_back(const Fleet& fleet);
 
 /// Adds Reason::FlowControlHigh if flow control is frequent, but no member is the slow one.
 void check_flow_control(const Fleet& fleet, Conditions& conditions);

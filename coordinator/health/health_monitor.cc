@@ -5,6 +5,7 @@
 #include "common/reasons/backup.h"
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
+#include "coordinator/config/period.h"
 #include "coordinator/health/data.h"
 #include "coordinator/health/data_check.h"
 #include "coordinator/health/expiry.h"
@@ -80,6 +81,16 @@ void check_operation(const PolicyInput& input, Conditions& conditions) {
     conditions.warn(Reason::OperationSuspended,
                     subject + " is unfinished. Run `skep operation resume` to continue it");
   }
+  const auto* ejection = std::get_if<EjectParams>(&operation->params);
+  if (ejection == nullptr || !ejection->automatic) return;
+  const std::string& name = ejection->node.value;
+  conditions
+      .warn(Reason::MemberEjected, name + " held back the commits, and is stopped for a while")
+      .explanation = {
+      .cause = "Skep starts it again after at most " + format_period(ejection->duration) +
+               ". The cluster has less redundancy meanwhile.",
+      .fix = {"skep ssh " + name + " -- vmstat 1 5  # look for CPU load, swapping and I/O wait",
+              "skep operation abort  # to start it now"}};
 }
 
 /// All agents are disconnected meanwhile, so their silence says nothing about the quorums.
@@ -139,7 +150,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_certificate_expiry(input, node, conditions);
     check_local_waits(node, conditions);
     // Behind a stall, any member that waits would look slow.
-    if (!stalls_.is_stalled()) check_slow_member(input.fleet, node, conditions);
+    if (!stalls_.is_stalled()) check_slow_member(input.fleet, node, now, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.info(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
       continue;
@@ -237,6 +248,21 @@ std::vector<ActiveCondition> HealthMonitor::active_conditions(const NodeId& node
     return std::ranges::find(kLatchedReasons, active.reason) != kLatchedReasons.end();
   });
   return all;
+}
+
+const NodeState* HealthMonitor::find_slow_member(const Fleet& fleet, Tick now) const {
+  constexpr Duration kLastingSlowness{30'000};
+  const auto is_slow = [](const auto& entry) {
+    return entry.second.condition.reason == Reason::MemberSlow;
+  };
+  if (std::ranges::count_if(tracked_, is_slow) != 1 || !are_commits_held_back(fleet))
+    return nullptr;
+  const TrackedCondition& slow = std::ranges::find_if(tracked_, is_slow)->second;
+  const bool others_fail = std::ranges::any_of(tracked_, [&](const auto& entry) {
+    return entry.second.critical && entry.second.condition.node != slow.condition.node;
+  });
+  if (others_fail || now - slow.since < kLastingSlowness) return nullptr;
+  return fleet.find(slow.condition.node);
 }
 
 Verdict HealthMonitor::node_health(const NodeState& node, Tick now) const {

@@ -41,6 +41,10 @@ class HealthMonitor {
   /// and whenever a node changes state.
   std::vector<Condition> evaluate(const PolicyInput& input, const Keyring& keyring = {});
 
+  /// Returns the member that alone has been holding back the commits for half a minute, provided
+  /// that nothing else is critical. Otherwise returns null.
+  const NodeState* find_slow_member(const Fleet& fleet, Tick now) const;
+
   /// Returns each stall that was a condition once, after it has ended.
   std::optional<Stall> take_ended_stall() { return stalls_.take_ended(); }
 

@@ -8,10 +8,10 @@
 #include "common/reasons/galera.h"
 #include "common/reasons/health.h"
 #include "common/time.h"
-#include "coordinator/health/database.h"
 #include "coordinator/health/limits.h"
 #include "coordinator/health/trend.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/model/nodes/workload.h"
 #include "coordinator/policy/bringup/positions.h"
 
 namespace skep::coordinator {

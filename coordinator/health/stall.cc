@@ -9,8 +9,8 @@
 #include "common/reasons/health.h"
 #include "common/reasons/preconditions.h"
 #include "common/strings.h"
-#include "coordinator/health/database.h"
 #include "coordinator/model/nodes/routing.h"
+#include "coordinator/model/nodes/workload.h"
 
 namespace skep::coordinator {
 namespace {

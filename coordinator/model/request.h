@@ -68,6 +68,7 @@ struct OperateRequest {
   std::string token{};
   OrderApproval approved_orders{};
   bool skip_checks = false;
+  bool detach = false;  // The run ends once an ejected member is out, not once it is back.
   bool operator==(const OperateRequest&) const = default;
 };
 

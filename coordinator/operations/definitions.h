@@ -34,6 +34,7 @@ Result<Plan> plan(const PolicyInput& input, const GiveDiskParams& params);
 Result<Plan> plan(const PolicyInput& input, const ResyncParams& params);
 Result<Plan> plan(const PolicyInput& input, const RepairParams& params);
 Result<Plan> plan(const PolicyInput& input, const SwitchoverParams& params);
+Result<Plan> plan(const PolicyInput& input, const EjectParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotatePasswordParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotateParams& params);
 Result<Plan> plan(const PolicyInput& input, const RestoreParams& params);
@@ -64,5 +65,8 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const
 /// They are also called before any agent has connected, so that a refused `up` changes nothing.
 Result<std::optional<OperationParams>> implied_removal(const PolicyInput& input);
 Result<std::optional<OperationParams>> implied_settings_change(const PolicyInput& input);
+
+/// Returns the ejection with which the service answers a member that has long been slow, if any.
+std::optional<EjectParams> implied_ejection(const PolicyInput& input, const NodeState& slow);
 
 }  // namespace skep::coordinator::operations

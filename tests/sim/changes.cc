@@ -167,6 +167,14 @@ Command switch_writer(World& world) {
   return operate(world, SwitchoverParams{});
 }
 
+Command eject_one(World& world) {
+  if (world.config.data_nodes().size() < 2) return std::nullopt;
+  const NodeId node = world.env.rng.pick(current_machines(world));
+  if (std::ranges::count(world.config.data_nodes(), configured_name(node)) == 0)
+    return eject_one(world);
+  return operate(world, EjectParams{node, 20s});
+}
+
 Command resync_one(World& world) {
   std::vector<NodeId> members = current_machines(world);
   std::erase_if(members, [data = world.config.data_nodes()](const NodeId& machine) {
@@ -228,7 +236,7 @@ constexpr auto kFails = OperationState::Failed;
 
 // CommandParams and RepairParams are not listed: they stop no member, and their work is on rows,
 // which are not modeled.
-static_assert(std::variant_size_v<OperationParams> == 13, "add the new kind of operation below");
+static_assert(std::variant_size_v<OperationParams> == 14, "add the new kind of operation below");
 
 constexpr Change kChanges[] = {
     {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},
@@ -254,6 +262,7 @@ constexpr Change kChanges[] = {
     {"upgrade", UpgradeParams::kName, Fault::ServerUpgraded, upgrade_series, Impact::RestartsAll},
     {"switchover", SwitchoverParams::kName, Fault::AdminCommand, switch_writer,
      Impact::MovesWriter},
+    {"eject", EjectParams::kName, Fault::AdminCommand, eject_one, Impact::RestartsOne},
     {"resync", ResyncParams::kName, Fault::AdminCommand, resync_one, Impact::RestartsOne},
     {"restore", RestoreParams::kName, Fault::RestoreAsked, restore_data, Impact::RestoresAll},
     {"restore-absent", RestoreParams::kName, Fault::RestoreAsked, restore_without_one,

@@ -47,6 +47,7 @@ void fields(protocol::Is<PauseRequest> auto& m, auto&& f) {
 void fields(protocol::Is<OperateRequest> auto& m, auto&& f) {
   f("operation", m.operation);
   f("abort_operation", m.abort_operation);
+  f("detach", m.detach);
   f("token", m.token);
   f("approved_orders", m.approved_orders);
   f("skip_checks", m.skip_checks);

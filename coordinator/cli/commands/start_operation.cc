@@ -36,6 +36,13 @@ Result<void> prepare_operation(const Invocation& invocation, const ClusterContex
   return not_confirmed(cluster, "--yes");
 }
 
+Result<void> prepare_operation(const Invocation&, const ClusterContext& context,
+                               EjectParams& params) {
+  ASSIGN_OR_RETURN(const auto node, context.node(params.node.value));
+  params.node = node.name;
+  return {};
+}
+
 /// Returns `requested`, or refuses if its data differs from the other members'. An empty ID leaves
 /// the choice to the operation, which cannot see health conditions. It is resolved if needed.
 Result<NodeId> avoid_differing_members(const View& view, const NodeId& requested) {
@@ -76,7 +83,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   OperationParams params = options.params;
   RETURN_IF_ERROR(std::visit(
       [&](auto& typed) { return prepare_operation(invocation, context, typed); }, params));
-  return run_operation(invocation, context, {.operation = std::move(params)});
+  const bool detach = std::holds_alternative<EjectParams>(params);
+  return run_operation(invocation, context, {.operation = std::move(params), .detach = detach});
 }
 
 }  // namespace skep::coordinator

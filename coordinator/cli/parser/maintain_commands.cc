@@ -2,6 +2,7 @@
 
 #include "common/strings.h"
 #include "coordinator/cli/parser/command_table.h"
+#include "coordinator/config/period.h"
 
 namespace skep::coordinator {
 namespace {
@@ -34,6 +35,28 @@ void add_rolling_commands(const CommandGroup& group) {
   switchover.app.add_option("NODE",
                             switchover.options.params.emplace<SwitchoverParams>().node.value,
                             "Node name from skep.yaml (default: any other usable member)");
+
+  auto eject = group.add<StartOperationOptions>(
+      {.name = "eject",
+       .summary = "Stop a slow member for a while",
+       .details =
+           "Drains the member and stops it cleanly. The service starts it again when the time "
+           "is over, when another member fails, or before it would need a full copy (SST).",
+       .examples = {"eject sw2", "eject sw2 --for 10m"}});
+  auto& ejection = eject.options.params.emplace<EjectParams>();
+  ejection.duration = std::chrono::hours(1);
+  eject.app.add_option("NODE", ejection.node.value, "Node name from skep.yaml")->required();
+  const auto check_period = [](const std::string& text) -> std::string {
+    const auto period = parse_period(text);
+    return period > Duration{0} && period <= std::chrono::days(30) ? "" : "expected 1m to 30d";
+  };
+  eject.app
+      .add_option_function<std::string>(
+          "--for",
+          [&ejection](const std::string& text) { ejection.duration = *parse_period(text); },
+          "The longest time for which it stays stopped (default: 1h)")
+      ->option_text("TIME")
+      ->check(CLI::Validator(check_period, ""));
 
   auto replace = group.add<ReplaceOptions>(
       {.name = "replace",

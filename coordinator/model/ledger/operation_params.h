@@ -183,6 +183,21 @@ void fields(protocol::Is<SwitchoverParams> auto& m, auto&& f) {
   f("node", m.node);
 }
 
+/// Stops a member that holds back the others, and starts it again after at most `duration`.
+struct EjectParams {
+  static constexpr std::string_view kName = "eject";
+  NodeId node{};
+  Duration duration{0};
+  bool automatic = false;  // The service has decided on it.
+  bool operator==(const EjectParams&) const = default;
+};
+
+void fields(protocol::Is<EjectParams> auto& m, auto&& f) {
+  f("node", m.node);
+  f("duration_ms", m.duration);
+  f("automatic", m.automatic);
+}
+
 /// Replaces the data of all members with a backup, and sets the old data aside.
 struct RestoreParams {
   static constexpr std::string_view kName = "restore";
@@ -224,6 +239,6 @@ void fields(protocol::Is<CommandParams> auto& m, auto&& f) {
 using OperationParams =
     std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams, UpgradeParams,
                  GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams, RotateParams,
-                 RestoreParams, CommandParams, RepairParams>;
+                 RestoreParams, CommandParams, RepairParams, EjectParams>;
 
 }  // namespace skep::coordinator

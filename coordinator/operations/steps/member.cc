@@ -50,10 +50,17 @@ std::optional<RestartObstacle> check_can_return(const StepInput& input) {
   if (is_retiring(input.state, input.name)) return std::nullopt;
   RestartKind kind = RestartKind::Changed;
   if (std::holds_alternative<ResyncParams>(input.operation.params)) kind = RestartKind::Resync;
+  if (std::holds_alternative<EjectParams>(input.operation.params)) kind = RestartKind::Member;
   if (std::holds_alternative<RotateParams>(input.operation.params)) kind = RestartKind::Host;
   if (const auto* restart = std::get_if<RestartParams>(&input.operation.params))
     kind = restart->reboot || restart->update_packages ? RestartKind::Host : RestartKind::Member;
   return find_restart_obstacle(input, *input.node, kind);
+}
+
+Error cannot_be_spared(const StepInput& input, const std::string& obstacle) {
+  return refusal(Reason::NodeCannotBeSpared,
+                 "cannot take " + input.name.value + " out of service: " + obstacle,
+                 {.fix = {"skep status"}});
 }
 
 bool stops_only_member(const OperationParams& params) {
@@ -61,6 +68,7 @@ bool stops_only_member(const OperationParams& params) {
     return !restart->reboot && !restart->update_packages;
   if (const auto* change = std::get_if<ReconfigureParams>(&params)) return change->to.publish;
   return std::holds_alternative<UpgradeParams>(params) ||
+         std::holds_alternative<EjectParams>(params) ||
          std::holds_alternative<ResyncParams>(params);
 }
 
@@ -76,6 +84,12 @@ Outcome reserve_node(const StepInput& input) {
     obstacle = waiting->name.value + " is changing its server role";
   if (input.node->phase != Phase::Online) obstacle = describe_node(*input.node);
   if (!require_running_cluster(input)) obstacle = "the cluster is not running";
+  // The reason for an ejection does not last, so it does not wait for its turn.
+  if (std::holds_alternative<EjectParams>(input.operation.params)) {
+    if (const auto unmet = check_can_return(input)) obstacle = unmet->error.message;
+    if (is_paused(input.state, input.name)) obstacle = "it is paused";
+    if (!obstacle.empty()) return Failed{cannot_be_spared(input, obstacle)};
+  }
   if (is_paused(input.state, input.name)) return Blocked{*find_stall(input, *input.node)};
   if (auto unmet = obstacle.empty() ? check_can_return(input) : std::nullopt) {
     if (unmet->repairing) return Wait{unmet->error.message};
@@ -96,9 +110,7 @@ Outcome reserve_node(const StepInput& input) {
   }
   if (worst) return Blocked{*std::move(worst)};
   if (!all_serving || !has_waited_too_long(input)) return Wait{obstacle};
-  return Blocked{refusal(Reason::NodeCannotBeSpared,
-                         "cannot take " + input.name.value + " out of service: " + obstacle,
-                         {.fix = {"skep status"}})};
+  return Blocked{cannot_be_spared(input, obstacle)};
 }
 
 /// Takes the clients off the member and its proxy (policy/maintenance/drain.h). Draining only

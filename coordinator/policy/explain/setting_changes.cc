@@ -207,6 +207,7 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
     all[key] = {ApplyBy::Online, value};
   add("motd", ApplyBy::Online, join(config.motd, "\\n"));
   add("swarm", ApplyBy::Rebuild, to_string(config.swarm));
+  add("slow_member", ApplyBy::Online, protocol::to_string(config.slow_member));
   add("drift", ApplyBy::Online, config.report_drift ? "report" : "repair");
   add("recover", ApplyBy::Online, config.recover == RecoveryMode::Automatic ? "auto" : "ask");
   add("console.listen", ApplyBy::Online, config.console.listen);

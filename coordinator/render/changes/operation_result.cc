@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/machine_name.h"
+#include "coordinator/config/period.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/status/node_json.h"
@@ -75,6 +76,15 @@ std::string failed_flush_warning(const OperationView& operation, const Style& st
                       style);
 }
 
+std::string ejection_text(const EjectParams& params, bool via_service, const Style& style) {
+  const std::string text =
+      params.node.value + " is stopped. " +
+      (via_service ? "The service starts it again within " + format_period(params.duration) + "."
+                   : "No service is running, so nothing will start it again. If it stays out for "
+                     "long, it needs a full copy (SST).");
+  return hanging_text("", text, style) + next_steps({"skep up  # to start it now"});
+}
+
 /// Returns what a successful operation leaves for the operator to do.
 std::vector<std::string> remaining_steps(const View& view, const OperationView& operation) {
   if (const auto* rotate = std::get_if<RotateParams>(&operation.params))
@@ -120,6 +130,9 @@ std::string operation_result_text(const View& before, const View& view, bool via
   if (view.interrupted && !is_final(operation->state))
     return "Interrupted. " + interrupted_operation_text(view, via_service) + addresses;
   if (view.error && !view.interrupted) return addresses;
+  if (const auto* ejection = std::get_if<EjectParams>(&operation->params);
+      ejection && !is_final(operation->state))
+    return ejection_text(*ejection, via_service, style);
 
   std::vector<std::string> steps;
   if (operation->state == OperationState::Succeeded) steps = remaining_steps(view, *operation);

@@ -25,7 +25,8 @@ bool is_redundant(const ActiveCondition& condition, const View& view,
   // The node's alert may have fired before this cause was known.
   if (condition.reason == Reason::VolumeUnresponsive) return false;
   if (!condition.node.empty()) return nodes.contains(condition.node);
-  if (condition.reason == Reason::OperationBlocked) return false;
+  if (condition.reason == Reason::OperationBlocked || condition.reason == Reason::MemberEjected)
+    return false;
   const bool about_raft = is_raft_condition(condition.reason);
   return condition.severity == Severity::Critical ? about_raft && !view.serving : !nodes.empty();
 }

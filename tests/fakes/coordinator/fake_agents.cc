@@ -535,6 +535,8 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
     if (consul_ && spec_->self().consul_server) health.consul_role = ConsulRole::Voter;
     if (!swarm_.empty())
       health.swarm_role = spec_->self().swarm_manager ? SwarmRole::Manager : SwarmRole::Worker;
+    // A test that gives the members a workload looks at the verdict, which needs a leader.
+    health.consul_leader = health.swarm_leader = workload && this == all.front();
   }
   if (joining_) {
     health.galera = *joining_;
@@ -548,6 +550,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   }
   health.galera.answered = database.running;
   if (!database.running) return health;
+  health.workload = workload;
   const bool primary = database.primary;
   const bool is_donor = std::exchange(is_donor_, false);
   health.galera.state = is_donor ? "Donor/Desynced" : primary ? "Synced" : "Initialized";

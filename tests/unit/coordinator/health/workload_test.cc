@@ -39,7 +39,7 @@ class WorkloadTest : public testing::Test {
     check_flow_control(fleet, conditions);
     for (const NodeState& member : fleet.nodes) {
       conditions.set_node(member.name);
-      check_slow_member(fleet, member, conditions);
+      check_slow_member(fleet, member, Tick{}, conditions);
     }
     std::string text;
     for (const Condition& condition : conditions.take()) {
@@ -59,6 +59,26 @@ TEST_F(WorkloadTest, BlamesTheRequesterAndNotItsVictims) {
   request_pauses(3, 100);
   EXPECT_EQ(findings(), "sw3:MemberSlow");
   EXPECT_THAT(last.message, testing::HasSubstr("50 % of the time"));
+}
+
+TEST_F(WorkloadTest, BlamesALateMemberOnlyIfItDelaysCommitsAndIsNotJustBusy) {
+  const auto responses = [this](Duration first, Duration second, Duration third) {
+    for (NodeState& member : fleet.nodes) {
+      member.last_seen = Tick{};
+      member.health->routing.members = {{.node = node(1), .response_time = first},
+                                        {.node = node(2), .response_time = second},
+                                        {.node = node(3), .response_time = third}};
+    }
+    return findings();
+  };
+  EXPECT_EQ(responses(20ms, 20ms, 400ms), "");
+  workload(1).recent.replication_latency = 300ms;
+  EXPECT_EQ(responses(20ms, 20ms, 400ms), "sw3:MemberSlow");
+  EXPECT_EQ(responses(20ms, 300ms, 400ms), "");
+  workload(1).cpu_stall_percent = 70;
+  EXPECT_EQ(responses(400ms, 20ms, 20ms), "");
+  workload(1).cpu_stall_percent = 5;
+  EXPECT_EQ(responses(400ms, 20ms, 20ms), "sw1:MemberSlow");
 }
 
 TEST_F(WorkloadTest, IgnoresASinglePause) {

@@ -1,0 +1,119 @@
+// `skep eject`: stops a slow member for a while, because all commits wait for it as long as it is
+// in the group. Desyncing it would not help. The service also does this by itself.
+
+#include <algorithm>
+#include <ranges>
+
+#include "common/explanation.h"
+#include "common/reasons/operations.h"
+#include "common/strings.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/workload.h"
+#include "coordinator/operations/definitions.h"
+#include "coordinator/operations/steps/support.h"
+#include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/permit.h"
+
+namespace skep::coordinator::operations {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// With fewer, one more crash would stop all writes.
+constexpr std::size_t kMinRemainingVoters = 3;
+/// The time out doubles whenever the member is slow again within kRelapseTime of its return.
+constexpr Duration kFirstTimeOut = 2min;
+constexpr Duration kMaxTimeOut = 1h;
+constexpr Duration kRelapseTime = 15min;
+/// How long the service leaves a member alone after an ejection that did not succeed.
+constexpr Duration kPauseAfterFailure = 5min;
+constexpr Duration kPauseAfterAbort = 1h;
+
+const Operation* last_ejection(const ClusterState& state, const NodeId& node) {
+  for (const Operation& operation : state.get(fact::kFinishedOperations) | std::views::reverse) {
+    const auto* params = std::get_if<EjectParams>(&operation.params);
+    if (params != nullptr && params->node == node) return &operation;
+  }
+  return nullptr;
+}
+
+bool may_eject_automatically(const PolicyInput& input) {
+  if (input.config.slow_member != SlowMemberPolicy::Auto)
+    return input.config.slow_member == SlowMemberPolicy::Eject;
+  const auto voters = std::ranges::count_if(input.fleet.nodes, [&](const NodeState& node) {
+    return !is_detached(input.state, node.name);
+  });
+  return static_cast<std::size_t>(voters) > kMinRemainingVoters;
+}
+
+/// Such work may be why the member is slow, and would start again after each ejection.
+bool is_working_for_skep(const protocol::Health& health) {
+  return (health.backup && health.backup->job) ||
+         (health.task && health.task->state == protocol::TaskState::Running);
+}
+
+/// Returns why the member must come back now, or "".
+std::string describe_recall(const StepInput& input, Duration time_out) {
+  if (input.request.brings_up()) return "`skep up` starts all members";
+  for (const NodeState& other : input.fleet.nodes) {
+    if (&other == input.node || is_detached(input.state, other.name)) continue;
+    const bool runs =
+        other.phase == Phase::Online && other.health && other.health->galera.container_running;
+    if (!runs) return other.name.value + " has failed";
+    const protocol::Workload* workload = current_workload(other);
+    const auto window = workload != nullptr ? ist_window(*workload) : std::nullopt;
+    // The other half is for its start, and for a rise in the rate of writes.
+    if (window && time_out >= *window / 2) return "it would soon need a full copy (SST)";
+  }
+  return "";
+}
+
+}  // namespace
+
+Result<Plan> plan(const PolicyInput& input, const EjectParams& params) {
+  RETURN_IF_ERROR(require_running_cluster(input));
+  RETURN_IF_ERROR(rolling_order(input, {params.node}));
+  const NodeState& node = *input.fleet.find(params.node);
+  std::string obstacle = describe_permit_obstacle(input, node);
+  if (input.fleet.nodes.size() == 1) obstacle = "it is the only node";
+  if (!obstacle.empty()) {
+    return refusal(Reason::NodeCannotBeSpared,
+                   "cannot eject " + params.node.value + ": " + obstacle + ". Nothing was changed",
+                   {.fix = {"skep status"}});
+  }
+  Plan result{.title = "Eject " + params.node.value + (params.automatic ? ", which is slow" : "")};
+  using enum StepKind;
+  append_steps(result.steps, params.node, {Reserve, Drain, Stop, StayOut, Start});
+  return result;
+}
+
+std::optional<EjectParams> implied_ejection(const PolicyInput& input, const NodeState& slow) {
+  if (!may_eject_automatically(input) || current_operation(input.state) != nullptr ||
+      !is_known_serving(input, slow) || is_working_for_skep(*slow.health)) {
+    return std::nullopt;
+  }
+  EjectParams params{.node = slow.name, .duration = kFirstTimeOut, .automatic = true};
+  const Operation* last = last_ejection(input.state, slow.name);
+  if (last == nullptr) return params;
+  const Duration since = input.now.utc - last->step_started_at;
+  if (last->state == OperationState::Failed && since < kPauseAfterFailure) return std::nullopt;
+  if (last->state == OperationState::Aborted && since < kPauseAfterAbort) return std::nullopt;
+  if (since < kRelapseTime) {
+    params.duration =
+        std::clamp(2 * std::get<EjectParams>(last->params).duration, kFirstTimeOut, kMaxTimeOut);
+  }
+  return params;
+}
+
+/// Waits until the member's time is over, or until it is needed.
+Outcome stay_out(const StepInput& input) {
+  const Duration wanted = std::get<EjectParams>(input.operation.params).duration;
+  const Duration time_out =
+      std::max(input.elapsed, input.now.utc - input.operation.step_started_at);
+  if (input.node == nullptr || time_out >= wanted) return Done{};
+  if (std::string recall = describe_recall(input, time_out); !recall.empty())
+    return Done{.state = StepState::Canceled, .cause = std::move(recall)};
+  return Wait{"it returns within " + plural((wanted - time_out + 59s) / 1min, "minute")};
+}
+
+}  // namespace skep::coordinator::operations

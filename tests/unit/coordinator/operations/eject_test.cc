@@ -1,0 +1,100 @@
+#include <gmock/gmock.h>
+
+#include "common/reasons/operations.h"
+#include "tests/fakes/coordinator/bring_up.h"
+
+namespace skep::coordinator {
+namespace eject_test {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+class EjectTest : public testing::Test {
+ protected:
+  void start(int nodes, SlowMemberPolicy policy = SlowMemberPolicy::Auto) {
+    for (int number = 4; number <= nodes; ++number)
+      harness.config().nodes.push_back({.name = node(number)});
+    harness.config().slow_member = policy;
+    harness.cluster.reports_roles = true;
+    ASSERT_FALSE(harness.up().error);
+    for (int number = 1; number <= nodes; ++number) {
+      harness.agent(number).workload = {
+          .gcache_size = gib(8), .gcache_rate = kib(1), .recent = {.period = 10s, .paused = 5s}};
+    }
+    ASSERT_LT(harness.run(WatchRequest{}, 1min).verdict.severity, Severity::Critical);
+  }
+  void slow_down(int number) {
+    harness.agent(number).workload->flow_control = {20s, 10s, 10s, 20s, 2};
+  }
+
+  /// Returns the time out of each ejection so far.
+  std::vector<Duration> ejections_after(Duration time) {
+    std::vector<Duration> times;
+    for (const OperationView& operation : harness.run(WatchRequest{}, time).operations)
+      times.push_back(std::get<EjectParams>(operation.params).duration);
+    return times;
+  }
+
+  BringUp harness;
+};
+
+TEST_F(EjectTest, OfThreeNodesNoneIsEjectedByDefault) {
+  start(3);
+  slow_down(2);
+  EXPECT_THAT(ejections_after(3min), IsEmpty());
+  const auto fix = harness.observe().nodes.at(1).why.explanation.fix;
+  EXPECT_THAT(fix, testing::Contains(testing::StartsWith("skep eject sw2")));
+}
+
+TEST_F(EjectTest, ASlowMemberStaysOutForLongerEachTime) {
+  start(4);
+  slow_down(2);
+  EXPECT_THAT(ejections_after(20s), IsEmpty());
+  EXPECT_THAT(ejections_after(90s), ElementsAre(2min));
+  EXPECT_FALSE(harness.agent(2).database.running);
+  EXPECT_THAT(ejections_after(4min), ElementsAre(2min, 4min));
+}
+
+TEST_F(EjectTest, NoneIsEjectedIfTwoAreSlowOrOneIsMissingOrTheOperatorSaysSo) {
+  start(5);
+  slow_down(2);
+  slow_down(3);
+  EXPECT_THAT(ejections_after(2min), IsEmpty());
+  harness.agent(3).workload->flow_control = {};
+  harness.config().slow_member = SlowMemberPolicy::Report;
+  EXPECT_THAT(ejections_after(2min), IsEmpty());
+  harness.config().slow_member = SlowMemberPolicy::Eject;
+  harness.power_off(5);
+  EXPECT_THAT(ejections_after(2min), IsEmpty());
+}
+
+TEST_F(EjectTest, TheMemberReturnsWhileAnIstIsStillPossible) {
+  start(3);
+  EXPECT_FALSE(
+      harness.run(OperateRequest{.operation = EjectParams{node(2), 1h}, .detach = true}).error);
+  ejections_after(5min);
+  EXPECT_FALSE(harness.agent(2).database.running);
+  harness.agent(1).workload->gcache_rate = mib(16);  // That fills it in under nine minutes.
+  ejections_after(30s);
+  EXPECT_TRUE(harness.agent(2).database.running);
+}
+
+TEST_F(EjectTest, TheMemberReturnsWhenAnotherFails) {
+  start(4);
+  harness.run(OperateRequest{.operation = EjectParams{node(2), 1h}, .detach = true});
+  harness.power_off(3);
+  ejections_after(1min);
+  EXPECT_TRUE(harness.agent(2).database.running);
+}
+
+TEST_F(EjectTest, TheCommandRefusesWhileAnotherMemberIsOut) {
+  start(3);
+  harness.power_off(3);
+  const View view = harness.run(OperateRequest{.operation = EjectParams{node(2), 1h}});
+  EXPECT_EQ(view.error.value().reason, Reason::NodeCannotBeSpared);
+  EXPECT_TRUE(harness.agent(2).database.running);
+}
+
+}  // namespace eject_test
+}  // namespace skep::coordinator
