@@ -52,6 +52,7 @@ void FaultInjector::start() {
   schedule(Fault::ClientPortBlocked, [this] { block_client_port(random_node()); });
   schedule(Fault::TablesDamaged, [this] { damage_tables(random_node()); });
   schedule(Fault::SchemaDiffers, [this] { add_local_table(random_node()); });
+  schedule(Fault::MemberSlow, [this] { slow_down_member(random_node()); });
 }
 
 void FaultInjector::schedule(Fault fault, std::function<void()> callback) {
@@ -175,6 +176,20 @@ void FaultInjector::make_read_only(const NodeId& node) {
   };
   set(true);
   env_.queue.after(env_.rng.between(1s, 60s), [set] { set(false); });
+}
+
+void FaultInjector::slow_down_member(const NodeId& node) {
+  GaleraModel& galera = datacenter_.cluster.galera;
+  if (!galera.is_synced(node) || galera.variables(node).slow_since) return;
+  env_.trace.log("db-" + node.value, "is slow");
+  galera.variables(node).slow_since = env_.queue.now();
+  env_.recorder.slowed.insert(node);
+  env_.queue.after(env_.rng.between(50s, 120s), [this, &galera, node] {
+    galera.variables(node).slow_since.reset();
+    if (galera.is_synced(node) || datacenter_.existing().empty() || env_.rng.percent(30)) return;
+    ++env_.stats.faults["crash-during-ejection"];
+    datacenter_.cut_power(random_node());
+  });
 }
 
 void FaultInjector::block_client_port(const NodeId& node) {

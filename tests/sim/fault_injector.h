@@ -32,6 +32,7 @@ class FaultInjector {
   void slow_disk(SimMachine& machine);
   void make_read_only(const NodeId& node);
   void block_client_port(const NodeId& node);
+  void slow_down_member(const NodeId& node);
   void damage_tables(const NodeId& node);
   void add_local_table(const NodeId& node);
   void send_foreign_spec(const NodeId& node);

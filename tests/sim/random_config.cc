@@ -64,6 +64,8 @@ Config random_config(Rng& rng, std::size_t min_nodes, std::size_t max_nodes) {
   if (rng.percent(kManualRecoveryPercent)) config.recover = RecoveryMode::Manual;
   config.disk = random_disk_spec(rng);
   config.report_drift = rng.percent(kReportDriftPercent);
+  // A copy of the generator leaves the runs of older seeds as they were.
+  config.slow_member = static_cast<SlowMemberPolicy>(Rng(rng).below(3));
   return config;
 }
 

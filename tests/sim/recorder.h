@@ -66,6 +66,7 @@ struct Recorder {
   std::vector<Disruption> disruptions;
   std::vector<NodeId> permits;           ///< Permit holders, in the order of issue.
   std::vector<NodeId> planned_stops;     ///< Members that operations have ordered to stop.
+  std::set<NodeId> slowed;               ///< Members that a fault has made slow.
   std::vector<NodeId> created_machines;  ///< By the provider, in the order of creation.
   std::vector<Wait> waits;
   std::vector<Leak> leaks;

@@ -96,6 +96,7 @@ std::unique_ptr<Checker> check_ledger_durability();
 std::unique_ptr<Checker> check_accurate_health();
 std::unique_ptr<Checker> check_term_fencing();
 std::unique_ptr<Checker> check_one_member_out();
+std::unique_ptr<Checker> check_safe_ejection();
 std::unique_ptr<Checker> check_redundancy_preserved();
 std::unique_ptr<Checker> check_no_extra_machines();
 std::unique_ptr<Checker> check_same_series_sst();

@@ -81,6 +81,7 @@ constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::OperationAborted,     "operation-aborted",            8,      30},
     {Fault::RotationAsked,        "rotation-asked",               1,       4},
     {Fault::RestoreAsked,         "restore-asked",                1,       4},
+    {Fault::MemberSlow,           "member-slow",             15'000,  90'000},
 }};
 // clang-format on
 
@@ -142,7 +143,8 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
         (row.fault >= Fault::SchemaChanges && row.fault <= Fault::JoinerAhead) ||
         (row.fault > Fault::LedgerLost && row.fault < Fault::TakenDown) ||
         row.fault > Fault::Unattended;
-    Rng& source = row.fault == Fault::LostVote ? vote_rng : added_later ? side_rng : rng;
+    const bool added_last = row.fault == Fault::LostVote || row.fault == Fault::MemberSlow;
+    Rng& source = added_last ? vote_rng : added_later ? side_rng : rng;
     const std::uint64_t rate = row.min_period + source.below(row.max_period - row.min_period + 1);
     const bool enabled = source.percent(enable_percent) && !fault_free;
     const bool is_boosted = is_listed(options.boosted, row.fault);
@@ -159,6 +161,8 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
     if (rate > 0)
       profile.faults_end = std::max(profile.faults_end, Tick{} + rng.between(100s, 240s));
   }
+  if (profile.rate(Fault::Unattended) == 0)
+    profile.rates[static_cast<std::size_t>(Fault::MemberSlow)] = 0;
   // Usually let the bring-up finish undisturbed, so that the faults hit the unattended cluster.
   if (profile.rate(Fault::Unattended) > 0 && rng.percent(70)) {
     profile.faults_start = Tick{} + 100s;

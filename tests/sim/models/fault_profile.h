@@ -82,8 +82,11 @@ enum class Fault : std::uint8_t {
   OperationAborted,    ///< At one in N turns during an operation.
   RotationAsked,       ///< `skep rotate`.
   RestoreAsked,        ///< `skep restore`.
+
+  // Injected like the timed faults above, in runs that have unattended periods.
+  MemberSlow,  ///< A member causes flow control. If it is ejected, another may crash.
 };
-inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::RestoreAsked) + 1;
+inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::MemberSlow) + 1;
 
 /// Returns the name that the command line uses for the fault.
 std::string_view fault_name(Fault fault);

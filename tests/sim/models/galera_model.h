@@ -112,7 +112,8 @@ struct ClientVariables {
   /// Counts the statements that have created or dropped a table on this member alone. If it is odd,
   /// the table exists.
   std::uint64_t local_ddl = 0;
-  bool runs_events = false;  ///< event_scheduler.
+  bool runs_events = false;          ///< event_scheduler.
+  std::optional<Tick> slow_since{};  ///< It has been requesting flow control since then.
 };
 
 class GaleraModel {

@@ -46,7 +46,12 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
         {"wsrep_last_committed", std::to_string(db.position.seqno)},
         {"wsrep_ready", "OFF"}};
   }
+  const Duration slow = env_.queue.now() - db.variables.slow_since.value_or(env_.queue.now());
+  const std::string pauses = std::to_string(slow.count() / 100);
   return std::map<std::string, std::string>{
+      {"wsrep_flow_control_paused_ns", std::to_string(slow.count() * 850'000)},
+      {"wsrep_flow_control_sent", pauses},
+      {"wsrep_flow_control_recv", pauses},
       {"wsrep_incoming_addresses", incoming_addresses(db)},
       {"wsrep_local_state_comment", local_state(db)},
       {"wsrep_cluster_status", reports_primary(db) ? "Primary" : "non-Primary"},
