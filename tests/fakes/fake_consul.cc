@@ -29,6 +29,10 @@ std::optional<agent::HttpResult> handle_gossip(FakeQuorum& quorum, const std::st
     for (const auto& address : reachable) quorum.credentials[address].change_keys(call);
     return ok(Json::object());
   }
+  if (path.starts_with("/v1/agent/join/")) {
+    quorum.seen_leaving.erase(self);
+    return ok(Json::object());
+  }
   if (path == "/v1/agent/leave") {
     quorum.up.erase(self);
     quorum.left.insert(self);
@@ -82,6 +86,7 @@ agent::EffectResult FakeConsul::handle(const agent::CallConsul& call) {
     return Error{Code::Unavailable, "consul: connection refused"};
   }
   if (call.path == "/v1/status/leader") {
+    if (quorum_.seen_leaving.contains(address_)) return ok("");
     if (!quorum_.voters.empty() && quorum_.polls_until_leader > 0) --quorum_.polls_until_leader;
     return ok(quorum_.leader());
   }

@@ -28,6 +28,7 @@ struct FakeQuorum {
   std::map<std::string, std::string> kv;  // Values by request path, "/v1/kv/...".
   std::set<std::string> serving;          // The addresses of nodes with a registered service.
   std::set<std::string> left;             // The addresses of nodes that left gracefully.
+  std::set<std::string> seen_leaving;     // Those that the leader ignores until they join again.
   std::set<std::string> failed_clients;   // Node names, until they are pruned.
   std::set<std::string> stale_services;   // IDs that the catalog lists for every node.
   FakeClusterStore store;

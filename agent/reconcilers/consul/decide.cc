@@ -174,7 +174,8 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
                            (facts.quorum_recovery.state == QuorumRecoveryState::NoState
                                 ? std::string(kNoRaftStateHint)
                                 : ""),
-                .recheck_after = Duration(500)};
+                .recheck_after = Duration(500),
+                .on_timeout = announce_return(facts, desired)};
   }
   if (auto step = update_credentials(facts, desired)) return *std::move(step);
   if (!facts.loaded_revision) return await_local_agent();
@@ -192,7 +193,8 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (const std::size_t voters = count_voters(facts, desired); voters < desired.servers.size()) {
     return Wait{.reason = Reason::AwaitingConsulVoters,
                 .message = "waiting for all Consul servers to become voters (" +
-                           describe_count(voters, desired) + " so far)"};
+                           describe_count(voters, desired) + " so far)",
+                .on_timeout = announce_return(facts, desired)};
   }
   return Satisfied{};
 }

@@ -1,5 +1,6 @@
 #include "agent/reconcilers/consul/membership.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "common/reasons/docker.h"
@@ -10,6 +11,8 @@ namespace {
 
 /// Consul responds only after the news has spread, and a server then drains its requests for 5 s.
 constexpr Duration kLeaveTimeout{30'000};
+/// Longer than an election takes.
+constexpr Duration kAnnouncementDelay{15'000};
 
 }  // namespace
 
@@ -42,6 +45,19 @@ std::optional<Decision> leave_cluster(const Facts& facts, const Desired& desired
                            .token = protocol::consul_recovery_token(desired.consul.acl.node_token)},
       .reprobe_on_failure = true,  // Consul may exit before it responds.
       .retry_key = "leave"};
+}
+
+std::optional<TimeoutAction> announce_return(const Facts& facts, const Desired& desired) {
+  const auto other = std::ranges::find_if(
+      facts.servers_alive, [&](const std::string& server) { return server != desired.address; });
+  if (!desired.bootstrapped || other == facts.servers_alive.end()) return std::nullopt;
+  return TimeoutAction{
+      .timeout = kAnnouncementDelay,
+      .change = {.description = "join Consul again",
+                 .effect = put(protocol::consul_recovery_token(desired.consul.acl.node_token),
+                               "/v1/agent/join/" + *other, ""),
+                 .reprobe_on_failure = true},
+      .exponential = true};
 }
 
 std::optional<Change> forget_removed_node(const Facts& facts, const Desired& desired) {

@@ -24,4 +24,10 @@ std::optional<Change> forget_removed_node(const Facts& facts, const Desired& des
 /// the token that registered the service, and forgets that token when it restarts.
 std::optional<Change> forget_stale_service(const Facts& facts, const Desired& desired);
 
+/// Returns what a node does if it stays without a leader or a vote although it reaches a server.
+/// Autopilot forces a failed server to leave. If that one returns at the same moment, the leader
+/// can list it as "leaving" for good, and never adds it to Raft again (1.8.7). A new join clears
+/// that.
+std::optional<TimeoutAction> announce_return(const Facts& facts, const Desired& desired);
+
 }  // namespace skep::agent::consul

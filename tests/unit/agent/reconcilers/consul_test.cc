@@ -47,6 +47,19 @@ TEST_F(ConsulTest, ReportsLiveServersWhileAwaitingLeader) {
   EXPECT_EQ(cluster.quorum.voters.size(), 3U);
 }
 
+TEST_F(ConsulTest, JoinsAgainIfTheLeaderTakesItForLeaving) {
+  bring_up();
+  cluster.quorum.seen_leaving = cluster.quorum.up;
+  Context context = support::context_of(0);
+  context.spec.galera.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
+  EXPECT_THAT(run(0, context), WaitsWith(Reason::AwaitingConsulLeader, "3 of 3"));
+  host.docker.changes.clear();
+  const WaitHistory waited{.reason = Reason::AwaitingConsulLeader, .elapsed = 15s};
+  auto end = support::run_pass(ConsulReconciler(context), host, waited);
+  EXPECT_EQ(support::outcome_of(end), "");
+  EXPECT_THAT(host.docker.changes, testing::IsEmpty());
+}
+
 // Recreating it needs a permit, which may in turn need this server for quorum.
 TEST_F(ConsulTest, UnpausesContainerBeforeRecreatingIt) {
   bring_up();
