@@ -138,9 +138,8 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
     reconcilers.insert({protocol::reconciler::kEngine, protocol::reconciler::kImages});
   if (before.image_sources != after.image_sources)
     reconcilers.insert(protocol::reconciler::kImages);
-  // A failed validation may have left a pull marker.
-  if (before.task && before.task->kind == protocol::TaskKind::ValidateSettings &&
-      before.task != after.task)
+  // A failed task may have left a pull marker.
+  if (before.task && before.task->loads_image() && before.task != after.task)
     reconcilers.insert(protocol::reconciler::kImages);
   if (before.consul != after.consul)
     reconcilers.insert({protocol::reconciler::kResolv, protocol::reconciler::kConsul});

@@ -26,7 +26,7 @@ class SessionTask : public Task {
     return (self.*handler_)(input, as<Rows>(input.result));
   }
 
-  std::vector<Effect> cleanup() const final { return {CloseSessions{}}; }
+  std::vector<Effect> cleanup() const override { return {CloseSessions{}}; }
 
  protected:
   using Handler = Result<Step> (Derived::*)(const TaskInput&, const Result<Rows>&);
@@ -38,9 +38,18 @@ class SessionTask : public Task {
     return Execute{activity_, std::move(statements)};
   }
 
-  Result<Step> rest(Duration duration, Handler handler) {
+  /// For steps other than statements. The handler finds the result in its TaskInput.
+  Result<Step> take(Step step, Handler handler) {
     handler_ = handler;
-    return Sleep{activity_, duration};
+    return step;
+  }
+
+  Result<Step> execute(Effect effect, Handler handler) {
+    return take(Execute{activity_, std::move(effect)}, handler);
+  }
+
+  Result<Step> rest(Duration duration, Handler handler) {
+    return take(Sleep{activity_, duration}, handler);
   }
 
   void set_activity(std::string activity) { activity_ = std::move(activity); }

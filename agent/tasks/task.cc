@@ -2,6 +2,7 @@
 
 #include "agent/tasks/accounts/apply_accounts.h"
 #include "agent/tasks/accounts/run_init_scripts.h"
+#include "agent/tasks/alter/alter_table.h"
 #include "agent/tasks/apply_settings.h"
 #include "agent/tasks/backup_job.h"
 #include "agent/tasks/check_upgrade.h"
@@ -42,6 +43,10 @@ std::unique_ptr<Task> make_task(const Context& context) {
       return std::make_unique<ChecksumTablesTask>();
     case TaskKind::RepairTable:
       return std::make_unique<RepairTableTask>();
+    case TaskKind::AlterTable:
+      if (context.spec.task->alter->phase == protocol::AlterPhase::CleanUp)
+        return std::make_unique<AlterCleanUpTask>();
+      return std::make_unique<AlterTableTask>();
     case TaskKind::Drain:
       break;
   }

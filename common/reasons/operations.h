@@ -52,6 +52,10 @@ REASON(UnknownUser)  // The applied skep.yaml declares no such user.
 REASON(PasswordUnknown)  // No member has confirmed the user's stored password.
 REASON(PasswordNotGenerated)  // Skep cannot rotate a password that the operator supplies.
 
+// Changing a table's definition.
+REASON(AlterRefused)  // `skep alter` cannot make this change safely.
+REASON(AlterInterrupted)  // `skep alter` has given up, and has left the table intact.
+
 // Repairing one table.
 REASON(TableNotRepairable)  // `skep repair` cannot rewrite this table safely.
 REASON(RepairOvertaken)  // The table or a member was replaced before the rows were rewritten.

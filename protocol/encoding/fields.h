@@ -783,6 +783,7 @@ void fields(M& m, F&& f) {
   f("job", m.job);
   f("checksums", m.checksums);
   f("repair", m.repair);
+  f("alter", m.alter);
   f("keeps_proxy", m.keeps_proxy);
 }
 

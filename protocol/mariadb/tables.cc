@@ -185,4 +185,11 @@ std::uint64_t next_chunk_size(std::uint64_t size, Duration took) {
   return std::clamp(took < kChunkDuration ? size * 2 : size / 2, kMinChunkRows, kMaxChunkRows);
 }
 
+Result<TableName> parse_table_name(const std::string& text) {
+  const std::size_t dot = text.find('.');
+  if (dot == 0 || dot == std::string::npos || dot + 1 == text.size())
+    return Error{Code::Invalid, "expected DATABASE.TABLE, such as shop.orders"};
+  return TableName{text.substr(0, dot), text.substr(dot + 1)};
+}
+
 }  // namespace skep::protocol

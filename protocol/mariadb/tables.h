@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "common/result.h"
 #include "common/sql.h"
 #include "common/time.h"
 
@@ -22,6 +23,9 @@ struct TableName {
 };
 
 /// Returns "shop.orders", for display.
+/// Parses DATABASE.TABLE without quotes. The first dot separates them.
+Result<TableName> parse_table_name(const std::string& text);
+
 inline std::string to_string(const TableName& name) {
   return name.database + "." + name.table;
 }

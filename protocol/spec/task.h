@@ -13,6 +13,7 @@
 #include "protocol/backup/job.h"
 #include "protocol/encoding/enum_names.h"
 #include "protocol/spec/accounts.h"
+#include "protocol/spec/alter.h"
 #include "protocol/spec/checksums.h"
 #include "protocol/spec/galera.h"
 #include "protocol/spec/repair.h"
@@ -33,13 +34,14 @@ enum class TaskKind : std::uint8_t {
   BackupJob,         // Has the backup service run TaskSpec::job. Withdrawing it cancels the job.
   ChecksumTables,    // Reads the page of tables that TaskSpec::checksums describes.
   RepairTable,       // Runs the phase of a table's repair that TaskSpec::repair describes.
+  AlterTable,        // Runs the phase of a schema change that TaskSpec::alter describes.
 };
 
 constexpr auto enum_names(TaskKind) {
-  return std::to_array<std::string_view>({"drain", "update_packages", "reboot", "validate_settings",
-                                          "apply_settings", "check_upgrade", "upgrade_tables",
-                                          "set_data_aside", "apply_accounts", "run_init_scripts",
-                                          "backup_job", "checksum_tables", "repair_table"});
+  return std::to_array<std::string_view>(
+      {"drain", "update_packages", "reboot", "validate_settings", "apply_settings", "check_upgrade",
+       "upgrade_tables", "set_data_aside", "apply_accounts", "run_init_scripts", "backup_job",
+       "checksum_tables", "repair_table", "alter_table"});
 }
 
 struct TaskSpec {
@@ -50,7 +52,12 @@ struct TaskSpec {
   std::optional<BackupJobRequest> job{};  // BackupJob.
   std::optional<ChecksumRequest> checksums{};  // ChecksumTables.
   std::optional<RepairRequest> repair{};       // RepairTable.
+  std::optional<AlterRequest> alter{};         // AlterTable.
   bool keeps_proxy = false;  // Drain: the proxy will keep running, so its clients may stay.
+
+  bool loads_image() const {
+    return kind == TaskKind::ValidateSettings || kind == TaskKind::AlterTable;
+  }
   bool operator==(const TaskSpec&) const = default;
 };
 

@@ -9,9 +9,8 @@ ImagesReconciler::ImagesReconciler(const Context& context)
       already_applied_(context.applied_spec &&
                        context.applied_spec->swarm.cluster == context.spec.swarm.cluster &&
                        context.effective_spec() == context.spec),
-      update_pending_(
-          context.settings_pending ||
-          (context.spec.task && context.spec.task->kind == protocol::TaskKind::ValidateSettings)) {
+      update_pending_(context.settings_pending ||
+                      (context.spec.task && context.spec.task->loads_image())) {
   if (!context.spec.down) desired_.images = context.spec.engine.images;
 }
 

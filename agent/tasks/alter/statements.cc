@@ -1,0 +1,152 @@
+#include "agent/tasks/alter/statements.h"
+
+#include <fmt/format.h>
+
+#include "common/strings.h"
+
+namespace skep::agent::tasks::alter {
+namespace {
+
+constexpr const char* kTableRights =
+    "SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, ALTER, INDEX, TRIGGER";
+/// In strict mode, ALTER TABLE fails rather than truncate a value.
+constexpr const char* kSession =
+    "SET NAMES utf8mb4, sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', autocommit = 1,"
+    " wsrep_OSU_method = TOI, wsrep_sync_wait = 1, max_statement_time = 0, wait_timeout = 31536000,"
+    " sql_big_selects = 1, sql_select_limit = DEFAULT, group_concat_max_len = 65536;\n";
+
+std::string sql_name(const protocol::TableName& table) {
+  return quote_identifier(table.database) + "." + quote_identifier(table.table);
+}
+
+std::string sql_name(const AlterRequest& request, Role role) {
+  return sql_name(scratch_table(request, role));
+}
+
+/// Returns the columns whose values a copy takes over.
+std::vector<std::string> copied_columns(const Definition& before, const Definition& after) {
+  std::vector<std::string> names;
+  for (const auto& [name, column] : after.columns) {
+    if (before.columns.contains(name) && !column.is_generated()) names.push_back(name);
+  }
+  return names;
+}
+
+}  // namespace
+
+protocol::TableName scratch_table(const AlterRequest& request, Role role) {
+  const char* suffix = role == Role::Trial ? "trial" : role == Role::Shadow ? "new" : "old";
+  return {request.table.database, fmt::format("_skep_{}_{}", request.id, suffix)};
+}
+
+Grants job_grants(const AlterRequest& request) {
+  Grants grants{kDescribeTables, kTableRights + (" ON " + sql_name(request.table))};
+  for (const Role role : {Role::Trial, Role::Shadow, Role::Old})
+    grants.push_back(kTableRights + (" ON " + sql_name(request, role)));
+  return grants;
+}
+
+std::string prepare_session() {
+  return kSession;
+}
+
+std::string create_trial_table(const AlterRequest& request) {
+  return fmt::format("USE {}; CREATE TABLE {} LIKE {};\n", quote_identifier(request.table.database),
+                     sql_name(request, Role::Trial), sql_name(request.table));
+}
+
+/// The change may end with a comment, so it comes last.
+std::string alter_table(const protocol::TableName& table, const std::string& change, bool instant) {
+  return fmt::format("ALTER TABLE {} {}{}", sql_name(table), instant ? "ALGORITHM=INSTANT, " : "",
+                     change);
+}
+
+/// At this isolation level, reading the rows locks none of them.
+std::string time_copy(const AlterRequest& request, const Definition& before,
+                      const Definition& after) {
+  std::vector<std::string> columns = copied_columns(before, after);
+  for (std::string& name : columns) name = quote_identifier(name);
+  return fmt::format(
+      "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; BEGIN; SET @start = SYSDATE(3);\n"
+      "SET STATEMENT max_statement_time = 1 FOR INSERT IGNORE INTO {0} ({2}) SELECT {2} FROM {1};\n"
+      "SELECT TIMESTAMPDIFF(MICROSECOND, @start, SYSDATE(3)) DIV 1000; ROLLBACK;\n",
+      sql_name(request, Role::Trial), sql_name(request.table), join(columns, ", "));
+}
+
+std::string copy_user(const AlterRequest& request) {
+  return fmt::format("skep_alter_{}", request.id);
+}
+
+/// Unlike a job account, it is replicated: the triggers must work on whichever member is the
+/// writer.
+std::string create_copy_account(const AlterRequest& request) {
+  return fmt::format(
+      "{0}SET old_passwords = OFF, @password = HEX(RANDOM_BYTES(24));\n"
+      "EXECUTE IMMEDIATE CONCAT('CREATE OR REPLACE USER {1}@localhost IDENTIFIED BY PASSWORD ',"
+      " QUOTE(PASSWORD(@password)));\n"
+      "GRANT {2} ON {3} TO {1}@localhost; GRANT {2} ON {4} TO {1}@localhost; SELECT @password;\n",
+      kSession, copy_user(request), kTableRights, sql_name(request.table),
+      sql_name(request, Role::Shadow));
+}
+
+std::vector<std::string> copy_arguments(const AlterRequest& request,
+                                        const std::string& defaults_file) {
+  return {
+      "--no-version-check", "--execute", "--alter=" + request.change, "--charset=utf8mb4",
+      "--new-table-name=" + scratch_table(request, Role::Shadow).table, "--no-swap-tables",
+      "--no-drop-new-table", "--no-drop-triggers",
+      // There is neither a replica to wait for, nor a foreign key.
+      "--recursion-method=none", "--alter-foreign-keys-method=none", "--force", "--no-check-plan",
+      // Chunks of 0.1 s, and none while flow control takes more than 5 % of the time.
+      "--chunk-time=0.1", "--max-flow-ctl=5", "--max-load=Threads_running=64",
+      "--critical-load=Threads_running=1000000", "--tries=copy_rows:100:0.25",
+      // The tool does not retry error 1020. On 10.11, it only warns about this variable.
+      "--set-vars=innodb_snapshot_isolation=OFF,max_statement_time=0", "--progress=time,2",
+      fmt::format("F={},D={},t={}", defaults_file, request.table.database, request.table.table)};
+}
+
+/// One statement reads both tables, so it sees them at the same moment.
+std::string compare_copy(const AlterRequest& request, const Definition& before,
+                         const Definition& after) {
+  std::string cells = "''";
+  for (const std::string& name : copied_columns(before, after)) {
+    const Column& from = before.columns.at(name);
+    const Column& to = after.columns.at(name);
+    const bool same_bytes = from.type == to.type && from.collation == to.collation;
+    cells += fmt::format(fmt::runtime(same_bytes ? ", IFNULL(CRC32({}), '-')" : ", ISNULL({})"),
+                         quote_identifier(name));
+  }
+  const std::string select = "SELECT COUNT(*), SUM(CRC32(CONCAT_WS(',', " + cells + "))) FROM ";
+  return select + sql_name(request.table) + " UNION ALL " + select +
+         sql_name(request, Role::Shadow) + ";\n";
+}
+
+std::string swap_tables(const AlterRequest& request) {
+  return fmt::format("RENAME TABLE {0} TO {1}, {2} TO {0};\n", sql_name(request.table),
+                     sql_name(request, Role::Old), sql_name(request, Role::Shadow));
+}
+
+std::string prevent_swap(const AlterRequest& request) {
+  return fmt::format(
+      "{}CREATE TABLE IF NOT EXISTS {} (id INT PRIMARY KEY) ENGINE=InnoDB;\n"
+      "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = {}"
+      " AND EVENT_OBJECT_TABLE = {} AND DEFINER = '{}@localhost';\n",
+      kSession, sql_name(request, Role::Old), quote_string(request.table.database),
+      quote_string(request.table.table), copy_user(request));
+}
+
+/// Without the shadow, the triggers would make every write fail.
+std::string drop_scratch_objects(const AlterRequest& request, const std::vector<SqlRow>& triggers) {
+  std::string sql;
+  for (const SqlRow& trigger : triggers)
+    sql += "DROP TRIGGER IF EXISTS " + sql_name({request.table.database, trigger.at(0)}) + ";\n";
+  for (const Role role : {Role::Shadow, Role::Trial, Role::Old})
+    sql += "DROP TABLE IF EXISTS " + sql_name(request, role) + ";\n";
+  return sql;
+}
+
+std::string drop_copy_account(const AlterRequest& request) {
+  return kSession + fmt::format("DROP USER IF EXISTS {}@localhost;\n", copy_user(request));
+}
+
+}  // namespace skep::agent::tasks::alter
