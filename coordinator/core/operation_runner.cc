@@ -54,7 +54,8 @@ OperationView to_view(const Operation& operation, Utc now) {
                      .obstacle = operation.obstacle,
                      .failure = operation.failure,
                      .params = operation.params,
-                     .suspended = !is_final(operation.state)};
+                     .suspended = !is_final(operation.state),
+                     .summary = operation.summary};
   const bool ended = is_final(operation.state);
   view.duration = (ended ? operation.step_started_at : now) - operation.started_at;
   if (!ended) {

@@ -33,6 +33,7 @@ Result<Plan> plan(const PolicyInput& input, const UpgradeParams& params);
 Result<Plan> plan(const PolicyInput& input, const GiveDiskParams& params);
 Result<Plan> plan(const PolicyInput& input, const ResyncParams& params);
 Result<Plan> plan(const PolicyInput& input, const RepairParams& params);
+Result<Plan> plan(const PolicyInput& input, const AlterParams& params);
 Result<Plan> plan(const PolicyInput& input, const SwitchoverParams& params);
 Result<Plan> plan(const PolicyInput& input, const EjectParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotatePasswordParams& params);
@@ -56,6 +57,7 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
                      const ReconfigureParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const UpgradeParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RepairParams&);
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const AlterParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RotateParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RestoreParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const CommandParams&);

@@ -60,6 +60,7 @@ class Transition {
   Decision complete_step(Done done) {
     entries_ = std::move(done.entries);
     superseded_ = std::move(done.superseded);
+    if (!done.summary.empty()) operation_.summary = std::move(done.summary);
     const Step completed = step();
     end_step(done.state);
     std::string message(step_title(completed.kind));

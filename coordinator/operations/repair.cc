@@ -23,8 +23,6 @@ constexpr Duration kRepairTaskTimeout = std::chrono::days(30);
 constexpr Duration kRepairRetryDelay{30'000};
 /// Members read their catalogs at different times, and a large one only every few minutes.
 constexpr Duration kCatalogAgreementTimeout = std::chrono::minutes(15);
-/// The share of each volume that must remain free.
-constexpr std::uint64_t kRepairReservePercent = 15;
 
 Error repair_refusal(const RepairParams& params, const std::string& obstacle) {
   return refusal(
@@ -48,18 +46,6 @@ bool has_other_definition(const NodeState& a, const NodeState& b,
     return digest.objects.size() < protocol::kMaxCatalogObjects ? 0 : digest.checksum;
   };
   return checksum(first->schemas) != checksum(second->schemas);
-}
-
-Bytes spare_space(const Fleet& fleet) {
-  std::optional<std::uint64_t> least;
-  for (const NodeState& node : fleet.nodes) {
-    if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
-    const protocol::Volume& volume = node.health->volumes.at("mysql");
-    const std::uint64_t usable = volume.size.count / 100 * (100 - kRepairReservePercent);
-    const std::uint64_t spare = usable - std::min(usable, volume.used.count);
-    least = std::min(least.value_or(spare), spare);
-  }
-  return Bytes{least.value_or(0)};
 }
 
 Outcome run_phase(const StepInput& input, RepairPhase phase) {

@@ -42,6 +42,7 @@ struct Done {
   std::vector<OperationId> superseded{};  // Suspended operations that end without unwinding.
   StepState state = StepState::Done;      // Failed or Skipped if the operation can do without it.
   std::string cause{};                    // Of that state, for the event log.
+  std::string summary{};                  // If not empty, it becomes Operation::summary.
 };
 /// Write `entries` to the ledger, then call the step again.
 struct Record {

@@ -246,6 +246,7 @@ View sanitize_view(View view) {
   for (OperationView& operation : view.operations) {
     scrub(operation.title);
     scrub(operation.activity);
+    scrub(operation.summary);
     scrub_error(operation.obstacle);
     scrub_error(operation.failure);
   }

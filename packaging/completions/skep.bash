@@ -40,7 +40,7 @@ _skep() {
   esac
   local choices
   case $command in
-    '') choices="init check plan up status top queries alerts ui why verify events logs diagnose credentials env restore backup recover restart rotate switchover eject replace resync repair scheduler acknowledge set-aside operation pause resume down rebuild uninstall machine serve state ssh sql import disk local --version $global" ;;
+    '') choices="init check plan up status top queries alerts ui why verify events logs diagnose credentials env restore backup recover restart rotate switchover alter eject replace resync repair scheduler acknowledge set-aside operation pause resume down rebuild uninstall machine serve state ssh sql import disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
     import) choices="status cutover abort --database --dry-run --check --from --password-file --ca-file $global" ;;
     credentials) choices="--rotate --password-only --format --ca-out $global" ;;
@@ -70,6 +70,7 @@ _skep() {
     'machine cancel') choices="$(_skep_nodes) --surplus --confirm $global" ;;
     rotate) choices="certificates ca gossip swarm agent-keys passwords all client-ca --finish $global" ;;
     switchover) choices="$(_skep_nodes) $global" ;;
+    alter) choices="--dry-run $global" ;;
     eject) choices="$(_skep_nodes) --for $global" ;;
     restart) choices="$(_skep_nodes) --all --reboot --update-packages $global" ;;
     operation) choices='list show resume abort' ;;

@@ -234,9 +234,9 @@ Command rebuild(World& world) {
 constexpr auto kSucceeds = OperationState::Succeeded;
 constexpr auto kFails = OperationState::Failed;
 
-// CommandParams and RepairParams are not listed: they stop no member, and their work is on rows,
-// which are not modeled.
-static_assert(std::variant_size_v<OperationParams> == 14, "add the new kind of operation below");
+// CommandParams, RepairParams and AlterParams are not listed: they stop no member, and their work
+// is on rows, which are not modeled.
+static_assert(std::variant_size_v<OperationParams> == 15, "add the new kind of operation below");
 
 constexpr Change kChanges[] = {
     {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},

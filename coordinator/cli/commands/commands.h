@@ -32,6 +32,13 @@ struct AdoptOptions {
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const AdoptOptions&);
 
+struct AlterOptions {
+  std::string table;  // "shop.orders"
+  std::string change;
+  bool dry_run = false;
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const AlterOptions&);
+
 struct AlertsTestOptions {};
 Result<int> execute(const Invocation&, const ClusterContext&, const AlertsTestOptions&);
 
@@ -383,17 +390,18 @@ Result<int> execute(const Invocation&, const ClusterContext&, const WhyOptions&)
 
 /// Selects a command and holds its options.
 using CommandOptions = std::variant<
-    AcknowledgeOptions, AdoptOptions, AlertsTestOptions, BackupCreateOptions, BackupEventsOptions,
-    BackupListOptions, BackupPruneOptions, BackupVerifyOptions, CancelOptions, CheckOptions,
-    CredentialsOptions, DiagnoseOptions, DiskGiveOptions, DownOptions, EnvOptions, EventsOptions,
-    ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions,
-    LocalListOptions, LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
-    OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
-    QueriesOptions, RebuildOptions, RecoverOptions, RepairOptions, ReplaceOptions, RestoreOptions,
-    ResumeOptions, ResyncOptions, RotateOptions, SchedulerOptions, ServeOptions,
-    SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions,
-    SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions, StateRestoreOptions,
-    StatusOptions, TopOptions, UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
+    AcknowledgeOptions, AdoptOptions, AlertsTestOptions, AlterOptions, BackupCreateOptions,
+    BackupEventsOptions, BackupListOptions, BackupPruneOptions, BackupVerifyOptions, CancelOptions,
+    CheckOptions, CredentialsOptions, DiagnoseOptions, DiskGiveOptions, DownOptions, EnvOptions,
+    EventsOptions, ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions,
+    LocalDestroyOptions, LocalListOptions, LocalStartOptions, LogsOptions, OperationAbortOptions,
+    OperationListOptions, OperationResumeOptions, OperationShowOptions, OrphansOptions,
+    PauseOptions, PlanOptions, QueriesOptions, RebuildOptions, RecoverOptions, RepairOptions,
+    ReplaceOptions, RestoreOptions, ResumeOptions, ResyncOptions, RotateOptions, SchedulerOptions,
+    ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions,
+    SqlOptions, SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions,
+    StateRestoreOptions, StatusOptions, TopOptions, UiOptions, UninstallOptions, UpOptions,
+    VerifyOptions, WhyOptions>;
 
 /// Loads skep.yaml, executes the command and prints any error. Returns the exit status.
 int run_command(const Invocation& invocation, const CommandOptions& options);

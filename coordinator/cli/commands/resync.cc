@@ -66,9 +66,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const RepairOptions& options) {
-  const std::size_t dot = options.table.find('.');
-  if (dot == 0 || dot == std::string::npos || dot + 1 == options.table.size())
-    return Error{Code::Invalid, "expected DATABASE.TABLE, such as shop.orders"};
+  ASSIGN_OR_RETURN(const auto table, protocol::parse_table_name(options.table));
   ASSIGN_OR_RETURN(const auto source, find_data_node(context, options.source));
   const std::string from = configured_name(source).value;
   print_stderr(fmt::format(
@@ -81,8 +79,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                          "repair from " + from)) {
     return not_confirmed(context.config.cluster, "--yes");
   }
-  const RepairParams params{{options.table.substr(0, dot), options.table.substr(dot + 1)}, source};
-  return run_operation(invocation, context, {.operation = params});
+  return run_operation(invocation, context, {.operation = RepairParams{table, source}});
 }
 
 }  // namespace skep::coordinator

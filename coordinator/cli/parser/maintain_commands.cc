@@ -36,6 +36,20 @@ void add_rolling_commands(const CommandGroup& group) {
                             switchover.options.params.emplace<SwitchoverParams>().node.value,
                             "Node name from skep.yaml (default: any other usable member)");
 
+  auto alter = group.add<AlterOptions>(
+      {.name = "alter",
+       .summary = "Change a table without pausing writes for long",
+       .details =
+           "A plain ALTER TABLE stops the commits of the whole cluster until it ends. This uses "
+           "ALGORITHM=INSTANT if it can, a plain ALTER TABLE if that takes under a second, "
+           "and otherwise a copy. It refuses what could drop rows or make the members differ.",
+       .examples = {"alter shop.orders \"ADD KEY (customer)\" --dry-run"}});
+  alter.app.add_option("TABLE", alter.options.table, "DATABASE.TABLE, unquoted")->required();
+  alter.app.add_option("CHANGE", alter.options.change, "What would follow the name in ALTER TABLE")
+      ->required();
+  alter.app.add_flag("--dry-run", alter.options.dry_run,
+                     "Only show the method, the space and the pause");
+
   auto eject = group.add<StartOperationOptions>(
       {.name = "eject",
        .summary = "Stop a slow member for a while",

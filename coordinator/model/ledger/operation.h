@@ -79,6 +79,7 @@ struct Operation {
   std::optional<Error> obstacle{};
   /// Set after a failure or an abort (Reason::OperationAborted). The remaining steps then unwind.
   std::optional<Error> failure{};
+  std::string summary{};  // For display: what it has found or done. Usually empty.
   bool operator==(const Operation&) const = default;
 };
 
@@ -117,6 +118,7 @@ void fields(protocol::Is<Operation> auto& m, auto&& f) {
   f("step_started_at_ms", m.step_started_at);
   f("obstacle", m.obstacle);
   f("failure", m.failure);
+  f("summary", m.summary);
 }
 
 /// Returns the text that progress output shows for a step: "Drain client connections".

@@ -117,6 +117,21 @@ void fields(protocol::Is<RepairParams> auto& m, auto&& f) {
   f("source", m.source);
 }
 
+/// Changes the definition of a table.
+struct AlterParams {
+  static constexpr std::string_view kName = "alter";
+  protocol::TableName table{};
+  std::string change{};  // What follows the table's name in ALTER TABLE.
+  bool dry_run = false;
+  bool operator==(const AlterParams&) const = default;
+};
+
+void fields(protocol::Is<AlterParams> auto& m, auto&& f) {
+  f("table", m.table);
+  f("change", m.change);
+  f("dry_run", m.dry_run);
+}
+
 /// Allows a node to erase and use a disk.
 struct GiveDiskParams {
   static constexpr std::string_view kName = "give_disk";
@@ -239,6 +254,6 @@ void fields(protocol::Is<CommandParams> auto& m, auto&& f) {
 using OperationParams =
     std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams, UpgradeParams,
                  GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams, RotateParams,
-                 RestoreParams, CommandParams, RepairParams, EjectParams>;
+                 RestoreParams, CommandParams, RepairParams, EjectParams, AlterParams>;
 
 }  // namespace skep::coordinator

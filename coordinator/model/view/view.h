@@ -181,6 +181,7 @@ struct OperationView {
   OperationParams params{};              // Never print these: settings may contain credentials.
   bool suspended = false;                // It is unfinished, but this run does not advance it.
   std::optional<Error> abort_refusal{};  // For the current operation: why it cannot be aborted.
+  std::string summary{};
 };
 
 /// The databases, users and init scripts of skep.yaml.

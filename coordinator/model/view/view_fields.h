@@ -171,6 +171,7 @@ void fields(M& m, F&& f) {
   f("params", m.params);
   f("suspended", m.suspended);
   f("abort_refusal", m.abort_refusal);
+  f("summary", m.summary);
 }
 
 template <protocol::Is<AccountsView> M, typename F>

@@ -134,6 +134,19 @@ OtherNodes check_other_nodes(const StepInput& input) {
   return others;
 }
 
+Bytes spare_space(const Fleet& fleet) {
+  constexpr std::uint64_t kReservePercent = 15;
+  std::optional<std::uint64_t> least;
+  for (const NodeState& node : fleet.nodes) {
+    if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
+    const protocol::Volume& volume = node.health->volumes.at("mysql");
+    const std::uint64_t usable = volume.size.count / 100 * (100 - kReservePercent);
+    const std::uint64_t spare = usable - std::min(usable, volume.used.count);
+    least = std::min(least.value_or(spare), spare);
+  }
+  return Bytes{least.value_or(0)};
+}
+
 Outcome run_task(const StepInput& input, protocol::TaskSpec task, Duration timeout) {
   if (input.node == nullptr) return Done{};
   const auto key = fact::kTask.of(input.name);

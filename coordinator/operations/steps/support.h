@@ -36,6 +36,9 @@ struct OtherNodes {
 };
 OtherNodes check_other_nodes(const StepInput& input);
 
+/// Returns what the fullest data volume can take before it is 85 % full.
+Bytes spare_space(const Fleet& fleet);
+
 /// Has the step's node run `task`, whose ID is assigned here. Returns Done once it has succeeded,
 /// and Failed if it fails or has no result after `timeout`.
 Outcome run_task(const StepInput& input, protocol::TaskSpec task, Duration timeout);

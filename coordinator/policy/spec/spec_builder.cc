@@ -126,6 +126,8 @@ protocol::ImageSources image_sources(const PolicyInput& input, std::vector<std::
       images.insert(images.end(), {change->from.image, change->to.image});
     if (const auto* restore = std::get_if<RestoreParams>(&operation.params))
       images.push_back(restore->server.image);
+    if (const auto* alter = std::get_if<AlterParams>(&operation.params); alter && !alter->dry_run)
+      images.emplace_back(protocol::kToolkitImage);
   }
   protocol::ImageSources sources = input.config.image_sources;
   std::erase_if(sources.archives, [&](const protocol::ImageArchive& archive) {

@@ -96,7 +96,8 @@ std::string operation_headline(const OperationView& operation, const Style& styl
   if (current == operation.steps.size()) {
     return fmt::format("{} {}{} after {}.\n", subject,
                        operation.state == OperationState::Aborted ? "was " : "", state,
-                       format_duration(operation.duration));
+                       format_duration(operation.duration)) +
+           (operation.summary.empty() ? "" : hanging_text("", operation.summary + ".", style));
   }
   const auto* work = std::get_if<CommandParams>(&operation.params);
   if (work != nullptr && !operation.failure) {
@@ -181,6 +182,7 @@ void operation_fields(Fields& f, const OperationView& operation) {
   f("started_at", operation.started_at);
   f("duration_s", operation.duration);
   f("activity", operation.activity);
+  f("summary", operation.summary, "What it has found or done. Usually empty.");
   f.nested("steps", operation.steps, [](Fields& s, const Step& step) {
     s("name", protocol::to_string(step.kind));
     s("title", step_title(step.kind));

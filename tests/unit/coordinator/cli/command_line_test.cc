@@ -242,9 +242,9 @@ TEST(CommandLineTest, EveryCommandHasHelpWithValidExamples) {
       }
     }
   }
-  // `restart` and `switchover` share StartOperationOptions, `scheduler` has two subcommands, and
-  // `import` three.
-  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> + 5);
+  // `restart`, `switchover` and `eject` share StartOperationOptions, `scheduler` has two
+  // subcommands, and `import` three.
+  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> + 6);
 }
 
 }  // namespace command_line_test

@@ -58,10 +58,11 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("params":{"replace":{"addresses":[],"lose_after":null,"nodes":["sw1"]}},)"
        R"("request_token":"","started_at_ms":0,"state":"running","step_started_at_ms":0,)"
        R"("steps":[{"duration_ms":0,"kind":"destroy_machine","node":"sw1","state":"pending"}],)"
-       R"("title":""}])"},
+       R"("summary":"","title":""}])"},
       {{fact::kMaintenance.of(kNode), Maintenance::Drained}, R"("drained")"},
       {{fact::kTask.of(kNode), protocol::TaskSpec{9, protocol::TaskKind::Reboot, server, server}},
-       R"({"checksums":null,"id":9,"job":null,"keeps_proxy":false,"kind":"reboot","previous":)" +
+       R"({"alter":null,"checksums":null,"id":9,"job":null,"keeps_proxy":false,)"
+       R"("kind":"reboot","previous":)" +
            server_json + R"(,"repair":null,"server":)" + server_json + "}"},
       {{fact::kCredential.of("gossip_key"), CredentialState{2, RotationPhase::Retire}},
        R"({"phase":"retire","version":2})"},
