@@ -20,11 +20,14 @@ class AccurateReports : public Checker {
       return outdated.front().value +
              "'s position report says that the member is running, minutes after it exited";
     }
+    for (const auto& [node, agent] : world.agents) {
+      if (agent->last_assigned() && agent->last_assigned()->spec.paused) last_pause_ = world.now;
+    }
     const auto& all = world.recorder.ready_reports;
     for (; checked_ < all.size(); ++checked_) {
       const Recorder::ReadyReport& report = all[checked_];
       ++check_count_;
-      if (report.reconciler == protocol::reconciler::kGalera &&
+      if (report.reconciler == protocol::reconciler::kGalera && !is_misled(world, report) &&
           world.galera.last_synced(report.node) + kMaxReportAge < report.at) {
         return report.node.value + " reported its member as ready, but it was not Synced";
       }
@@ -48,7 +51,16 @@ class AccurateReports : public Checker {
   }
 
  private:
+  /// garbd cannot be asked, so its agent relies on Consul's list of serving members. A paused node
+  /// does not remove itself from that list.
+  bool is_misled(const WorldState& world, const Recorder::ReadyReport& report) const {
+    const auto& assigned = world.agents.at(report.node)->last_assigned();
+    return assigned && assigned->spec.is_arbitrator() && last_pause_ &&
+           report.at <= *last_pause_ + kMaxReportAge;
+  }
+
   std::size_t checked_ = 0;
+  std::optional<Tick> last_pause_;
 };
 
 }  // namespace
