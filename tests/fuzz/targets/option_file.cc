@@ -44,7 +44,7 @@ bool read_options(std::string_view text) {
     CHECK(line.find('\n') == std::string::npos, "an option has a second line");
     CHECK(!line.starts_with('!') && !line.starts_with('['), "an option became a directive");
   }
-  return !resolved.lines.empty();
+  return resolved.lines != options::resolve({}, {}).lines;
 }
 
 }  // namespace
