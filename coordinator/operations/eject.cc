@@ -98,10 +98,9 @@ std::optional<EjectParams> implied_ejection(const PolicyInput& input, const Node
   const Duration since = input.now.utc - last->step_started_at;
   if (last->state == OperationState::Failed && since < kPauseAfterFailure) return std::nullopt;
   if (last->state == OperationState::Aborted && since < kPauseAfterAbort) return std::nullopt;
-  if (since < kRelapseTime) {
-    params.duration =
-        std::clamp(2 * std::get<EjectParams>(last->params).duration, kFirstTimeOut, kMaxTimeOut);
-  }
+  const auto& previous = std::get<EjectParams>(last->params);
+  if (previous.automatic && since < kRelapseTime)
+    params.duration = std::min(2 * previous.duration, kMaxTimeOut);
   return params;
 }
 

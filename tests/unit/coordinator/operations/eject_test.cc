@@ -56,6 +56,13 @@ TEST_F(EjectTest, ASlowMemberStaysOutForLongerEachTime) {
   EXPECT_THAT(ejections_after(4min), ElementsAre(2min, 4min));
 }
 
+TEST_F(EjectTest, TheOperatorsEjectionDoesNotLengthenTheNext) {
+  start(4);
+  harness.run(OperateRequest{.operation = EjectParams{node(2), 3min}, .detach = true});
+  slow_down(2);
+  EXPECT_THAT(ejections_after(5min), ElementsAre(3min, 2min));
+}
+
 TEST_F(EjectTest, NoneIsEjectedIfTwoAreSlowOrOneIsMissingOrTheOperatorSaysSo) {
   start(5);
   slow_down(2);
