@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "agent/clients/database.h"
 #include "agent/clients/probe_container.h"
 #include "agent/clients/tls_files.h"
@@ -16,10 +18,8 @@ namespace {
 
 /// Allows for one lost packet, which TCP sends again after a second.
 constexpr Duration kPeerDialTimeout{1'500};
-/// Prints each ADDRESS:PORT argument that neither accepts nor refuses a connection.
-constexpr const char* kPrintSilentPorts =
-    "for to; do (timeout 2 nc ${to%:*} ${to#*:} </dev/null >/dev/null; "
-    "[ $? != 143 ] || echo $to) & done; wait";
+constexpr std::uint16_t kSstPort = 4444;
+constexpr std::uint16_t kIstPort = 4568;
 
 /// Returns the ports for Raft and gossip, of the swarm and of Consul.
 std::vector<std::uint16_t> server_ports(const Node& node) {
@@ -41,6 +41,22 @@ RunTool print_silent_members(const protocol::NodeSpec& spec) {
       {"docker", "exec", "--user=mysql", database::container_name(spec), "sh", "-c", script, "sh"});
   for (const protocol::Peer& peer : spec.peers) tool.argv.push_back(peer.overlay_address + ":4567");
   return tool;
+}
+
+/// Returns ADDRESS:PORT for each connection that was neither accepted nor refused.
+Result<std::vector<std::string>> silent_ports(const Probes& probes, Results results) {
+  std::vector<std::string> silent;
+  for (std::size_t i = 0; i < std::min(probes.size(), results.size()); ++i) {
+    if (const auto* dial = std::get_if<Dial>(&probes[i])) {
+      ASSIGN_OR_RETURN(const auto result, as<DialResult>(results[i]));
+      if (result.outcome == DialOutcome::NoResponse)
+        silent.push_back(dial->address + ":" + std::to_string(dial->port));
+    } else {
+      ASSIGN_OR_RETURN(const auto output, tool_output(results[i]));
+      for (std::string& line : split_lines(output)) silent.push_back(std::move(line));
+    }
+  }
+  return silent;
 }
 
 }  // namespace
@@ -73,14 +89,7 @@ Probes probe_peer_ports(const Node& node) {
 }
 
 Finding check_peer_ports(const Node& node, Results results) {
-  const Probes probes = probe_peer_ports(node);
-  std::vector<std::string> silent;
-  for (std::size_t i = 0; i < results.size(); ++i) {
-    ASSIGN_OR_RETURN(const auto result, as<DialResult>(results[i]));
-    const auto& dial = std::get<Dial>(probes[i]);
-    if (result.outcome == DialOutcome::NoResponse)
-      silent.push_back(dial.address + ":" + std::to_string(dial.port));
-  }
+  ASSIGN_OR_RETURN(const auto silent, silent_ports(probe_peer_ports(node), results));
   if (silent.empty()) return std::nullopt;
   return Problem{
       .message = "new connections to " + join(silent, ", ") + " get no response",
@@ -133,20 +142,15 @@ Probes probe_galera_ports(const Node& node) {
   if (node.member.state != "Synced") return {};
   const std::string& self = node.spec.self().overlay_address;
   const std::string probe = network::probe_container_name(node.spec.node);
-  return {probe_tool({"docker", "exec", probe, "sh", "-c", kPrintSilentPorts, "sh", self + ":4444",
-                      self + ":4568"}),
-          print_silent_members(node.spec)};
+  return {Dial{self, kSstPort, kPeerDialTimeout, probe},
+          Dial{self, kIstPort, kPeerDialTimeout, probe}, print_silent_members(node.spec)};
 }
 
-Finding check_galera_ports(const Node& /*node*/, Results results) {
-  std::string silent;
-  for (const EffectResult& result : results) {
-    ASSIGN_OR_RETURN(const auto output, tool_output(result));
-    silent += output;
-  }
+Finding check_galera_ports(const Node& node, Results results) {
+  ASSIGN_OR_RETURN(const auto silent, silent_ports(probe_galera_ports(node), results));
   if (silent.empty()) return std::nullopt;
   return Problem{
-      .message = "new connections to " + join(split_lines(silent), ", ") + " get no response",
+      .message = "new connections to " + join(silent, ", ") + " get no response",
       .explanation = {.cause = "A firewall drops them. After a restart, this member may be unable "
                                "to rejoin or to receive a state transfer.",
                       .fix = {"Allow UDP 4789 and 7946 between all nodes, and TCP 4444, 4567 and "

@@ -18,7 +18,7 @@ std::optional<agent::ToolResult> answer_precondition(const agent::RunTool& tool)
   if (argv[0] == "stat" && argv[1] == "--file-system")
     return ToolResult{.out = "500000 4096 0 0 " + argv[3] + "\n"};
   const bool finds = argv[0] == "find" && (argv.back() == "-writable" || contains(argv, "-printf"));
-  const bool dials = argv.back().ends_with(":4567") || argv.back().ends_with(":4568");
+  const bool dials = argv.back().ends_with(":4567");
   if (finds || dials) return ToolResult{};
   return std::nullopt;
 }
