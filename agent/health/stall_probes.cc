@@ -19,7 +19,9 @@ constexpr Duration kMinSuspiciousWait{2'000};
 std::optional<Tick> waiting_since(const HealthState& state, Tick now) {
   const MemberRun& run = state.run;
   if (!state.member.answered || state.member.cluster_status != "Primary") return std::nullopt;
-  if (run.workload.is_paused()) return now - kHeartbeatInterval;
+  // A desynced member requests no flow control, however long its queue is.
+  const bool lags = state.member.state == "Donor/Desynced" && state.member.load.receive_queue > 0;
+  if (run.workload.is_paused() || lags) return now - kHeartbeatInterval;
   return run.commit_waiting_since ? run.commit_waiting_since : run.causal_read_since;
 }
 

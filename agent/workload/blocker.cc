@@ -163,6 +163,15 @@ std::optional<protocol::Blocker> blame_for_clients(const std::vector<Thread>& th
   return blame_lock_holder(threads, *waiter).value_or(protocol::Blocker{.kind = BlockerKind::Lock});
 }
 
+/// It pauses replication, and the appliers then look idle. The account `mysql` is that of SST and
+/// of Skep's backups, which release their locks.
+std::optional<protocol::Blocker> blame_global_lock(const std::vector<Thread>& threads) {
+  const Thread* holder = find_thread(threads, [](const Thread& thread) {
+    return thread.holds_lock() && thread.locked == "." && thread.statement.user != "mysql";
+  });
+  return holder == nullptr ? std::nullopt : std::optional(blame(BlockerKind::Lock, *holder));
+}
+
 }  // namespace
 
 bool is_schema_change(std::string_view statement) {
@@ -194,8 +203,10 @@ std::optional<protocol::Blocker> find_blocker(const Rows& threads) {
   for (const std::vector<std::string>& row : threads.rows) {
     if (auto thread = read_thread(row)) all.push_back(*std::move(thread));
   }
-  auto blocker = blame_for_appliers(all);
-  return blocker ? blocker : blame_for_clients(all);
+  for (const auto find : {blame_for_appliers, blame_for_clients, blame_global_lock}) {
+    if (auto blocker = find(all)) return blocker;
+  }
+  return std::nullopt;
 }
 
 }  // namespace skep::agent::workload

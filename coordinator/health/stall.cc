@@ -262,10 +262,15 @@ void check_local_waits(const NodeState& node, Conditions& conditions) {
         .explanation = explain_hung_disk(node.name);
   }
   const bool is_locked = report.blocker && report.blocker->kind == BlockerKind::Lock;
-  if (!is_locked || report.lock_wait < kMinLockWait || report.commits_blocked >= kMinStall) return;
+  // A desynced member holds up nobody else, so its wait is not reported as a stall.
+  const bool is_desynced = node.health->galera.state == "Donor/Desynced";
+  const Duration wait = is_desynced ? report.commits_blocked : report.lock_wait;
+  if (!is_locked || wait < kMinLockWait || (!is_desynced && report.commits_blocked >= kMinStall))
+    return;
   Cause cause = blame_lock(node.name, *report.blocker);
   const std::string message =
-      fmt::format("clients have waited for {}: {}", whole_seconds(report.lock_wait), cause.summary);
+      fmt::format("{} waited for {}: {}", is_desynced ? "replication has" : "clients have",
+                  whole_seconds(wait), cause.summary);
   conditions.warn(Reason::TableLocked, message).explanation = std::move(cause.explanation);
 }
 

@@ -86,6 +86,11 @@ TEST(Blocker, IsNotASchemaChangeThatItselfWaitsForALock) {
   EXPECT_EQ(blocker_among({ddl}), protocol::Blocker{.kind = BlockerKind::Lock});
 }
 
+TEST(Blocker, IsTheHolderOfAGlobalLockUnlessThatIsABackup) {
+  EXPECT_TRUE(blocker_among({kIdleApplier, {.id = "17", .user = "dump", .locked = "."}}));
+  EXPECT_FALSE(blocker_among({kIdleApplier, {.id = "17", .user = "mysql", .locked = "."}}));
+}
+
 TEST(Blocker, IsADeadlockIfOnlyAppliersHoldLocks) {
   const char* waiting = "Waiting for table metadata lock";
   const auto blocker = blocker_among(

@@ -126,5 +126,12 @@ TEST_F(StallTest, OneLockedTableIsOnlyAWarning) {
   EXPECT_FALSE(last.critical_after);
 }
 
+TEST_F(StallTest, ALockThatHasDesyncedAMemberIsOnlyAWarning) {
+  health(2).galera.state = "Donor/Desynced";
+  report(2) = {.commits_blocked = 40s, .blocker = lock};
+  EXPECT_THAT(findings(), HasSubstr("replication has waited for 40 s: session 13 of dump on sw2"));
+  EXPECT_EQ(last.reason, Reason::TableLocked);
+}
+
 }  // namespace stall_test
 }  // namespace skep::coordinator
