@@ -6,6 +6,7 @@
 
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
+#include "common/reasons/preconditions.h"
 #include "coordinator/model/view/availability.h"
 #include "coordinator/model/view/status_summary.h"
 
@@ -22,8 +23,9 @@ bool is_raft_condition(ReasonCode reason) {
 /// Returns true if `condition` is explained by `nodes`, which are paused or already have an alert.
 bool is_redundant(const ActiveCondition& condition, const View& view,
                   const std::set<NodeId>& nodes) {
-  // The node's alert may have fired before this cause was known.
-  if (condition.reason == Reason::VolumeUnresponsive) return false;
+  // The node's alert may have fired before these causes were known, or name only their effect.
+  if (condition.reason == Reason::VolumeUnresponsive || condition.reason == Reason::VolumeExhausted)
+    return false;
   if (!condition.node.empty()) return nodes.contains(condition.node);
   if (condition.reason == Reason::OperationBlocked || condition.reason == Reason::MemberEjected)
     return false;
@@ -71,7 +73,7 @@ bool is_health_condition(const Problem& problem) {
   return reason != Reason::NotMonitored && reason != Reason::ClusterNotServing &&
          reason != Reason::NodeLost && reason != Reason::NodeRefused &&
          reason != Reason::NodeNotServing && reason != Reason::OperationBlocked &&
-         reason != Reason::DataDiffers;
+         reason != Reason::DataDiffers && reason != Reason::CommitsStalled;
 }
 
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix) {

@@ -10,6 +10,7 @@
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
+#include "common/reasons/preconditions.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {
@@ -183,6 +184,15 @@ TEST_F(AlertsTest, SuppressedProblemKeepsAlertButDoesNotFire) {
   EXPECT_THAT(run_for({}, Duration(60'000)), SizeIs(1));
 }
 
+TEST_F(AlertsTest, AStallResolvesBeforeTrendsAreKnown) {
+  run_for({{.reason = Reason::CommitsStalled, .critical = true}}, Duration(2'000));
+  ASSERT_THAT(alerts.firing(), SizeIs(1));
+  alerts.update({}, now, AlertTracker::Unknown::Health);
+  now.tick += kAlertResolveDelay;
+  alerts.update({}, now, AlertTracker::Unknown::Health);
+  EXPECT_THAT(alerts.firing(), IsEmpty());
+}
+
 TEST_F(AlertsTest, DoesNotResolveUnobservableProblem) {
   run_for({lost("sw2")}, Duration(20'000));
   for (Duration passed{0}; passed < 2 * kAlertResolveDelay; passed += kStep) {
@@ -317,6 +327,13 @@ TEST(ProblemTest, LostNodeSuppressesItsConsequences) {
        .reason = Reason::AgentSilent,
        .message = "silent"}};
   EXPECT_THAT(alerting_problems(view), SizeIs(1));
+}
+
+TEST(ProblemTest, AFullVolumeAlertsBesideItsNode) {
+  View view = sample::degraded();
+  view.verdict.conditions = {
+      {.node = NodeId("sw2"), .severity = Severity::Critical, .reason = Reason::VolumeExhausted}};
+  EXPECT_THAT(alerting_problems(view), SizeIs(2));
 }
 
 TEST(ProblemTest, DonorAndFullyPausedClusterDoNotAlert) {
