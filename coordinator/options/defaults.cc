@@ -44,7 +44,7 @@ void add_monitoring_options(std::vector<Option>& server) {
 
 void add_lan_timers(std::vector<Option>& provider) {
   prepend_missing({{"evs.suspect_timeout", "PT1S"},
-                   {"evs.inactive_check_period", "PT0.1S"},
+                   {"evs.inactive_check_period", "PT0.25S"},
                    {"evs.keepalive_period", "PT0.1S"},
                    {"evs.join_retrans_period", "PT0.1S"}},
                   provider);
