@@ -117,7 +117,7 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
     const bool undetermined = unknown == Unknown::All ||
                               (unknown == Unknown::AllButAvailability &&
                                entry.problem.reason != Reason::ClusterNotServing) ||
-                              (unknown == Unknown::Health && is_health_condition(entry.problem));
+                              (unknown == Unknown::Health && needs_health_history(entry.problem));
     if (!present && undetermined) {
       ++it;
       continue;

@@ -68,7 +68,7 @@ void add_backup_problems(const View& view, std::vector<Problem>& problems) {
 
 }  // namespace
 
-bool is_health_condition(const Problem& problem) {
+bool needs_health_history(const Problem& problem) {
   const ReasonCode reason = problem.reason;
   return reason != Reason::NotMonitored && reason != Reason::ClusterNotServing &&
          reason != Reason::NodeLost && reason != Reason::NodeRefused &&

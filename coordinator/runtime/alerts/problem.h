@@ -27,9 +27,9 @@ struct Problem {
   bool operator==(const Problem&) const = default;
 };
 
-/// Returns true if `problem` comes from a health condition, not from the availability of a node,
-/// the cluster or the service.
-bool is_health_condition(const Problem& problem);
+/// Returns whether a service that has just started needs minutes of health samples to notice
+/// `problem`. Until then, its absence does not mean that it has ended.
+bool needs_health_history(const Problem& problem);
 
 /// Returns the critical problem that monitoring has stopped or cannot start because of `cause`.
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix);
