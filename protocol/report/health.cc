@@ -31,7 +31,7 @@ std::string describe_phase(const GaleraSample& sample) {
     case GaleraPhase::CatchingUp:
       return "catching up";
     case GaleraPhase::Donating:
-      return "sending a state transfer, or desynced";
+      return "donor or desynced";
     case GaleraPhase::Unresponsive:
       return sample.probe_error;
   }
