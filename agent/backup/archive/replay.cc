@@ -72,8 +72,7 @@ class ReplayStream {
 Result<std::uint64_t> write_replay(Repository& repository, const RestorePlan& plan, int descriptor,
                                    const ReplayProgress& progress) {
   Bytes done;
-  Bytes total;
-  for (const SegmentRecord& segment : plan.segments) total.count += segment.snapshot.size.count;
+  const Bytes total = plan.binlog_size();
   ReplayStream stream(repository, plan, descriptor);
   for (const SegmentRecord& segment : plan.segments) {
     RETURN_IF_ERROR(stream.append(segment));

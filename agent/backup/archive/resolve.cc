@@ -75,6 +75,12 @@ Result<RestorePlan> plan_from(Repository& repository, const Catalog& catalog,
 
 }  // namespace
 
+Bytes RestorePlan::binlog_size() const {
+  Bytes total;
+  for (const SegmentRecord& segment : segments) total.count += segment.snapshot.size.count;
+  return total;
+}
+
 Result<RestorePlan> resolve_target(Repository& repository, const Catalog& catalog,
                                    const protocol::RestoreTarget& target) {
   ASSIGN_OR_RETURN(const auto backups, choose_backups(catalog, target));
@@ -94,10 +100,8 @@ protocol::ResolvedTarget describe_plan(const Catalog& catalog, const RestorePlan
       .backup_time = plan.backup.time,
       .timeline = plan.backup.position.uuid,
       .series = plan.backup.series,
-      .data_size = plan.backup.data_size};
-  for (const SegmentRecord& segment : plan.segments) {
-    resolved.binlog_size.count += segment.snapshot.size.count;
-  }
+      .data_size = plan.backup.data_size,
+      .binlog_size = plan.binlog_size()};
   if (const OwnerRecord* owner = catalog.owner()) {
     resolved.owner_name = owner->cluster_name;
     resolved.owner = owner->cluster;

@@ -15,6 +15,8 @@ struct RestorePlan {
   std::vector<SegmentRecord> segments;  // In order. Empty if there is nothing to replay.
   std::string gtid;                     // Of the last transaction. Empty without binlogs.
   Utc time{};  // Of that transaction, or of the backup if there is nothing to replay.
+
+  Bytes binlog_size() const;
 };
 
 /// Reads the first and the last segment to confirm the plan. Fails like choose_backups(), like the

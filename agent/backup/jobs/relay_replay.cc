@@ -20,14 +20,15 @@ constexpr Bytes kRelayLogSize = mib(64);
 constexpr Bytes kRelayBufferSize = kib(256);
 constexpr const char* kRelayLogName = "relay.000001";
 
-/// Waits up to ten seconds for the replication thread to become idle, and then shows its status.
+/// Waits up to ten seconds for the replication threads to become idle, and then shows their status.
 /// Waiting in the server is much cheaper than starting a client for each check.
 constexpr const char* kAwaitReplay = R"(
 DELIMITER //
 BEGIN NOT ATOMIC waiting: FOR i IN 1..500 DO
   DO SLEEP(0.02);
-  IF NOT EXISTS (SELECT 1 FROM information_schema.processlist WHERE command = 'Slave_SQL'
-                 AND IFNULL(state, '') NOT LIKE '%has read all%') THEN LEAVE waiting; END IF;
+  IF NOT EXISTS (SELECT 1 FROM information_schema.processlist
+                 WHERE command IN ('Slave_SQL', 'Slave_worker')
+                 AND IFNULL(state, '') NOT RLIKE 'has read all|Waiting for work') THEN LEAVE waiting; END IF;
 END FOR; END //
 SHOW SLAVE STATUS)";
 
@@ -155,13 +156,14 @@ Result<void> uninstall_unused_plugins(ScratchServer& server,
 
 }  // namespace
 
-std::vector<std::string> replay_server_options() {
+std::vector<std::string> replay_server_options(unsigned threads) {
   // A server skips the events that have its own ID.
   return {"--server-id=4294967295",
-          "--relay-log=/tmp/relay",
-          "--relay-log-purge=OFF",
-          "--relay-log-info-file=/tmp/relay.info",
-          "--master-info-file=/tmp/master.info",
+          // They commit in the order of the binlog, and repeat a transaction that conflicts.
+          "--slave-parallel-threads=" + std::to_string(threads > 1 ? threads : 0),
+          "--slave-parallel-mode=optimistic", "--slave-parallel-max-queued=4M",
+          "--relay-log=/tmp/relay", "--relay-log-purge=OFF",
+          "--relay-log-info-file=/tmp/relay.info", "--master-info-file=/tmp/master.info",
           "--replicate-ignore-table=mysql.gtid_slave_pos"};
 }
 

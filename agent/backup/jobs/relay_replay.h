@@ -16,7 +16,7 @@
 namespace skep::backup {
 
 /// Returns the options that a server needs for replay_plan().
-std::vector<std::string> replay_server_options();
+std::vector<std::string> replay_server_options(unsigned threads);
 
 /// Returns the number of transactions. Fails with Reason::ReplayFailed, or like write_replay().
 Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan,

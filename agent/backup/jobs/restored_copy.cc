@@ -1,5 +1,7 @@
 #include "agent/backup/jobs/restored_copy.h"
 
+#include <thread>
+
 #include "agent/backup/jobs/relay_replay.h"
 #include "agent/backup/plan/backup_files.h"
 #include "agent/backup/plan/ownership.h"
@@ -8,12 +10,19 @@
 #include "common/files.h"
 #include "common/processes.h"
 #include "common/reasons/backup.h"
+#include "common/strings.h"
 
 namespace skep::backup {
 namespace {
 
-/// For the scratch server's redo log, temporary tablespace and relay log.
-constexpr Bytes kServerFilesSize = mib(160);
+/// For the scratch server's temporary tablespace and relay log.
+constexpr Bytes kServerFilesSize = mib(96);
+
+Bytes available_memory() {
+  const std::string text = read_file("/proc/meminfo").value_or("").value_or("");
+  return kib(
+      parse_integer<std::uint64_t>(trim(text_between(text, "MemAvailable:", "kB"))).value_or(0));
+}
 
 /// Only the series that made a backup can prepare it. An image that the repository names is never
 /// pulled.
@@ -30,9 +39,10 @@ Result<std::string> choose_image(const protocol::ServerSettings& server,
 }
 
 Result<void> download_backup(const JobContext& job, const BackupRecord& backup,
-                             Container& container) {
+                             RestoredCopy& copy) {
   ASSIGN_OR_RETURN(const auto tool,
-                   container.launch({"mbstream", "--extract", "--directory=/var/lib/mysql"}));
+                   copy.container->launch({"mbstream", "--extract", "--directory=/var/lib/mysql",
+                                           "--parallel=" + std::to_string(copy.sizes.threads)}));
   auto downloaded = job.repository.download(StreamRecord{backup.stream}, [&](int pipe) {
     auto moved = move_stream(pipe, tool->input(), [&](Bytes done) {
       job.progress("downloading", done, backup.stream.size);
@@ -50,7 +60,8 @@ Result<void> prepare_backup(RestoredCopy& copy) {
   const auto names = info_file_names("galera_info");
   for (const std::string& name : names) ::unlink((directory + name).c_str());
   const auto prepared =
-      copy.container->run({"mariadb-backup", "--prepare", "--target-dir=/var/lib/mysql"});
+      copy.container->run({"mariadb-backup", "--prepare", "--target-dir=/var/lib/mysql",
+                           "--use-memory=" + std::to_string(copy.sizes.buffer_pool.count)});
   if (!prepared) return blame_backup(prepared.error());
   for (const std::string& name : names) {
     const auto text = read_file(directory + name, kib(1));
@@ -63,7 +74,8 @@ Result<void> prepare_backup(RestoredCopy& copy) {
 
 Result<void> RestoredCopy::start_server() {
   if (server) return {};
-  ASSIGN_OR_RETURN(server, ScratchServer::start(*container, *scratch, replay_server_options()));
+  ASSIGN_OR_RETURN(
+      server, ScratchServer::start(*container, *scratch, replay_server_options(sizes.threads)));
   return {};
 }
 
@@ -73,20 +85,24 @@ Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog) 
   return resolve_target(job.repository, catalog, job.request.target);
 }
 
-Result<RestoredCopy> restore_copy(const JobContext& job, const BackupRecord& backup) {
+Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan) {
+  const BackupRecord& backup = plan.backup;
+  const ScratchSizes sizes = restore_sizes(backup.data_size, plan.binlog_size(), available_memory(),
+                                           std::thread::hardware_concurrency());
+  const Bytes needed{backup.data_size.count + sizes.redo_log.count + kServerFilesSize.count};
   const auto server = job.request.server.value_or(job.settings.server);
   ASSIGN_OR_RETURN(const auto image, choose_image(server, backup));
-  ASSIGN_OR_RETURN(auto scratch,
-                   ScratchDirectory::create(job.settings.paths.volume,
-                                            {backup.data_size.count + kServerFilesSize.count}));
+  ASSIGN_OR_RETURN(auto scratch, ScratchDirectory::create(job.settings.paths.volume, needed));
   ASSIGN_OR_RETURN(auto container, Container::start(*scratch, {.name = "skep-scratch",
                                                                .image = image,
-                                                               .options = server.settings}));
+                                                               .options = server.settings,
+                                                               .sizes = sizes}));
   RestoredCopy copy{.scratch = std::move(scratch),
                     .container = std::move(container),
+                    .sizes = sizes,
                     .result = describe_backup(backup)};
   job.progress("downloading", {}, backup.stream.size);
-  const auto downloaded = download_backup(job, backup, *copy.container);
+  const auto downloaded = download_backup(job, backup, copy);
   if (!downloaded) return copy.scratch->explain(downloaded.error());
   job.progress("preparing", {}, {});
   if (auto done = prepare_backup(copy); !done) return copy.scratch->explain(done.error());

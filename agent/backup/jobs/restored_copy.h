@@ -15,6 +15,7 @@ namespace skep::backup {
 struct RestoredCopy {
   std::unique_ptr<ScratchDirectory> scratch;
   std::unique_ptr<Container> container;
+  ScratchSizes sizes;
   std::optional<ScratchServer> server;       // Unset until something needs it.
   std::optional<protocol::Position> stored;  // What InnoDB had, before any replay.
   protocol::BackupJobResult result;
@@ -26,8 +27,9 @@ struct RestoredCopy {
 /// Resolves the job's target, after checking that this cluster may restore from the repository.
 Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog);
 
-/// Downloads and prepares a backup. Fails with Reason::BackupImageMissing or Reason::BackupDamaged.
-Result<RestoredCopy> restore_copy(const JobContext& job, const BackupRecord& backup);
+/// Downloads and prepares the plan's backup. Fails with Reason::BackupImageMissing or
+/// Reason::BackupDamaged.
+Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan);
 
 /// Replays the plan's segments on a copy of its backup. Fails like check_position() or
 /// replay_plan().

@@ -118,7 +118,7 @@ Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
   const auto staged = job.settings.paths.volume + "/" + std::string(agent::database::kStagedName);
   std::error_code ignored;  // The rename fails if anything is left.
   std::filesystem::remove_all(staged, ignored);
-  ASSIGN_OR_RETURN(auto copy, restore_copy(job, plan.backup));
+  ASSIGN_OR_RETURN(auto copy, restore_copy(job, plan));
   RETURN_IF_ERROR(roll_forward(job, plan, copy));
   job.progress("finishing", {}, {});
   const auto published = publish_copy(copy, backup, staged);

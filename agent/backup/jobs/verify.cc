@@ -22,19 +22,23 @@ Result<std::uint64_t> check_tables(RestoredCopy& copy) {
   return tables->size();
 }
 
-Result<protocol::BackupJobResult> check_copy(const JobContext& job, const Catalog& catalog,
-                                             const BackupRecord& backup, RestoredCopy copy) {
-  RETURN_IF_ERROR(check_position(copy, backup));
+RestorePlan plan_trial(const Catalog& catalog, const BackupRecord& backup) {
   RestorePlan plan{.backup = backup, .segments = sample_segments(catalog, backup)};
   if (!plan.segments.empty()) {
     const SegmentRecord& end = plan.segments.back();
     plan.gtid = to_string(protocol::Gtid{end.domain, end.server_id, end.last});
   }
+  return plan;
+}
+
+Result<protocol::BackupJobResult> check_copy(const JobContext& job, const RestorePlan& plan,
+                                             RestoredCopy copy) {
+  RETURN_IF_ERROR(check_position(copy, plan.backup));
   RETURN_IF_ERROR(roll_forward(job, plan, copy));
   job.progress("checking", {}, {});
   const auto tables = check_tables(copy);
   if (!tables) return copy.scratch->explain(tables.error());
-  auto result = describe_backup(backup);
+  auto result = describe_backup(plan.backup);
   result.tables = *tables;
   result.transactions = copy.result.transactions;
   return result;
@@ -48,9 +52,10 @@ Result<protocol::BackupJobResult> verify_backup(const JobContext& job) {
   ASSIGN_OR_RETURN(const auto backup, choose_backup_to_verify(catalog, job.request.target.backup));
   RETURN_IF_ERROR(check_may_restore(catalog, job.settings.cluster_name));
 
-  auto copy = restore_copy(job, backup);
+  const RestorePlan plan = plan_trial(catalog, backup);
+  auto copy = restore_copy(job, plan);
   const bool downloaded = copy.has_value();
-  auto result = copy ? check_copy(job, catalog, backup, std::move(*copy)) : copy.error();
+  auto result = copy ? check_copy(job, plan, std::move(*copy)) : copy.error();
   if (!result && !counts_against_backup(result.error(), downloaded)) return result;
   // A new cluster can try the backups of its predecessor, but must not write to its repository.
   const OwnerRecord* owner = catalog.owner();

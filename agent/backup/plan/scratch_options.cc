@@ -1,5 +1,7 @@
 #include "agent/backup/plan/scratch_options.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string_view>
 
@@ -7,6 +9,9 @@
 
 namespace skep::backup {
 namespace {
+
+constexpr Bytes kMaxScratchRedoLog = gib(4);
+constexpr unsigned kMaxScratchThreads = 16;
 
 // clang-format off
 constexpr std::string_view kDataOptionPrefixes[] = {
@@ -45,10 +50,9 @@ loose_character_set_collations=
 strict_password_validation=OFF
 aria_pagecache_buffer_size=8M
 key_buffer_size=1M
-innodb_buffer_pool_size=128M
 innodb_buffer_pool_load_at_startup=OFF
 innodb_buffer_pool_dump_at_shutdown=OFF
-innodb_log_file_size=64M
+innodb_doublewrite=OFF
 innodb_flush_log_at_trx_commit=0
 innodb_lock_wait_timeout=3600
 innodb_strict_mode=OFF
@@ -63,8 +67,21 @@ bool is_data_option(std::string_view line) {
 
 }  // namespace
 
-std::string scratch_option_file(const std::vector<std::string>& member) {
+ScratchSizes restore_sizes(Bytes data, Bytes binlogs, Bytes available, unsigned cores) {
+  const ScratchSizes least;
+  const Bytes useful{std::min(data.count + binlogs.count, available.count / 2)};
+  const Bytes buffer_pool = std::max(useful, least.buffer_pool);
+  // With a small redo log, a replay would mostly wait for checkpoints.
+  const Bytes redo_log{std::min(binlogs.count, buffer_pool.count) / 2};
+  return {.buffer_pool = buffer_pool,
+          .redo_log = std::clamp(redo_log, least.redo_log, kMaxScratchRedoLog),
+          .threads = std::clamp(cores, 1U, kMaxScratchThreads)};
+}
+
+std::string scratch_option_file(const std::vector<std::string>& member, const ScratchSizes& sizes) {
   std::string text(kScratchOptions);
+  text += fmt::format("innodb_buffer_pool_size={}M\ninnodb_log_file_size={}M\n",
+                      sizes.buffer_pool.count / mib(1).count, sizes.redo_log.count / mib(1).count);
   for (const std::string& line : member) {
     if (is_data_option(line)) text += line + "\n";
   }

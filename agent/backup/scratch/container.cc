@@ -4,7 +4,6 @@
 
 #include <future>
 
-#include "agent/backup/plan/scratch_options.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/clients/service_users.h"
 
@@ -55,7 +54,8 @@ Result<std::unique_ptr<Container>> Container::start(ScratchDirectory& scratch,
                                                     const ContainerSetup& setup) {
   const std::string files = scratch.control() + "/" + setup.name;
   auto file = create_database_file(files + ".passwd", passwd_text());
-  if (file) file = create_database_file(files + ".cnf", scratch_option_file(setup.options));
+  if (file)
+    file = create_database_file(files + ".cnf", scratch_option_file(setup.options, setup.sizes));
   if (!file) return file.error();
   // Docker may still be removing the container of the previous job.
   const std::string name = fmt::format("{}-{}", setup.name, ::getpid());

@@ -8,6 +8,7 @@
 #include <thread>
 #include <vector>
 
+#include "agent/backup/plan/scratch_options.h"
 #include "agent/backup/scratch/directory.h"
 #include "agent/backup/scratch/tool.h"
 #include "common/sql.h"
@@ -18,6 +19,7 @@ struct ContainerSetup {
   std::string name;
   std::string image;
   std::vector<std::string> options;  // The member's, as for scratch_option_file().
+  ScratchSizes sizes{};
   /// Host directories of the live member, to mount read-only in place of the scratch ones.
   std::string member_data;
   std::string member_socket;
