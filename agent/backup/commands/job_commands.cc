@@ -3,6 +3,8 @@
 
 #include "agent/backup/commands/commands.h"
 #include "agent/backup/jobs/run_job.h"
+#include "agent/backup/plan/restic_setup.h"
+#include "agent/backup/repository/patient_repository.h"
 #include "agent/backup/repository/restic_repository.h"
 #include "agent/backup/service/job_spool.h"
 #include "agent/backup/service/json_file.h"
@@ -29,6 +31,11 @@ Result<void> await_service(const protocol::BackupSettings& settings) {
     std::this_thread::sleep_for(kFollowInterval);
   }
   return {};
+}
+
+bool copies_backup(protocol::BackupJobKind kind) {
+  using enum protocol::BackupJobKind;
+  return kind == Create || kind == Verify || kind == Stage || kind == Extract;
 }
 
 /// Prints a job's progress at a limited rate, and times its phases. Thread-safe.
@@ -97,12 +104,17 @@ Result<void> cancel_command(const Invocation& invocation) {
 
 Result<void> run_job_command(const Invocation& invocation) {
   ASSIGN_OR_RETURN(const auto request, decode_json_text<BackupJobRequest>(invocation.input));
-  ASSIGN_OR_RETURN(const auto repository, open_repository(invocation.settings));
+  const bool is_long = copies_backup(request.kind);
+  ASSIGN_OR_RETURN(const auto repository,
+                   open_repository(invocation.settings, is_long ? kLongOutageLimit : Duration{}));
+  const SystemClock clock;
+  PatientRepository patient(*repository, clock,
+                            [](Duration time) { std::this_thread::sleep_for(time); });
   ProgressPrinter progress;
   ASSIGN_OR_RETURN(auto result,
                    run_job({.settings = invocation.settings,
                             .request = request,
-                            .repository = *repository,
+                            .repository = is_long ? patient : *repository,
                             .progress = std::bind_front(&ProgressPrinter::report, &progress)}));
   result.phases = progress.phases();
   return print_json(encode_json(BackupJobStatus{.result = result}));

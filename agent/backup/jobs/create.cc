@@ -20,7 +20,8 @@
 namespace skep::backup {
 namespace {
 
-/// mariadb-backup cannot release its locks while its output is blocked.
+/// mariadb-backup cannot release its locks while its output is blocked. Until it takes them, near
+/// its end, only restic's own limit applies.
 constexpr Duration kUploadStallTimeout{120'000};
 constexpr Duration kBackupExitDelay{5'000};
 /// The donor of an IST is finished sooner, and does not need the backup lock.
@@ -39,12 +40,20 @@ Error backup_interrupted(std::string message) {
           {.fix = {"Run `skep backup create` when `skep status` shows the member as Synced."}}};
 }
 
-Result<void> check_member_synced(const protocol::BackupSettings& settings) {
+/// Values of wsrep_local_state. A backup desyncs the member when it takes its locks.
+constexpr std::string_view kSyncedState = "4";
+constexpr std::string_view kDesyncedState = "2";
+
+Result<std::string> member_state(const protocol::BackupSettings& settings) {
   const auto rows = run_sql(settings.paths.socket, {"SHOW STATUS LIKE 'wsrep_local_state'"});
   if (!rows) return backup_interrupted("the member does not answer: " + rows.error().message);
+  return rows->empty() ? "" : rows->front().back();
+}
+
+Result<void> check_member_synced(const protocol::BackupSettings& settings) {
+  ASSIGN_OR_RETURN(const auto state, member_state(settings));
   // A member that the operator has desynced still applies all write sets.
-  const std::string state = rows->empty() ? "" : rows->front().back();
-  if (state == "4" || state == "2") return {};
+  if (state == kSyncedState || state == kDesyncedState) return {};
   return backup_interrupted("the member is not Synced");
 }
 
@@ -80,7 +89,8 @@ struct BackupRun {
 
   Result<void> produce(Container& container, int pipe) {
     ASSIGN_OR_RETURN(const auto tool, container.launch(backup_command()));
-    const auto forwarded = forward_mbstream(tool->output(), pipe, kUploadStallTimeout,
+    const auto is_unlocked = [this] { return member_state(job.settings) == kSyncedState; };
+    const auto forwarded = forward_mbstream(tool->output(), pipe, kUploadStallTimeout, is_unlocked,
                                             [this](const auto& so_far) { return observe(so_far); });
     const bool cut_off = !forwarded && forwarded.error().code == Code::Corrupt;
     if (forwarded || (cut_off && tool->exits_within(kBackupExitDelay))) {

@@ -37,6 +37,7 @@ struct Forwarder {
   int from;
   int to;
   Duration stall_timeout;
+  std::function<bool()> may_wait;
   StreamSummary summary{};
   Result<void> state{};
 
@@ -50,7 +51,9 @@ struct Forwarder {
   }
 
   bool can_write() {
-    if (state && !becomes_ready(to, POLLOUT, stall_timeout)) fail(stalled_upload(stall_timeout));
+    while (state && !becomes_ready(to, POLLOUT, stall_timeout)) {
+      if (!may_wait()) fail(stalled_upload(stall_timeout));
+    }
     return state.has_value();
   }
 
@@ -122,8 +125,9 @@ void forward_chunk(Forwarder& stream) {
 }  // namespace
 
 Result<StreamSummary> forward_mbstream(int from, int to, Duration stall_timeout,
+                                       const std::function<bool()>& may_wait,
                                        const StreamObserver& observe) {
-  Forwarder stream{.from = from, .to = to, .stall_timeout = stall_timeout};
+  Forwarder stream{.from = from, .to = to, .stall_timeout = stall_timeout, .may_wait = may_wait};
   while (stream.state && !stream.at_end()) {
     stream.state = observe(stream.summary);
     forward_chunk(stream);

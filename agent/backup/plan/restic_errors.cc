@@ -101,10 +101,11 @@ RepositoryProblem describe_repository_problem(ReasonCode reason) {
               {"Set backup.repository to an empty location and run `skep up`, or repair it:",
                "restic check --read-data  # names the damaged files and the repair commands"}};
     case Reason::RepositoryLocked:
-      return {Code::Unavailable,
-              "the backup repository is locked",
-              "Pruning cannot overlap with other work on the repository.",
-              {"Retry when that work has ended. The lock of a dead node expires in 7 minutes."}};
+      return {
+          Code::Unavailable,
+          "the backup repository is locked",
+          "Pruning cannot overlap with other work on the repository.",
+          {"Retry when that work has ended. The lock of a dead node expires within 20 minutes."}};
     case Reason::RepositoryAppendOnly:
       return {Code::Refused,
               "the backup repository does not allow deleting",
@@ -141,9 +142,11 @@ void ResticErrors::add(std::string_view line, Tick now) {
     text.erase(retry, text.find(':', retry) - retry);
     failing_since_ = failing_since_.value_or(now);
     const ReasonCode reason = classify_restic_text(text);
-    give_up_ = (reason != Reason::RepositoryUnreachable && reason != Reason::RepositoryFailed) ||
+    const bool unreachable = reason == Reason::RepositoryUnreachable;
+    const Duration limit = std::max(kTransferRetryLimit, unreachable ? outage_limit_ : Duration{});
+    give_up_ = (!unreachable && reason != Reason::RepositoryFailed) ||
                (contains(text, "<config") && now - started_ >= kOpenRetryLimit) ||
-               now - *failing_since_ >= kTransferRetryLimit;
+               now - *failing_since_ >= limit;
   }
   // After a permanent error, restic waits forever for content that it no longer reads.
   give_up_ = give_up_ || (text.starts_with("Save(<") && contains(text, ">) failed: "));

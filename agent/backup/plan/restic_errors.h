@@ -22,7 +22,10 @@ Error repository_error(ReasonCode reason, std::vector<std::string> evidence);
 /// Follows the standard error of one run of `restic --json`.
 class ResticErrors {
  public:
-  explicit ResticErrors(Tick started) : started_(started) {}
+  /// An unreachable server is tolerated for a few seconds, or for `outage_limit` once it has been
+  /// opened.
+  explicit ResticErrors(Tick started, Duration outage_limit = {})
+      : started_(started), outage_limit_(outage_limit) {}
 
   void add(std::string_view line, Tick now);
 
@@ -39,6 +42,7 @@ class ResticErrors {
 
  private:
   Tick started_;
+  Duration outage_limit_;
   std::optional<Tick> failing_since_;
   bool give_up_ = false;
   bool skipped_ = false;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "common/explanation.h"
 #include "common/mountinfo.h"
 #include "common/reasons/backup.h"
@@ -57,8 +59,8 @@ void add_sftp_access(ResticSetup& setup, const RepositoryAccess& access) {
       "--option=sftp.args=-F /dev/null -i {} -oIdentitiesOnly=yes -oBatchMode=yes "
       "-oUserKnownHostsFile={} -oGlobalKnownHostsFile=/dev/null -oStrictHostKeyChecking=yes "
       "-oCheckHostIP=no -oUpdateHostKeys=no -oLogLevel=ERROR -oConnectTimeout=15 "
-      "-oServerAliveInterval=5",
-      key, known_hosts));
+      "-oServerAliveInterval=5 -oServerAliveCountMax={}",
+      key, known_hosts, std::max<std::int64_t>(3, setup.outage_limit / std::chrono::seconds(5))));
 }
 
 MountEntry mount_containing(const std::vector<MountEntry>& mounts, const std::string& path) {
@@ -73,7 +75,7 @@ MountEntry mount_containing(const std::vector<MountEntry>& mounts, const std::st
 
 }  // namespace
 
-ResticSetup make_restic_setup(const protocol::BackupSettings& settings) {
+ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration outage_limit) {
   const RepositoryAccess& access = settings.backup.repository;
   const std::string& bundle = settings.paths.bundle;
   ResticSetup setup{
@@ -82,7 +84,8 @@ ResticSetup make_restic_setup(const protocol::BackupSettings& settings) {
       // The host's resolver modules do not match the bundled C library.
       .environment = {std::string("PATH=") + kResticSearchPath, "TZ=UTC", "GODEBUG=netdns=go"},
       .user = settings.user,
-      .cache = settings.paths.cache};
+      .cache = settings.paths.cache,
+      .outage_limit = outage_limit};
   setup.argv.push_back("--repository-file=" + add_restic_file(setup, location_with_login(access)));
   setup.argv.push_back("--password-file=" + add_restic_file(setup, access.password.reveal()));
   if (!access.ca.empty()) setup.argv.push_back("--cacert=" + add_restic_file(setup, access.ca));
@@ -98,6 +101,12 @@ ResticSetup make_restic_setup(const protocol::BackupSettings& settings) {
     setup.environment.push_back("TMPDIR=" + setup.cache);
   }
   return setup;
+}
+
+std::string many_connections_option(const std::string& location) {
+  const std::string backend =
+      location.starts_with('/') ? "local" : location.substr(0, location.find(':'));
+  return "--option=" + backend + ".connections=32";
 }
 
 Result<void> check_own_mount(const std::string& path, const std::string& data_path,

@@ -11,11 +11,16 @@
 
 #include "common/result.h"
 #include "common/secret.h"
+#include "common/time.h"
 #include "protocol/backup/settings.h"
 
 namespace skep::backup {
 
 inline constexpr const char* kResticSearchPath = "/usr/local/bin:/usr/bin:/bin";
+
+/// How long a backup or a restore lets restic repeat a request that fails. restic's own limit is 15
+/// minutes.
+inline constexpr Duration kLongOutageLimit = std::chrono::minutes(10);
 
 /// Passwords and keys are files in memory, which restic inherits as descriptors. It runs in its own
 /// /proc/PID, so that even its ssh, which closes descriptors, can open them as "fd/NUMBER".
@@ -27,9 +32,14 @@ struct ResticSetup {
   std::vector<Secret> files;             // Numbered from kFirstFile.
   std::optional<std::uint32_t> user;     // The uid and gid. Unset on the operator's computer.
   std::string cache;                     // The directory for the cache and temporary files, if any.
+  Duration outage_limit{};  // Replaces the usual limits on failing and hanging requests.
 };
 
-ResticSetup make_restic_setup(const protocol::BackupSettings& settings);
+ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration outage_limit = {});
+
+/// Returns the option that lets a command read many files at once. Each snapshot and each index is
+/// a small file, so a distant repository would otherwise deliver only a hundred a second.
+std::string many_connections_option(const std::string& location);
 
 /// Fails with Reason::RepositoryNotMounted if `path` is on the root file system or on that of
 /// `data_path`. Otherwise a share that failed to mount would be replaced by a local repository.

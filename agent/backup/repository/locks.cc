@@ -42,9 +42,12 @@ Result<Descriptor> lock_this_node(const ResticSetup& setup, LockMode mode, Tick 
 
 bool is_abandoned_lock(const ResticSetup& setup, const std::string& id) {
   const auto lock = parse_json(run_restic(setup, {"cat", "lock", id, "--no-lock"}).value_or(""));
+  if (!lock || !setup.user || json_int(*lock, "uid") != *setup.user) return false;
+  // A backup holds a shared lock, which it cannot renew during an outage.
+  const bool exclusive = json_at(*lock, "exclusive") == true;
+  const Duration age = kAbandonedLockAge + (exclusive ? Duration{} : kLongOutageLimit);
   // Skep's restic writes times in UTC, so they compare as text.
-  return lock && setup.user && json_int(*lock, "uid") == *setup.user &&
-         json_string(*lock, "time") < format_rfc3339(SystemClock().now().utc - kAbandonedLockAge);
+  return json_string(*lock, "time") < format_rfc3339(SystemClock().now().utc - age);
 }
 
 /// `unlock` removes the locks of this node's dead processes. Those of a dead node can only be

@@ -1,5 +1,6 @@
 #include "agent/backup/repository/pipe_io.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -9,6 +10,12 @@ namespace skep::backup {
 
 Error errno_error(std::string_view what) {
   return Error{Code::Unavailable, std::strerror(errno)}.within(what);
+}
+
+Result<Pipe> make_bulk_pipe() {
+  auto pipe = make_pipe();
+  if (pipe) ::fcntl(pipe->read.get(), F_SETPIPE_SZ, static_cast<int>(mib(1).count));
+  return pipe;
 }
 
 Result<void> write_fully(int descriptor, std::string_view bytes) {

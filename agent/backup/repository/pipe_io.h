@@ -7,12 +7,16 @@
 #include <string_view>
 
 #include "common/result.h"
+#include "common/spawn.h"
 #include "common/units.h"
 
 namespace skep::backup {
 
 /// Returns an error with `what` and the text of errno.
 Error errno_error(std::string_view what);
+
+/// Returns a pipe with a large buffer.
+Result<Pipe> make_bulk_pipe();
 
 Result<void> write_fully(int descriptor, std::string_view bytes);
 

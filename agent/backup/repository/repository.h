@@ -46,7 +46,7 @@ class Repository {
   /// Removes snapshots from the catalog, in no particular order. This frees no space.
   virtual Result<void> forget(const std::vector<SnapshotId>& snapshots) = 0;
 
-  /// Deletes the data that no snapshot uses. Uploads have to wait meanwhile.
+  /// Deletes the data that no snapshot uses, in steps between which uploads get their turn.
   virtual Result<void> free_space() = 0;
 
   /// Merges the index files, of which every upload adds one and reads all.

@@ -1,6 +1,5 @@
 #include "agent/backup/repository/restic_calls.h"
 
-#include <fcntl.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -15,17 +14,10 @@ namespace skep::backup {
 namespace {
 
 constexpr Bytes kMaxResticOutput = mib(16);
-constexpr int kBulkPipeSize = 1 << 20;
 
 /// With --stdin, restic would take the death of the producer for the end of the content. It runs
 /// this command instead, which reports that it has started and succeeds only after a confirmation.
 constexpr const char* kCopyAndConfirm = "echo >&4 && cat <&3 && read -r confirmed <&4";
-
-Result<Pipe> make_bulk_pipe() {
-  auto pipe = make_pipe();
-  if (pipe) ::fcntl(pipe->read.get(), F_SETPIPE_SZ, kBulkPipeSize);
-  return pipe;
-}
 
 /// Waits for data or the end of `pipe`, and returns true for data.
 bool has_more_data(int pipe) {

@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -38,15 +39,16 @@ namespace {
 class StallDetector {
  public:
   /// `content` is the read end of the upload's pipe. If it is not open, nothing counts as a stall.
-  StallDetector(pid_t restic, Descriptor content, Tick now)
-      : restic_(restic), content_(std::move(content)), progress_at_(now) {}
+  StallDetector(pid_t restic, Descriptor content, Duration limit, Tick now)
+      : restic_(restic), content_(std::move(content)), limit_(limit), progress_at_(now) {}
 
-  /// Returns true if restic has neither done I/O nor waited for content for 25 seconds.
+  /// Returns true if restic has neither done I/O nor waited for content for `limit`.
   bool is_stalled(Tick now);
 
  private:
   pid_t restic_;
   Descriptor content_;
+  Duration limit_;
   Tick progress_at_;
   std::uint64_t bytes_read_ = 0;
 };
@@ -65,7 +67,7 @@ bool StallDetector::is_stalled(Tick now) {
     bytes_read_ = bytes.value_or(0);
     progress_at_ = now;
   }
-  return now - progress_at_ >= kUploadStallLimit;
+  return now - progress_at_ >= limit_;
 }
 
 constexpr Duration kUnlockGracePeriod{5'000};
@@ -151,7 +153,8 @@ Result<std::unique_ptr<ResticProcess>> ResticProcess::start(
   if (child < 0) return errno_error("cannot start restic");
   if (child > 0) {
     Descriptor content(streams.content < 0 ? -1 : ::fcntl(streams.content, F_DUPFD_CLOEXEC, 0));
-    return std::make_unique<ResticProcess>(child, std::move(errors.read), std::move(content));
+    return std::make_unique<ResticProcess>(child, std::move(errors.read), std::move(content),
+                                           setup.outage_limit);
   }
   if (prepare_restic_child(descriptors, setup.user, parent)) {
     ::execve(argv[0], argv.data(), environment.data());
@@ -161,15 +164,18 @@ Result<std::unique_ptr<ResticProcess>> ResticProcess::start(
   ::_exit(127);
 }
 
-ResticProcess::ResticProcess(pid_t pid, Descriptor errors, Descriptor content)
+ResticProcess::ResticProcess(pid_t pid, Descriptor errors, Descriptor content,
+                             Duration outage_limit)
     : errors_(std::move(errors)),
       content_(std::move(content)),
+      outage_limit_(outage_limit),
       outcome_(std::async(std::launch::async, [this, pid] { return supervise(pid); })) {}
 
 Result<void> ResticProcess::supervise(pid_t pid) {
   const SystemClock clock;
-  ResticErrors errors(clock.now().tick);
-  StallDetector stalls(pid, std::move(content_), clock.now().tick);
+  ResticErrors errors(clock.now().tick, outage_limit_);
+  StallDetector stalls(pid, std::move(content_), std::max(kUploadStallLimit, outage_limit_),
+                       clock.now().tick);
   LineSplitter lines;
   const auto add_line = [&](std::string_view line) { errors.add(line, clock.now().tick); };
   std::optional<Tick> kill_at;

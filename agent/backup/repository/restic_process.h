@@ -32,7 +32,7 @@ class ResticProcess {
 
   /// Takes charge of the child `pid`, whose standard error can be read from `errors`.
   /// `content` is a copy of ResticStreams::content.
-  ResticProcess(pid_t pid, Descriptor errors, Descriptor content);
+  ResticProcess(pid_t pid, Descriptor errors, Descriptor content, Duration outage_limit);
   ResticProcess(const ResticProcess&) = delete;
   ResticProcess& operator=(const ResticProcess&) = delete;
   ~ResticProcess() { interrupt(); }
@@ -48,6 +48,7 @@ class ResticProcess {
 
   Descriptor errors_;
   Descriptor content_;
+  Duration outage_limit_;
   std::atomic<bool> interrupted_ = false;
   std::future<Result<void>> outcome_;  // Last, so that its thread is joined first.
 };

@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <thread>
 #include <tuple>
 
 #include "agent/backup/plan/catalog_parser.h"
+#include "agent/backup/plan/prune_steps.h"
 #include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/plan/snapshot_tags.h"
 #include "agent/backup/repository/leftover_locks.h"
@@ -40,17 +42,19 @@ Result<void> make_directory_for(const std::string& path, std::optional<std::uint
 
 class ResticRepository : public Repository {
  public:
-  explicit ResticRepository(const protocol::BackupSettings& settings)
-      : setup_(make_restic_setup(settings)),
+  ResticRepository(const protocol::BackupSettings& settings, Duration outage_limit)
+      : setup_(make_restic_setup(settings, outage_limit)),
         location_(settings.backup.repository.location),
         volume_(settings.paths.volume),
         node_(settings.node) {}
 
   Result<Catalog> catalog() override {
     RETURN_IF_ERROR(check_mounted());
+    const std::vector<std::string> list{"snapshots", "--no-lock",
+                                        many_connections_option(location_)};
     for (int attempt = 1;; ++attempt) {
       CatalogParser parser;
-      const auto listed = read_from_restic(setup_, {"snapshots", "--no-lock"}, [&](int pipe) {
+      const auto listed = read_from_restic(setup_, list, [&](int pipe) {
         return read_chunks(pipe, [&](std::string_view chunk) { return parser.add(chunk); });
       });
       if (listed) return std::move(parser).finish();
@@ -69,7 +73,8 @@ class ResticRepository : public Repository {
         std::ignore = make_directory_for(location_, setup_.user);
       }
     }
-    return run({"init"});
+    RETURN_IF_ERROR(run_restic(setup_, {"init"}));
+    return {};
   }
 
   Result<Snapshot> upload(const Record& record, const Producer& produce) override {
@@ -98,12 +103,14 @@ class ResticRepository : public Repository {
   }
 
   Result<void> download(const Record& record, const Consumer& consume) override {
-    std::vector<std::string> dump{"dump", snapshot_of(record).id.value, content_name(record)};
+    std::vector<std::string> dump{"dump", snapshot_of(record).id.value, content_name(record),
+                                  many_connections_option(location_)};
     bool started = false;
     const Consumer consume_once = [&](int pipe) {
       started = true;
       return consume(pipe);
     };
+    std::optional<Error> locked_out;
     if (std::holds_alternative<StreamRecord>(record)) {
       // The cache would hide damage from a verification.
       dump.emplace_back("--no-cache");
@@ -111,35 +118,48 @@ class ResticRepository : public Repository {
       auto result =
           with_lock_marker(setup_, [&] { return read_from_restic(setup_, dump, consume_once); });
       if (started || result.error().reason == Reason::RepositoryUnreachable) return result;
+      if (result.error().reason == Reason::RepositoryLocked) locked_out = result.error();
     }
     dump.emplace_back("--no-lock");
     for (int attempt = 1;; ++attempt) {
       auto result = read_from_restic(setup_, dump, consume_once);
-      if (started || !may_be_concurrent_removal(result.error()) || attempt == kUnlockedReadAttempts)
-        return result;
+      if (result || !may_be_concurrent_removal(result.error())) return result;
+      // The prune that has the lock has probably moved the data.
+      if (locked_out && result.error().code != Code::NotFound) return *locked_out;
+      if (started || attempt == kUnlockedReadAttempts) return result;
     }
   }
 
   Result<void> forget(const std::vector<SnapshotId>& snapshots) override {
     for (auto next = snapshots.begin(); next != snapshots.end();) {
-      std::vector<std::string> command{"forget"};
-      for (; next != snapshots.end() && command.size() <= kMaxSnapshotsPerCall; ++next) {
+      std::vector<std::string> command{"forget", many_connections_option(location_)};
+      for (; next != snapshots.end() && command.size() < kMaxSnapshotsPerCall; ++next) {
         command.push_back(next->value);
       }
-      auto result = run_exclusively(command);
-      if (!result && result.error().code != Code::NotFound) return result;
+      const auto result = run_exclusively(command);
+      if (!result && result.error().code != Code::NotFound) return result.error();
     }
     return {};
   }
 
-  /// Limits the copying, and with it the pause in archiving. The next call continues.
   Result<void> free_space() override {
-    auto pruned = run_exclusively({"prune", "--max-repack-size=1G"});
-    if (pruned || pruned.error().reason != Reason::RepositoryFull) return pruned;
-    return run_exclusively({"prune", "--max-repack-size=0"});
+    for (Bytes limit = kFirstRepackSize;;) {
+      const auto report = prune(limit);
+      if (!report && report.error().reason == Reason::RepositoryFull && limit.count > 0) {
+        limit = {};  // Deleting whole files needs almost no space.
+        continue;
+      }
+      if (!report) return report.error();
+      const auto next = next_repack_size(limit, *report, last_exclusive_.duration);
+      if (!next) return {};
+      limit = *next;
+    }
   }
 
-  Result<void> compact_index() override { return run_exclusively({"repair", "index"}); }
+  Result<void> compact_index() override {
+    RETURN_IF_ERROR(run_exclusively({"repair", "index", many_connections_option(location_)}));
+    return {};
+  }
 
  private:
   bool is_path_on_node() const { return setup_.user && location_.starts_with('/'); }
@@ -150,24 +170,40 @@ class ResticRepository : public Repository {
     return mounts ? check_own_mount(location_, volume_, mounts->value_or("")) : mounts.error();
   }
 
-  Result<void> run(const std::vector<std::string>& command) const {
-    const auto output = run_restic(setup_, command);
-    return output ? Result<void>{} : output.error();
+  Result<std::string> prune(Bytes repack_limit) {
+    return run_exclusively(
+        {"prune", "--quiet=false", "--max-repack-size=" + std::to_string(repack_limit.count)});
   }
 
-  Result<void> run_exclusively(const std::vector<std::string>& command) const {
-    return with_repository_lock(setup_, LockMode::Exclusive, [&] { return run(command); });
+  /// Returns the command's output. It first lets the uploads catch up after the previous command.
+  Result<std::string> run_exclusively(const std::vector<std::string>& command) {
+    const SystemClock clock;
+    const Tick resume_at = last_exclusive_.end + pause_after_exclusive(last_exclusive_.duration);
+    std::this_thread::sleep_for(resume_at - clock.now().tick);
+    std::string output;
+    RETURN_IF_ERROR(with_repository_lock(setup_, LockMode::Exclusive, [&]() -> Result<void> {
+      const Tick start = clock.now().tick;
+      ASSIGN_OR_RETURN(output, run_restic(setup_, command));
+      last_exclusive_ = {.end = clock.now().tick, .duration = clock.now().tick - start};
+      return {};
+    }));
+    return output;
   }
 
   ResticSetup setup_;
   std::string location_;
   std::string volume_;
   NodeId node_;
+  struct {
+    Tick end{};
+    Duration duration{};
+  } last_exclusive_;
 };
 
 }  // namespace
 
-Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettings& settings) {
+Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettings& settings,
+                                                    Duration outage_limit) {
   if (settings.backup.repository.location.starts_with("sftp:") &&
       !find_program("ssh", kResticSearchPath)) {
     return refusal(Reason::SshClientMissing, "an SFTP repository needs the ssh program",
@@ -177,7 +213,7 @@ Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettin
   if (!settings.paths.cache.empty()) {
     RETURN_IF_ERROR(make_directory_for(settings.paths.cache, settings.user));
   }
-  return std::unique_ptr<Repository>(std::make_unique<ResticRepository>(settings));
+  return std::unique_ptr<Repository>(std::make_unique<ResticRepository>(settings, outage_limit));
 }
 
 }  // namespace skep::backup

@@ -9,8 +9,10 @@
 
 namespace skep::backup {
 
-/// Prepares the cache directory, but does not contact the repository. Calls on the result may
-/// overlap. The process must ignore SIGPIPE. Fails with Reason::SshClientMissing.
-Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettings& settings);
+/// Prepares the cache directory, but does not contact the repository. Uploads and downloads
+/// may overlap. The process must ignore SIGPIPE. Fails with Reason::SshClientMissing.
+/// `outage_limit` is as in ResticSetup, and must not exceed kLongOutageLimit.
+Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettings& settings,
+                                                    Duration outage_limit = {});
 
 }  // namespace skep::backup

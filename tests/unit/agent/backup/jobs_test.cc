@@ -40,8 +40,9 @@ Result<StreamSummary> forward(const std::string& input, std::string& output,
   ::fcntl(to.write.get(), F_SETPIPE_SZ, capacity);
   EXPECT_TRUE(write_fully(from.write.get(), input));
   from.write.close();
-  auto summary = forward_mbstream(from.read.get(), to.write.get(), Duration{0},
-                                  [](const StreamSummary&) { return Result<void>{}; });
+  auto summary = forward_mbstream(
+      from.read.get(), to.write.get(), Duration{0}, [] { return false; },
+      [](const StreamSummary&) { return Result<void>{}; });
   to.write.close();
   EXPECT_TRUE(collect_into(output, mib(1))(to.read.get()));
   return summary;
@@ -126,6 +127,13 @@ TEST(ScratchOptions, TakeOverOnlyWhatConcernsTheData) {
                                  "lower_case_table_names=1", "loose_innodb_page_size=8K"}),
             scratch_option_file({}) + "lower_case_table_names=1\nloose_innodb_page_size=8K\n");
   EXPECT_EQ(scratch_time_zone({"default_time_zone=+02:00"}), "LOCAL-02:00");
+}
+
+TEST(ScratchOptions, GrowWithTheDataAndTheHost) {
+  EXPECT_EQ(restore_sizes(mib(20), {}, gib(64), 1), ScratchSizes{});
+  EXPECT_EQ(restore_sizes(gib(1024), gib(100), mib(100), 0), ScratchSizes{});
+  EXPECT_EQ(restore_sizes(gib(3), gib(1), gib(64), 4), (ScratchSizes{gib(4), mib(512), 4}));
+  EXPECT_EQ(restore_sizes(gib(1024), gib(100), gib(64), 96), (ScratchSizes{gib(32), gib(4), 16}));
 }
 
 TEST(StagedCopy, KeepsOnlyTheDatabase) {

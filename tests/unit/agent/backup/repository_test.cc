@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "agent/backup/plan/prune_steps.h"
 #include "agent/backup/plan/restic_setup.h"
 #include "agent/backup/repository/state_spool.h"
 #include "common/json.h"
@@ -67,6 +68,32 @@ TEST(ResticErrorsTest, ToleratesShortOutagesOnly) {
   errors.add(failure, Tick(75s));
   EXPECT_TRUE(errors.should_give_up());
   EXPECT_EQ(reason_of(errors.outcome(130)), Reason::RepositoryUnreachable);
+}
+
+TEST(ResticErrorsTest, ToleratesALongOutageInAJob) {
+  const char* failure = "Save(<data/1>) returned error, retrying after 1s: dial tcp: refused";
+  ResticErrors errors(Tick{}, kLongOutageLimit);
+  errors.add(failure, Tick(1h));
+  errors.add(failure, Tick(1h + 9min));
+  EXPECT_FALSE(errors.should_give_up());
+  errors.add(failure, Tick(1h + 10min));
+  EXPECT_TRUE(errors.should_give_up());
+}
+
+TEST(PruneStepsTest, ContinuesWhileAStepHasMuchToRepack) {
+  const auto report = [](const std::string& size) {
+    return "\nto repack:          1234 blobs / " + size + "\nthis removes:  1 blobs / 9.000 GiB\n";
+  };
+  EXPECT_EQ(next_repack_size(gib(1), report("1020.512 MiB"), 5s), gib(2));
+  EXPECT_EQ(next_repack_size(gib(4), report("3.990 GiB"), 40s), gib(4));
+  EXPECT_EQ(next_repack_size(gib(1), report("20.000 MiB"), 5s), std::nullopt);
+  EXPECT_EQ(next_repack_size({}, report("0 B"), 5s), std::nullopt);
+}
+
+TEST(PruneStepsTest, LeavesTheUploadsMoreTimeThanItTakes) {
+  EXPECT_EQ(pause_after_exclusive(1s), 0s);
+  EXPECT_EQ(pause_after_exclusive(10s), 20s);
+  EXPECT_EQ(pause_after_exclusive(5min), 330s);
 }
 
 TEST(ResticErrorsTest, GivesUpAfterAPermanentErrorInAnUpload) {

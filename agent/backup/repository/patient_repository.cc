@@ -1,0 +1,80 @@
+#include "agent/backup/repository/patient_repository.h"
+
+#include <algorithm>
+#include <future>
+
+#include "agent/backup/repository/pipe_io.h"
+#include "common/explanation.h"
+#include "common/log.h"
+#include "common/reasons/backup.h"
+
+namespace skep::backup {
+namespace {
+
+constexpr Duration kRepositoryRetryInterval{10'000};
+
+}  // namespace
+
+bool PatientRepository::wait_after(const Error& error, Tick last_progress) const {
+  const bool may_pass = error.reason == Reason::RepositoryUnreachable ||
+                        error.reason == Reason::RepositoryNotMounted ||
+                        error.reason == Reason::RepositoryLocked;
+  if (!may_pass || !has_answered_ || clock_.now().tick - last_progress >= kPatience) return false;
+  log::warn("waiting_for_repository", {{"error", one_line(error)}});
+  sleep_(kRepositoryRetryInterval);
+  return true;
+}
+
+Result<Catalog> PatientRepository::catalog() {
+  for (const Tick start = clock_.now().tick;;) {
+    auto catalog = inner_.catalog();
+    if (catalog) has_answered_ = true;
+    if (catalog || !wait_after(catalog.error(), start)) return catalog;
+  }
+}
+
+Result<Snapshot> PatientRepository::upload(const Record& record, const Producer& produce) {
+  bool started = false;
+  const Producer produce_once = [&](int pipe) {
+    started = true;
+    return produce(pipe);
+  };
+  for (const Tick start = clock_.now().tick;;) {
+    auto uploaded = inner_.upload(record, produce_once);
+    if (uploaded || started || !wait_after(uploaded.error(), start)) return uploaded;
+  }
+}
+
+Result<void> PatientRepository::copy_to(const Record& record, int output) {
+  std::uint64_t delivered = 0;
+  for (Tick last_progress = clock_.now().tick;;) {
+    std::uint64_t to_skip = delivered;
+    bool is_wanted = true;
+    const auto forward = [&](std::string_view chunk) {
+      const std::size_t skipped = std::min<std::uint64_t>(to_skip, chunk.size());
+      to_skip -= skipped;
+      delivered += chunk.size() - skipped;
+      if (skipped < chunk.size()) last_progress = clock_.now().tick;
+      auto written = write_fully(output, chunk.substr(skipped));
+      is_wanted = written.has_value();
+      return written;
+    };
+    auto copied = inner_.download(record, [&](int pipe) { return read_chunks(pipe, forward); });
+    if (!is_wanted) return {};  // The consumer has stopped early, and has its own result.
+    if (copied || !wait_after(copied.error(), last_progress)) return copied;
+  }
+}
+
+Result<void> PatientRepository::download(const Record& record, const Consumer& consume) {
+  ASSIGN_OR_RETURN(auto pipe, make_bulk_pipe());
+  auto copying = std::async(std::launch::async, [&] {
+    const Descriptor output = std::move(pipe.write);
+    return copy_to(record, output.get());
+  });
+  const auto consumed = consume(pipe.read.get());
+  pipe.read.close();
+  RETURN_IF_ERROR(copying.get());
+  return consumed;
+}
+
+}  // namespace skep::backup
