@@ -37,6 +37,8 @@ class Archiver {
   Result<void> flush(Catalog& catalog, Now now);
 
   const ArchiverStatus& status() const { return status_; }
+  /// Returns whether the last segment could not hold all that was waiting.
+  bool has_backlog() const { return has_backlog_; }
 
  private:
   Result<void> advance(Catalog& catalog, Now now, bool force);
@@ -57,7 +59,7 @@ class Archiver {
   BatchMerger merger_;
   std::optional<Tick> last_upload_;  // Since connect().
   std::optional<Tick> behind_since_;
-  bool has_backlog_ = false;  // The last batch was full.
+  bool has_backlog_ = false;
   ArchiverStatus status_;
 };
 

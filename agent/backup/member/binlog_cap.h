@@ -7,9 +7,9 @@
 
 namespace skep::backup {
 
-/// Purges the oldest logs as binlogs_to_purge() says, even if they are not archived: a gap in the
-/// archive is better than a full disk. Does nothing unless backups archive the logs. Fails if the
-/// member is not running, or has no binary log yet.
+/// Purges the oldest logs as binlogs_to_purge() says: a gap in the archive is better than a full
+/// disk. While it is not known where the archive ends, no log counts as archived. Does nothing
+/// unless backups archive the logs. Fails if the member is not running.
 Result<void> cap_local_binlogs(const protocol::BackupSettings& settings);
 
 }  // namespace skep::backup

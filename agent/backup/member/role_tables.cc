@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <map>
 #include <span>
@@ -19,6 +20,8 @@ constexpr Duration kRoleQueryTimeout{3'000};
 /// The tables are also checked before each write, and after each failure.
 constexpr int kReadsPerCheck = 10;
 
+constexpr std::int64_t kJobLeaseSeconds = kJobLease / std::chrono::seconds(1);
+
 constexpr std::string_view kValidNode = "node RLIKE '^[!-~]+$'";
 constexpr agent::OwnTable kHolderTable{.name = "backup_node",
                                        .columns = "cluster char(36), node varchar(255)",
@@ -31,6 +34,13 @@ constexpr agent::OwnTable kCandidateTable{
         " no_repository tinyint(1), cannot_archive tinyint(1), standby tinyint(1)",
     .key = "cluster, node",
     .valid_row = kValidNode};
+constexpr agent::OwnTable kProgressTable{
+    .name = "backup_progress",
+    .columns =
+        "cluster char(36), node varchar(255), archived bigint(20) unsigned, job_until bigint(20)",
+    .key = "cluster, node",
+    .valid_row = kValidNode};
+constexpr std::array kRoleTables{kHolderTable, kCandidateTable, kProgressTable};
 
 constexpr const char* kShowMembership =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_ready', 'wsrep_cluster_status',"
@@ -41,7 +51,9 @@ constexpr const char* kShowMembership =
 constexpr const char* kSelectRoles =
     "SELECT 'holder', node, '', 0, 0, 0 FROM {0} WHERE cluster = {2}"
     " UNION ALL SELECT 'candidate', node, address, no_repository, cannot_archive, standby"
-    " FROM {1} WHERE cluster = {2} LIMIT 4096";
+    " FROM {1} WHERE cluster = {2}"
+    " UNION ALL SELECT 'job', node, '', 0, 0, 0 FROM {3} WHERE cluster = {2}"
+    " AND job_until BETWEEN UNIX_TIMESTAMP() AND UNIX_TIMESTAMP() + 2 * {4} LIMIT 4096";
 
 void add_roles(const std::vector<SqlRow>& rows, const std::vector<std::string>& addresses,
                const NodeId& self, MemberView& view) {
@@ -51,6 +63,8 @@ void add_roles(const std::vector<SqlRow>& rows, const std::vector<std::string>& 
     const std::string& address = row[2];  // An arbitrator's is empty.
     if (row[0] == "holder") {
       view.holder = node;
+    } else if (row[0] == "job") {
+      if (node != self && view.find(node) != nullptr) view.has_job_elsewhere = true;
     } else if (address == view.address && node != self) {
       view.has_impostor = true;
     } else if (!address.empty() && contains(addresses, address)) {
@@ -127,12 +141,13 @@ Result<std::optional<MemberView>> SqlRoleTables::read() {
 Result<std::vector<SqlRow>> SqlRoleTables::read_roles(bool synced) {
   if (synced && reads_until_check_-- == 0) {
     reads_until_check_ = kReadsPerCheck;
-    for (const agent::OwnTable& table : {kHolderTable, kCandidateTable}) {
+    for (const agent::OwnTable& table : kRoleTables) {
       RETURN_IF_ERROR(ensure_own_table(socket_, table));
     }
   }
   return query(fmt::format(kSelectRoles, agent::base_table(kHolderTable.name),
-                           agent::base_table(kCandidateTable.name), quote_string(state_uuid_)));
+                           agent::base_table(kCandidateTable.name), quote_string(state_uuid_),
+                           agent::base_table(kProgressTable.name), kJobLeaseSeconds));
 }
 
 // The agent repairs this table. It only ranks the candidates, so an earlier value will do.
@@ -145,12 +160,30 @@ NodeId SqlRoleTables::read_writer() {
 
 Result<void> SqlRoleTables::write(RoleChange change, const MemberView& view,
                                   const Candidate& self) {
-  std::vector<std::string> statements{agent::kOwnTableSession, kReplicatedSession,
-                                      agent::check_table(kHolderTable),
-                                      agent::check_table(kCandidateTable)};
-  std::ranges::move(role_statements(change, quote_string(state_uuid_), view, self),
-                    std::back_inserter(statements));
-  const auto done = run_sql(socket_, std::move(statements), kRoleQueryTimeout);
+  return execute(role_statements(change, quote_string(state_uuid_), view, self));
+}
+
+Result<void> SqlRoleTables::publish(const Progress& progress) {
+  const std::string cluster = quote_string(state_uuid_);
+  const std::string until =
+      progress.has_job ? fmt::format("UNIX_TIMESTAMP() + {}", kJobLeaseSeconds) : "0";
+  const std::string row = fmt::format("{}, {}, 0, {}", cluster, quote_string(node_.value), until);
+  std::vector<std::string> statements{"INSERT " + agent::into_base_table(kProgressTable.name, row) +
+                                      " ON DUPLICATE KEY UPDATE job_until = " + until};
+  // All rows get the number, because it can also go down.
+  if (progress.archived != 0) {
+    statements.push_back(fmt::format("UPDATE {} SET archived = {} WHERE cluster = {}",
+                                     agent::base_table(kProgressTable.name), progress.archived,
+                                     cluster));
+  }
+  return execute(statements);
+}
+
+Result<void> SqlRoleTables::execute(const std::vector<std::string>& statements) {
+  std::vector<std::string> all{agent::kOwnTableSession, kReplicatedSession};
+  std::ranges::transform(kRoleTables, std::back_inserter(all), agent::check_table);
+  std::ranges::copy(statements, std::back_inserter(all));
+  const auto done = run_sql(socket_, std::move(all), kRoleQueryTimeout);
   if (done) return {};
   reads_until_check_ = 0;
   return done.error();
@@ -158,6 +191,15 @@ Result<void> SqlRoleTables::write(RoleChange change, const MemberView& view,
 
 Result<std::vector<SqlRow>> SqlRoleTables::query(const std::string& statement) const {
   return run_sql(socket_, {agent::kOwnTableSession, statement}, kRoleQueryTimeout);
+}
+
+Result<std::uint64_t> read_archived_sequence(const protocol::BackupSettings& settings) {
+  const std::string select =
+      fmt::format("SELECT MAX(archived) FROM {} WHERE cluster = {}",
+                  agent::base_table(kProgressTable.name), quote_string(settings.state_uuid));
+  ASSIGN_OR_RETURN(const auto rows, run_sql(settings.paths.socket,
+                                            {agent::kOwnTableSession, kLocalSession, select}));
+  return parse_integer<std::uint64_t>(rows.empty() ? "" : rows.front().front()).value_or(0);
 }
 
 }  // namespace skep::backup

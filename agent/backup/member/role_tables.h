@@ -1,5 +1,5 @@
-// The tables skep.backup_node and skep.backup_candidate, through which the members' services agree
-// on the backup node. Rows are keyed by the state UUID, so those in restored data do not count.
+// The tables through which the members' services agree on the backup node, and share their
+// progress. Rows are keyed by the state UUID, so those in restored data do not count.
 
 #pragma once
 
@@ -10,6 +10,8 @@
 #include "protocol/backup/settings.h"
 
 namespace skep::backup {
+
+inline constexpr Duration kJobLease = std::chrono::minutes(5);
 
 class RoleTables {
  public:
@@ -22,6 +24,9 @@ class RoleTables {
 
   /// Only the next read() shows whether a RoleChange::Take has won.
   virtual Result<void> write(RoleChange change, const MemberView& view, const Candidate& self) = 0;
+
+  /// Progress::has_job counts only for kJobLease, in case the service dies.
+  virtual Result<void> publish(const Progress& progress) = 0;
 };
 
 /// Uses the node's own member, and replaces tables that are not intact.
@@ -32,10 +37,12 @@ class SqlRoleTables final : public RoleTables {
 
   Result<std::optional<MemberView>> read() override;
   Result<void> write(RoleChange change, const MemberView& view, const Candidate& self) override;
+  Result<void> publish(const Progress& progress) override;
 
  private:
   Result<std::vector<SqlRow>> read_roles(bool synced);
   NodeId read_writer();
+  Result<void> execute(const std::vector<std::string>& statements);
   Result<std::vector<SqlRow>> query(const std::string& statement) const;
 
   std::string socket_;
@@ -44,5 +51,8 @@ class SqlRoleTables final : public RoleTables {
   NodeId writer_;
   int reads_until_check_ = 0;
 };
+
+/// Returns the last Progress::archived that any service has published, or 0. Fails like run_sql().
+Result<std::uint64_t> read_archived_sequence(const protocol::BackupSettings& settings);
 
 }  // namespace skep::backup

@@ -11,8 +11,12 @@ namespace {
 /// How long each candidate has to take a vacant role before the next one tries.
 constexpr Duration kElectionTurn{4'000};
 
+auto archive_drawbacks_of(const Candidate& candidate) {
+  return std::pair(candidate.no_repository, candidate.cannot_archive);
+}
+
 auto drawbacks_of(const Candidate& candidate, const MemberView& view) {
-  return std::tuple(candidate.no_repository, candidate.cannot_archive, candidate.standby,
+  return std::tuple(archive_drawbacks_of(candidate), candidate.standby,
                     candidate.node == view.writer);
 }
 
@@ -37,7 +41,11 @@ std::optional<RoleChange> Election::next(const MemberView& view, const Candidate
   if (view.holder == self.node) {
     if (vacant_since_ && has_better) keep_until_ = now + slow_retry_delay(++fallbacks_);
     vacant_since_.reset();
-    if (has_better && !busy && now >= keep_until_) return RoleChange::Resign;
+    const bool can_another_archive =
+        std::ranges::any_of(view.candidates, [&](const Candidate& other) {
+          return archive_drawbacks_of(other) < archive_drawbacks_of(self);
+        });
+    if ((busy ? can_another_archive : has_better) && now >= keep_until_) return RoleChange::Resign;
     return view.absent.empty() ? std::nullopt : std::optional(RoleChange::RemoveAbsent);
   }
   if (view.find(view.holder) != nullptr) {

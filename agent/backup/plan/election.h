@@ -32,12 +32,20 @@ struct MemberView {
   std::string address{};                // Identifies this member in the view.
   bool synced = true;
   bool has_binlog = true;
+  bool has_job_elsewhere = false;      // Another candidate is running a job.
   bool is_first = false;               // No other data member precedes it in the view.
   bool has_impostor = false;           // Another node's row has this member's address.
   std::optional<Error> table_error{};  // Why the holder and the candidates are not known.
 
   /// Returns null if `node` is not among the candidates.
   const Candidate* find(const NodeId& node) const;
+};
+
+/// What a service tells the others about its work.
+struct Progress {
+  std::uint64_t archived = 0;  // The GTID sequence number at the end of the archive. 0 if unknown.
+  bool has_job = false;        // It is running a job, although it is not the backup node.
+  bool operator==(const Progress&) const = default;
 };
 
 enum class RoleChange : std::uint8_t {
@@ -50,7 +58,8 @@ enum class RoleChange : std::uint8_t {
 
 class Election {
  public:
-  /// Returns what `self` should write, if anything. A node that is `busy` does not resign.
+  /// Returns what `self` should write, if anything. A node that is `busy` resigns only to one that
+  /// can archive when it cannot.
   ///
   /// The best candidate takes a vacant role at once. In case its service is dead, each of the
   /// others follows a few seconds later, and then keeps the role for slow_retry_delay().

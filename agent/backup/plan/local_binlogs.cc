@@ -2,17 +2,29 @@
 
 #include <algorithm>
 
-namespace skep::backup {
+#include "agent/datadir/space.h"
 
-std::size_t binlogs_to_purge(std::span<const Bytes> sizes, Bytes limit, Bytes available) {
+namespace skep::backup {
+namespace {
+
+/// What the logs can grow by until the next check.
+constexpr Bytes kBinlogHeadroom = mib(256);
+
+}  // namespace
+
+std::size_t binlogs_to_purge(const LocalBinlogs& logs) {
+  const Bytes reserve =
+      agent::datadir::Space{.data = kBinlogHeadroom, .volume = logs.volume}.needed();
+  Bytes available = logs.available;
   Bytes total;
-  for (const Bytes size : sizes) total.count += size.count;
+  for (const Bytes size : logs.sizes) total.count += size.count;
   std::size_t purged = 0;
-  for (; purged + 1 < sizes.size(); ++purged) {
-    const bool is_newest_closed = purged + 2 == sizes.size();
-    if (total <= available && (total <= limit || is_newest_closed)) break;
-    total.count -= sizes[purged].count;
-    available.count += sizes[purged].count;
+  for (; purged + 1 < logs.sizes.size(); ++purged) {
+    const bool is_newest_closed = purged + 2 == logs.sizes.size();
+    const bool keeps_archive = purged == logs.archive_ends_in && available >= reserve;
+    if (total <= available && (total <= logs.limit || is_newest_closed || keeps_archive)) break;
+    total.count -= logs.sizes[purged].count;
+    available.count += logs.sizes[purged].count;
   }
   return purged;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/backup/plan/listing.h"
+#include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/retention.h"
 #include "agent/backup/plan/summary.h"
 #include "common/reasons/backup.h"
@@ -59,12 +60,17 @@ void BackupNode::archive(const MemberView& view) {
     if (!archiving_since_) archiving_since_ = now.utc;
     const auto archived = archiver_.step(catalog_, now);
     problems_.record(BackupActivity::Archive, archived, clock_.now());
+    if (archived && archiver_.has_backlog()) archive_at_ = start;
   } else {
     archiving_since_.reset();
     problems_.forget(BackupActivity::Archive);
   }
   gap_confirmed_ = gap_confirmed_ && has_gap();
   summarize();
+}
+
+std::uint64_t BackupNode::archived_sequence() const {
+  return is_connected() ? sequence_of(archiver_.status().gtid) : 0;
 }
 
 bool BackupNode::has_gap() const {
@@ -84,7 +90,9 @@ void BackupNode::summarize() {
 }
 
 void BackupNode::schedule(const MemberView& view) {
-  if (!catalog_read_at_) return;
+  if (std::exchange(had_job_elsewhere_, view.has_job_elsewhere) && !view.has_job_elsewhere)
+    invalidate_catalog();
+  if (!catalog_read_at_ || view.has_job_elsewhere) return;
   if (has_gap() && !std::exchange(gap_confirmed_, true)) summarize();
   const Now now = clock_.now();
   const auto job = scheduler_.next({.settings = settings_,

@@ -20,8 +20,8 @@ class BackupNode {
 
   /// Reads the catalog and uploads new transactions, each if it is due.
   void archive(const MemberView& view);
-  /// Submits at most one job. Call it only while no job runs and no better candidate is left to
-  /// try, because a failure to continue the archive then counts as a gap.
+  /// Submits at most one job. Call it only while this node has none and no better candidate is left
+  /// to try, because a failure to continue the archive then counts as a gap.
   void schedule(const MemberView& view);
   /// Uploads the remaining transactions, unless archiving is failing.
   void flush();
@@ -32,6 +32,8 @@ class BackupNode {
 
   /// Returns whether this member has found the end of the archive in its own binlogs.
   bool is_connected() const { return archiver_.status().complete_until.has_value(); }
+  /// Returns the GTID sequence number at the end of the archive, or 0 until it is connected.
+  std::uint64_t archived_sequence() const;
   void add_status(protocol::BackupStatus& status) const;
   const std::optional<protocol::RepositorySummary>& summary() const { return summary_; }
 
@@ -53,6 +55,7 @@ class BackupNode {
   bool has_binlog_ = false;             // The member writes binlogs, and they are to be archived.
   std::optional<Utc> archiving_since_;  // Set if there is also a backup for them to follow.
   bool gap_confirmed_ = false;
+  bool had_job_elsewhere_ = false;
 
   // Derived from the catalog.
   std::optional<protocol::RepositorySummary> summary_;

@@ -16,6 +16,7 @@ constexpr Duration kTableFallbackTime{20'000};
 /// Once another member has archived for this long, the archive ends within this one's binlogs.
 constexpr Duration kArchiveRecoveryTime{60'000};
 constexpr Duration kRepositoryProbeInterval{15'000};
+constexpr Duration kProgressInterval{20'000};
 
 /// Returns whether another node might succeed where this one has failed.
 bool depends_on_node(ReasonCode reason) {
@@ -58,8 +59,22 @@ void Candidacy::step(bool busy) {
     last_summary_ = backup_node_->summary();
   }
   reassess_drawbacks();
+  publish_progress(busy);
   if (backup_node_ && !busy && settled.value_or(is_without_tables()) && self() == published)
     backup_node_->schedule(*view_);
+}
+
+void Candidacy::publish_progress(bool busy) {
+  if (!view_ || !view_->synced || view_->table_error) return;
+  const Progress progress{.archived = backup_node_ ? backup_node_->archived_sequence() : 0,
+                          .has_job = busy && !backup_node_};
+  const Duration age = clock_.now().tick - progress_published_at_;
+  const bool has_advanced = progress.archived != 0 && progress.archived != progress_.archived;
+  const bool due = progress.has_job != progress_.has_job ||
+                   ((progress.has_job || has_advanced) && age >= kProgressInterval);
+  if (!due || !tables_.publish(progress)) return;
+  progress_ = progress;
+  progress_published_at_ = clock_.now().tick;
 }
 
 Result<bool> Candidacy::update_role(bool busy) {
@@ -111,7 +126,10 @@ void Candidacy::reassess_drawbacks() {
   const Tick now = clock_.now().tick;
   if (backup_node_) {
     const protocol::BackupProblem* problem = problems_.find(BackupActivity::Archive);
-    if (problem != nullptr && (problem->reason == Reason::BinlogGap || problem->failures > 1))
+    // A prune locks out all members alike.
+    const bool keeps_failing =
+        problem != nullptr && problem->failures > 1 && problem->reason != Reason::RepositoryLocked;
+    if (keeps_failing || (problem != nullptr && problem->reason == Reason::BinlogGap))
       archive_stalled_at_ = now;
     if (problem == nullptr && backup_node_->is_connected()) archive_stalled_at_.reset();
     return;

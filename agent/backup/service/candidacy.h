@@ -39,6 +39,7 @@ class Candidacy {
   bool should_have_role() const;
   void set_role(bool has_role);
   void reassess_drawbacks();
+  void publish_progress(bool busy);
 
   const protocol::BackupSettings& settings_;
   RoleTables& tables_;
@@ -53,6 +54,8 @@ class Candidacy {
   /// Set while Candidate::cannot_archive is: the last time that no member was known to archive.
   std::optional<Tick> archive_stalled_at_;
   Tick probe_at_{};
+  Progress progress_;  // What was last published.
+  Tick progress_published_at_{};
   /// Reported while the repository is out of reach, because the successor may never have read it.
   std::optional<protocol::RepositorySummary> last_summary_;
 };

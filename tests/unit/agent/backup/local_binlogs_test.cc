@@ -9,19 +9,34 @@ namespace local_binlogs_test {
 
 TEST(LocalBinlogsTest, PurgesTheOldestLogsAboveTheLimit) {
   const std::vector sizes(10, mib(10));
-  EXPECT_EQ(binlogs_to_purge(sizes, mib(100), gib(1)), 0U);
-  EXPECT_EQ(binlogs_to_purge(sizes, mib(75), gib(1)), 3U);
-  EXPECT_EQ(binlogs_to_purge({}, mib(75), gib(1)), 0U);
+  EXPECT_EQ(binlogs_to_purge({.sizes = sizes, .limit = mib(100), .available = gib(1)}), 0U);
+  EXPECT_EQ(binlogs_to_purge({.sizes = sizes, .limit = mib(75), .available = gib(1)}), 3U);
+  EXPECT_EQ(binlogs_to_purge({.sizes = {}, .limit = mib(75), .available = gib(1)}), 0U);
 }
 
 TEST(LocalBinlogsTest, UsesNoMoreThanItLeavesFree) {
-  EXPECT_EQ(binlogs_to_purge(std::vector(10, mib(10)), gib(1), mib(20)), 4U);
+  EXPECT_EQ(
+      binlogs_to_purge({.sizes = std::vector(10, mib(10)), .limit = gib(1), .available = mib(20)}),
+      4U);
 }
 
 TEST(LocalBinlogsTest, KeepsOneOversizedLogWhileThereIsSpace) {
   const std::vector sizes{mib(10), mib(500), mib(1)};
-  EXPECT_EQ(binlogs_to_purge(sizes, mib(100), gib(1)), 1U);
-  EXPECT_EQ(binlogs_to_purge(sizes, mib(100), mib(0)), 2U);
+  EXPECT_EQ(binlogs_to_purge({.sizes = sizes, .limit = mib(100), .available = gib(1)}), 1U);
+  EXPECT_EQ(binlogs_to_purge({.sizes = sizes, .limit = mib(100), .available = mib(0)}), 2U);
+}
+
+TEST(LocalBinlogsTest, KeepsWhatTheArchiveLacksUntilTheReserveIsReached) {
+  LocalBinlogs logs{.sizes = std::vector(10, gib(1)),
+                    .limit = gib(2),
+                    .volume = gib(100),
+                    .available = gib(50),
+                    .archive_ends_in = 3};
+  EXPECT_EQ(binlogs_to_purge(logs), 3U);
+  logs.available = gib(13);  // The archived logs free enough.
+  EXPECT_EQ(binlogs_to_purge(logs), 3U);
+  logs.available = gib(12);  // After a gap, the rest is of no use.
+  EXPECT_EQ(binlogs_to_purge(logs), 8U);
 }
 
 TEST(LocalBinlogsTest, AlignsWellAboveWhatAnyMemberCanHaveReached) {

@@ -80,6 +80,13 @@ TEST_F(ElectionTest, ANewWriterFinishesItsJobAndThenResigns) {
   EXPECT_EQ(run(2s), "sw1");
 }
 
+TEST_F(ElectionTest, AJobDoesNotKeepTheRoleFromAMemberThatCanArchive) {
+  run(5s);
+  busy = true;
+  services["sw2"].self.cannot_archive = true;
+  EXPECT_EQ(run(3s), "sw3");
+}
+
 TEST_F(ElectionTest, EachMemberTriesAFailingArchiveOnce) {
   services["sw3"].self.standby = true;
   for (const char* expected : {"sw2", "sw1", "sw3", "sw2", "sw2"}) {
