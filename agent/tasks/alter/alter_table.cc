@@ -41,13 +41,22 @@ RunInSession as_changer(const TaskInput& input, std::string sql) {
           alter::job_grants(alter_request(input))};
 }
 
+/// An application may have renamed the table, with the tool's triggers on it.
+RunInSession as_cleaner(const TaskInput& input, std::string sql) {
+  RunInSession session = as_changer(input, std::move(sql));
+  session.grants.emplace_back("TRIGGER ON *.*");
+  return session;
+}
+
 /// Root manages the account, and touches no table.
 RunInSession as_account_manager(std::string sql) {
   return {"root", std::string(database::kSocket), std::move(sql), kAlterStatementTimeout};
 }
 
 Error alter_refusal(const TaskInput& input, const std::string& objection,
-                    Explanation explanation = {}) {
+                    Explanation explanation = {
+                        .fix = {
+                            "Correct the change, or see \"What it refuses\" in altering.md."}}) {
   return refusal(Reason::AlterRefused,
                  "cannot alter " + to_string(alter_request(input).table) + ": " + objection +
                      ". The table was not changed",
@@ -160,7 +169,7 @@ Result<Step> AlterTableTask::on_trial_described(const TaskInput& input, const Re
   RETURN_IF_ERROR(rows);
   const AlterRequest& request = alter_request(input);
   after_ = alter::parse_definition(rows->rows);
-  if (const std::string objection = alter::object_to_any_method(before_, after_);
+  if (const std::string objection = alter::object_to_any_method(request.change, before_, after_);
       !objection.empty())
     return alter_refusal(input, objection);
   if (!alter::object_to_statement(request.change, before_, after_).empty())
@@ -196,7 +205,7 @@ Result<Step> AlterTableTask::choose_copy(const TaskInput& input, const Result<Ro
     if (!differs.empty()) {
       return alter_refusal(
           input, differs + ", and " + objection,
-          {.fix = {"Add the column with a constant default, and change the default afterwards."}});
+          {.fix = {"Give the column constant values first, and change its default afterwards."}});
     }
     const auto seconds = std::chrono::seconds(1 + before_.size.count / kRebuildRate.count);
     return alter_refusal(
@@ -326,7 +335,7 @@ Result<Step> AlterTableTask::on_swapped(const TaskInput& input, const Result<Row
 
 Result<Step> AlterCleanUpTask::start(const TaskInput& input, const Result<Rows>&) {
   set_activity("dropping the scratch tables");
-  return send(as_changer(input, alter::prevent_swap(alter_request(input))),
+  return send(as_cleaner(input, alter::prevent_swap(alter_request(input))),
               &AlterCleanUpTask::on_triggers);
 }
 
@@ -334,7 +343,7 @@ Result<Step> AlterCleanUpTask::on_triggers(const TaskInput& input, const Result<
   const bool database_is_gone = !rows && rows.error().message.starts_with("1049 ");
   if (database_is_gone) return on_dropped(input, Rows{});
   RETURN_IF_ERROR(rows);
-  return send(as_changer(input, alter::drop_scratch_objects(alter_request(input), rows->rows)),
+  return send(as_cleaner(input, alter::drop_scratch_objects(alter_request(input), rows->rows)),
               &AlterCleanUpTask::on_dropped);
 }
 

@@ -11,18 +11,60 @@
 namespace skep::agent::tasks::alter {
 namespace {
 
-/// Returns the words and punctuation of `sql` in lower case. A quoted identifier becomes "`".
+/// Returns the words and punctuation of `sql` in lower case. A quoted name keeps its first
+/// backtick.
 std::vector<std::string> words_of(std::string_view sql) {
-  std::string spaced;
-  bool quoted = false;
-  for (const char c : to_lower(workload::redact_statement(sql))) {
-    if (c == '`') quoted = !quoted;
-    if (quoted) continue;
-    const auto byte = static_cast<unsigned char>(c);
-    const bool in_word = std::isalnum(byte) != 0 || byte >= 0x80 || c == '_' || c == '$';
-    spaced += in_word ? std::string(1, c) : std::string{' ', c, ' '};
+  const std::string text = to_lower(workload::redact_statement(sql));
+  const auto is_in_word = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c >= 0x80 || c == '_' || c == '$';
+  };
+  std::vector<std::string> words;
+  for (auto next = text.begin(); next != text.end();) {
+    const auto start = next++;
+    if (*start == '`') next = std::find(next, text.end(), '`');
+    if (is_in_word(static_cast<unsigned char>(*start)))
+      next = std::find_if_not(next, text.end(), is_in_word);
+    const std::string word(start, next);
+    if (*start == '`' && next != text.end()) ++next;
+    if (*start == '`' && start != text.begin() && start[-1] == '`') {
+      words.back() += word;  // A doubled backtick within a name.
+    } else if (!is_blank(word)) {
+      words.push_back(word);
+    }
   }
-  return split_fields(spaced);
+  return words;
+}
+
+/// Returns the columns that `change` drops or renames. The definitions do not show that if another
+/// column then takes the name.
+std::vector<std::string> vacated_names(std::string_view change) {
+  const std::vector<std::string> words = words_of(change);
+  std::size_t at = 0;
+  const auto accept = [&](std::string_view word) {
+    return at < words.size() && words[at] == word && ++at != 0;
+  };
+  const auto take_name = [&] {
+    std::string name;
+    accept(".");
+    do {
+      name = at < words.size() ? words[at++] : "";
+    } while (accept("."));
+    return name.substr(name.starts_with('`') ? 1 : 0);
+  };
+  std::vector<std::string> names;
+  while (at < words.size()) {
+    const std::string& verb = words[at++];
+    if (!contains({"drop", "change", "rename"}, verb)) continue;
+    if (accept("key") || accept("index") || accept("primary") || accept("constraint") ||
+        accept("default"))
+      continue;
+    accept("column");
+    if (accept("if")) accept("exists");
+    const std::string name = take_name();
+    accept("to");
+    if (verb == "drop" || take_name() != name) names.push_back(name);
+  }
+  return names;
 }
 
 /// Returns whether the default is missing or a literal, as information_schema prints them.
@@ -97,6 +139,20 @@ bool holds_all_values(const Column& from, const Column& to) {
          (to.type == from.type || to.type.starts_with(values + ","));
 }
 
+/// Strict mode refuses a value that is too large or too long, but rounds one that is too precise.
+bool may_round(const Column& from, const Column& to) {
+  const Type a(from.type);
+  const Type b(to.type);
+  if (from.type == to.type || (a.name == "float" && to.type == "double")) return false;
+  if (a.name == "decimal" && b.name == "decimal") return b.scale < a.scale;
+  if (contains({"datetime", "timestamp"}, a.name) && contains({"datetime", "timestamp"}, b.name))
+    return b.length < a.length;
+  if (a.name == "time" && b.name == "time") return b.length < a.length;
+  const bool has_fraction =
+      contains({"decimal", "float", "double", "datetime", "timestamp", "time"}, a.name);
+  return (has_fraction && !b.is_text()) || contains({"float", "double"}, b.name);
+}
+
 /// The tool takes names from its arguments and from SHOW CREATE TABLE, and mistakes some others.
 bool is_plain_name(const std::string& name) {
   return std::ranges::all_of(name, [](unsigned char c) {
@@ -156,8 +212,19 @@ std::string object_to_text(std::string_view change) {
   return "";
 }
 
-std::string object_to_any_method(const Definition& before, const Definition& after) {
+std::string object_to_any_method(std::string_view change, const Definition& before,
+                                 const Definition& after) {
   if (after.engine != "InnoDB") return "Galera replicates only InnoDB tables";
+  if (after.primary_key.empty() && !before.primary_key.empty()) return "Galera needs a primary key";
+  for (const std::string& name : vacated_names(change)) {
+    if (before.columns.contains(name) && after.columns.contains(name))
+      return "the name " + name + " would pass to another column. Make that two changes";
+  }
+  for (const auto& [name, column] : after.columns) {
+    const auto old = before.columns.find(name);
+    if (old != before.columns.end() && !column.is_generated() && may_round(old->second, column))
+      return "MariaDB would silently round the values of " + name;
+  }
   const auto counts = [](const auto& entry) {
     return contains(entry.second.extra, "auto_increment");
   };
@@ -190,7 +257,7 @@ std::string object_to_copy(const protocol::TableName& table, const Definition& b
   const auto is_plain = [](const auto& entry) { return is_plain_name(entry.first); };
   if (!is_plain_name(table.database + table.table) ||
       !std::ranges::all_of(before.columns, is_plain))
-    return "a copy needs names of only letters, digits and \"_$-\"";
+    return "a copy needs database, table and column names of only letters, digits and \"_$-\"";
   if (before.type != "BASE TABLE") return "a copy would lose the history of its rows";
   if (before.primary_key.empty() || after.primary_key != before.primary_key)
     return "a copy needs a primary key that stays the same";

@@ -15,7 +15,8 @@ namespace skep::agent::tasks::alter {
 /// Judges the text alone, before it is tried. `change` is what follows the name in ALTER TABLE.
 std::string object_to_text(std::string_view change);
 
-std::string object_to_any_method(const Definition& before, const Definition& after);
+std::string object_to_any_method(std::string_view change, const Definition& before,
+                                 const Definition& after);
 
 /// For a statement that each member runs by itself.
 std::string object_to_statement(std::string_view change, const Definition& before,

@@ -130,9 +130,9 @@ std::string prevent_swap(const AlterRequest& request) {
   return fmt::format(
       "{}CREATE TABLE IF NOT EXISTS {} (id INT PRIMARY KEY) ENGINE=InnoDB;\n"
       "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = {}"
-      " AND EVENT_OBJECT_TABLE = {} AND DEFINER = '{}@localhost';\n",
+      " AND DEFINER = '{}@localhost';\n",
       kSession, sql_name(request, Role::Old), quote_string(request.table.database),
-      quote_string(request.table.table), copy_user(request));
+      copy_user(request));
 }
 
 /// Without the shadow, the triggers would make every write fail.

@@ -98,11 +98,45 @@ TEST_F(AlterRules, OnlyACopyMayFillAColumnWithComputedValues) {
   EXPECT_EQ(object_to_statement("RENAME COLUMN c TO d", before, after), "");
 }
 
+TEST_F(AlterRules, NoMethodGivesAColumnsNameToAnother) {
+  before.columns["a`b"] = before.columns["key"] = before.columns["c"];
+  after = before;
+  for (const char* change :
+       {"DROP c, ADD c INT", "NOWAIT drop column if exists `C`, ADD c INT", "DROP t.c, ADD c INT",
+        "RENAME COLUMN c TO id, RENAME COLUMN id TO c", "CHANGE c d INT, ADD c INT",
+        "DROP `a``b`, ADD `a``b` INT", "DROP `key`, ADD `key` INT"}) {
+    EXPECT_THAT(object_to_any_method(change, before, after), HasSubstr("another column")) << change;
+  }
+  for (const char* change :
+       {"CHANGE c `c` BIGINT", "DROP KEY c, ADD KEY c (id)", "ALTER c DROP DEFAULT",
+        "RENAME INDEX c TO d", "COMMENT 'drop c'", "DROP"}) {
+    EXPECT_EQ(object_to_any_method(change, before, after), "") << change;
+  }
+}
+
+TEST_F(AlterRules, NoMethodRoundsValuesOrDropsThePrimaryKey) {
+  const auto rounds = [&](const char* from, const char* to) {
+    before.columns["c"].type = from;
+    after.columns["c"].type = to;
+    return !object_to_any_method("", before, after).empty();
+  };
+  EXPECT_TRUE(rounds("decimal(10,4)", "decimal(12,1)"));
+  EXPECT_TRUE(rounds("datetime(6)", "timestamp"));
+  EXPECT_TRUE(rounds("datetime", "date"));
+  EXPECT_TRUE(rounds("double", "int(11)"));
+  EXPECT_TRUE(rounds("bigint(20)", "float"));
+  EXPECT_FALSE(rounds("float", "double"));
+  EXPECT_FALSE(rounds("decimal(10,4)", "decimal(8,4)"));
+  EXPECT_FALSE(rounds("bigint(20)", "int(11)"));
+  after.primary_key.clear();
+  EXPECT_THAT(object_to_any_method("", before, after), HasSubstr("primary key"));
+}
+
 TEST_F(AlterRules, NoMethodNumbersTheRows) {
   after.columns["id"].extra = "auto_increment";
-  EXPECT_THAT(object_to_any_method(before, after), HasSubstr("AUTO_INCREMENT"));
+  EXPECT_THAT(object_to_any_method("", before, after), HasSubstr("AUTO_INCREMENT"));
   before = after;
-  EXPECT_EQ(object_to_any_method(before, after), "");
+  EXPECT_EQ(object_to_any_method("", before, after), "");
 }
 
 }  // namespace alter_rules_test
