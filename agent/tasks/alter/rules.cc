@@ -93,6 +93,7 @@ struct Type {
     return found == kSizes.end() ? 0 : found->second;
   }
   bool is_text() const { return name == "varchar" || name.ends_with("text"); }
+  bool is_date_and_time() const { return name == "datetime" || name == "timestamp"; }
   bool is_blob() const { return name == "varbinary" || name.ends_with("blob"); }
 
   std::string name;
@@ -145,12 +146,11 @@ bool may_round(const Column& from, const Column& to) {
   const Type b(to.type);
   if (from.type == to.type || (a.name == "float" && to.type == "double")) return false;
   if (a.name == "decimal" && b.name == "decimal") return b.scale < a.scale;
-  if (contains({"datetime", "timestamp"}, a.name) && contains({"datetime", "timestamp"}, b.name))
-    return b.length < a.length;
+  if (a.is_date_and_time() && b.is_date_and_time()) return b.length < a.length;
   if (a.name == "time" && b.name == "time") return b.length < a.length;
   const bool has_fraction =
       contains({"decimal", "float", "double", "datetime", "timestamp", "time"}, a.name);
-  return (has_fraction && !b.is_text()) || contains({"float", "double"}, b.name);
+  return (has_fraction && !b.is_text()) || b.name == "float" || b.name == "double";
 }
 
 /// The tool takes names from its arguments and from SHOW CREATE TABLE, and mistakes some others.
