@@ -30,7 +30,8 @@ BEGIN NOT ATOMIC waiting: FOR i IN 1..500 DO
                  WHERE command IN ('Slave_SQL', 'Slave_worker')
                  AND IFNULL(state, '') NOT RLIKE 'has read all|Waiting for work') THEN LEAVE waiting; END IF;
 END FOR; END //
-SHOW SLAVE STATUS)";
+SHOW SLAVE STATUS //
+SELECT @@gtid_slave_pos)";
 
 constexpr const char* kSelectLoginPlugins = R"(
 SELECT PLUGIN_NAME, MIN(PLUGIN_LIBRARY) FROM information_schema.ALL_PLUGINS
@@ -60,26 +61,34 @@ Error replay_failed(ScratchServer& server, const std::string& cause) {
   return error;
 }
 
-/// Applies the relay log, which has `size` bytes, and leaves the replication thread stopped.
-Result<void> apply_relay_log(ScratchServer& server, std::uint64_t size) {
-  std::string start = "CHANGE MASTER TO RELAY_LOG_FILE='" + std::string(kRelayLogName) +
-                      "', RELAY_LOG_POS=4; START SLAVE SQL_THREAD;";
+struct RelayLog {
+  std::uint64_t size = 0;
+  std::string last_gtid{};
+  bool is_last = false;  // The input has ended, possibly within a transaction.
+};
+
+/// Applies the relay log, and leaves the replication threads stopped.
+Result<void> apply_relay_log(ScratchServer& server, const RelayLog& relay) {
+  // Without the name of a source's log, parallel replication crashes the server (MariaDB 11.8.10).
+  std::string start =
+      "CHANGE MASTER TO MASTER_LOG_FILE='none.000001', MASTER_LOG_POS=4, RELAY_LOG_FILE='" +
+      std::string(kRelayLogName) + "', RELAY_LOG_POS=4; START SLAVE SQL_THREAD;";
   while (true) {
     ASSIGN_OR_RETURN(const auto rows, server.query(std::exchange(start, "") + kAwaitReplay));
     const SqlRow status = rows.empty() ? SqlRow{} : rows.front();
     if (status.size() <= kLastError) return replay_failed(server, "no replication status");
     if (status[kSlaveSqlRunning] != "Yes") return replay_failed(server, status[kLastError]);
-    if (status[kRelayLogFile] != kRelayLogName || status[kRelayLogPos] == std::to_string(size)) {
-      const auto stopped = server.query("STOP SLAVE");
-      return stopped ? Result<void>{} : stopped.error();
+    const bool is_read = status[kRelayLogFile] != kRelayLogName ||
+                         status[kRelayLogPos] == std::to_string(relay.size);
+    // STOP SLAVE would drop the transactions that still wait for a worker.
+    const bool is_applied =
+        relay.last_gtid.empty() || contains(split(join(rows.back(), ""), ','), relay.last_gtid);
+    if (is_read && is_applied) {
+      RETURN_IF_ERROR(server.query("STOP SLAVE"));
+      return {};
     }
   }
 }
-
-struct RelayLog {
-  std::uint64_t size = 0;
-  bool is_last = false;  // The input has ended, possibly within a transaction.
-};
 
 /// Writes transactions until the file reaches kRelayLogSize. `format` is the format description
 /// event that is in force.
@@ -94,6 +103,8 @@ Result<RelayLog> write_relay_log(binlog::EventReader& reader, std::string& forma
     relay.is_last = !event;
     if (!event) break;
     if (event->type == binlog::EventType::Gtid && relay.size >= kRelayLogSize.count) break;
+    if (event->type == binlog::EventType::Gtid)
+      relay.last_gtid = to_string(binlog::decode_gtid(*event));
     const bool is_format = event->type == binlog::EventType::FormatDescription;
     if (is_format) format.clear();
     relay.size += event->size;
@@ -123,7 +134,7 @@ Result<void> apply_binlog(int pipe, const std::function<bool()>& is_complete,
     ASSIGN_OR_RETURN(const auto relay, write_relay_log(reader, format, path));
     more = !relay.is_last;
     if (!more && !is_complete()) break;
-    RETURN_IF_ERROR(apply_relay_log(server, relay.size));
+    RETURN_IF_ERROR(apply_relay_log(server, relay));
   }
   return {};
 }
