@@ -52,6 +52,7 @@ REASON(PrerequisiteMissing)  // The provider lacks a tool or file, or does not o
 REASON(HostUnreachable)  // The host does not accept SSH connections.
 REASON(SudoUnavailable)  // The SSH user cannot run sudo without a password and a terminal.
 REASON(AgentCannotRun)  // The agent cannot be unpacked or started on the host.
+REASON(DockerVolumeWasteful)  // The default share of the disk is far more than Docker needs.
 REASON(MemoryTooSmall)  // The memory does not hold the buffer pool and the other services.
 REASON(SystemDiskFull)  // The system's file system lacks the space for the agent and packages.
 REASON(PrivateAddressMissing)  // No network interface has the node's private address.

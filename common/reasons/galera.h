@@ -33,6 +33,8 @@ REASON(SavedViewPeersRunning)  // Members of the saved view must stop before it 
 REASON(EvictedPeerUnreachable)  // An evicted member does not respond and may still be running.
 REASON(EvictedPeerRunning)  // An evicted member must stop before the saved view is restored.
 REASON(AwaitingPrimary)  // Other members must restore the Primary Component first.
+REASON(CrashRecoveryRunning)  // InnoDB has been applying its redo log for minutes.
+REASON(MemberStopping)  // MariaDB is shutting down, and writes its dirty pages first.
 REASON(MemberStarting)  // MariaDB is running but does not answer SQL yet.
 REASON(CertificateReloadFailed)  // A running service could not load its new certificates.
 REASON(MemberSyncing)  // MariaDB answers SQL but has not caught up yet.

@@ -19,6 +19,7 @@ REASON(DockerBridgeDown)  // The interface docker_gwbridge is down or gone.
 REASON(SwarmNodeUnavailable)  // The swarm node is drained or paused.
 REASON(SwarmAutolockEnabled)  // A restarted Docker would need the swarm's unlock key.
 REASON(MemberDetached)  // The member's container was disconnected from the overlay network.
+REASON(ConnectionLimitTooLow)  // The kernel allows fewer connections than max_connections needs.
 REASON(IpForwardingDisabled)  // net.ipv4.ip_forward is 0.
 REASON(GaleraPortsBlocked)  // New connections to Galera's ports get no response.
 REASON(UnitDisabled)  // A systemd unit that must start after a reboot is disabled or masked.

@@ -38,6 +38,7 @@ struct BackupJobRequest {
   std::optional<ServerSettings> server{};  // Stage: replaces the member's settings.
   std::string database{};                  // Extract: the name in the backup.
   std::string as_name{};                   // Extract: the new name.
+  bool checks_tables = false;              // Stage: also checks the copy like Verify.
   bool dry_run = false;                    // Prune.
   bool starts_archive = false;             // Create: a first backup, or one that closes a gap.
   bool operator==(const BackupJobRequest&) const = default;
@@ -53,6 +54,7 @@ void fields(Is<BackupJobRequest> auto& m, auto&& f) {
   f("as_name", m.as_name);
   f("dry_run", m.dry_run);
   f("starts_archive", m.starts_archive);
+  f("checks_tables", m.checks_tables);
 }
 
 /// Returns whether `id` consists of 1 to 64 lower-case letters, digits and hyphens.

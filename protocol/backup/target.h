@@ -32,6 +32,8 @@ struct ResolvedTarget {
   Bytes binlog_size;       // At most this much is replayed.
   std::string owner_name;  // The cluster that owns the repository.
   ClusterId owner;
+  /// For downloading and preparing the backup, at the rate of the last verification, if any.
+  std::optional<Duration> restore_time{};
   bool operator==(const ResolvedTarget&) const = default;
 };
 
@@ -54,6 +56,7 @@ void fields(M& m, F&& f) {
   f("binlog_size", m.binlog_size);
   f("owner_name", m.owner_name);
   f("owner", m.owner);
+  f("restore_time_ms", m.restore_time);
 }
 
 }  // namespace skep::protocol

@@ -785,6 +785,7 @@ void fields(M& m, F&& f) {
   f("repair", m.repair);
   f("alter", m.alter);
   f("keeps_proxy", m.keeps_proxy);
+  f("copy", m.copy);
 }
 
 template <Is<TaskStatus> M, typename F>

@@ -13,7 +13,8 @@ namespace skep::protocol {
 inline constexpr std::string_view kInconsistentPrefix = "inconsistent.";
 /// The member stopped during DDL, or else just after losing a vote: interrupted.N.
 inline constexpr std::string_view kInterruptedPrefix = "interrupted.";
-/// An outage recovery continued from another history: replaced.EPOCH.
+/// An outage recovery continued from another history, or a restore is about to delete the data:
+/// replaced.EPOCH.
 inline constexpr std::string_view kReplacedPrefix = "replaced.";
 /// The operator ran `skep resync`: resynced.N.
 inline constexpr std::string_view kResyncedPrefix = "resynced.";

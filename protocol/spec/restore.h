@@ -14,12 +14,15 @@ struct RestoreSpec {
   Epoch epoch = 0;
   /// A restore is preparing its copy on this node, and has not switched to it yet.
   bool staging = false;
+  /// The restore will delete the old data, so that gets a name which it knows: replaced.EPOCH.
+  bool discards = false;
   bool operator==(const RestoreSpec&) const = default;
 };
 
 void fields(Is<RestoreSpec> auto& m, auto&& f) {
   f("epoch", m.epoch);
   f("staging", m.staging);
+  f("discards", m.discards);
 }
 
 struct RestoreFindings {

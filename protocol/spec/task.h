@@ -35,13 +35,14 @@ enum class TaskKind : std::uint8_t {
   ChecksumTables,    // Reads the page of tables that TaskSpec::checksums describes.
   RepairTable,       // Runs the phase of a table's repair that TaskSpec::repair describes.
   AlterTable,        // Runs the phase of a schema change that TaskSpec::alter describes.
+  DiscardData,       // Deletes TaskSpec::copy, or else the data directory of the stopped member.
 };
 
 constexpr auto enum_names(TaskKind) {
   return std::to_array<std::string_view>(
       {"drain", "update_packages", "reboot", "validate_settings", "apply_settings", "check_upgrade",
        "upgrade_tables", "set_data_aside", "apply_accounts", "run_init_scripts", "backup_job",
-       "checksum_tables", "repair_table", "alter_table"});
+       "checksum_tables", "repair_table", "alter_table", "discard_data"});
 }
 
 struct TaskSpec {
@@ -53,6 +54,7 @@ struct TaskSpec {
   std::optional<ChecksumRequest> checksums{};  // ChecksumTables.
   std::optional<RepairRequest> repair{};       // RepairTable.
   std::optional<AlterRequest> alter{};         // AlterTable.
+  std::string copy{};        // DiscardData: the name of a copy that was set aside.
   bool keeps_proxy = false;  // Drain: the proxy will keep running, so its clients may stay.
 
   bool loads_image() const {

@@ -61,7 +61,7 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("summary":"","title":""}])"},
       {{fact::kMaintenance.of(kNode), Maintenance::Drained}, R"("drained")"},
       {{fact::kTask.of(kNode), protocol::TaskSpec{9, protocol::TaskKind::Reboot, server, server}},
-       R"({"alter":null,"checksums":null,"id":9,"job":null,"keeps_proxy":false,)"
+       R"({"alter":null,"checksums":null,"copy":"","id":9,"job":null,"keeps_proxy":false,)"
        R"("kind":"reboot","previous":)" +
            server_json + R"(,"repair":null,"server":)" + server_json + "}"},
       {{fact::kCredential.of("gossip_key"), CredentialState{2, RotationPhase::Retire}},
