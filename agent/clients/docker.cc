@@ -113,6 +113,14 @@ std::string create_body(const ContainerSpec& spec) {
   return body.dump();
 }
 
+CallDocker with_file_limit(CallDocker call, std::uint64_t limit) {
+  if (!call.path.starts_with("/containers/create?")) return call;
+  auto body = nlohmann::json::parse(call.body);
+  body["HostConfig"]["Ulimits"].push_back({{"Name", "nofile"}, {"Soft", limit}, {"Hard", limit}});
+  call.body = body.dump();
+  return call;
+}
+
 CallDocker inspect_container(const std::string& name) {
   return {.method = "GET", .path = "/containers/" + name + "/json"};
 }
@@ -150,6 +158,11 @@ CallDocker stop_container(const std::string& name, std::uint32_t grace_seconds) 
           .path = "/containers/" + name + "/stop?t=" + std::to_string(grace_seconds),
           .body = "",
           .timeout = std::chrono::seconds(grace_seconds) + kStopMargin};
+}
+
+CallDocker request_stop(const std::string& name, Duration wait) {
+  return {
+      .method = "POST", .path = "/containers/" + name + "/stop?t=-1", .body = "", .timeout = wait};
 }
 
 CallDocker kill_container(const std::string& name) {

@@ -61,6 +61,7 @@ struct Container {
   std::string id;
   std::string image;   // The name given at creation.
   std::string status;  // "created", "running", "restarting", "exited", "dead", "removing", "paused"
+  std::int64_t pid = 0;  // On the host, while it runs.
   int exit_code = 0;
   std::string error;       // Why the last start failed, or empty.
   std::string started_at;  // RFC 3339, or empty if it never started.
@@ -121,6 +122,10 @@ CallDocker get_logs(const std::string& name, std::uint32_t lines);
 CallDocker create_container(const std::string& name, const ContainerSpec& spec);
 CallDocker start_container(const std::string& name);
 CallDocker stop_container(const std::string& name, std::uint32_t grace_seconds);
+/// Like stop_container(), but Docker never kills it. The call times out after `wait`.
+CallDocker request_stop(const std::string& name, Duration wait);
+/// Adds a limit on open files to a call of create_container(), and leaves other calls alone.
+CallDocker with_file_limit(CallDocker call, std::uint64_t limit);
 /// Sends SIGKILL without a preceding SIGTERM. On SIGTERM a Galera member deletes its saved view,
 /// even if it is killed a moment later.
 CallDocker kill_container(const std::string& name);

@@ -78,6 +78,7 @@ Result<std::optional<Container>> read_container(const EffectResult& result) {
   Container container{.id = json["Id"].text(),
                       .image = config["Image"].text(),
                       .status = state["Status"].text(),
+                      .pid = static_cast<std::int64_t>(state["Pid"].number().value_or(0)),
                       .exit_code = static_cast<int>(state["ExitCode"].number().value_or(0)),
                       .error = state["Error"].text(),
                       .started_at = timestamp_or_empty(state["StartedAt"]),

@@ -20,6 +20,8 @@ using protocol::HostFacts;
 using protocol::NodeSpec;
 using OptionLines = std::vector<std::string>;
 
+constexpr std::uint64_t kDefaultMaxConnections = 500;
+
 // Appliers mostly wait for the disk, so there are more of them than cores.
 constexpr std::uint32_t kAppliersPerCore = 2;
 constexpr std::uint32_t kMinAppliers = 4;
@@ -43,7 +45,7 @@ OptionLines server_options(const NodeSpec& spec, const HostFacts& host) {
       "pid-file=/run/mysqld/mysqld.pid",
       "bind-address=0.0.0.0",
       "skip-name-resolve",
-      "max_connections=500",
+      "max_connections=" + std::to_string(kDefaultMaxConnections),
       "character_set_server=utf8mb4",
       // Each member runs CREATE TABLE itself, so all must choose the same default collation. This
       // gives MariaDB 11.8 the defaults of 10.11, which lacks the option.
@@ -159,6 +161,11 @@ std::string config_text(const NodeSpec& spec, const HostFacts& host) {
 std::optional<std::string> configured_value(const NodeSpec& spec, const HostFacts& host,
                                             std::string_view name) {
   return protocol::option_value(split_lines(config_text(spec, host)), name);
+}
+
+std::uint64_t max_connections(const NodeSpec& spec) {
+  const auto value = protocol::option_value(spec.galera.settings, "max_connections");
+  return parse_integer<std::uint32_t>(value.value_or("")).value_or(kDefaultMaxConnections);
 }
 
 std::string static_config_text(const NodeSpec& spec, const HostFacts& host) {

@@ -24,4 +24,7 @@ std::optional<std::string> configured_value(const protocol::NodeSpec& spec,
 /// running member learns from the cluster, and the dynamic variables of skep.yaml.
 std::string static_config_text(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
 
+/// Returns how many connections each member accepts.
+std::uint64_t max_connections(const protocol::NodeSpec& spec);
+
 }  // namespace skep::agent::database

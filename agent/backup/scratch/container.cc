@@ -6,6 +6,7 @@
 
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/clients/service_users.h"
+#include "agent/runtime/executor/file_limit.h"
 
 namespace skep::backup {
 namespace {
@@ -37,6 +38,7 @@ std::vector<std::string> docker_run(const ScratchDirectory& scratch, const Conta
           "--security-opt=label=disable",
           "--oom-score-adj=1000",  // The kernel kills the job before the member.
           fmt::format("--user={0}:{0}", agent::kDatabaseUser),
+          fmt::format("--ulimit=nofile={}", agent::executor::container_file_limit()),
           "--env=TZ=" + scratch_time_zone(setup.options),
           "--volume=" + scratch.control() + ":" + kControlMount + ":ro",
           "--volume=" + files + ".passwd:/etc/passwd:ro",

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "agent/clients/docker.h"
+#include "agent/runtime/executor/file_limit.h"
 #include "common/strings.h"
 
 namespace skep::agent::executor {
@@ -28,7 +30,8 @@ Result<HttpResult> Docker::call(const CallDocker& call) {
     auto negotiated = negotiate(call.timeout);
     if (!negotiated) return std::move(negotiated).error().within("docker");
   }
-  HttpCall http{call.method, "http://docker/" + version_ + call.path, socket_, call.body};
+  HttpCall http{call.method, "http://docker/" + version_ + call.path, socket_,
+                docker::with_file_limit(call, container_file_limit()).body};
   http.timeout = call.timeout;
   http.idle_timeout = call.idle_timeout;
   http.body_file = call.body_file;

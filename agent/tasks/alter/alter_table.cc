@@ -80,14 +80,15 @@ Error uncertain_result(const TaskInput& input, const std::string& cause) {
 }
 
 RunTool run_tool_detached(const AlterRequest& request) {
-  RunTool tool{
-      .argv = {"docker", "run", "--detach", "--name", kToolContainer, "--network=none",
-               "--log-driver=json-file", "--log-opt=max-size=1m", "--read-only", "--cap-drop=ALL",
-               "--security-opt=label=disable", "--security-opt=no-new-privileges",
-               // MariaDB's own user ID would be let in with all rights.
-               fmt::format("--user={0}:{0}", kProbeUser), "--mount",
-               fmt::format("type=bind,source={0},target={0}", database::kSocket), "--volume",
-               fmt::format("{0}:{0}:ro", kToolLoginPath), protocol::kToolkitImage}};
+  RunTool tool{.argv = {"docker", "run", "--detach", "--name", kToolContainer, "--network=none",
+                        "--log-driver=json-file", "--log-opt=max-size=1m", "--ulimit=nofile=1024",
+                        "--read-only", "--cap-drop=ALL", "--security-opt=label=disable",
+                        "--security-opt=no-new-privileges",
+                        // MariaDB's own user ID would be let in with all rights.
+                        fmt::format("--user={0}:{0}", kProbeUser), "--mount",
+                        fmt::format("type=bind,source={0},target={0}", database::kSocket),
+                        "--volume", fmt::format("{0}:{0}:ro", kToolLoginPath),
+                        protocol::kToolkitImage}};
   for (std::string& argument : alter::copy_arguments(request, kToolLoginPath))
     tool.argv.push_back(std::move(argument));
   return tool;

@@ -42,7 +42,8 @@ TEST_F(DockerTest, NegotiatesOnceAndReturnsTheResponse) {
 
   ASSERT_TRUE(first) << first.error().message;
   EXPECT_EQ(first->status, 409);
-  EXPECT_EQ(first->body, "{\"message\":\"in use\"}{\"a\":1}");
+  EXPECT_THAT(first->body,
+              testing::ContainsRegex(R"(in use.*"Hard":[0-9]+,"Name":"nofile".*"a":1)"));
   ASSERT_TRUE(second) << second.error().message;
   EXPECT_THAT(engine.requests(),
               ElementsAre("GET /_ping", "POST /v1.41/containers/create?name=consul",
