@@ -22,6 +22,20 @@ const BackupRecord* newest_backup_of(const Catalog& catalog, const std::string& 
   return found == catalog.backups.rend() ? nullptr : &*found;
 }
 
+const GapRecord* find_gap(const Catalog& catalog, const Chain& chain) {
+  const auto found = std::ranges::find(catalog.gaps, chain, [](const GapRecord& gap) {
+    return Chain{gap.timeline, gap.chain};
+  });
+  return found == catalog.gaps.end() ? nullptr : &*found;
+}
+
+Error missing_write_error(const GapRecord& gap) {
+  Error error = binlog_gap(gap.snapshot.node.value + " has transaction " +
+                           std::to_string(gap.sequence) + ", but the archive does not");
+  error.explanation.cause = "A client has written with sql_log_bin=0.";
+  return error;
+}
+
 /// Notices segments that were removed from the middle of the archive.
 Result<void> check_end_is_reachable(const Catalog& catalog, const Chain& chain) {
   const SegmentRecord* end = archive_end(catalog, chain.timeline);
@@ -64,7 +78,7 @@ Result<void> Archiver::advance(Catalog& catalog, Now now, bool force) {
   const Batch batch = *pending_;
   // Until the archive reaches a new backup, the catalog seems to have a gap before it.
   const BackupRecord* backup = newest_backup_of(catalog, timeline_);
-  const bool due = force || !batch.internal || !last_upload_ ||
+  const bool due = force || !batch.internal || batch.has_holes() || !last_upload_ ||
                    now.tick - *last_upload_ >= kIdleArchiveInterval ||
                    (backup != nullptr && sequence_of(backup->gtid) > batch.from.gtid.sequence);
   if (due && !batch.empty()) {
@@ -76,6 +90,8 @@ Result<void> Archiver::advance(Catalog& catalog, Now now, bool force) {
     if (is_binlog_gap(uploaded)) pending_.reset();
     if (!uploaded) return uploaded;
     merger_.add(batch);
+    run_.last = batch.to.gtid.sequence;
+    run_.transactions += batch.transactions;
     last_upload_ = now.tick;
     pending_ = Batch::after(batch.to, batch.last_time);
   }
@@ -85,6 +101,7 @@ Result<void> Archiver::advance(Catalog& catalog, Now now, bool force) {
 }
 
 bool Archiver::agrees_with(const Catalog& catalog) const {
+  if (find_gap(catalog, {timeline_, chain_}) != nullptr) return false;
   const SegmentRecord* end = archive_end(catalog, timeline_);
   if (end == nullptr || end->chain < chain_) return !last_upload_;
   return end->chain == chain_ && end->last >= pending_->from.gtid.sequence;
@@ -96,7 +113,11 @@ Result<void> Archiver::connect(const Catalog& catalog, Now now) {
   merger_ = {};
   const BackupRecord* backup = newest_backup_of(catalog, timeline_);
   if (backup == nullptr) return {};
-  if (const SegmentRecord* end = archive_end(catalog, timeline_)) {
+  for (const GapRecord& gap : catalog.gaps) {
+    if (gap.timeline == timeline_ && !closes_gap(*backup, gap)) return missing_write_error(gap);
+  }
+  const SegmentRecord* end = archive_end(catalog, timeline_);
+  if (end != nullptr && find_gap(catalog, chain_of(*end)) == nullptr) {
     chain_ = end->chain;
     auto resumed =
         start_after(gtid_in(*end, end->last), end->last_fingerprint, end->last_time, now);
@@ -125,6 +146,7 @@ Result<void> Archiver::start_after(const std::string& gtid, const std::string& f
   // The transactions before a gap are still worth archiving.
   if (auto read = batch.extend(directory_, now.utc); !read && batch.empty()) return read;
   pending_ = std::move(batch);
+  run_ = {.since = point->gtid.sequence, .last = point->gtid.sequence};
   return {};
 }
 

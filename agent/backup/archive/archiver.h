@@ -6,6 +6,7 @@
 #include <string>
 
 #include "agent/backup/archive/batch.h"
+#include "agent/backup/plan/election.h"
 #include "agent/backup/repository/repository.h"
 
 namespace skep::backup {
@@ -37,6 +38,9 @@ class Archiver {
   Result<void> flush(Catalog& catalog, Now now);
 
   const ArchiverStatus& status() const { return status_; }
+  /// Returns what has been uploaded since the archiver connected, or since start_next_run().
+  const ArchivedRun& run() const { return run_; }
+  void start_next_run() { run_ = {.since = run_.last, .last = run_.last}; }
   /// Returns whether the last segment could not hold all that was waiting.
   bool has_backlog() const { return has_backlog_; }
 
@@ -61,6 +65,7 @@ class Archiver {
   std::optional<Tick> behind_since_;
   bool has_backlog_ = false;
   ArchiverStatus status_;
+  ArchivedRun run_;
 };
 
 }  // namespace skep::backup

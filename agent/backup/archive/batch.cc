@@ -30,6 +30,7 @@ Result<void> Batch::extend(const std::string& directory, Utc now) {
     internal = internal && transaction.internal;
     first_time = std::min({first_time, transaction.time, now});
     if (!transaction.is_of_cluster()) return binlog::Next::Continue;
+    ++transactions;
     size.count += std::exchange(waiting, 0);
     last_time = advance_time(last_time, transaction.time, now);
     return full() ? binlog::Next::Stop : binlog::Next::Continue;

@@ -15,7 +15,8 @@ struct Batch {
   HistoryPoint from{};
   HistoryPoint to{};
   Bytes size{};
-  Utc first_time = Utc::max();  // As in SegmentRecord.
+  std::uint64_t transactions = 0;  // Of the cluster.
+  Utc first_time = Utc::max();     // As in SegmentRecord.
   Utc last_time{};
   bool internal = true;   // It only changes Skep's own schema.
   bool complete = false;  // The member had no transaction after `to`.
@@ -26,6 +27,7 @@ struct Batch {
   }
 
   bool empty() const { return from.gtid == to.gtid; }
+  bool has_holes() const { return transactions < to.gtid.sequence - from.gtid.sequence; }
   bool full() const;
 
   /// Adds the member's new transactions until the batch is full. Fails like follow_history(), and

@@ -6,6 +6,7 @@
 #include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/splice.h"
 #include "agent/backup/plan/target.h"
+#include "agent/backup/plan/verification.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup {
@@ -101,7 +102,8 @@ protocol::ResolvedTarget describe_plan(const Catalog& catalog, const RestorePlan
       .timeline = plan.backup.position.uuid,
       .series = plan.backup.series,
       .data_size = plan.backup.data_size,
-      .binlog_size = plan.binlog_size()};
+      .binlog_size = plan.binlog_size(),
+      .restore_time = estimate_restore_time(catalog, plan.backup)};
   if (const OwnerRecord* owner = catalog.owner()) {
     resolved.owner_name = owner->cluster_name;
     resolved.owner = owner->cluster;

@@ -6,6 +6,7 @@
 #include "agent/backup/plan/backup_files.h"
 #include "agent/backup/plan/ownership.h"
 #include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/plan/verification.h"
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/processes.h"
@@ -70,6 +71,17 @@ Result<void> prepare_backup(RestoredCopy& copy) {
   return {};
 }
 
+Result<std::uint64_t> run_table_checks(RestoredCopy& copy) {
+  RETURN_IF_ERROR(copy.start_server());
+  ScratchServer& server = copy.server.value();
+  const auto tables = server.query(kListTablesToCheck);
+  if (!tables) return blame_backup(tables.error());
+  const auto report = server.query(check_statements(*tables));
+  if (!report) return blame_backup(report.error());
+  RETURN_IF_ERROR(judge_check_report(*report));
+  return tables->size();
+}
+
 }  // namespace
 
 Result<void> RestoredCopy::start_server() {
@@ -121,6 +133,12 @@ Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, Restor
   copy.result.gtid = plan.gtid;
   copy.result.time = plan.time;
   return {};
+}
+
+Result<std::uint64_t> check_tables(const JobContext& job, RestoredCopy& copy) {
+  job.progress("checking", {}, {});
+  const auto tables = run_table_checks(copy);
+  return tables ? tables : copy.scratch->explain(tables.error());
 }
 
 Result<void> check_position(const RestoredCopy& copy, const BackupRecord& backup) {

@@ -35,6 +35,9 @@ Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan
 /// replay_plan().
 Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, RestoredCopy& copy);
 
+/// Runs CHECK TABLE on all tables, and returns their number. Fails with Reason::BackupDamaged.
+Result<std::uint64_t> check_tables(const JobContext& job, RestoredCopy& copy);
+
 /// Fails with Reason::BackupDamaged unless the copy was at the position that `backup` records.
 Result<void> check_position(const RestoredCopy& copy, const BackupRecord& backup);
 

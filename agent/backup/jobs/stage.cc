@@ -120,6 +120,7 @@ Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
   std::filesystem::remove_all(staged, ignored);
   ASSIGN_OR_RETURN(auto copy, restore_copy(job, plan));
   RETURN_IF_ERROR(roll_forward(job, plan, copy));
+  if (job.request.checks_tables) RETURN_IF_ERROR(check_tables(job, copy));
   job.progress("finishing", {}, {});
   const auto published = publish_copy(copy, backup, staged);
   if (!published) return copy.scratch->explain(published.error());

@@ -2,25 +2,12 @@
 
 #include "agent/backup/jobs/jobs.h"
 #include "agent/backup/jobs/restored_copy.h"
-#include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/plan/verification.h"
 #include "common/strings.h"
 #include "protocol/mariadb/gtid.h"
 
 namespace skep::backup {
 namespace {
-
-/// Returns the number of tables.
-Result<std::uint64_t> check_tables(RestoredCopy& copy) {
-  RETURN_IF_ERROR(copy.start_server());
-  ScratchServer& server = copy.server.value();
-  const auto tables = server.query(kListTablesToCheck);
-  if (!tables) return blame_backup(tables.error());
-  const auto report = server.query(check_statements(*tables));
-  if (!report) return blame_backup(report.error());
-  RETURN_IF_ERROR(judge_check_report(*report));
-  return tables->size();
-}
 
 RestorePlan plan_trial(const Catalog& catalog, const BackupRecord& backup) {
   RestorePlan plan{.backup = backup, .segments = sample_segments(catalog, backup)};
@@ -35,11 +22,9 @@ Result<protocol::BackupJobResult> check_copy(const JobContext& job, const Restor
                                              RestoredCopy copy) {
   RETURN_IF_ERROR(check_position(copy, plan.backup));
   RETURN_IF_ERROR(roll_forward(job, plan, copy));
-  job.progress("checking", {}, {});
-  const auto tables = check_tables(copy);
-  if (!tables) return copy.scratch->explain(tables.error());
+  ASSIGN_OR_RETURN(const auto tables, check_tables(job, copy));
   auto result = describe_backup(plan.backup);
-  result.tables = *tables;
+  result.tables = tables;
   result.transactions = copy.result.transactions;
   return result;
 }
@@ -53,7 +38,9 @@ Result<protocol::BackupJobResult> verify_backup(const JobContext& job) {
   RETURN_IF_ERROR(check_may_restore(catalog, job.settings.cluster_name));
 
   const RestorePlan plan = plan_trial(catalog, backup);
+  const Tick started = SystemClock().now().tick;
   auto copy = restore_copy(job, plan);
+  const Duration restore_time = SystemClock().now().tick - started;
   const bool downloaded = copy.has_value();
   auto result = copy ? check_copy(job, plan, std::move(*copy)) : copy.error();
   if (!result && !counts_against_backup(result.error(), downloaded)) return result;
@@ -66,7 +53,8 @@ Result<protocol::BackupJobResult> verify_backup(const JobContext& job) {
       .passed = result.has_value(),
       .message = result ? plural(result->tables, "table") + " checked, " +
                               plural(result->transactions, "transaction") + " replayed"
-                        : result.error().message});
+                        : result.error().message,
+      .restore_time = restore_time});
   if (result && !recorded) return Error(recorded.error()).within("record the verification");
   return result;
 }

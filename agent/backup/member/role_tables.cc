@@ -37,7 +37,9 @@ constexpr agent::OwnTable kCandidateTable{
 constexpr agent::OwnTable kProgressTable{
     .name = "backup_progress",
     .columns =
-        "cluster char(36), node varchar(255), archived bigint(20) unsigned, job_until bigint(20)",
+        "cluster char(36), node varchar(255), job_until bigint(20), gap bigint(20) unsigned,"
+        " since bigint(20) unsigned, archived bigint(20) unsigned, transactions bigint(20) "
+        "unsigned",
     .key = "cluster, node",
     .valid_row = kValidNode};
 constexpr std::array kRoleTables{kHolderTable, kCandidateTable, kProgressTable};
@@ -53,7 +55,9 @@ constexpr const char* kSelectRoles =
     " UNION ALL SELECT 'candidate', node, address, no_repository, cannot_archive, standby"
     " FROM {1} WHERE cluster = {2}"
     " UNION ALL SELECT 'job', node, '', 0, 0, 0 FROM {3} WHERE cluster = {2}"
-    " AND job_until BETWEEN UNIX_TIMESTAMP() AND UNIX_TIMESTAMP() + 2 * {4} LIMIT 4096";
+    " AND job_until BETWEEN UNIX_TIMESTAMP() AND UNIX_TIMESTAMP() + 2 * {4}"
+    " UNION ALL (SELECT 'archive', '', BIT_XOR(gap) OVER (), since, archived, transactions FROM {3}"
+    " WHERE cluster = {2} ORDER BY archived DESC LIMIT 1) LIMIT 4096";
 
 void add_roles(const std::vector<SqlRow>& rows, const std::vector<std::string>& addresses,
                const NodeId& self, MemberView& view) {
@@ -63,6 +67,12 @@ void add_roles(const std::vector<SqlRow>& rows, const std::vector<std::string>& 
     const std::string& address = row[2];  // An arbitrator's is empty.
     if (row[0] == "holder") {
       view.holder = node;
+    } else if (row[0] == "archive") {
+      const auto number = [&](std::size_t at) {
+        return parse_integer<std::uint64_t>(row[at]).value_or(0);
+      };
+      view.gap = number(2);
+      view.archived = {.since = number(3), .last = number(4), .transactions = number(5)};
     } else if (row[0] == "job") {
       if (node != self && view.find(node) != nullptr) view.has_job_elsewhere = true;
     } else if (address == view.address && node != self) {
@@ -167,14 +177,16 @@ Result<void> SqlRoleTables::publish(const Progress& progress) {
   const std::string cluster = quote_string(state_uuid_);
   const std::string until =
       progress.has_job ? fmt::format("UNIX_TIMESTAMP() + {}", kJobLeaseSeconds) : "0";
-  const std::string row = fmt::format("{}, {}, 0, {}", cluster, quote_string(node_.value), until);
-  std::vector<std::string> statements{"INSERT " + agent::into_base_table(kProgressTable.name, row) +
-                                      " ON DUPLICATE KEY UPDATE job_until = " + until};
-  // All rows get the number, because it can also go down.
-  if (progress.archived != 0) {
-    statements.push_back(fmt::format("UPDATE {} SET archived = {} WHERE cluster = {}",
-                                     agent::base_table(kProgressTable.name), progress.archived,
-                                     cluster));
+  const std::string row = fmt::format("{}, {}, {}, {}, 0, 0, 0", cluster, quote_string(node_.value),
+                                      until, progress.gap);
+  std::vector statements{fmt::format("INSERT {} ON DUPLICATE KEY UPDATE job_until = {}, gap = {}",
+                                     agent::into_base_table(kProgressTable.name, row), until,
+                                     progress.gap)};
+  // All rows get the run, because its numbers can also go down.
+  if (const ArchivedRun& run = progress.archived; run.last != 0) {
+    statements.push_back(fmt::format(
+        "UPDATE {} SET since = {}, archived = {}, transactions = {} WHERE cluster = {}",
+        agent::base_table(kProgressTable.name), run.since, run.last, run.transactions, cluster));
   }
   return execute(statements);
 }

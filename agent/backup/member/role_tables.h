@@ -52,7 +52,7 @@ class SqlRoleTables final : public RoleTables {
   int reads_until_check_ = 0;
 };
 
-/// Returns the last Progress::archived that any service has published, or 0. Fails like run_sql().
+/// Returns ArchivedRun::last as it was last published, or 0. Fails like run_sql().
 Result<std::uint64_t> read_archived_sequence(const protocol::BackupSettings& settings);
 
 }  // namespace skep::backup

@@ -70,12 +70,22 @@ struct SegmentRecord {
   bool operator==(const SegmentRecord&) const = default;
 };
 
+/// Says that the segments of a chain lack a transaction, so that none from there on can be used.
+struct GapRecord {
+  Snapshot snapshot;
+  std::string timeline;
+  Utc chain{};
+  std::uint64_t sequence = 0;  // Of the missing transaction's GTID.
+  bool operator==(const GapRecord&) const = default;
+};
+
 /// The outcome of a trial restore. A trial that could not run, for lack of space say, has none.
 struct VerificationRecord {
   Snapshot snapshot;
   std::string backup;  // BackupRecord::id()
   bool passed = false;
-  std::string message;  // What was checked, or what is wrong.
+  std::string message;      // What was checked, or what is wrong.
+  Duration restore_time{};  // For the download and the preparation. Skep 1.0 did not record it.
   bool operator==(const VerificationRecord&) const = default;
 };
 
@@ -99,7 +109,7 @@ struct StateRecord {
 };
 
 using Record = std::variant<StreamRecord, BackupRecord, SegmentRecord, VerificationRecord,
-                            OwnerRecord, StateRecord>;
+                            OwnerRecord, StateRecord, GapRecord>;
 
 /// Snapshots that Skep did not write, or cannot understand, are not listed and never removed.
 struct Catalog {
@@ -108,7 +118,9 @@ struct Catalog {
   std::vector<VerificationRecord> verifications;  // Oldest first.
   std::vector<OwnerRecord> owners;                // The current owner is the last.
   std::vector<StateRecord> states;                // Oldest first.
-  std::vector<Snapshot> incomplete;               // Streams without a record, and the reverse.
+  std::vector<GapRecord> gaps;
+  /// Streams without a record, the reverse, and segments behind one of the `gaps`.
+  std::vector<Snapshot> incomplete;
 
   /// These return null if there is no such record.
   const BackupRecord* find_backup(std::string_view id) const;

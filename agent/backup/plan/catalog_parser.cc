@@ -36,7 +36,16 @@ Catalog make_catalog(std::vector<Record> records) {
   Catalog catalog{.segments = take_records<SegmentRecord>(records),
                   .verifications = take_records<VerificationRecord>(records),
                   .owners = take_records<OwnerRecord>(records),
-                  .states = take_records<StateRecord>(records)};
+                  .states = take_records<StateRecord>(records),
+                  .gaps = take_records<GapRecord>(records)};
+  for (const GapRecord& gap : catalog.gaps) {
+    std::erase_if(catalog.segments, [&](const SegmentRecord& segment) {
+      const bool is_behind = segment.timeline == gap.timeline && segment.chain == gap.chain &&
+                             segment.last >= gap.sequence;
+      if (is_behind) catalog.incomplete.push_back(segment.snapshot);
+      return is_behind;
+    });
+  }
   std::map<SnapshotId, Snapshot> streams;
   for (const StreamRecord& stream : take_records<StreamRecord>(records)) {
     streams[stream.snapshot.id] = stream.snapshot;

@@ -23,6 +23,16 @@ struct Candidate {
   bool operator==(const Candidate&) const = default;
 };
 
+/// The transactions that the backup node has archived since it last told the others.
+struct ArchivedRun {
+  std::uint64_t since = 0;  // GTID sequence numbers: the last one before the run, and its own last.
+  std::uint64_t last = 0;   // 0 if it is not known.
+  std::uint64_t transactions = 0;
+
+  bool has_holes() const { return last > since && transactions < last - since; }
+  bool operator==(const ArchivedRun&) const = default;
+};
+
 /// What a member in the cluster's Primary view sees.
 struct MemberView {
   NodeId holder{};  // The recorded backup node. It may be absent.
@@ -32,7 +42,9 @@ struct MemberView {
   std::string address{};                // Identifies this member in the view.
   bool synced = true;
   bool has_binlog = true;
-  bool has_job_elsewhere = false;      // Another candidate is running a job.
+  bool has_job_elsewhere = false;  // Another candidate is running a job.
+  ArchivedRun archived{};
+  std::uint64_t gap = 0;               // Changes when a service has recorded a gap.
   bool is_first = false;               // No other data member precedes it in the view.
   bool has_impostor = false;           // Another node's row has this member's address.
   std::optional<Error> table_error{};  // Why the holder and the candidates are not known.
@@ -43,8 +55,9 @@ struct MemberView {
 
 /// What a service tells the others about its work.
 struct Progress {
-  std::uint64_t archived = 0;  // The GTID sequence number at the end of the archive. 0 if unknown.
-  bool has_job = false;        // It is running a job, although it is not the backup node.
+  ArchivedRun archived{};
+  std::uint64_t gap = 0;  // The sequence number of the last gap that it has recorded.
+  bool has_job = false;   // It is running a job, although it is not the backup node.
   bool operator==(const Progress&) const = default;
 };
 

@@ -29,6 +29,11 @@ std::uint64_t sequence_of(std::string_view gtid) {
   return protocol::parse_gtid(gtid).value_or(protocol::Gtid{}).sequence;
 }
 
+bool closes_gap(const BackupRecord& backup, const GapRecord& gap) {
+  return backup.time > gap.snapshot.time ||
+         (backup.position.uuid == gap.timeline && sequence_of(backup.gtid) >= gap.sequence);
+}
+
 std::string gtid_in(const SegmentRecord& segment, std::uint64_t sequence) {
   return protocol::to_string(protocol::Gtid{segment.domain, segment.server_id, sequence});
 }

@@ -28,6 +28,9 @@ std::uint64_t sequence_of(std::string_view gtid);
 /// Returns the GTID that `sequence` stands for in `segment`.
 std::string gtid_in(const SegmentRecord& segment, std::uint64_t sequence);
 
+/// Returns whether `backup` was made after the transaction that `gap` lacks.
+bool closes_gap(const BackupRecord& backup, const GapRecord& gap);
+
 struct Chain {
   std::string_view timeline;  // Refers to a record.
   Utc start{};

@@ -42,12 +42,21 @@ void fields(M& m, F&& f) {
   f("last_fingerprint", m.last_fingerprint);
 }
 
+template <protocol::Is<GapRecord> M, typename F>
+void fields(M& m, F&& f) {
+  f("uploaded", m.snapshot.time);
+  f("timeline", m.timeline);
+  f("chain", m.chain);
+  f("sequence", m.sequence);
+}
+
 template <protocol::Is<VerificationRecord> M, typename F>
 void fields(M& m, F&& f) {
   f("uploaded", m.snapshot.time);
   f("backup", m.backup);
   f("passed", m.passed);
   f("message", m.message);
+  f("restore_ms", m.restore_time);
 }
 
 template <protocol::Is<OwnerRecord> M, typename F>

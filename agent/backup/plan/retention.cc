@@ -136,6 +136,11 @@ RetentionPlan plan_retention(const Catalog& catalog, const protocol::BackupSetti
   for (std::size_t i = 0; i + kKeptStates < catalog.states.size(); ++i) {
     plan.snapshots.push_back(catalog.states[i].snapshot.id);
   }
+  // A gap hides segments, and keeps the archiver from continuing after an earlier backup.
+  for (const GapRecord& gap : catalog.gaps) {
+    const bool is_closed = !catalog.backups.empty() && closes_gap(catalog.backups.back(), gap);
+    if (is_closed && catalog.incomplete.empty()) plan.snapshots.push_back(gap.snapshot.id);
+  }
   for (const Snapshot& snapshot : catalog.incomplete) {
     if (snapshot.time < now - kIncompleteGracePeriod) plan.snapshots.push_back(snapshot.id);
   }

@@ -27,6 +27,7 @@ constexpr std::array<RecordKind, std::variant_size_v<Record>> kRecordKinds{{
     {"skep-verification", "record"},
     {"skep-owner", "record"},
     {"skep-state", "state.sealed"},
+    {"skep-gap", "record"},
 }};
 
 std::string escape_tag(std::string_view text) {

@@ -1,5 +1,7 @@
 #include "agent/backup/plan/verification.h"
 
+#include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "agent/backup/plan/ranges.h"
@@ -63,6 +65,19 @@ Result<void> judge_check_report(const std::vector<SqlRow>& report) {
   error.explanation.fix.emplace_back(
       "If CHECK TABLE also fails on the member that made it, run `skep resync NODE` first.");
   return error;
+}
+
+std::optional<Duration> estimate_restore_time(const Catalog& catalog, const BackupRecord& backup) {
+  constexpr double kMaxGrowth = 4;
+  for (const VerificationRecord& trial : catalog.verifications | std::views::reverse) {
+    const BackupRecord* tried = catalog.find_backup(trial.backup);
+    if (tried == nullptr || !trial.passed || trial.restore_time <= Duration{0}) continue;
+    const double growth = static_cast<double>(backup.data_size.count) /
+                          static_cast<double>(std::max<std::uint64_t>(tried->data_size.count, 1));
+    if (growth > kMaxGrowth) break;
+    return std::chrono::duration_cast<Duration>(trial.restore_time * growth);
+  }
+  return std::nullopt;
 }
 
 bool counts_against_backup(const Error& error, bool downloaded) {

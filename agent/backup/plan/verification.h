@@ -33,4 +33,8 @@ Result<void> judge_check_report(const std::vector<SqlRow>& report);
 /// Once the backup is `downloaded`, damage in the repository concerns only its binlogs.
 bool counts_against_backup(const Error& error, bool downloaded);
 
+/// Returns how long `backup` takes to download and prepare at the rate of the last verification, or
+/// nullopt if that was of a much smaller backup, whose time is mostly fixed.
+std::optional<Duration> estimate_restore_time(const Catalog& catalog, const BackupRecord& backup);
+
 }  // namespace skep::backup

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "agent/backup/plan/listing.h"
-#include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/retention.h"
 #include "agent/backup/plan/summary.h"
 #include "common/reasons/backup.h"
@@ -43,6 +42,7 @@ bool BackupNode::read_catalog() {
 }
 
 void BackupNode::archive(const MemberView& view) {
+  if (std::exchange(announced_gap_, view.gap) != view.gap) invalidate_catalog();
   const Tick start = clock_.now().tick;
   const bool due = start >= archive_at_ && problems_.may_try(BackupActivity::Archive, start);
   if (catalog_read_at_ && !due) return;
@@ -67,10 +67,6 @@ void BackupNode::archive(const MemberView& view) {
   }
   gap_confirmed_ = gap_confirmed_ && has_gap();
   summarize();
-}
-
-std::uint64_t BackupNode::archived_sequence() const {
-  return is_connected() ? sequence_of(archiver_.status().gtid) : 0;
 }
 
 bool BackupNode::has_gap() const {

@@ -32,8 +32,8 @@ class BackupNode {
 
   /// Returns whether this member has found the end of the archive in its own binlogs.
   bool is_connected() const { return archiver_.status().complete_until.has_value(); }
-  /// Returns the GTID sequence number at the end of the archive, or 0 until it is connected.
-  std::uint64_t archived_sequence() const;
+  const ArchivedRun& run() const { return archiver_.run(); }
+  void start_next_run() { archiver_.start_next_run(); }
   void add_status(protocol::BackupStatus& status) const;
   const std::optional<protocol::RepositorySummary>& summary() const { return summary_; }
 
@@ -56,6 +56,7 @@ class BackupNode {
   std::optional<Utc> archiving_since_;  // Set if there is also a backup for them to follow.
   bool gap_confirmed_ = false;
   bool had_job_elsewhere_ = false;
+  std::uint64_t announced_gap_ = 0;
 
   // Derived from the catalog.
   std::optional<protocol::RepositorySummary> summary_;

@@ -1,5 +1,6 @@
 #include "agent/backup/service/candidacy.h"
 
+#include "agent/backup/archive/missing_write.h"
 #include "agent/backup/jobs/run_job.h"
 #include "common/log.h"
 #include "common/reasons/backup.h"
@@ -59,20 +60,33 @@ void Candidacy::step(bool busy) {
     last_summary_ = backup_node_->summary();
   }
   reassess_drawbacks();
+  if (!backup_node_) look_for_missing_write();
   publish_progress(busy);
   if (backup_node_ && !busy && settled.value_or(is_without_tables()) && self() == published)
     backup_node_->schedule(*view_);
 }
 
+void Candidacy::look_for_missing_write() {
+  if (!view_ || view_->table_error || view_->archived == checked_run_) return;
+  const auto found = find_missing_write(repository_, settings_.paths.volume + "/data",
+                                        settings_.state_uuid, view_->archived);
+  if (!found || (*found && !repository_.add(**found))) return;
+  checked_run_ = view_->archived;
+  if (*found) gap_ = (*found)->sequence;
+}
+
 void Candidacy::publish_progress(bool busy) {
   if (!view_ || !view_->synced || view_->table_error) return;
-  const Progress progress{.archived = backup_node_ ? backup_node_->archived_sequence() : 0,
+  const Progress progress{.archived = backup_node_ ? backup_node_->run() : ArchivedRun{},
+                          .gap = gap_,
                           .has_job = busy && !backup_node_};
   const Duration age = clock_.now().tick - progress_published_at_;
-  const bool has_advanced = progress.archived != 0 && progress.archived != progress_.archived;
-  const bool due = progress.has_job != progress_.has_job ||
+  const bool has_advanced =
+      progress.archived.last != 0 && progress.archived.last != progress_.archived.last;
+  const bool due = progress.has_job != progress_.has_job || progress.gap != progress_.gap ||
                    ((progress.has_job || has_advanced) && age >= kProgressInterval);
   if (!due || !tables_.publish(progress)) return;
+  if (backup_node_) backup_node_->start_next_run();
   progress_ = progress;
   progress_published_at_ = clock_.now().tick;
 }

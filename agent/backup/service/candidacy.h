@@ -39,6 +39,7 @@ class Candidacy {
   bool should_have_role() const;
   void set_role(bool has_role);
   void reassess_drawbacks();
+  void look_for_missing_write();
   void publish_progress(bool busy);
 
   const protocol::BackupSettings& settings_;
@@ -54,6 +55,8 @@ class Candidacy {
   /// Set while Candidate::cannot_archive is: the last time that no member was known to archive.
   std::optional<Tick> archive_stalled_at_;
   Tick probe_at_{};
+  ArchivedRun checked_run_;
+  std::uint64_t gap_ = 0;
   Progress progress_;  // What was last published.
   Tick progress_published_at_{};
   /// Reported while the repository is out of reach, because the successor may never have read it.

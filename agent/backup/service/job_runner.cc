@@ -18,8 +18,9 @@ namespace {
 using protocol::BackupJobRequest;
 using protocol::BackupJobStatus;
 
-/// A job that hangs must not hold up the others forever.
-constexpr Duration kMaxJobDuration = std::chrono::days(7);
+/// A job that hangs must not hold up the others forever. Preparing a backup and checking its tables
+/// report no progress.
+constexpr Duration kMaxJobSilence = std::chrono::days(1);
 
 bool is_flush(const BackupJobRequest& request) {
   return request.kind == protocol::BackupJobKind::Flush;
@@ -52,7 +53,8 @@ BackupJobStatus run_job_process(const protocol::BackupSettings& settings,
       run({.argv = {settings.paths.bundle + "/bin/skep-backup", "--config", "-", "run"},
            .input = encode_backup_settings(settings).reveal() + dump_json(encode_json(request)),
            .inherit_environment = true,
-           .timeout = kMaxJobDuration,
+           .timeout = std::chrono::years(1),
+           .idle_timeout = kMaxJobSilence,
            .on_line = on_line,
            .cancel = &cancel});
   remove_abandoned_scratch(settings.paths.volume);

@@ -2,8 +2,8 @@
 
 #include <tuple>
 
+#include "agent/backup/archive/binlog_cap.h"
 #include "agent/backup/archive/wraparound_guard.h"
-#include "agent/backup/member/binlog_cap.h"
 #include "agent/backup/repository/leftover_locks.h"
 #include "agent/backup/repository/restic_repository.h"
 #include "agent/backup/repository/state_spool.h"

@@ -1,4 +1,4 @@
-#include "agent/backup/member/binlog_cap.h"
+#include "agent/backup/archive/binlog_cap.h"
 
 #include <algorithm>
 #include <filesystem>

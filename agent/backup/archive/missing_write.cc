@@ -1,0 +1,81 @@
+#include "agent/backup/archive/missing_write.h"
+
+#include <iterator>
+#include <map>
+
+#include "agent/backup/archive/binlog_files.h"
+#include "agent/backup/archive/segment_reader.h"
+#include "agent/backup/plan/ranges.h"
+
+namespace skep::backup {
+namespace {
+
+/// About 100 MB of memory. A run is longer only after the repository was away.
+constexpr std::size_t kMaxComparedTransactions = 1'000'000;
+
+/// Fingerprints by GTID sequence number.
+using Fingerprints = std::map<std::uint64_t, std::string>;
+
+/// Reads the member's transactions from `run.since` to `run.last`, both inclusive.
+Result<Fingerprints> read_own_run(const std::string& directory, const ArchivedRun& run) {
+  ASSIGN_OR_RETURN(const auto files, list_binlogs(directory));
+  Fingerprints own;
+  bool has_start = false;
+  const auto visit = [&](const binlog::Transaction& transaction) {
+    const std::uint64_t sequence = transaction.gtid.sequence;
+    if (!transaction.is_of_cluster()) return binlog::Next::Continue;
+    if (sequence > run.last || own.size() == kMaxComparedTransactions) return binlog::Next::Stop;
+    has_start = has_start || sequence <= run.since;
+    if (sequence >= run.since) own[sequence] = transaction.fingerprint;
+    return binlog::Next::Continue;
+  };
+  for (auto file = files.begin(); file != files.end() && !has_start; ++file) {
+    BinlogPosition position{.file = *file};
+    (void)read_binlog(directory, position, {visit});  // What cannot be read proves nothing.
+  }
+  return own;
+}
+
+/// Returns a number that `segment` skips although `own` has it. The transaction before it must be
+/// the same in both, because members that count differently cannot be compared.
+Result<std::optional<std::uint64_t>> find_skipped(Repository& repository,
+                                                  const SegmentRecord& segment,
+                                                  const Fingerprints& own) {
+  std::optional<std::uint64_t> skipped;
+  std::pair previous(segment.first - 1, segment.previous_fingerprint);
+  const auto visit = [&](const binlog::Transaction& transaction) {
+    if (!transaction.is_of_cluster()) return binlog::Next::Continue;
+    const auto same = own.find(previous.first);
+    if (same != own.end() && binlog::is_same_transaction(same->second, previous.second)) {
+      const auto next = std::next(same);
+      if (next != own.end() && next->first < transaction.gtid.sequence) skipped = next->first;
+    }
+    previous = {transaction.gtid.sequence, transaction.fingerprint};
+    return skipped ? binlog::Next::Stop : binlog::Next::Continue;
+  };
+  RETURN_IF_ERROR(read_segment(repository, segment, {visit}));
+  return skipped;
+}
+
+}  // namespace
+
+Result<std::optional<GapRecord>> find_missing_write(Repository& repository,
+                                                    const std::string& directory,
+                                                    const std::string& timeline,
+                                                    const ArchivedRun& run) {
+  if (!run.has_holes()) return std::nullopt;
+  ASSIGN_OR_RETURN(const auto own, read_own_run(directory, run));
+  if (own.size() - own.count(run.since) <= run.transactions) return std::nullopt;
+
+  ASSIGN_OR_RETURN(const auto catalog, repository.catalog());
+  const SegmentRecord* end = archive_end(catalog, timeline);
+  for (const SegmentRecord* segment : essential_segments(catalog)) {
+    if (end == nullptr || chain_of(*segment) != chain_of(*end)) continue;
+    if (segment->last <= run.since || segment->first > run.last) continue;
+    ASSIGN_OR_RETURN(const auto skipped, find_skipped(repository, *segment, own));
+    if (skipped) return GapRecord{.timeline = timeline, .chain = end->chain, .sequence = *skipped};
+  }
+  return std::nullopt;
+}
+
+}  // namespace skep::backup

@@ -1,0 +1,22 @@
+// Finds a write that the archive lacks, because a client made it on the backup node with
+// sql_log_bin=0. See README.md.
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "agent/backup/plan/election.h"
+#include "agent/backup/repository/repository.h"
+
+namespace skep::backup {
+
+/// Compares a run that another member has archived with the binlogs in `directory`, and returns the
+/// first transaction that only those have. `run` is not trusted: it only says where to look, and
+/// whether the repository has to be read at all.
+Result<std::optional<GapRecord>> find_missing_write(Repository& repository,
+                                                    const std::string& directory,
+                                                    const std::string& timeline,
+                                                    const ArchivedRun& run);
+
+}  // namespace skep::backup

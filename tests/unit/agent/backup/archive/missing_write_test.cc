@@ -1,0 +1,70 @@
+#include "agent/backup/archive/missing_write.h"
+
+#include "agent/backup/plan/retention.h"
+#include "common/reasons/backup.h"
+#include "tests/unit/agent/backup/archive/archive_fixture.h"
+
+namespace skep::backup::binlog::sample {
+namespace {
+
+/// The backup node has archived 2, 3, 5 and 6.
+class MissingWriteTest : public Archive {
+ protected:
+  MissingWriteTest() {
+    archive(run(2, 3));
+    archive(run(5, 6));
+  }
+
+  /// Returns the number of what a member with these transactions finds missing, or 0.
+  std::uint64_t check_on_peer(const std::string& transactions) {
+    std::ofstream(peer / binlog_name(1)) << file_start() + transactions;
+    const auto gap = find_missing_write(repository, peer.path(), timeline, archiver->run()).value();
+    if (!gap) return 0;
+    EXPECT_TRUE(repository.add(*gap));
+    return gap->sequence;
+  }
+
+  test::TempDirectory peer;
+};
+
+TEST_F(MissingWriteTest, ANumberThatNoMemberUsedIsHarmlessAndCostsNoDownload) {
+  EXPECT_EQ(archiver->run(), (ArchivedRun{.since = 1, .last = 6, .transactions = 4}));
+  repository.failure = Error{};
+  EXPECT_EQ(check_on_peer(run(1, 3) + run(5, 9)), 0U);
+}
+
+TEST_F(MissingWriteTest, AMemberThatCountsDifferentlyProvesNothing) {
+  EXPECT_EQ(check_on_peer(run(1, 2) + rows({.sequence = 3, .seqno = 77}) + run(4, 6)), 0U);
+}
+
+TEST_F(MissingWriteTest, EndsTheArchiveUntilALaterBackup) {
+  EXPECT_EQ(check_on_peer(run(1, 6)), 4U);
+  EXPECT_EQ(restore(), "2 3");
+  EXPECT_EQ(archive(rows({7})), Reason::BinlogGap);
+  archiver.reset();
+  EXPECT_EQ(archive(), Reason::BinlogGap);
+  EXPECT_EQ(restore({.to_gtid = "700-7000-6"}), "RestoreTargetOutOfRange");
+
+  back_up(7);
+  EXPECT_EQ(archive(run(8, 9)), Reason::None);
+  EXPECT_EQ(archive(rows({10})), Reason::None);
+  EXPECT_EQ(restore(), "8 9 10");
+  EXPECT_EQ(restore({.to_gtid = "700-7000-3"}), "2 3");
+}
+
+TEST_F(MissingWriteTest, ItsRecordOutlivesTheSegmentsThatItHides) {
+  check_on_peer(run(1, 6));
+  back_up(7);
+  const auto prune = [&] {
+    const Utc later = now.utc + std::chrono::days(3);
+    EXPECT_TRUE(repository.forget(plan_retention(catalog(), {}, later).snapshots));
+  };
+  prune();
+  EXPECT_EQ(catalog().gaps.size(), 1U);
+  prune();
+  EXPECT_TRUE(catalog().gaps.empty());
+  EXPECT_EQ(restore({.to_gtid = "700-7000-5"}), "RestoreTargetOutOfRange");
+}
+
+}  // namespace
+}  // namespace skep::backup::binlog::sample
