@@ -55,6 +55,9 @@ struct Performer {
     install_database(volume.data_path());
   }
   void operator()(const datadir::Launch& launch) {
+    // Sort files, and the redo log that a donor collects, grow with the data.
+    if (const auto directory = volume.reset_temporary_directory())
+      require(::setenv("TMPDIR", directory->c_str(), 1) == 0, "TMPDIR");
     exec_server(volume.data_path(), launch, series, arguments);
   }
   void operator()(const datadir::ReportPosition& report) {

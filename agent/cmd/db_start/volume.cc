@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cstdint>
+#include <filesystem>
 
 #include "agent/cmd/db_start/mysql_user.h"
 #include "agent/cmd/db_start/process.h"
@@ -67,6 +68,16 @@ void Volume::remove_false_markers() const {
       remove_durably(path);
     }
   }
+}
+
+std::optional<std::string> Volume::reset_temporary_directory() const {
+  if (!can_set_aside()) return std::nullopt;
+  const std::string path = volume_ + "/tmp";
+  std::error_code ignored;  // No process of the container is running yet, so no link can appear.
+  std::filesystem::remove_all(path, ignored);
+  if (::mkdir(path.c_str(), 0700) != 0) return std::nullopt;
+  if (mysql_) require(::lchown(path.c_str(), mysql_->user, mysql_->group) == 0, path);
+  return path;
 }
 
 /// Returns false if the volume is not mounted, or if the data is a file system of its own.

@@ -23,6 +23,9 @@ class Volume {
   void remove_false_markers() const;
 
   /// Returns all facts but `server_series`, `expected_series` and `recovered`.
+  /// Creates an empty directory for temporary files on the volume, if that is mounted.
+  std::optional<std::string> reset_temporary_directory() const;
+
   datadir::StartFacts observe() const;
 
   void perform(const datadir::Write& write) const;
