@@ -37,6 +37,8 @@ Probes probe_firewall(const Node& node);
 Finding check_firewall(const Node& node, Results results);
 Probes probe_forwarding(const Node& node);
 Finding check_forwarding(const Node& node, Results results);
+Probes probe_net_limits(const Node& node);
+Finding check_net_limits(const Node& node, Results results);
 Probes probe_peer_ports(const Node& node);
 Finding check_peer_ports(const Node& node, Results results);
 Probes probe_proxy_ports(const Node& node);

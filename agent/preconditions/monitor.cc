@@ -190,7 +190,8 @@ void Monitor::on_repair(const EffectResult& result, Tick now) {
   const ReasonCode reason = repairs_.front().first;
   repairs_.pop_front();
   Unmet& unmet = unmet_.at(reason);
-  const auto output = as<Rows>(result) ? std::string() : tool_output(result);
+  const bool is_answer = as<Rows>(result) || http_body(result);
+  const auto output = is_answer ? std::string() : tool_output(result);
   unmet.failure = output ? "" : output.error().message;
   if (!output || !unmet.problem.unverifiable || unmet.assumed_repaired) return;
   unmet.assumed_repaired = true;

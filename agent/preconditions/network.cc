@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "agent/clients/database.h"
+#include "agent/clients/option_file.h"
 #include "agent/clients/probe_container.h"
 #include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
@@ -59,6 +60,18 @@ Result<std::vector<std::string>> silent_ports(const Probes& probes, Results resu
   return silent;
 }
 
+constexpr const char* kTrackedConnectionsPath = "/proc/sys/net/netfilter/nf_conntrack_max";
+constexpr const char* kLocalPortsPath = "/proc/sys/net/ipv4/ip_local_port_range";
+
+Problem raise_kernel_limit(const Node& node, const std::string& path, const std::string& value) {
+  const std::string name =
+      join(split(path.substr(std::string_view("/proc/sys/").size()), '/'), ".");
+  return {.message = name + " is too small for max_connections",
+          .explanation = {.cause = "Under load, the kernel would drop or refuse new connections.",
+                          .fix = {node.ssh("sysctl -w '" + name + "=" + value + "'")}},
+          .repairs = {{RunTool{.argv = {"tee", path}, .input = value + "\n"}}}};
+}
+
 }  // namespace
 
 Probes probe_forwarding(const Node& /*node*/) {
@@ -76,6 +89,32 @@ Finding check_forwarding(const Node& node, Results results) {
                       .fix = {node.ssh("sysctl -w net.ipv4.ip_forward=1"),
                               "Remove the setting from /etc/sysctl.conf and /etc/sysctl.d."}},
       .repairs = {{RunTool{.argv = {"tee", "/proc/sys/net/ipv4/ip_forward"}, .input = "1\n"}}}};
+}
+
+Probes probe_net_limits(const Node& /*node*/) {
+  return {ReadFile{.path = kTrackedConnectionsPath}, ReadFile{.path = kLocalPortsPath}};
+}
+
+/// Connection tracking also keeps each closed connection for two minutes, and the proxy needs a
+/// local port for each connection to a member.
+Finding check_net_limits(const Node& node, Results results) {
+  constexpr std::uint64_t kTrackedPerConnection = 16;
+  constexpr std::uint64_t kLowestPort = 10'000;
+  const std::uint64_t connections = database::max_connections(node.spec);
+  ASSIGN_OR_RETURN(const auto tracked_text, file_text(results[0]));
+  const auto tracked = parse_integer<std::uint64_t>(trim(tracked_text.value_or("")));
+  if (const std::uint64_t needed = kTrackedPerConnection * connections; tracked && tracked < needed)
+    return raise_kernel_limit(node, kTrackedConnectionsPath, std::to_string(needed));
+
+  ASSIGN_OR_RETURN(const auto ports_text, file_text(results[1]));
+  const auto range = split_fields(ports_text.value_or(""));
+  if (range.size() != 2) return std::nullopt;
+  const std::uint64_t first = parse_integer<std::uint64_t>(range[0]).value_or(0);
+  const std::uint64_t last = parse_integer<std::uint64_t>(range[1]).value_or(0);
+  if (last >= first + 2 * connections || (first <= kLowestPort && last == UINT16_MAX))
+    return std::nullopt;
+  return raise_kernel_limit(node, kLocalPortsPath,
+                            std::to_string(std::min(first, kLowestPort)) + " 65535");
 }
 
 Probes probe_peer_ports(const Node& node) {

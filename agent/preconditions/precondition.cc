@@ -36,6 +36,7 @@ std::span<const Precondition> table() {
     // The network.
     {FirewallRulesMissing, Nothing,  Always,        2s, probe_firewall,     check_firewall},
     {IpForwardingDisabled, Restart,  DockerRuns,    0s, probe_forwarding,   check_forwarding},
+    {ConnectionLimitTooLow, Nothing, DockerRuns,    0s, probe_net_limits,   check_net_limits},
     {PeerPortsUnreachable, Reboot,   ViewComplete, 10s, probe_peer_ports,   check_peer_ports},
     {GaleraPortsBlocked,   Restart,  ViewComplete, 10s, probe_galera_ports, check_galera_ports},
     {EndpointNotReady,     Nothing,  ViewComplete, 10s, probe_proxy_ports,  check_proxy_ports},

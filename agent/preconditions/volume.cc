@@ -1,5 +1,8 @@
 // The volumes, and the files in the data directory.
 
+#include <set>
+
+#include "agent/clients/consul.h"
 #include "agent/clients/database.h"
 #include "agent/clients/option_file.h"
 #include "agent/clients/thin_pool.h"
@@ -25,14 +28,55 @@ RunTool find_in_data(const Node& node, const std::vector<std::string>& tests, co
   return tool;
 }
 
+/// Each node whose data volume is full has a key here in Consul.
+constexpr std::string_view kFullPrefix = "skep/galera/full/";
+
+std::string full_key_path(const Node& node) {
+  return "/v1/kv/" + std::string(kFullPrefix) + node.spec.node.value;
+}
+
+bool writes_binary_log(const Node& node) {
+  return !node.spec.is_arbitrator() &&
+         database::configured_value(node.spec, node.host, "log_bin").has_value();
+}
+
+/// Returns the nodes that have announced a full volume, or nullopt if Consul does not answer.
+std::optional<std::set<NodeId>> read_full_nodes(const Node& node, Results results) {
+  const auto keys = results.size() > 1 ? http_body(results[1]) : Error{};
+  if (!keys) return std::nullopt;
+  std::set<NodeId> full;
+  for (const protocol::Peer& peer : node.spec.peers) {
+    if (contains(keys->value_or(""), std::string(kFullPrefix) + peer.node.value + '"'))
+      full.insert(peer.node);
+  }
+  return full;
+}
+
 /// A member that cannot write its binary log waits for space, and stalls the writes of all members
 /// (binlog.md). It is killed if the others keep their quorum, and rejoins once there is space.
-void evict_if_blocking(const Node& node, Problem& problem) {
-  if (!node.member.answered || node.member.size < 3) return;
-  if (!database::configured_value(node.spec, node.host, "log_bin")) return;
+///
+/// The volumes tend to fill up together, and a waiting member does not notice that another has
+/// left. So each agent first announces its full volume, and only then counts the announcements.
+void evict_if_blocking(const Node& node, const std::set<NodeId>& full, Bytes space,
+                       Problem& problem) {
+  if (!full.contains(node.spec.node)) {
+    problem.repairs = {{consul::put(node.spec.consul.acl.node_token, full_key_path(node))}};
+    return;
+  }
+  if (space >= kUnusableSpace || !node.member.answered) return;
   problem.explanation.cause = "MariaDB waits to write its binary log, which stalls all members.";
+  if (2 * full.size() >= node.member.size) return;
   problem = fixed_by_command(node, problem.message, problem.explanation,
                              {"docker", "kill", database::container_name(node.spec)});
+}
+
+Problem withdraw_announcement(const Node& node) {
+  CallConsul remove = consul::put(node.spec.consul.acl.node_token, full_key_path(node));
+  remove.method = "DELETE";
+  return {.message =
+              node.spec.disk.mysql_path + " has space again, but the other nodes do not know yet",
+          .explanation = {.fix = {"The agent tells them, unless the node is paused."}},
+          .repairs = {{std::move(remove)}}};
 }
 
 }  // namespace
@@ -57,13 +101,19 @@ Finding check_writability(const Node& node, Results results) {
 }
 
 Probes probe_free_space(const Node& node) {
-  return {probe_tool({"stat", "--file-system", "--format=%a %S %d %c %n", node.spec.disk.mysql_path,
-                      node.spec.disk.docker_path})};
+  Probes probes{probe_tool({"stat", "--file-system", "--format=%a %S %d %c %n",
+                            node.spec.disk.mysql_path, node.spec.disk.docker_path})};
+  if (writes_binary_log(node)) {
+    probes.emplace_back(consul::get(node.spec.consul.acl.node_token,
+                                    "/v1/kv/" + std::string(kFullPrefix) + "?keys"));
+  }
+  return probes;
 }
 
 Finding check_free_space(const Node& node, Results results) {
   enum Column : std::uint8_t { FreeBlocks, BlockSize, FreeInodes, Inodes, Path };
   ASSIGN_OR_RETURN(const auto listing, tool_output(results[0]));
+  const auto full = read_full_nodes(node, results);
   for (const std::string& line : split_lines(listing)) {
     const auto cells = split_fields(line);
     if (cells.size() != Path + 1) continue;
@@ -80,10 +130,13 @@ Finding check_free_space(const Node& node, Results results) {
         .explanation = {.cause = "Docker and MariaDB have to create files to start the member.",
                         .fix = {"See what fills it: " + node.ssh(command + cells[Path]),
                                 "Enlarge the disk, or delete files that are not MariaDB's."}}};
-    if (cells[Path] == node.spec.disk.mysql_path && space < kUnusableSpace)
-      evict_if_blocking(node, problem);
+    if (cells[Path] == node.spec.disk.mysql_path && no_space && full)
+      evict_if_blocking(node, *full, space, problem);
     return problem;
   }
+  // Killing the member frees its temporary files, but it stays out until there is more space.
+  if (full && full->contains(node.spec.node) && node.member.state == "Synced")
+    return withdraw_announcement(node);
   return std::nullopt;
 }
 

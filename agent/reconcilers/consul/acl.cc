@@ -49,7 +49,9 @@ std::string node_rules(const protocol::Peer& peer) {
   const char* member_access = peer.arbitrator ? "read" : "write";
   return rule("node_prefix", "", "read") + rule("node", peer.node.value, "write") +
          rule("agent", peer.node.value, "write") + rule("service", "mariadb", "write") +
-         rule("service", "galera", member_access) + rule("key", "skep/galera/view", member_access);
+         rule("service", "galera", member_access) + rule("key", "skep/galera/view", member_access) +
+         rule("key_prefix", "skep/galera/full/", "read") +
+         rule("key", "skep/galera/full/" + peer.node.value, member_access);
 }
 
 /// The description of a token that Skep created: "skep version 2 skep-node-sw1".

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/clients/haproxy.h"
+#include "agent/clients/option_file.h"
 #include "common/ipv4.h"
 #include "common/reasons/clients.h"
 
@@ -23,7 +24,7 @@ constexpr const char* kHaproxyTemplate = R"(# Written by Skep. Manual changes wi
 global
   stats socket {socket} mode 600 level admin
   nbthread {threads}
-  fd-hard-limit 65536
+  fd-hard-limit {files}
   uid {user}
   gid {user}
 
@@ -89,6 +90,14 @@ vrrp_instance endpoint {{
 constexpr int kHighestPriority = 250;
 constexpr int kPriorityStep = 25;
 
+/// HAProxy derives its connection limit from this. One proxy may carry the clients of all members,
+/// with two files for each.
+std::uint64_t proxy_file_limit(const protocol::NodeSpec& spec) {
+  constexpr std::uint64_t kMinFiles = 65'536;
+  constexpr std::uint64_t kMembers = 5;  // The real number would restart the proxy when it changes.
+  return std::max(kMinFiles, 2 * kMembers * database::max_connections(spec));
+}
+
 std::string listen_section(const protocol::NodeSpec& spec, const char* name, std::uint16_t port) {
   std::string text =
       fmt::format("\nlisten {}\n  bind {}:{}\n", name, spec.self().private_address, port);
@@ -140,7 +149,7 @@ docker::ContainerSpec host_container(const std::string& image, std::vector<std::
 Service haproxy_service(const protocol::NodeSpec& spec, std::uint32_t cores) {
   const std::string config =
       fmt::format(kHaproxyTemplate, fmt::arg("socket", haproxy::kAdminSocket),
-                  fmt::arg("user", kProxyUser),
+                  fmt::arg("user", kProxyUser), fmt::arg("files", proxy_file_limit(spec)),
                   fmt::arg("threads", std::max(1U, cores / kCoresPerThread)),
                   fmt::arg("address", spec.self().private_address)) +
       listen_section(spec, "writer", spec.endpoint.writer_port) + bridge_binding(spec.endpoint) +

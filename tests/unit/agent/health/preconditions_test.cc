@@ -29,6 +29,7 @@ std::string text_of(const Effect& effect) {
   if (const auto* tool = std::get_if<RunTool>(&effect)) return join(tool->argv, " ") + tool->input;
   if (const auto* sql = std::get_if<RunSql>(&effect)) return join(sql->statements, "; ");
   if (const auto* call = std::get_if<CallDocker>(&effect)) return "GET " + call->path;
+  if (const auto* call = std::get_if<CallConsul>(&effect)) return call->method + " " + call->path;
   if (const auto* unit = std::get_if<InspectUnit>(&effect)) return "unit " + unit->unit;
   if (const auto* file = std::get_if<ReadFile>(&effect)) return "read " + file->path;
   if (const auto* sql = std::get_if<RunRemoteSql>(&effect)) return "log in " + sql->address;
@@ -52,6 +53,8 @@ class PreconditionsTest : public testing::Test {
     monitor.on_prepared();
   }
 
+  std::set<std::string> keys;  // In Consul.
+
   EffectResult execute(const Effect& effect) {
     executed.push_back(text_of(effect));
     for (const auto& [pattern, result] : answers) {
@@ -63,6 +66,11 @@ class PreconditionsTest : public testing::Test {
       return fakes::answer_precondition(*sql).value_or(Rows{});
     if (const auto* call = std::get_if<CallDocker>(&effect))
       return HttpResult{call->path.starts_with("/containers") ? 404 : 200, "{}"};
+    if (const auto* call = std::get_if<CallConsul>(&effect)) {
+      if (call->method == "PUT") keys.insert(call->path + '"');
+      if (call->method == "DELETE") keys.erase(call->path + '"');
+      return HttpResult{200, join(std::vector(keys.begin(), keys.end()), ",")};
+    }
     if (std::holds_alternative<InspectUnit>(effect)) return unit;
     if (std::holds_alternative<RunRemoteSql>(effect)) return RemoteRows{};
     if (std::holds_alternative<Dial>(effect)) return DialResult{DialOutcome::Connected};
@@ -160,8 +168,32 @@ TEST_F(PreconditionsTest, KillsAMemberWithoutSpaceForItsBinaryLogOnlyIfQuorumRem
   member.size = 2;
   EXPECT_FALSE(kills("0", disk.mysql_path));
   member.size = 3;
+  keys.insert("skep/galera/full/sw3\"");
+  EXPECT_FALSE(kills("0", disk.mysql_path));
+  keys.clear();
   context.spec.galera.settings.clear();
   EXPECT_FALSE(kills("0", disk.mysql_path));
+}
+
+TEST_F(PreconditionsTest, AnnouncesAFullVolumeUntilItHasSpace) {
+  answers = {{"--file-system", ToolResult{.out = "1000 4096 0 0 /opt/mysql\n"}}};
+  run(30s);
+  EXPECT_EQ(keys.size(), 1U);
+  answers.clear();
+  EXPECT_THAT(run(60s), IsEmpty());
+  EXPECT_THAT(keys, IsEmpty());
+}
+
+TEST_F(PreconditionsTest, RaisesTheKernelsLimitsWithMaxConnections) {
+  answers = {{"read /proc/sys/net/netfilter", FileContents{"65536\n"}},
+             {"read /proc/sys/net/ipv4/ip_local", FileContents{"32768\t60999\n"}}};
+  EXPECT_THAT(run(30s), IsEmpty());
+  context.spec.galera.settings.emplace_back("max_connections=20000");
+  EXPECT_THAT(run(30s), ElementsAre(Reason::ConnectionLimitTooLow));
+  EXPECT_THAT(executed, Contains(HasSubstr("nf_conntrack_max320000")));
+  answers["read /proc/sys/net/netfilter"] = FileContents{"320000\n"};
+  run(60s);
+  EXPECT_THAT(executed, Contains(HasSubstr("ip_local_port_range10000 65535")));
 }
 
 TEST_F(PreconditionsTest, ReportsAThinPoolInWhichDockerCreatesNoContainer) {
