@@ -11,7 +11,8 @@ namespace skep::agent::tasks {
 namespace {
 
 /// Checking or rebuilding one large table can take hours, without any output.
-constexpr Duration kUpgradeTablesTimeout = 6h;
+constexpr Duration kTableUpgradeTimeout = 24h;
+constexpr Duration kUpgradeTablesTimeout = std::chrono::weeks(2);
 
 /// What CHECK TABLE, REPAIR TABLE and ALTER TABLE need, without replication. EXECUTE is missing: an
 /// application can replace its table by a view at any time, and checking that calls its functions.
@@ -23,7 +24,7 @@ RunTool upgrade_system_tables(const std::string& container) {
   return {.argv = {"docker", "exec", "--user=mysql", container, "mariadb-upgrade", "--user=mysql",
                    "--force", "--skip-write-binlog", "--upgrade-system-tables"},
           .timeout = kUpgradeTablesTimeout,
-          .idle_timeout = kUpgradeTablesTimeout};
+          .idle_timeout = kTableUpgradeTimeout};
 }
 
 /// mariadb-upgrade would run the same command with all privileges.
@@ -35,7 +36,7 @@ RunTool upgrade_other_tables(const std::string& container) {
   return {.argv = std::move(job.argv),
           .input = std::move(job.input),
           .timeout = kUpgradeTablesTimeout,
-          .idle_timeout = kUpgradeTablesTimeout};
+          .idle_timeout = kTableUpgradeTimeout};
 }
 
 }  // namespace

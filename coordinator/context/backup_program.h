@@ -17,7 +17,9 @@ namespace skep::coordinator {
 struct BackupCall {
   std::vector<std::string> arguments;  // The command and its arguments, such as {"list"}.
   std::string input{};                 // For stdin.
-  Duration timeout = std::chrono::minutes(10);
+  /// A search may have to download the whole archive. The program fails by itself if the repository
+  /// is away.
+  Duration timeout = std::chrono::hours(12);
   std::function<void(const Json&)> on_document{};  // Called for each line of output.
   const std::atomic<bool>* cancel = nullptr;       // Setting this has the effect of a timeout.
 };

@@ -17,9 +17,6 @@
 namespace skep::coordinator {
 namespace {
 
-/// A search may have to download the whole archive.
-constexpr Duration kEventSearchTimeout = std::chrono::hours(12);
-
 struct BackupOutput {
   std::string text;
   Json json;
@@ -115,9 +112,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(const auto query, make_event_query(options));
   const std::string restore = retry_command({.command = "restore", .config = invocation.config});
   const auto search = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
-    ASSIGN_OR_RETURN(const auto found,
-                     flush_and_query<protocol::ArchivedEvents>(
-                         client, {{"events"}, dump_json(encode_json(query)), kEventSearchTimeout}));
+    ASSIGN_OR_RETURN(const auto found, flush_and_query<protocol::ArchivedEvents>(
+                                           client, {{"events"}, dump_json(encode_json(query))}));
     return BackupOutput{backup_events_text(found, restore, result_style(invocation)),
                         render_json(backup_events_fields, found)};
   };

@@ -115,6 +115,12 @@ Tick last_advance(const NodeState& node) {
 
 }  // namespace
 
+bool is_shutting_down(const NodeState& node) {
+  const ReconcilerStatus* galera = node.reconciler(protocol::reconciler::kGalera);
+  return node.phase == Phase::Online && galera != nullptr &&
+         galera->report.reason == Reason::MemberStopping;
+}
+
 Tick last_join_progress(const Fleet& fleet) {
   Tick latest{};
   for (const NodeState& node : fleet.nodes)
@@ -240,6 +246,8 @@ void update_node(NodeState& node, const protocol::Report& report, Tick now) {
   const bool long_wait = has_waited_long(status, now);
   if (changed) status.state_since = now;
   if (changed || (working && status.report.message != report.message)) node.last_progress = now;
+  if (report.reason == Reason::CrashRecoveryRunning && status.report.message != report.message)
+    node.history.join_progress_at = now;
   if (status.report.findings.galera.restorable_view != report.findings.galera.restorable_view) {
     node.history.view_since = now;
   }
@@ -289,6 +297,8 @@ void update_node(NodeState& node, const protocol::Health& health, Tick now) {
     node.last_progress = now;
   }
   track_join(node, health.galera, now);
+  // The agent kills a member whose shutdown has stalled.
+  if (is_shutting_down(node)) node.history.join_progress_at = now;
   ++node.history.samples;
   const bool primary = health.galera.answered && health.galera.cluster_status == "Primary";
   const bool maybe_primary = primary || health.galera.may_serve;

@@ -271,6 +271,9 @@ void update_node(NodeState& node, const protocol::Hello& hello, Tick now);
 void update_node(NodeState& node, const protocol::Report& report, Tick now);
 void update_node(NodeState& node, const protocol::Health& health, Tick now);
 
+/// Returns whether the member is in a long shutdown, which is making progress.
+bool is_shutting_down(const NodeState& node);
+
 /// Returns when any member last advanced in a join. A join can take hours, and meanwhile its donor
 /// and the nodes that wait for their turn show no progress of their own.
 Tick last_join_progress(const Fleet& fleet);

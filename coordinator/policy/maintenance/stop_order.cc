@@ -32,7 +32,8 @@ bool is_stop_stalled(const NodeState& node, Tick now) {
                        reconciler->report.reconciler.value != protocol::reconciler::kGalera &&
                        node.observed_for_current_spec(*reconciler) &&
                        now - node.spec.generation_sent_at > kAgentSilenceTimeout;
-  return blocked || now - node.spec.generation_sent_at > kMemberStopTimeout;
+  const Tick progress_at = std::max(node.spec.generation_sent_at, node.history.join_progress_at);
+  return blocked || now - progress_at > kMemberStopTimeout;
 }
 
 std::vector<NodeId> unlisted_nodes(const PolicyInput& input) {

@@ -12,6 +12,8 @@ namespace {
 
 // Generous, because killing a member stalls writes on all the others (galera.md 0.10).
 constexpr std::uint32_t kStopGraceSeconds = 300;
+// Most shutdowns end within this time, and so within one change.
+constexpr Duration kUsualShutdownTime{30'000};
 // For a member that ignores SIGTERM or cannot finish its shutdown. It would use up the full grace
 // period, possibly while the cluster waits for a bootstrap.
 constexpr std::uint32_t kShortGraceSeconds = 10;
@@ -97,6 +99,21 @@ std::optional<Change> ensure_stopped(const Facts& facts, const Desired& desired)
   return std::nullopt;
 }
 
+/// InnoDB writes its dirty pages last, which takes as long as the buffer pool requires.
+Wait await_shutdown(const Facts& facts, const Desired& desired) {
+  return {
+      .reason = Reason::MemberStopping,
+      .message = "MariaDB is shutting down",
+      .recheck_after = 2s,
+      .on_timeout =
+          TimeoutAction{
+              .timeout = std::chrono::seconds(kStopGraceSeconds),
+              .change = {.description = "kill MariaDB: its shutdown has stalled",
+                         .effect = docker::kill_container(database::container_name(desired.spec)),
+                         .restores_service = true}},
+      .progress = {std::to_string(facts.written.count / mib(1).count)}};
+}
+
 Result<Decision> tear_down(const Facts& facts, const Desired& desired) {
   if (auto change = ensure_stopped(facts, desired)) return *change;
   if (facts.member) return remove_member(desired, "remove the MariaDB container, keeping its data");
@@ -140,9 +157,17 @@ Change deregister(const Desired& desired) {
 Change stop(const Facts& facts, const Desired& desired, std::string description) {
   const bool cannot_stop_cleanly =
       ignores_signals(facts) || facts.ist_without_quorum || facts.is_defunct();
-  const std::uint32_t grace = cannot_stop_cleanly ? kShortGraceSeconds : kStopGraceSeconds;
+  const std::string name = database::container_name(desired.spec);
+  // After a request, only a server that has not even closed its socket gets here.
+  if (cannot_stop_cleanly || facts.stop_requested) {
+    const std::uint32_t grace = cannot_stop_cleanly ? kShortGraceSeconds : kStopGraceSeconds;
+    return {.description = std::move(description), .effect = docker::stop_container(name, grace)};
+  }
   return {.description = std::move(description),
-          .effect = docker::stop_container(database::container_name(desired.spec), grace)};
+          .effect =
+              ReplaceFile{.path = std::string(kStopRequestPath), .text = facts.member->started_at},
+          .reprobe_on_failure = true,
+          .followed_by = {docker::request_stop(name, kUsualShutdownTime)}};
 }
 
 std::string unexpected_address(const Facts& facts, const Desired& desired) {
@@ -165,6 +190,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
         .description = "record that this member was ahead of the cluster",
         .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.data.marked_ahead)};
   }
+  if (facts.stop_requested && !facts.listens) return await_shutdown(facts, desired);
   if (desired.spec.down) return tear_down(facts, desired);
   RETURN_IF_ERROR(check_epoch_and_uuid(facts, desired));
   if (desired.spec.galera.stopped) {

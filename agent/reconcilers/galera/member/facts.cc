@@ -33,7 +33,8 @@ constexpr std::size_t kVolume = 20;
 constexpr std::size_t kServerState = 21;
 constexpr std::size_t kReversal = 22;  // Two results.
 constexpr std::size_t kRevisions = kReversal + 2;
-constexpr std::size_t kFirstFollowUp = kRevisions + 3;
+constexpr std::size_t kStopRequest = kRevisions + 3;
+constexpr std::size_t kFirstFollowUp = kStopRequest + 1;
 // The number of results of set_aside_probes(), which come last.
 constexpr std::size_t kSetAsideProbes = 3;
 
@@ -202,6 +203,11 @@ bool must_set_aside(std::span<const EffectResult> results) {
   return data.must_be_kept() || (lacked_space && data.kind != datadir::Kind::Empty);
 }
 
+bool is_stop_requested(const docker::Container& member, std::span<const EffectResult> results) {
+  return member.running() &&
+         file_text(results[kStopRequest]).value_or(std::nullopt) == member.started_at;
+}
+
 std::vector<Effect> set_aside_probes(const protocol::NodeSpec& spec) {
   return {RunTool{.argv = {"du", "-s", "-B1", database::data_directory(spec)}},
           RunTool{.argv = {"df", "-B1", "--output=size,avail", spec.disk.mysql_path}},
@@ -286,7 +292,8 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
           reversal[1],
           revisions[0],
           revisions[1],
-          revisions[2]};
+          revisions[2],
+          file(std::string(kStopRequestPath))};
 }
 
 std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
@@ -307,6 +314,8 @@ std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
       std::ranges::move(peer_port_probes(spec, peer), std::back_inserter(effects));
   }
   std::ranges::move(last, std::back_inserter(effects));
+  if (is_stop_requested(**member, results))
+    effects.emplace_back(file("/proc/" + std::to_string((*member)->pid) + "/io"));
   return effects;
 }
 
@@ -328,7 +337,7 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   if (pinned_uuid) facts.pinned_uuid = pinned_uuid->substr(0, pinned_uuid->find('\n'));
   RETURN_IF_ERROR(read_divergence(spec, results, facts));
   ASSIGN_OR_RETURN(facts.certificates,
-                   read_revisions(results.subspan(kRevisions, kFirstFollowUp - kRevisions)));
+                   read_revisions(results.subspan(kRevisions, kStopRequest - kRevisions)));
   if (!facts.member) return facts;
   if (const auto state = file_text(results[kServerState])) {
     facts.server_state = database::parse_server_state(state->value_or(""));
@@ -346,6 +355,11 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   } else {
     ASSIGN_OR_RETURN(auto dial_result, as<DialResult>(results[kFirstFollowUp + 1]));
     facts.port_open = dial_result.outcome == DialOutcome::Connected;
+  }
+  facts.stop_requested = is_stop_requested(*facts.member, results);
+  if (facts.stop_requested) {
+    const std::string counters = file_text(results.back()).value_or(std::nullopt).value_or("");
+    parse_integer_into(text_between(counters, "\nwrite_bytes: ", "\n"), facts.written.count);
   }
   read_replication(facts);
   read_peer_probes(spec, plan_peer_probes(spec, facts.view, facts.running(), results),

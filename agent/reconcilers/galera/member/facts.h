@@ -31,6 +31,8 @@ namespace skep::agent::galera {
 
 /// Counts the starts that failed on the port or the network since Docker started.
 constexpr std::string_view kStartAttemptsPath = "/run/skep/port-held";
+/// Holds the start time of the last container that the agent asked to shut down.
+constexpr std::string_view kStopRequestPath = "/run/skep/stop-requested";
 /// The Consul service that lists the serving members for other agents. Clients do not use it.
 constexpr std::string_view kService = "galera";
 
@@ -99,6 +101,8 @@ struct Facts {
   std::optional<bool> registered;
   /// Consul maintains a service with the token that registered it, even after a rotation.
   std::string registered_token_version;
+  bool stop_requested = false;   // The agent has asked the running server to shut down.
+  Bytes written{};               // By that server, since it started.
   StartAttempts start_attempts;  // From kStartAttemptsPath.
   bool port_open = false;        // Something listens on the client port of the stopped member.
 

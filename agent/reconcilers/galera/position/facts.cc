@@ -12,6 +12,9 @@ namespace {
 
 // Enough for the recovery's result and MariaDB's last messages.
 constexpr std::uint32_t kLogLines = 40;
+// Shorter ones report no progress, so that a recovery that keeps being killed does not seem to make
+// any.
+constexpr std::int64_t kLongRecoverySeconds = 240;
 
 std::optional<CachedPosition> parse_cached_position(std::string_view text) {
   CachedPosition cached;
@@ -75,6 +78,18 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
       reversal[1]};
 }
 
+std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
+                                     std::span<const EffectResult> results) {
+  const auto recovery = docker::read_container(results[7]).value_or(std::nullopt);
+  if (!recovery || !recovery->running()) return {};
+  const auto info = docker::read_info(results[9]);
+  if (!info ||
+      docker::seconds_between(recovery->started_at, info->system_time) < kLongRecoverySeconds)
+    return {};
+  return {
+      RunTool{.argv = {"du", "-s", "--time", "--time-style=+%T", database::data_directory(spec)}}};
+}
+
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   Facts facts;
   RETURN_IF_ERROR(read_files(results, facts));
@@ -86,6 +101,8 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
     facts.seconds_since_recovery =
         docker::seconds_between(facts.recovery->finished_at, info.system_time);
   }
+  if (const auto usage = as<ToolResult>(results.back()))
+    facts.last_write = text_between(usage->out, "\t", "\t");
   if (!facts.running() && (facts.data.saved || facts.data.has_position())) {
     facts.reversal = datadir::read_reversal(spec, results[11], results[12]);
   }

@@ -36,6 +36,7 @@ struct Facts {
   /// The temporary container that recovers the position from the data.
   std::optional<docker::Container> recovery;
   std::vector<std::string> recovery_log;
+  std::string last_write{};  // When a long recovery last wrote to the data directory, for display.
   std::optional<std::int64_t> seconds_since_recovery;  // Since the container exited.
   std::optional<CachedPosition> cached;
   std::optional<std::string> config;
@@ -49,6 +50,9 @@ struct Facts {
 };
 
 std::vector<Effect> probes(const protocol::NodeSpec& spec);
+/// Returns the probe for Facts::last_write, once a recovery has run for minutes.
+std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
+                                     std::span<const EffectResult> results);
 /// Parses the results of probes(). Fails if Docker or a required file could not be read.
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results);
 

@@ -94,6 +94,11 @@ Result<Decision> recover(const Facts& facts, const Desired& desired) {
                   .effect = docker::create_container(
                       name, database::recovery_container(desired.spec, generation))};
   }
+  if (facts.recovery->running() && !facts.last_write.empty()) {
+    return Wait{.reason = Reason::CrashRecoveryRunning,
+                .message = "applying the redo log; the last write was at " + facts.last_write,
+                .recheck_after = 5s};
+  }
   if (facts.recovery->running()) {
     const std::string detail = facts.recovery_log.empty() ? "" : ": " + last_log_line(facts);
     return Wait{.reason = Reason::PositionRecoveryRunning,

@@ -46,6 +46,9 @@ class PositionReconciler : public Reconciler {
   std::string_view name() const override { return protocol::reconciler::kPosition; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> probes() const override { return position::probes(desired_.spec); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return position::follow_up_probes(desired_.spec, results);
+  }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   Findings findings(std::span<const EffectResult> results) const override;

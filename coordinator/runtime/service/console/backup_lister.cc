@@ -18,8 +18,10 @@ constexpr Duration kListRetryDelay{30'000};
 Result<protocol::BackupList> list_backups_on(const ClusterContext& context, const NodeId& node,
                                              const std::atomic<bool>* cancel) {
   ASSIGN_OR_RETURN(const auto machine, find_machine(context, node.value));
-  ASSIGN_OR_RETURN(const auto list,
-                   run_backup_on_node(context, machine, {.arguments = {"list"}, .cancel = cancel}));
+  ASSIGN_OR_RETURN(const auto list, run_backup_on_node(context, machine,
+                                                       {.arguments = {"list"},
+                                                        .timeout = std::chrono::minutes(10),
+                                                        .cancel = cancel}));
   return decode_json<protocol::BackupList>(list);
 }
 
