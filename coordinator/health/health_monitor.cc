@@ -46,6 +46,9 @@ ExpectedMembers expected_members(const PolicyInput& input) {
   const bool bootstrapped =
       is_gate_open(input.state, fact::kBootstrapGate) || open_recovery(input.state) != nullptr;
   if (is_torn_down(input) || !bootstrapped) return expected;
+  const Tick progress_at = last_join_progress(input.fleet);
+  expected.is_join_progressing =
+      progress_at != Tick{} && input.now.tick - progress_at < kTransferStallTimeout;
   for (const NodeState& node : input.fleet.nodes) {
     if (is_member(input.state, node)) ++expected.members;
     const bool in_maintenance = planned_maintenance(input.state, node).has_value();

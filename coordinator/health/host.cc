@@ -20,6 +20,7 @@ namespace {
 constexpr Duration kAgentSilentCriticalAfter{30'000};
 
 constexpr Duration kTimeToFullWarning{std::chrono::hours(24)};
+constexpr Duration kLongTermTimeToFullWarning{std::chrono::weeks(2)};
 constexpr Duration kTimeToFullCritical{std::chrono::hours(4)};
 /// The threshold is from galera.md 4.2, I2.
 constexpr std::uint32_t kVolumeWarningPercent = 85;
@@ -52,8 +53,9 @@ void check_volumes(const protocol::Health& health, const Trend& trend, Now now,
     }
   }
   for (const auto& [name, volume] : health.volumes) {
-    const auto left = trend.time_until_full(name);
-    if (!left || *left > kTimeToFullWarning) continue;
+    auto left = trend.time_until_full(name);
+    if (!left || *left > kTimeToFullWarning) left = trend.long_term_time_until_full(name);
+    if (!left || *left > kLongTermTimeToFullWarning) continue;
     const std::string message = fmt::format("volume {} is filling up and will be full by {}", name,
                                             format_hour(now.utc + *left + std::chrono::hours(1)));
     if (*left <= kTimeToFullCritical) {

@@ -64,6 +64,12 @@ void check_unresponsive(const GaleraSample& sample, Conditions& conditions) {
                         kTransferStallTimeout, Duration{0});
     return;
   }
+  if (sample.phase == protocol::GaleraPhase::Starting &&
+      transfer.stalled < kUnresponsiveWarnAfter) {
+    conditions.warn(Reason::MemberUnresponsive, "MariaDB is starting, and is writing to its files",
+                    kUnresponsiveWarnAfter);
+    return;
+  }
   conditions.critical(
       Reason::MemberUnresponsive,
       "MariaDB is running but not responding" +
@@ -71,7 +77,8 @@ void check_unresponsive(const GaleraSample& sample, Conditions& conditions) {
       kUnresponsiveCriticalAfter, kUnresponsiveWarnAfter);
 }
 
-void check_wsrep_state(const GaleraSample& sample, Conditions& conditions) {
+void check_wsrep_state(const GaleraSample& sample, const ExpectedMembers& expected,
+                       Conditions& conditions) {
   // During an IST, a joiner is not ready and has been observed to report non-Primary.
   const bool joining = sample.state.starts_with("Joining");
   if (sample.cluster_status != "Primary" && !joining) {
@@ -91,7 +98,8 @@ void check_wsrep_state(const GaleraSample& sample, Conditions& conditions) {
       "the Galera state is " + sample.state +
       (sample.phase == protocol::GaleraPhase::None ? "" : ": " + describe_phase(sample));
   // This is normal for donors and joiners, and takes longer the more data there is.
-  conditions.critical(Reason::MemberNotSynced, message, kMaxTransferDuration);
+  if (expected.is_join_progressing) return conditions.info(Reason::MemberNotSynced, message);
+  conditions.critical(Reason::MemberNotSynced, message, kMaxUnsyncedTime);
 }
 
 void check_state_uuid(const GaleraSample& sample, const ExpectedMembers& expected,
@@ -196,7 +204,7 @@ void check_member_health(const NodeState& node, const Trend& trend, const Member
                         Duration{0});
   }
   check_state_uuid(sample, expected, conditions);
-  check_wsrep_state(sample, conditions);
+  check_wsrep_state(sample, expected, conditions);
   if (sample.cluster_status != "Primary") return;
   if (sample.state.starts_with("Donor")) return check_donor(sample, conditions);
   check_load(sample, trend, conditions);

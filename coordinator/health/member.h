@@ -28,8 +28,8 @@ inline constexpr Duration kUnresponsiveCriticalAfter{600'000};
 inline constexpr Duration kMaxProbeAge{60'000};
 /// A state transfer that makes no progress for this long raises a warning.
 inline constexpr Duration kTransferStallTimeout{300'000};
-/// A member may be in a state other than Synced for as long as a large state transfer takes.
-inline constexpr Duration kMaxTransferDuration{3'600'000};
+/// How long a member may be in a state other than Synced, unless a join is making progress.
+inline constexpr Duration kMaxUnsyncedTime{3'600'000};
 
 /// What the Galera cluster should look like, according to the coordinator's records.
 struct ExpectedMembers {
@@ -41,6 +41,8 @@ struct ExpectedMembers {
   std::set<NodeId> paused;
   /// How many of `members` are in maintenance. They leave cleanly, which lowers Galera's quorum.
   std::uint32_t in_maintenance = 0;
+  /// Some member's join is making progress, so it and its donor are not expected to be Synced.
+  bool is_join_progressing = false;
 };
 
 /// Adds the conditions that currently apply to `node`, which must be an expected member.

@@ -1,5 +1,6 @@
 #include "coordinator/health/trend.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
@@ -39,6 +40,19 @@ double counter_delta(const Points& points, std::int64_t protocol::GaleraLoad::*c
          static_cast<double>(points.front().load.*counter);
 }
 
+/// Returns how soon a volume is full that has grown from `earlier` to its present usage in
+/// `elapsed`.
+std::optional<Duration> extrapolate(Bytes earlier, const protocol::Volume& volume,
+                                    Duration elapsed) {
+  if (volume.used <= earlier) return std::nullopt;
+  if (volume.used >= volume.size) return Duration{0};
+  const auto growth = static_cast<double>(volume.used.count - earlier.count);
+  const auto free_space = static_cast<double>(volume.size.count - volume.used.count);
+  const double milliseconds = free_space / growth * static_cast<double>(elapsed.count());
+  if (milliseconds > static_cast<double>(kForecastHorizon.count())) return std::nullopt;
+  return Duration(static_cast<std::int64_t>(milliseconds));
+}
+
 }  // namespace
 
 void Trend::add_volumes(const std::map<std::string, protocol::Volume>& volumes, Tick at) {
@@ -52,12 +66,18 @@ void Trend::add_volumes(const std::map<std::string, protocol::Volume>& volumes, 
     // A different size means a new disk or file system, so the history no longer applies.
     if (!points.empty() && points.back().volume.size != volume.size) points.clear();
     append_point(points, {at, volume}, kUsageInterval, kUsageWindow);
+    append_point(hourly_usage_[name], {at, volume}, std::chrono::hours(1), std::chrono::weeks(1));
   }
 }
 
 void Trend::add_sample(const protocol::Health& health, Tick at) {
-  // An SST empties and refills the data directory, which is not real growth.
-  if (health.galera.transfer.in_progress) ignore_volumes_until_ = at + kTransferSettleTime;
+  // An SST refills the data directory, and a restored copy is removed again. Neither is growth.
+  const bool has_copy = health.backup && health.backup->job &&
+                        health.backup->job->kind != protocol::BackupJobKind::Create &&
+                        health.backup->job->kind != protocol::BackupJobKind::Prune &&
+                        health.backup->job->kind != protocol::BackupJobKind::Merge;
+  if (health.galera.transfer.in_progress || has_copy)
+    ignore_volumes_until_ = at + kTransferSettleTime;
   if (at < ignore_volumes_until_) {
     usage_.clear();
   } else {
@@ -99,13 +119,25 @@ std::optional<Duration> Trend::time_until_full(const std::string& volume) const 
   const UsagePoint& first = entry->second.front();
   const UsagePoint& last = entry->second.back();
   const Duration elapsed = last.at - first.at;
-  if (elapsed < kMinUsageWindow || last.volume.used <= first.volume.used) return std::nullopt;
-  if (last.volume.used >= last.volume.size) return Duration{0};
-  const auto growth = static_cast<double>(last.volume.used.count - first.volume.used.count);
-  const auto free_space = static_cast<double>(last.volume.size.count - last.volume.used.count);
-  const double milliseconds = free_space / growth * static_cast<double>(elapsed.count());
-  if (milliseconds > static_cast<double>(kForecastHorizon.count())) return std::nullopt;
-  return Duration(static_cast<std::int64_t>(milliseconds));
+  if (elapsed < kMinUsageWindow) return std::nullopt;
+  return extrapolate(first.volume.used, last.volume, elapsed);
+}
+
+std::optional<Duration> Trend::long_term_time_until_full(const std::string& volume) const {
+  constexpr std::ptrdiff_t kPointsPerDay = 24;
+  const auto entry = hourly_usage_.find(volume);
+  if (entry == hourly_usage_.end() || std::ssize(entry->second) < 2 * kPointsPerDay)
+    return std::nullopt;
+  const auto& points = entry->second;
+  const auto lowest_of_day = [](auto start) {
+    return std::ranges::min_element(start, start + kPointsPerDay, {},
+                                    [](const UsagePoint& point) { return point.volume.used; })
+        ->volume.used;
+  };
+  const auto last_day = points.end() - kPointsPerDay;
+  return extrapolate(lowest_of_day(points.begin()),
+                     {.size = points.back().volume.size, .used = lowest_of_day(last_day)},
+                     last_day->at - points.front().at);
 }
 
 }  // namespace skep::coordinator

@@ -33,6 +33,10 @@ class Trend {
   /// nullopt with less than ten minutes of history, or if that takes more than 30 days.
   std::optional<Duration> time_until_full(const std::string& volume) const;
 
+  /// Like time_until_full(), but for the growth of up to a week, from the lowest usage of its first
+  /// and its last day. What comes and goes every day does not count. Needs two days of history.
+  std::optional<Duration> long_term_time_until_full(const std::string& volume) const;
+
  private:
   struct LoadPoint {
     Tick at;
@@ -53,6 +57,7 @@ class Trend {
   std::deque<LoadPoint> loads_;
   std::deque<std::uint32_t> queues_;  // The latest lengths of Galera's receive queue.
   std::map<std::string, std::deque<UsagePoint>> usage_;
+  std::map<std::string, std::deque<UsagePoint>> hourly_usage_;
 };
 
 }  // namespace skep::coordinator

@@ -221,7 +221,12 @@ TEST_F(HealthMonitorTest, JoinerMayBeNonPrimaryDuringTransfer) {
   advance(2 * kNotReadyCriticalAfter);
   EXPECT_LT(node_health(3).severity, Severity::Critical);
   EXPECT_THAT(node_health(3).message, HasSubstr("the Galera state is Joining"));
-  advance(kMaxTransferDuration);
+  for (int minute = 0; minute < 90; ++minute) {
+    fleet.find(node(3))->history.join_progress_at = now.tick;
+    advance(std::chrono::minutes(1));
+  }
+  EXPECT_LT(node_health(3).severity, Severity::Warning);
+  advance(kTransferStallTimeout + kMaxUnsyncedTime);
   EXPECT_EQ(node_health(3).severity, Severity::Critical);
 }
 
@@ -283,6 +288,10 @@ TEST_F(HealthMonitorTest, UnresponsiveMemberWithoutTransferWarns) {
   EXPECT_EQ(node_health(2).severity, Severity::Info);
   advance(kHeartbeatInterval);
   EXPECT_EQ(node_health(2).severity, Severity::Warning);
+  advance(kUnresponsiveCriticalAfter);
+  EXPECT_EQ(node_health(2).severity, Severity::Warning) << "a crash recovery is still writing";
+  member(2).transfer.stalled = kUnresponsiveWarnAfter;
+  advance(kHeartbeatInterval);
   EXPECT_EQ(node_health(2).message, "sw2: MariaDB is running but not responding (starting)");
 }
 
@@ -630,6 +639,34 @@ TEST_F(HealthMonitorTest, WarnsOnUnsynchronizedClock) {
   advance(hours(1));
   EXPECT_EQ(node_health(1).severity, Severity::Warning);
   EXPECT_THAT(node_health(1).message, HasSubstr("no time server is reachable"));
+}
+
+TEST(TrendTest, ForecastsDaysAheadFromWhatStays) {
+  const auto forecast = [](Bytes daily_growth) {
+    Trend trend;
+    protocol::Health health;
+    for (std::uint64_t hour = 0; hour < 100; ++hour) {
+      const Bytes nightly = hour % 24 < 6 ? gib(20) : Bytes{};
+      const Bytes used{gib(40).count + daily_growth.count * (hour / 24) + nightly.count};
+      health.volumes["mysql"] = {.size = gib(100), .used = used};
+      trend.add_sample(health, Tick(hours(hour)));
+    }
+    return trend.long_term_time_until_full("mysql");
+  };
+  EXPECT_EQ(forecast({}), std::nullopt);
+  EXPECT_GT(forecast(gib(5)), hours(8 * 24));
+  EXPECT_LT(forecast(gib(5)), hours(10 * 24));
+}
+
+TEST(TrendTest, ARestoredCopyIsNotGrowth) {
+  Trend trend;
+  protocol::Health health;
+  health.backup.emplace().job.emplace().kind = protocol::BackupJobKind::Verify;
+  for (std::uint64_t minute = 0; minute < 30; ++minute) {
+    health.volumes["mysql"] = {.size = gib(100), .used = gib(40 + minute)};
+    trend.add_sample(health, Tick(std::chrono::minutes(minute)));
+  }
+  EXPECT_EQ(trend.time_until_full("mysql"), std::nullopt);
 }
 
 TEST_F(HealthMonitorTest, NoForecastWithoutGrowth) {
