@@ -57,7 +57,7 @@ constexpr const char* kStarterBackups = R"(
 #   binlog: {keep: 7d}             # how far back every point in time can be restored
 )";
 
-constexpr const char* kGaleraAndDisks = R"(
+constexpr const char* kStarterGalera = R"(
 ## MariaDB and Galera.
 # galera:
 #   version: "11.8"
@@ -73,12 +73,21 @@ constexpr const char* kGaleraAndDisks = R"(
 #   config_file: my.cnf            # example; MariaDB options from an existing file
 #   settings:                      # additional MariaDB options
 #     max_connections: 500         # example
+)";
 
+constexpr const char* kDisksHeading = R"(
 ## How each node's data disk is divided. Choose this before the first `skep up`.
-# disks:
-#   layout: automatic              # lvm or plain; automatic uses LVM if the kernel supports it
+)";
+constexpr const char* kFixedDockerSize = R"(disks:
+  docker: 10GiB                    # space for Docker: a size, or a percentage (by default 60%)
+)";
+/// The playground's disks are smaller than that.
+constexpr const char* kDefaultDockerSize = R"(# disks:
+#   docker: 60%                    # space for Docker: a percentage, or a size such as 10GiB
+)";
+constexpr const char* kDiskKeys =
+    R"(#   layout: automatic              # lvm or plain; automatic uses LVM if the kernel supports it
 #   file_system: automatic         # btrfs on Debian and Ubuntu, xfs on Enterprise Linux
-#   docker: 60%                    # space for Docker: a percentage, or a size such as 40GiB
 #   mysql: 20GiB                   # example; by default MariaDB gets the rest of the disk
 #   data_path: /opt/mysql
 #   erase_random: false            # true also takes a disk of random bytes for an empty one
@@ -160,7 +169,8 @@ std::string starter_config(const ProviderSchema& provider, const std::string& cl
   const bool local = provider.capabilities().on_this_computer;
   const char* backups = local ? kPlaygroundBackups : kNoBackups;
   return kHeader + ("cluster: " + cluster + "\n") + starter.text + (local ? "" : kStarterJumpHost) +
-         kStarterAccounts + backups + kStarterBackups + kGaleraAndDisks + kCommon;
+         kStarterAccounts + backups + kStarterBackups + kStarterGalera + kDisksHeading +
+         (local ? kDefaultDockerSize : kFixedDockerSize) + kDiskKeys + kCommon;
 }
 
 }  // namespace skep::coordinator::config

@@ -22,6 +22,8 @@ constexpr Bytes kLvmOverhead = mib(8);
 /// A thin pool also holds a base file system, and cannot share its free space with Docker's logs.
 constexpr Bytes kMinDeviceMapperSpace = gib(2);
 
+constexpr Bytes kAmpleDockerSpace = gib(30);
+
 CheckResult too_small(const std::string& what, Bytes has, Bytes needs, Explanation explanation) {
   return CheckResult::fail(
       Check::Disks, Reason::DiskTooSmall,
@@ -92,8 +94,17 @@ CheckResult check_disk_size(const NodeSpec& spec, const HostFacts& host, Bytes s
   contents.fix = {resize, "Or lower galera.gcache or innodb_log_file_size."};
   if (volumes.mysql < database)
     return too_small("the mysql volume", volumes.mysql, database, contents);
-  return CheckResult::pass(Check::Disks, format_bytes(size) + ", LVM with " +
-                                             format_bytes(volumes.mysql) + " for MariaDB");
+  const std::string summary =
+      format_bytes(size) + ", LVM with " + format_bytes(volumes.mysql) + " for MariaDB";
+  const bool is_default = spec.disk.docker.count == 0 && spec.disk.mysql.count == 0 &&
+                          spec.disk.docker_percent == DiskSpec{}.docker_percent;
+  if (!is_default || volumes.docker <= kAmpleDockerSpace)
+    return CheckResult::pass(Check::Disks, summary);
+  return CheckResult::warn(
+      Check::Disks, Reason::DockerVolumeWasteful,
+      summary + ", and " + format_bytes(volumes.docker) + " for Docker",
+      {.cause = "Skep's containers need about 2 GiB, and a volume cannot shrink later.",
+       .fix = {"Before the first `skep up`, set `disks: {docker: 10GiB}` in skep.yaml."}});
 }
 
 }  // namespace skep::protocol

@@ -35,6 +35,13 @@ TEST_F(CapacityTest, RedoLogAndGcacheMustFit) {
   EXPECT_EQ(disk(gib(8), Layout::Plain), CheckStatus::Fail);
 }
 
+TEST_F(CapacityTest, WarnsIfDockersDefaultShareWastesALargeDisk) {
+  EXPECT_EQ(disk(gib(1024), Layout::Lvm), CheckStatus::Warn);
+  EXPECT_EQ(disk(gib(1024), Layout::Plain), CheckStatus::Pass);
+  spec.disk.docker = gib(200);
+  EXPECT_EQ(disk(gib(1024), Layout::Lvm), CheckStatus::Pass);
+}
+
 TEST_F(CapacityTest, FixedVolumesMustFitAndLeaveSpaceForImages) {
   spec.disk.mysql = gib(8);
   EXPECT_EQ(disk(gib(8), Layout::Lvm), CheckStatus::Fail);

@@ -395,7 +395,8 @@ TEST(ConfigTest, EnterpriseLinuxGuestsUseXfs) {
   using protocol::FileSystem;
   const std::string text = starter_config(provider_type("softlayer"), "vega");
   EXPECT_EQ(parse_config("f", text).config.disk.file_system, FileSystem::Automatic);
-  const ParsedConfig btrfs = parse_config("f", text + "disks: {file_system: btrfs}\n");
+  const ParsedConfig btrfs = parse_config(
+      "f", std::string(text).insert(text.find("  docker: 10GiB"), "  file_system: btrfs\n"));
   ASSERT_EQ(btrfs.errors.size(), 1U);
   EXPECT_EQ(btrfs.errors[0].key, "disks.file_system");
   EXPECT_THAT(btrfs.errors[0].message, HasSubstr("Enterprise Linux; use xfs"));
