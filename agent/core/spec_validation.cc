@@ -7,6 +7,7 @@
 #include "agent/core/spec_formats.h"
 #include "common/explanation.h"
 #include "common/reasons/agent.h"
+#include "protocol/report/set_aside.h"
 #include "protocol/spec/daemon_keys.h"
 
 namespace skep::agent {
@@ -115,6 +116,10 @@ void check_database_fields(const protocol::NodeSpec& spec, FieldChecker& check) 
   if (spec.task) {
     check_server(spec.task->server);
     check_server(spec.task->previous);
+    const auto is_copy = [](std::string_view name) {
+      return name.empty() || protocol::is_set_aside_name(name);
+    };
+    check("task.copy", is_copy, spec.task->copy);
     if (spec.task->job && spec.task->job->server) check_server(*spec.task->job->server);
   }
   check("galera.cluster_name", is_line, spec.galera.cluster_name);

@@ -89,7 +89,17 @@ std::string resynced_path(const protocol::NodeSpec& spec, const std::vector<std:
 
 std::string before_restore_path(const protocol::NodeSpec& spec,
                                 const std::vector<std::string>& volume) {
-  return next_numbered_path(spec, volume, protocol::kBeforeRestorePrefix);
+  if (!spec.restore.discards)
+    return next_numbered_path(spec, volume, protocol::kBeforeRestorePrefix);
+  return spec.disk.mysql_path + "/" + std::string(protocol::kReplacedPrefix) +
+         std::to_string(spec.restore.epoch);
+}
+
+RunTool delete_tree(const std::string& path) {
+  constexpr Duration kTimeout = std::chrono::minutes(30);
+  return {.argv = {"rm", "-rf", "--one-file-system", path},
+          .timeout = kTimeout,
+          .idle_timeout = kTimeout};
 }
 
 }  // namespace skep::agent::datadir

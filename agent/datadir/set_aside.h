@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/clients/database.h"
+#include "agent/effects/effect.h"
 #include "protocol/report/health.h"
 
 namespace skep::agent::datadir {
@@ -38,5 +39,11 @@ std::string resynced_path(const protocol::NodeSpec& spec, const std::vector<std:
 /// Returns an unused path, VOLUME/before_restore.N.
 std::string before_restore_path(const protocol::NodeSpec& spec,
                                 const std::vector<std::string>& volume);
+
+/// The directory on the volume whose contents are being deleted.
+inline constexpr std::string_view kDiscardedName = "discarded";
+
+/// Returns the command that deletes a directory of any size.
+RunTool delete_tree(const std::string& path);
 
 }  // namespace skep::agent::datadir

@@ -7,6 +7,7 @@
 #include "agent/tasks/backup_job.h"
 #include "agent/tasks/check_upgrade.h"
 #include "agent/tasks/checksums/checksum_tables.h"
+#include "agent/tasks/discard_data.h"
 #include "agent/tasks/drain.h"
 #include "agent/tasks/host_tasks.h"
 #include "agent/tasks/repair/repair_table.h"
@@ -35,6 +36,8 @@ std::unique_ptr<Task> make_task(const Context& context) {
       return std::make_unique<accounts::RunInitScriptsTask>();
     case TaskKind::UpgradeTables:
       return std::make_unique<UpgradeTablesTask>();
+    case TaskKind::DiscardData:
+      return std::make_unique<DiscardDataTask>(*context.spec.task);
     case TaskKind::SetDataAside:
       return std::make_unique<SetDataAsideTask>();
     case TaskKind::BackupJob:

@@ -16,7 +16,6 @@ using protocol::NodeSpec;
 constexpr std::uint32_t kServingGraceSeconds = 60;
 /// A member that is still starting ignores SIGTERM.
 constexpr std::uint32_t kStartingGraceSeconds = 10;
-constexpr Duration kDeleteTimeout = 10min;
 
 RunTool rename_directory(const std::string& from, const std::string& to) {
   return {.argv = {"mv", "--no-target-directory", from, to}};
@@ -80,12 +79,14 @@ std::optional<Change> next_change(const Facts& facts, const NodeSpec& spec, bool
     }
     return record_restore(spec);
   }
+  if (contains(facts.volume, datadir::kDiscardedName)) {
+    return Change{.description = "delete the rest of the discarded data",
+                  .effect = datadir::delete_tree(spec.disk.mysql_path + "/" +
+                                                 std::string(datadir::kDiscardedName))};
+  }
   if (spec.restore.staging || !contains(facts.volume, database::kStagedName)) return std::nullopt;
-  return Change{
-      .description = "delete the unused copy of a restore",
-      .effect = RunTool{.argv = {"rm", "-rf", "--one-file-system", staged_directory(spec)},
-                        .timeout = kDeleteTimeout,
-                        .idle_timeout = kDeleteTimeout}};
+  return Change{.description = "delete the unused copy of a restore",
+                .effect = datadir::delete_tree(staged_directory(spec))};
 }
 
 }  // namespace
