@@ -49,7 +49,7 @@ Result<void> check_no_suspended_restore(const Ledger& ledger, const Request& req
   if (!request.brings_up()) return {};
   for (const Operation& operation : ledger.get(fact::kOperations)) {
     if (!std::holds_alternative<RestoreParams>(operation.params) || is_final(operation.state) ||
-        std::ranges::any_of(operation.steps, is_committed))
+        has_switched_data(operation.steps))
       continue;
     return refusal(Reason::OperationInProgress, "a restore was interrupted. Nothing was changed",
                    {.fix = {"skep operation abort  # keeps the present data",

@@ -12,7 +12,9 @@
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/recovery_state.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::operations {
@@ -36,6 +38,28 @@ const NodeState* choose_staging_node(const PolicyInput& input,
   return best;
 }
 
+/// Another member must keep the old data until the copy serves, and must be known to have all of
+/// it.
+Result<void> check_can_discard(const PolicyInput& input, const RestoreParams& params,
+                               const NodeState& staging) {
+  const auto has_old_data = [&](const NodeState& node) {
+    return &node != &staging && !node.arbitrator && is_known_serving(input, node);
+  };
+  if (!require_running_cluster(input) || !std::ranges::any_of(input.fleet.nodes, has_old_data) ||
+      current_operation(input.state) != nullptr) {
+    return refusal(
+        Reason::NodeCannotBeSpared,
+        "--discard-old-data needs two data nodes that serve, and no other operation. Nothing was "
+        "changed",
+        {.fix = {"skep status", "Or enlarge the mysql volume, or restore into a new cluster.",
+                 "Or give up all present data first, with `skep down --wipe-data`."}});
+  }
+  for (const NodeState& node : input.fleet.nodes) {
+    if (!node.arbitrator) RETURN_IF_ERROR(check_space_for_copy(node, params.data_size, true));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
@@ -57,11 +81,19 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
               .is_repair = unfinished_restore(input.state) == nullptr};
   if (node_settings(input.state, source) != params.server)
     append_steps(result.steps, source, {ValidateSettings});
+  if (params.discards) {
+    RETURN_IF_ERROR(check_can_discard(input, params, *staging));
+    append_steps(result.steps, source, {Reserve, Drain, Stop, DiscardData});
+  }
   append_steps(result.steps, source, {StageRestore});
   append_steps(result.steps, writer.value_or(source), {DrainCluster, FlushArchive});
   append_steps(result.steps, source, {CommitRestore, StartRestored});
   if (input.config.accounts.spec != protocol::AccountsSpec{} || input.state.has(fact::kHasAccounts))
     append_steps(result.steps, source, {ReapplyAccounts});
+  for (const NodeState& node : input.fleet.nodes) {
+    if (params.discards && &node != staging && !node.arbitrator)
+      result.steps.push_back({DiscardReplaced, node.name});
+  }
   if (input.fleet.nodes.size() > 1) result.steps.push_back({JoinRestored});
   return result;
 }
@@ -70,7 +102,7 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
 /// blocked restore must be able to end, so that another one can start.
 Result<Steps> unwind(const PolicyInput& /*input*/, const Operation& operation,
                      const RestoreParams&) {
-  if (std::ranges::none_of(operation.steps, is_committed) || operation.obstacle) return Steps{};
+  if (!has_switched_data(operation.steps) || operation.obstacle) return Steps{};
   return refusal(Reason::OperationIrreversible,
                  "the restore cannot be aborted: the cluster has switched to the restored data",
                  {.fix = {"skep operation resume",

@@ -1,4 +1,4 @@
-// `skep resync`: replaces a member's data with a copy from a donor, and keeps the old data.
+// `skep resync`: replaces a member's data with a copy from a donor.
 
 #include "coordinator/policy/recovery/resync.h"
 
@@ -17,12 +17,13 @@ Result<Plan> plan(const PolicyInput& input, const ResyncParams& params) {
   if (donor == nullptr) return unknown_node_error(params.donor);
   if (node.arbitrator || donor->arbitrator || donor == &node)
     return refusal(Reason::NoResyncDonor, "a resync needs two different nodes that hold data");
-  RETURN_IF_ERROR(check_resync_space(node, *donor));
+  RETURN_IF_ERROR(check_resync_space(node, *donor, params.discards));
 
   Plan result{.title = "Resync " + params.node.value + " from " + params.donor.value};
-  append_steps(result.steps, params.node,
-               {StepKind::Reserve, StepKind::Drain, StepKind::Stop, StepKind::SetDataAside,
-                StepKind::CopyData});
+  append_steps(
+      result.steps, params.node,
+      {StepKind::Reserve, StepKind::Drain, StepKind::Stop,
+       params.discards ? StepKind::DiscardData : StepKind::SetDataAside, StepKind::CopyData});
   return result;
 }
 

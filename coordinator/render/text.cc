@@ -295,4 +295,11 @@ bool has_problem(const NodeView& node) {
                             &ReconcilerView::state) > 0;
 }
 
+std::string estimate_text(Duration duration) {
+  const auto minutes =
+      std::max<std::int64_t>(std::chrono::round<std::chrono::minutes>(duration).count(), 1);
+  if (minutes < 90) return fmt::format("about {} min", minutes);
+  return fmt::format("about {:.1f} h", static_cast<double>(minutes) / 60);
+}
+
 }  // namespace skep::coordinator

@@ -74,4 +74,7 @@ View sanitize_view(View view);
 /// Returns true if the node is lost, needs the operator, or has a failing reconciler.
 bool has_problem(const NodeView& node);
 
+/// Returns "about 12 min" or "about 3.5 h".
+std::string estimate_text(Duration duration);
+
 }  // namespace skep::coordinator

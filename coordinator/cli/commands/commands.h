@@ -243,6 +243,7 @@ struct RestoreOptions {
   bool order = false;    // This and the next are as for `skep up`, if the cluster is new.
   bool skip_checks = false;
   bool dry_run = false;
+  bool discard_old_data = false;
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const RestoreOptions&);
 
@@ -254,6 +255,7 @@ Result<int> execute(const Invocation&, const ClusterContext&, const ResumeOption
 struct ResyncOptions {
   std::string node;
   std::string donor;  // Empty lets Skep choose.
+  bool discard_old_data = false;
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const ResyncOptions&);
 

@@ -63,6 +63,11 @@ Result<int> recover_database(const Invocation& invocation, const ClusterContext&
   return print_or_fail(text);
 }
 
+constexpr const char* kDiscardWarning =
+    "One member loses its data first, and is out of the cluster until the copy is ready.\n"
+    "The others lose theirs once that copy has passed its checks and serves.\n"
+    "You can then go back only to what the backup repository has.\n\n";
+
 /// Methods that return an int have printed the result, and return the exit status.
 struct ClusterRestore {
   const Invocation& invocation;
@@ -85,10 +90,7 @@ struct ClusterRestore {
       }
     }
     print_stderr("Resuming " + subject + ".\n");
-    const bool switched = std::ranges::any_of(operation.steps, [](const Step& step) {
-      return is_committed(step) && step.state == StepState::Done;
-    });
-    if (!switched) RETURN_IF_ERROR(confirm());
+    if (!has_switched_data(operation.steps)) RETURN_IF_ERROR(confirm(params.discards));
     return run(params);
   }
 
@@ -102,7 +104,7 @@ struct ClusterRestore {
     }
     ASSIGN_OR_RETURN(const auto params, plan());
     print_stderr(unarchived_data_warning(view));
-    RETURN_IF_ERROR(confirm());
+    RETURN_IF_ERROR(confirm(options.discard_old_data));
     return run(params);
   }
 
@@ -112,7 +114,7 @@ struct ClusterRestore {
     auto params = plan();
     if (!params && !may_be_reachable_from_nodes(params.error())) return params.error();
     if (!params) print_stderr("This computer cannot read the repository. The nodes will try.\n");
-    RETURN_IF_ERROR(confirm());
+    RETURN_IF_ERROR(confirm(options.discard_old_data));
     RETURN_IF_ERROR(use_recovery_key());
     ASSIGN_OR_RETURN(const auto set_up, set_up_nodes());
     if (exit_status(set_up.view, true) != 0) return print_up_result(invocation, set_up);
@@ -137,10 +139,10 @@ struct ClusterRestore {
   Result<int> dry_run() const {
     RETURN_IF_ERROR(check_recovery_key());
     ASSIGN_OR_RETURN(const auto point, resolve());
-    const auto params = restoring::make_params(context.config, view, point, options.from_cluster);
+    const auto params = restoring::make_params(context.config, view, point, options);
     if (!params && options.database.empty()) return params.error();
     if (!invocation.json) {
-      return print_or_fail("Restore point:\n" + restoring::target_text(point) +
+      return print_or_fail("Restore point:\n" + restoring::target_text(point, view.copy_time) +
                            "\nNothing was changed.\n");
     }
     print_json(command_json(invocation, cluster, restore_point_fields, point));
@@ -155,8 +157,8 @@ struct ClusterRestore {
   /// Finds the target in the repository and prints it.
   Result<RestoreParams> plan() const {
     ASSIGN_OR_RETURN(const auto point, resolve());
-    print_stderr("Restore point:\n" + restoring::target_text(point) + "\n");
-    return restoring::make_params(context.config, view, point, options.from_cluster);
+    print_stderr("Restore point:\n" + restoring::target_text(point, view.copy_time) + "\n");
+    return restoring::make_params(context.config, view, point, options);
   }
 
   bool may_be_reachable_from_nodes(const Error& error) const {
@@ -168,13 +170,15 @@ struct ClusterRestore {
   }
 
   /// --yes is enough only if there is no data to replace.
-  Result<void> confirm() const {
+  Result<void> confirm(bool discards) const {
     const bool has_data = !view.state_uuid.empty();
     if (!has_data && invocation.yes && !options.confirm) return {};
-    const std::string question =
-        has_data ? "This replaces all databases of " + cluster +
-                       " and disconnects all clients. The present data is set aside on each node."
-                 : "This creates the cluster " + cluster + " with that data.";
+    if (has_data && discards) print_stderr(kDiscardWarning);
+    const std::string question = has_data
+                                     ? "This replaces all databases of " + cluster +
+                                           " and disconnects all clients. The present data is " +
+                                           (discards ? "deleted." : "set aside on each node.")
+                                     : "This creates the cluster " + cluster + " with that data.";
     if (confirm_phrase(options.confirm, question, cluster)) return {};
     return not_confirmed(cluster, "--confirm " + cluster, options.confirm);
   }

@@ -11,6 +11,7 @@
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/cluster_reader.h"
 #include "coordinator/model/view/status_summary.h"
+#include "coordinator/render/text.h"
 
 namespace skep::coordinator {
 namespace {
@@ -48,10 +49,12 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
 
   const std::string name = configured_name(node).value;
   const std::string from = configured_name(donor).value;
+  print_stderr(name + " will be drained, and get a full copy of the data of " + from + " (SST).\n");
   print_stderr(
-      fmt::format("{0} will be drained, and get a full copy of the data of {1} (SST).\n"
-                  "Its current data will be set aside on {0}, not deleted.\n",
-                  name, from));
+      options.discard_old_data
+          ? "Its current data will be DELETED first. Rows that only it has cannot be recovered.\n"
+          : "Its current data will be set aside on " + name + ", not deleted.\n");
+  if (view.copy_time) print_stderr("The copy takes " + estimate_text(*view.copy_time) + ".\n");
   const NodeView* source = find_node(view, donor);
   if (source != nullptr && is_known_to_differ(*source))
     print_stderr("Warning: " + from +
@@ -61,7 +64,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                          "resync " + name + " from " + from)) {
     return not_confirmed(cluster, "--yes");
   }
-  return run_operation(invocation, context, {.operation = ResyncParams{node, donor}});
+  return run_operation(invocation, context,
+                       {.operation = ResyncParams{node, donor, options.discard_old_data}});
 }
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,

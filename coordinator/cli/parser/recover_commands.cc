@@ -17,6 +17,8 @@ void add_consistency_commands(const CommandGroup& group) {
       .add_option("--from", resync.options.donor,
                   "The member with the right data (default: one that is not known to differ)")
       ->option_text("DONOR");
+  resync.app.add_flag("--discard-old-data", resync.options.discard_old_data,
+                      "Delete the member's data first, if there is no space for both");
 
   auto repair = group.add<RepairOptions>(
       {.name = "repair",
@@ -113,6 +115,10 @@ void add_restore_command(const CommandGroup& group) {
   add_optional(restore.app, "--confirm", options.confirm,
                "Confirm with the cluster name instead of at the prompt")
       ->option_text("CLUSTER");
+  restore.app
+      .add_flag("--discard-old-data", options.discard_old_data,
+                "Delete the present data, if there is no space for both")
+      ->excludes(database);
   restore.app.add_flag("--dry-run", options.dry_run, "Show the restore point, but change nothing");
   add_order(restore.app, options.order);
   restore.app.add_flag("--skip-checks", options.skip_checks, "Do not check new hosts first");

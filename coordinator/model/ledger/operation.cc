@@ -1,5 +1,7 @@
 #include "coordinator/model/ledger/operation.h"
 
+#include <algorithm>
+
 namespace skep::coordinator {
 namespace {
 
@@ -25,6 +27,12 @@ std::string_view step_title(StepKind kind) {
 bool is_committed(const Step& step) {
   const StepTraits& traits = kStepTraits[static_cast<std::size_t>(step.kind)];
   return traits.reversibility == Reversibility::Irreversible && step.state != StepState::Pending;
+}
+
+bool has_switched_data(const std::vector<Step>& steps) {
+  return std::ranges::any_of(steps, [](const Step& step) {
+    return step.kind == StepKind::CommitRestore && step.state == StepState::Done;
+  });
 }
 
 std::string_view operation_kind(const OperationParams& params) {

@@ -127,6 +127,9 @@ std::string_view step_title(StepKind kind);
 /// Returns whether the step is irreversible and has started.
 bool is_committed(const Step& step);
 
+/// Returns whether the steps of a restore have switched the cluster to the restored data.
+bool has_switched_data(const std::vector<Step>& steps);
+
 /// Returns the kName of the parameters' type.
 std::string_view operation_kind(const OperationParams& params);
 

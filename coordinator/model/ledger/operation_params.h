@@ -96,12 +96,14 @@ struct ResyncParams {
   static constexpr std::string_view kName = "resync";
   NodeId node{};
   NodeId donor{};
+  bool discards = false;  // The old data is deleted instead of being set aside.
   bool operator==(const ResyncParams&) const = default;
 };
 
 void fields(protocol::Is<ResyncParams> auto& m, auto&& f) {
   f("node", m.node);
   f("donor", m.donor);
+  f("discards", m.discards);
 }
 
 /// Gives one table the rows that it has on `source`, and keeps each member's old rows.
@@ -222,6 +224,8 @@ struct RestoreParams {
   protocol::ServerSettings server{};
   /// The owner of the repository. If that is another cluster, restored users keep their passwords.
   ClusterId origin{};
+  bool discards = false;  // The old data is deleted to make space, one node at a time.
+  Bytes data_size{};      // Of the backup.
   bool operator==(const RestoreParams&) const = default;
 };
 
@@ -230,6 +234,8 @@ void fields(protocol::Is<RestoreParams> auto& m, auto&& f) {
   f("from_cluster", m.from_cluster);
   f("server", m.server);
   f("origin", m.origin);
+  f("discards", m.discards);
+  f("data_size", m.data_size);
 }
 
 /// Work that a `skep` command does in its own process, such as loading a file from the operator's

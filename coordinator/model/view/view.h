@@ -247,6 +247,8 @@ struct View {
   std::string failed_node;
   /// If `error` has Reason::BelowHighWaterMark: the --lose-after value that accepts the loss.
   std::optional<std::int64_t> lose_after;
+  /// How long a new member takes to copy the present data, if an operation has measured that rate.
+  std::optional<Duration> copy_time{};
   NodeId writer{};                   // The machine behind the writer port. Empty if there is none.
   protocol::SwarmKind swarm_kind{};  // The kind that is in force.
   bool interrupted = false;          // The run was stopped. Its progress is in the ledger.

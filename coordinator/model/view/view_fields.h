@@ -238,6 +238,7 @@ void fields(M& m, F&& f) {
   f("on_this_computer", m.capabilities.on_this_computer);
   f("time_ms", m.at);
   f("target_stage", m.target_stage);
+  f("copy_time_ms", m.copy_time);
   f("serving", m.serving);
   f("writer", m.writer);
   f("swarm_kind", m.swarm_kind);

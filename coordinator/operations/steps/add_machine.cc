@@ -103,7 +103,7 @@ Outcome join_cluster(const StepInput& input) {
   const NodeState& node = *input.node;
   if (is_member(input.state, input.name) && is_known_serving(input, node) &&
       verified_stage(node, true) == protocol::Stage::Serving) {
-    return Done{};
+    return Done{{record_copy_rate(input)}};
   }
   const std::string& uuid = input.state.get(fact::kStateUuid);
   const Gate gate = stage_limit(input, node).gate;

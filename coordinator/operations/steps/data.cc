@@ -43,29 +43,54 @@ Failed fail_copy(Error error) {
   return {std::move(error)};
 }
 
-}  // namespace
+/// Returns the member that must keep the data which the step's node gives up, or null.
+const NodeState* find_keeper(const StepInput& input) {
+  const auto* resync = std::get_if<ResyncParams>(&input.operation.params);
+  for (const NodeState& node : input.fleet.nodes) {
+    const bool eligible =
+        resync != nullptr ? node.name == resync->donor : &node != input.node && !node.arbitrator;
+    if (eligible && is_ready_to_donate(input, node)) return &node;
+  }
+  return nullptr;
+}
 
-/// Checks the donor and the space again, and then has the agent rename the data directory.
-Outcome set_data_aside(const StepInput& input) {
+/// Checks the donor and the space again, and then runs the task that takes the data away.
+Outcome give_up_data(const StepInput& input, protocol::TaskKind task, Duration timeout) {
   if (input.node == nullptr) return Done{};
   if (input.state.get(fact::kMaintenance.of(input.name)) != Maintenance::Stopped)
     return Release{"the machine was replaced"};
+  const auto* resync = std::get_if<ResyncParams>(&input.operation.params);
   if (!input.state.has(fact::kTask.of(input.name))) {
-    const NodeId& name = std::get<ResyncParams>(input.operation.params).donor;
-    const NodeState* donor = input.fleet.find(name);
-    if (donor == nullptr || !is_ready_to_donate(input, *donor)) {
-      if (input.elapsed <= kDonorReadyTimeout) return Wait{"waiting for " + name.value};
+    const std::string donor = resync != nullptr ? resync->donor.value : "another member";
+    const NodeState* keeper = find_keeper(input);
+    if (keeper == nullptr) {
+      if (input.elapsed <= kDonorReadyTimeout) return Wait{"waiting for " + donor};
       return Failed{refusal(Reason::NoResyncDonor,
-                            name.value + " is not ready to donate. The data was not changed",
-                            {.fix = {"skep why " + name.value}})};
+                            donor + " is not ready to donate. The data was not changed",
+                            {.fix = {resync != nullptr ? "skep why " + donor : "skep status"}})};
     }
-    if (auto fits = check_resync_space(*input.node, *donor); !fits)
-      return Failed{std::move(fits).error()};
+    // A stopped member does not report its size, so only the plan could check a deletion.
+    if (task == protocol::TaskKind::SetDataAside) {
+      if (auto fits = check_resync_space(*input.node, *keeper, false); !fits)
+        return Failed{std::move(fits).error()};
+    }
   }
   const Epoch epoch = input.state.get(fact::kEpoch);
   if (input.state.get(fact::kResyncEpoch) != epoch)
     return Record{{Put{{{fact::kResyncEpoch, epoch}}}}};
-  return run_task(input, {.kind = protocol::TaskKind::SetDataAside}, kSetAsideStepTimeout);
+  return run_task(input, {.kind = task}, timeout);
+}
+
+}  // namespace
+
+/// Has the agent rename the data directory.
+Outcome set_data_aside(const StepInput& input) {
+  return give_up_data(input, protocol::TaskKind::SetDataAside, kSetAsideStepTimeout);
+}
+
+/// Has the agent delete the data directory, once another member has all of its transactions.
+Outcome discard_data(const StepInput& input) {
+  return give_up_data(input, protocol::TaskKind::DiscardData, Duration::max());
 }
 
 /// Starts the member, whose spec allows only the chosen donor, and waits until it is serving.
@@ -80,6 +105,7 @@ Outcome copy_data(const StepInput& input) {
   if (auto* failed = std::get_if<Failed>(&outcome)) return fail_copy(std::move(failed->error));
   if (auto* done = std::get_if<Done>(&outcome)) {
     done->entries.emplace_back(Put{record_resync(input.state, input.name, donor)});
+    done->entries.push_back(record_copy_rate(input));
   }
   return outcome;
 }

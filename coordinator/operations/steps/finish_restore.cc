@@ -13,6 +13,7 @@
 #include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/security/accounts.h"
+#include "protocol/report/set_aside.h"
 
 namespace skep::coordinator::operations {
 namespace {
@@ -84,6 +85,40 @@ Outcome reapply_accounts(const StepInput& input) {
   Put put{record_accounts(input, kind, input.node->health->task->accounts)};
   put.facts.set(fact::kHasAccounts, true);
   return Done{{std::move(put)}};
+}
+
+/// Deletes the old data of one node. By then the restored copy serves, and so does each node that
+/// has lost its old data before. An absent node keeps it.
+Outcome discard_replaced(const StepInput& input) {
+  if (input.node == nullptr) return Done{};
+  if (auto stopped = await_restart_after_down(input)) return *std::move(stopped);
+  if (input.node->phase != Phase::Online && input.elapsed > kOldReportsTime)
+    return Done{.state = StepState::Skipped, .cause = "the node is unreachable"};
+  const Epoch epoch = input.state.get(fact::kRestoreEpoch);
+  if (!input.state.has(fact::kTask.of(input.name))) {
+    for (const Step& earlier : std::span(input.operation.steps).first(input.operation.current)) {
+      const bool has_no_old_data =
+          earlier.state == StepState::Done &&
+          (earlier.kind == StepKind::DiscardData || earlier.kind == StepKind::DiscardReplaced);
+      const NodeState* node = input.fleet.find(earlier.node);
+      if (!has_no_old_data || node == nullptr || is_known_serving(input, *node)) continue;
+      // A node that has just got its space still reports that it has none.
+      auto stall = input.elapsed > kOldReportsTime ? find_stall(input, *node) : std::nullopt;
+      if (stall) return Blocked{*std::move(stall)};
+      return Wait{"waiting for " + node->name.value + " to serve the restored data"};
+    }
+    if (input.node->position_findings().epoch < epoch) {
+      auto stall = input.elapsed > kOldReportsTime ? find_stall(input, *input.node) : std::nullopt;
+      if (stall) return Blocked{*std::move(stall)};
+      return Wait{"setting the old data aside"};
+    }
+  }
+  Outcome outcome =
+      run_task(input, {.kind = protocol::TaskKind::DiscardData,
+                       .copy = std::string(protocol::kReplacedPrefix) + std::to_string(epoch)});
+  if (const auto* failed = std::get_if<Failed>(&outcome))
+    return Done{.state = StepState::Failed, .cause = failed->error.message};
+  return outcome;
 }
 
 /// Waits until all reachable nodes are serving. An absent one joins when it returns.

@@ -69,6 +69,7 @@ bool stops_only_member(const OperationParams& params) {
   if (const auto* change = std::get_if<ReconfigureParams>(&params)) return change->to.publish;
   return std::holds_alternative<UpgradeParams>(params) ||
          std::holds_alternative<EjectParams>(params) ||
+         std::holds_alternative<RestoreParams>(params) ||
          std::holds_alternative<ResyncParams>(params);
 }
 
@@ -84,8 +85,9 @@ Outcome reserve_node(const StepInput& input) {
     obstacle = waiting->name.value + " is changing its server role";
   if (input.node->phase != Phase::Online) obstacle = describe_node(*input.node);
   if (!require_running_cluster(input)) obstacle = "the cluster is not running";
-  // The reason for an ejection does not last, so it does not wait for its turn.
-  if (std::holds_alternative<EjectParams>(input.operation.params)) {
+  // The reason for an ejection or a restore does not last, so they do not wait for their turn.
+  if (std::holds_alternative<EjectParams>(input.operation.params) ||
+      std::holds_alternative<RestoreParams>(input.operation.params)) {
     if (const auto unmet = check_can_return(input)) obstacle = unmet->error.message;
     if (is_paused(input.state, input.name)) obstacle = "it is paused";
     if (!obstacle.empty()) return Failed{cannot_be_spared(input, obstacle)};
@@ -152,7 +154,9 @@ Outcome stop_member(const StepInput& input) {
       !node.health->galera.container_running) {
     return Done{};
   }
-  if (input.elapsed <= kStopStepTimeout) return Wait{};
+  const Duration idle = std::min(input.elapsed, input.now.tick - node.history.join_progress_at);
+  if (idle <= kStopStepTimeout)
+    return Wait{is_shutting_down(node) ? "MariaDB is writing its dirty pages" : ""};
   return Failed{{Code::TimedOut,
                  "the member on " + input.name.value + " did not stop",
                  Reason::MemberStillRunning,

@@ -1,12 +1,9 @@
 // The steps of a restore up to its switch. They fail rather than block, because a restore that
 // continued by itself at some later time would discard the writes made until then.
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "common/explanation.h"
-#include "common/machine_name.h"
 #include "common/reasons/backup.h"
 #include "common/reasons/galera.h"
 #include "common/reasons/operations.h"
@@ -15,14 +12,13 @@
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/recovery/restore.h"
+#include "coordinator/policy/recovery/resync.h"
 
 namespace skep::coordinator::operations {
 namespace {
 
 /// Long enough for an agent to reconnect, and for Galera to drop a member that has just died.
 constexpr Duration kRestoreObstacleTimeout{20'000};
-/// The job fails by itself if the repository stops answering.
-constexpr Duration kStageStepTimeout = std::chrono::hours(72);
 /// Clients are locked out during the drain and the flush.
 constexpr Duration kLockoutStepTimeout{30'000};
 /// The share of a volume that must remain free for a joiner's logs and gcache.
@@ -53,23 +49,24 @@ std::optional<Outcome> await_restorable(const StepInput& input) {
 }
 
 /// The stage job has checked its own volume.
-std::optional<Error> check_joiner_space(const StepInput& input, Bytes copy) {
+Result<void> check_joiner_space(const StepInput& input, Bytes copy) {
   for (const NodeState& node : input.fleet.nodes) {
     if (&node == input.node || node.arbitrator || node.phase != Phase::Online) continue;
-    if (!node.health || !node.health->volumes.contains("mysql")) continue;
-    const auto [size, used] = node.health->volumes.at("mysql");
-    const std::uint64_t available = size.count - std::min(size, used).count;
-    const std::uint64_t needed = copy.count + size.count / 100 * kRestoreReservePercent;
-    if (size.count == 0 || available >= needed) continue;
-    const std::string name = configured_name(node.name).value;
-    return refusal(
-        Reason::NoSpaceToSetAside, name + " has no space for the restored data next to its own",
-        {.evidence = {fmt::format("{} MiB free, {} MiB needed", available >> 20U, needed >> 20U)},
-         .fix = {"skep set-aside list " + name + "  # delete copies that you no longer need",
-                 "Or enlarge the mysql volume (see `disks` in `man skep.yaml`).",
-                 "Or give up the present data first, with `skep down --wipe-data`."}});
+    RETURN_IF_ERROR(
+        check_space_for_copy(node, copy, restore_params(input).discards, kRestoreReservePercent));
   }
-  return std::nullopt;
+  return {};
+}
+
+Failed fail_staging(const StepInput& input, Error error) {
+  if (restore_params(input).discards) {
+    error.explanation.evidence.push_back("The cluster's data was not changed. " + input.name.value +
+                                         " copies it again from another member.");
+    return {std::move(error)};
+  }
+  if (error.reason == Reason::DiskTooSmall)
+    error.explanation.fix.emplace_back("Or give up the present data, with --discard-old-data.");
+  return fail_unchanged(std::move(error));
 }
 
 /// Runs a task that only matters on a working member, and whose failure does not stop a restore.
@@ -110,9 +107,11 @@ Outcome stage_restore(const StepInput& input) {
   task.job = protocol::BackupJobRequest{.kind = protocol::BackupJobKind::Stage,
                                         .target = params.target,
                                         .from_cluster = params.from_cluster,
-                                        .server = params.server};
-  Outcome outcome = run_task(input, std::move(task), kStageStepTimeout);
-  if (auto* failed = std::get_if<Failed>(&outcome)) return fail_unchanged(std::move(failed->error));
+                                        .server = params.server,
+                                        .checks_tables = params.discards};
+  Outcome outcome = run_task(input, std::move(task));
+  if (auto* failed = std::get_if<Failed>(&outcome))
+    return fail_staging(input, std::move(failed->error));
   if (!std::holds_alternative<Done>(outcome)) return outcome;
 
   const auto copy = input.node->health->task->job.value_or(protocol::BackupJobResult{});
@@ -122,7 +121,8 @@ Outcome stage_restore(const StepInput& input) {
     return fail_unchanged(
         {Code::Corrupt, "the restored copy has no new state UUID", Reason::TaskFailed});
   }
-  if (auto full = check_joiner_space(input, copy.data_size)) return fail_unchanged(*full);
+  if (auto fits = check_joiner_space(input, copy.data_size); !fits)
+    return fail_staging(input, fits.error());
   return Done{{Put{{{fact::kStagedPosition, position}}}}};
 }
 

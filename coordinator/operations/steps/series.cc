@@ -9,9 +9,6 @@ namespace skep::coordinator::operations {
 namespace {
 
 constexpr Duration kPreflightStepTimeout{120'000};
-/// The agent allows six hours for mariadb-upgrade, which may have to rebuild tables.
-constexpr Duration kUpgradeTablesStepTimeout = std::chrono::hours(7);
-constexpr Duration kUpgradeBackupTimeout = std::chrono::hours(48);
 
 const protocol::ServerSettings& upgrade_target(const StepInput& input) {
   return std::get<UpgradeParams>(input.operation.params).to;
@@ -33,8 +30,7 @@ Outcome back_up(const StepInput& input) {
   if (input.node == nullptr) return Failed{unknown_node_error(input.name)};
   if (auto waiting = await_serving(input)) return *std::move(waiting);
   const protocol::BackupJobRequest job{.kind = protocol::BackupJobKind::Create};
-  return run_task(input, {.kind = protocol::TaskKind::BackupJob, .job = job},
-                  kUpgradeBackupTimeout);
+  return run_task(input, {.kind = protocol::TaskKind::BackupJob, .job = job});
 }
 
 /// Only a member that is up to date when it stops can be expected to rejoin by IST.
@@ -69,7 +65,7 @@ Outcome upgrade_tables(const StepInput& input) {
   }
   if (node_settings(input.state, input.name) != upgrade_target(input)) return Done{};
   if (auto waiting = await_serving(input)) return *std::move(waiting);
-  return run_task(input, {.kind = protocol::TaskKind::UpgradeTables}, kUpgradeTablesStepTimeout);
+  return run_task(input, {.kind = protocol::TaskKind::UpgradeTables});
 }
 
 }  // namespace skep::coordinator::operations

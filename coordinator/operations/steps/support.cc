@@ -11,6 +11,7 @@
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/bringup/gate_join.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/spec/mixed_series.h"
@@ -145,6 +146,16 @@ Bytes spare_space(const Fleet& fleet) {
     least = std::min(least.value_or(spare), spare);
   }
   return Bytes{least.value_or(0)};
+}
+
+Entry record_copy_rate(const StepInput& input) {
+  constexpr Bytes kMinMeasuredCopy = gib(1);  // The time for less is mostly that of the start.
+  const std::int64_t seconds =
+      (input.now.utc - input.operation.step_started_at) / std::chrono::seconds(1);
+  if (input.node == nullptr || !input.node->health || seconds <= 0) return Put{};
+  const Bytes size = data_size(*input.node);
+  if (size < kMinMeasuredCopy) return Put{};
+  return Put{{{fact::kCopyRate, size.count / static_cast<std::uint64_t>(seconds)}}};
 }
 
 Outcome run_task(const StepInput& input, protocol::TaskSpec task, Duration timeout) {

@@ -39,8 +39,13 @@ OtherNodes check_other_nodes(const StepInput& input);
 /// Returns what the fullest data volume can take before it is 85 % full.
 Bytes spare_space(const Fleet& fleet);
 
+/// Returns the entry that records how fast the current step has copied the data of its node.
+Entry record_copy_rate(const StepInput& input);
+
 /// Has the step's node run `task`, whose ID is assigned here. Returns Done once it has succeeded,
-/// and Failed if it fails or has no result after `timeout`.
-Outcome run_task(const StepInput& input, protocol::TaskSpec task, Duration timeout);
+/// and Failed if it fails or has no result after `timeout`. Work that grows with the data has no
+/// timeout here, because the node ends it once it stops making progress.
+Outcome run_task(const StepInput& input, protocol::TaskSpec task,
+                 Duration timeout = Duration::max());
 
 }  // namespace skep::coordinator::operations

@@ -148,6 +148,13 @@ Bytes data_size(const NodeState& node) {
   return volume == node.health->volumes.end() ? bytes : std::min(bytes, volume->second.used);
 }
 
+std::optional<Duration> estimate_copy_time(const PolicyInput& input) {
+  const NodeState* donor = smallest_donor(input);
+  const std::uint64_t rate = input.state.get(fact::kCopyRate);
+  if (donor == nullptr || rate == 0) return std::nullopt;
+  return std::chrono::seconds(data_size(*donor).count / rate);
+}
+
 bool is_member(const ClusterState& state, const NodeId& node) {
   return state.get(fact::kMember.of(node)) == current_incarnation(state);
 }

@@ -29,4 +29,7 @@ const NodeState* next_joiner(const PolicyInput& input);
 /// During a bootstrap, only the node that was chosen for it may start.
 Gate gate_join(const PolicyInput& input, const NodeState& node);
 
+/// Returns how long an SST of the present data takes at fact::kCopyRate, if both are known.
+std::optional<Duration> estimate_copy_time(const PolicyInput& input);
+
 }  // namespace skep::coordinator

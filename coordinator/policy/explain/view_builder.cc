@@ -269,6 +269,7 @@ View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events
     view.remaining = estimate_remaining(timelines, names,
                                         input.state.facts.all(fact::kStepDuration), view.elapsed);
   }
+  view.copy_time = estimate_copy_time(input);
   if (!view.state_uuid.empty()) view.server_settings = input.state.find(fact::kServerSettings);
   return view;
 }

@@ -84,7 +84,7 @@ const Operation* unfinished_restore(const ClusterState& state) {
 
 bool is_staging_restore(const ClusterState& state) {
   const Operation* restore = unfinished_restore(state);
-  return restore != nullptr && std::ranges::none_of(restore->steps, is_committed);
+  return restore != nullptr && !has_switched_data(restore->steps);
 }
 
 bool is_draining_for_restore(const ClusterState& state) {
@@ -104,9 +104,12 @@ bool predates_restore(const ClusterState& state, const NodeId& node) {
 }
 
 protocol::RestoreSpec restore_spec(const ClusterState& state, const NodeId& node) {
+  const Operation* restore = unfinished_restore(state);
+  const bool staging = is_staging_restore(state);
   return {.epoch = state.get(fact::kRestoreEpoch),
-          .staging =
-              is_staging_restore(state) && unfinished_restore(state)->steps.front().node == node};
+          .staging = staging && restore->steps.front().node == node,
+          .discards =
+              restore != nullptr && !staging && std::get<RestoreParams>(restore->params).discards};
 }
 
 std::optional<Error> find_restore_obstacle(const PolicyInput& input) {

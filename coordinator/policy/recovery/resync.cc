@@ -18,9 +18,6 @@
 namespace skep::coordinator {
 namespace {
 
-/// The share of the volume that must remain free. Below it, health checks warn.
-constexpr std::uint64_t kResyncReservePercent = 15;
-
 const ResyncParams* current_resync(const ClusterState& state) {
   const Operation* operation = current_operation(state);
   return operation == nullptr ? nullptr : std::get_if<ResyncParams>(&operation->params);
@@ -63,15 +60,26 @@ Result<void> check_no_unique_rows(const View& view, const std::vector<NodeId>& n
   return {};
 }
 
+std::tuple<bool, bool, bool> donor_drawbacks(const std::optional<protocol::Health>& health,
+                                             bool is_writer) {
+  if (!health || !health->backup) return {false, is_writer, false};
+  const auto& job = health->backup->job;
+  return {job && job->kind == protocol::BackupJobKind::Create, is_writer,
+          health->backup->is_backup_node};
+}
+
 Result<NodeId> choose_resync_donor(const View& view, const NodeId& node) {
   std::vector<NodeId> differing;
   NodeId donor;
+  const auto drawbacks = [&](const NodeView& each) {
+    return donor_drawbacks(each.health, each.name == view.writer);
+  };
   for (const NodeView& other : view.nodes) {
     if (is_known_to_differ(other)) {
       differing.push_back(other.name);
     } else if (other.name != node && !other.arbitrator && serves_clients(other)) {
-      // Donating is a burden that the writer should be spared.
-      if (donor.empty() || donor == view.writer) donor = other.name;
+      if (donor.empty() || drawbacks(other) < drawbacks(*find_node(view, donor)))
+        donor = other.name;
     }
   }
   if (!donor.empty() && (differing.empty() || std::ranges::count(differing, node) > 0))
@@ -86,19 +94,29 @@ Result<NodeId> choose_resync_donor(const View& view, const NodeId& node) {
                           "skep resync " + configured_name(node).value + " --from DONOR"}});
 }
 
-Result<void> check_resync_space(const NodeState& node, const NodeState& donor) {
-  if (!node.health || !donor.health || !node.health->volumes.contains("mysql")) return {};
+Result<void> check_space_for_copy(const NodeState& node, Bytes copy, bool discards,
+                                  std::uint64_t reserve_percent) {
+  if (!node.health || !node.health->volumes.contains("mysql")) return {};
   const auto [size, used] = node.health->volumes.at("mysql");
-  const Bytes available{size.count - std::min(size, used).count};
-  const Bytes needed{data_size(donor).count + size.count / 100 * kResyncReservePercent};
-  if (available >= needed) return {};
+  const std::uint64_t available =
+      size.count - std::min(size, used).count + (discards ? data_size(node).count : 0);
+  const std::uint64_t needed = copy.count + size.count / 100 * reserve_percent;
+  if (size.count == 0 || available >= needed) return {};
   const std::string name = configured_name(node.name).value;
-  return refusal(
-      Reason::NoSpaceToSetAside, name + " has no space for a new copy next to its old data",
-      {.evidence = {fmt::format("{} MiB free, {} MiB needed", available.count >> 20U,
-                                needed.count >> 20U)},
+  Error error = refusal(
+      Reason::NoSpaceToSetAside,
+      name + " has no space for a new copy" +
+          (discards ? ", even without its old data" : " next to its old data"),
+      {.evidence = {fmt::format("{} MiB free, {} MiB needed", available >> 20U, needed >> 20U)},
        .fix = {"skep set-aside list " + name + "  # delete copies that you no longer need",
                "Or enlarge the mysql volume (see `disks` in `man skep.yaml`)."}});
+  if (!discards)
+    error.explanation.fix.emplace_back("Or give up the old data, with --discard-old-data.");
+  return error;
+}
+
+Result<void> check_resync_space(const NodeState& node, const NodeState& donor, bool discards) {
+  return donor.health ? check_space_for_copy(node, data_size(donor), discards) : Result<void>{};
 }
 
 NodeId required_donor(const ClusterState& state, const NodeId& node) {

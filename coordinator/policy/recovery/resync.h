@@ -2,6 +2,9 @@
 
 #pragma once
 
+#include <optional>
+#include <tuple>
+
 #include "coordinator/model/policy_input.h"
 #include "coordinator/model/view/view.h"
 
@@ -21,8 +24,13 @@ Result<void> check_no_unique_rows(const View& view, const std::vector<NodeId>& n
 /// is none, or if only other members differ, because the operator may then want their data.
 Result<NodeId> choose_resync_donor(const View& view, const NodeId& node);
 
-/// Fails with Reason::NoSpaceToSetAside unless the node's volume can also hold the donor's data.
-Result<void> check_resync_space(const NodeState& node, const NodeState& donor);
+/// Fails with Reason::NoSpaceToSetAside unless `copy` fits on the node with `reserve_percent` of
+/// the volume left free. If it `discards` its data, that space counts as free.
+Result<void> check_space_for_copy(const NodeState& node, Bytes copy, bool discards,
+                                  std::uint64_t reserve_percent = 15);
+
+/// Like check_space_for_copy(), for the data of `donor`.
+Result<void> check_resync_space(const NodeState& node, const NodeState& donor, bool discards);
 
 /// Returns the only member that may send `node` a state transfer, or an empty ID if any may.
 NodeId required_donor(const ClusterState& state, const NodeId& node);
@@ -31,5 +39,10 @@ NodeId required_donor(const ClusterState& state, const NodeId& node);
 /// Such a member counts as present. Otherwise two members that have lost their accounts would each
 /// prevent the repair of the other.
 bool is_seen_by_resync_donor(const PolicyInput& input, const NodeState& member);
+
+/// Orders the members that could send an SST, best first. Donating ends a running backup, blocks
+/// the writer's commits for a moment, and keeps the backup node from starting its jobs.
+std::tuple<bool, bool, bool> donor_drawbacks(const std::optional<protocol::Health>& health,
+                                             bool is_writer);
 
 }  // namespace skep::coordinator

@@ -89,17 +89,20 @@ std::string galera_cluster_name(const PolicyInput& input) {
   return name.substr(0, kMaxGaleraClusterName - end.size()) + end;
 }
 
-/// An SST blocks its donor's commits for a moment, so a new node avoids the writer.
-std::vector<NodeId> donors_of_new_node(const PolicyInput& input, const NodeState& node) {
+/// Returns the members in the order in which a node that needs an SST should ask them.
+std::vector<NodeId> donors_for_sst(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
-  if (is_member(state, node.name) || state.get(fact::kFormedEpoch) != state.get(fact::kEpoch))
-    return {};
+  const bool has_data = is_member(state, node.name) && !node.galera_findings().stateless;
   const auto writer = current_writer(input.fleet, input.now.tick);
+  if (has_data || !writer || state.get(fact::kFormedEpoch) != state.get(fact::kEpoch)) return {};
   std::vector<NodeId> donors;
   for (const NodeState& other : input.fleet.nodes) {
-    if (writer && other.name != writer && !other.arbitrator && is_member(state, other.name))
+    if (&other != &node && !other.arbitrator && is_member(state, other.name))
       donors.push_back(other.name);
   }
+  std::ranges::stable_sort(donors, {}, [&](const NodeId& name) {
+    return donor_drawbacks(input.fleet.find(name)->health, name == writer);
+  });
   return donors;
 }
 
@@ -156,7 +159,7 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   add_supplied_certificate(input.config, node, spec.tls);
   spec.galera.donors = preferred_donors(input, node.name);
   spec.galera.required_donor = required_donor(input.state, node.name);
-  if (spec.galera.donors.empty()) spec.galera.donors = donors_of_new_node(input, node);
+  if (spec.galera.donors.empty()) spec.galera.donors = donors_for_sst(input, node);
   if (auto server = input.state.find(fact::kNodeSettings.of(node.name))) {
     std::ranges::replace(spec.engine.images, spec.galera.image, server->image);
     protocol::set_server_settings(spec.galera, *server);

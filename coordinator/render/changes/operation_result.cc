@@ -92,9 +92,11 @@ std::vector<std::string> remaining_steps(const View& view, const OperationView& 
   if (std::holds_alternative<RestoreParams>(operation.params)) return steps_after_restore(view);
   if (std::holds_alternative<GiveDiskParams>(operation.params))
     return {"skep up  # waits until the node is serving"};
-  if (std::holds_alternative<ResyncParams>(operation.params))
+  if (const auto* resync = std::get_if<ResyncParams>(&operation.params)) {
+    if (resync->discards) return {"skep verify --data"};
     return {"skep verify --data",
             "skep set-aside list  # the old data is kept until you delete it"};
+  }
   if (std::holds_alternative<RepairParams>(operation.params)) {
     std::vector<std::string> saved;
     for (const Step& step : operation.steps) {

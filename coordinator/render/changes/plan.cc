@@ -82,6 +82,12 @@ std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& sty
 std::string plan_text(const View& view, const Style& style) {
   std::string text = plan_lines_text(view.plan, style);
   if (!text.empty()) text += "\n";
+  const bool adds_node = std::ranges::any_of(view.plan, [](const PlanLine& line) {
+    return line.action == PlanAction::Create || line.action == PlanAction::Order ||
+           line.action == PlanAction::Install;
+  });
+  if (adds_node && view.copy_time)
+    text += "Each new member needs " + estimate_text(*view.copy_time) + " to copy the data.\n\n";
   if (const OperationView* operation = current_operation(view))
     text += operation_headline(*operation, style) + "It has to end before any other change.\n\n";
   const auto changes = std::ranges::count_if(

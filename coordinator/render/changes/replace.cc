@@ -47,6 +47,8 @@ std::string replace_text(const View& view, const ReplaceParams& params, const St
         replaced_node_text(view, node, params.addresses.empty() ? "" : params.addresses[i], style);
     if (!node.address.empty()) addresses.push_back(node.address);
   }
+  if (view.copy_time)
+    text += "\nEach new member needs " + estimate_text(*view.copy_time) + " to copy the data.\n";
   if (addresses.empty()) return text;
   return text + "\n" +
          hanging_text("",

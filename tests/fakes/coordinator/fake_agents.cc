@@ -132,6 +132,7 @@ void FakeAgent::run_task() {
     staged = Database{protocol::DataState::HasState, "7e57da7a-0000-4000-8000-" + digits, 0};
     task_->job.emplace().position = protocol::Position{staged->uuid, staged->seqno};
   }
+  if (task->kind == protocol::TaskKind::DiscardData && task->copy.empty()) database = {};
   if (task->checksums) task_->checksums = read_page(*task->checksums);
   if (endless_tasks.contains(task->kind)) task_ = {task->id, protocol::TaskState::Running};
   if (failing_tasks.contains(task->kind))

@@ -10,7 +10,7 @@ namespace skep::coordinator::restoring {
 
 Result<RestoreParams> make_params(const Config& config, const View& view,
                                   const protocol::ResolvedTarget& point,
-                                  const std::string& from_cluster) {
+                                  const RestoreOptions& options) {
   const std::string series = protocol::series_of_version(point.series);
   protocol::ServerSettings server = configured_settings(config, series);
   if (server.series != series) {
@@ -26,9 +26,11 @@ Result<RestoreParams> make_params(const Config& config, const View& view,
   if (view.server_settings && view.server_settings->series == series)
     server = *view.server_settings;
   return RestoreParams{.target = point.target,
-                       .from_cluster = from_cluster,
+                       .from_cluster = options.from_cluster,
                        .server = std::move(server),
-                       .origin = point.owner};
+                       .origin = point.owner,
+                       .discards = options.discard_old_data && !view.state_uuid.empty(),
+                       .data_size = point.data_size};
 }
 
 const OperationView* find_unfinished(const View& view) {

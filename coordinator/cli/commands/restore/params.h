@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "coordinator/cli/commands/commands.h"
 #include "coordinator/config/config.h"
 #include "coordinator/model/view/view.h"
 #include "protocol/backup/target.h"
@@ -15,7 +16,7 @@ namespace skep::coordinator::restoring {
 /// series other than the backup's.
 Result<RestoreParams> make_params(const Config& config, const View& view,
                                   const protocol::ResolvedTarget& point,
-                                  const std::string& from_cluster);
+                                  const RestoreOptions& options);
 
 /// Returns the restore that an earlier command has left unfinished, or null.
 const OperationView* find_unfinished(const View& view);

@@ -48,7 +48,7 @@ Result<protocol::ResolvedTarget> resolve_target(const BackupClient& client,
                "Or, to copy that cluster's data into this one, add --from-cluster " + owner}});
 }
 
-std::string target_text(const protocol::ResolvedTarget& point) {
+std::string target_text(const protocol::ResolvedTarget& point, std::optional<Duration> copy_time) {
   std::vector<TableRow> rows{
       {"", "Data as of",
        format_rfc3339(point.time) + (point.gtid.empty() ? "" : ", GTID " + sanitize(point.gtid))},
@@ -58,6 +58,13 @@ std::string target_text(const protocol::ResolvedTarget& point) {
                             format_bytes(point.data_size)))}};
   if (point.binlog_size.count > 0)
     rows.push_back({"", "Binlogs", "up to " + format_bytes(point.binlog_size)});
+  if (point.restore_time) {
+    rows.push_back({"", "Duration",
+                    estimate_text(*point.restore_time) + " as in the last verification" +
+                        (point.binlog_size.count > 0 ? ", plus the binlogs" : "")});
+  }
+  if (copy_time)
+    rows.push_back({"", "Afterwards", estimate_text(*copy_time) + " for each further member"});
   return table_text(rows);
 }
 

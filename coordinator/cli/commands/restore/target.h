@@ -21,6 +21,7 @@ Result<protocol::ResolvedTarget> resolve_target(const BackupClient& client,
                                                 const std::string& from_cluster);
 
 /// Returns lines that describe the point and the backup that it starts from.
-std::string target_text(const protocol::ResolvedTarget& point);
+std::string target_text(const protocol::ResolvedTarget& point,
+                        std::optional<Duration> copy_time = {});
 
 }  // namespace skep::coordinator::restoring

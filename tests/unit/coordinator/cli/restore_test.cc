@@ -26,11 +26,11 @@ TEST(RestoreCommandTest, NeedsTheBackupsSeriesAndAppliesNoOtherEdit) {
   config.galera.settings = {"max_connections=7"};
   View view;
   view.server_settings = protocol::ServerSettings{.series = "11.8"};
-  EXPECT_EQ(make_params(config, view, point, "").error().reason, Reason::RestoreNeedsOtherSeries);
+  EXPECT_EQ(make_params(config, view, point, {}).error().reason, Reason::RestoreNeedsOtherSeries);
   config.galera.series = "10.11";
-  EXPECT_EQ(make_params(config, view, point, "")->server.series, "10.11");
+  EXPECT_EQ(make_params(config, view, point, {})->server.series, "10.11");
   view.server_settings->series = "10.11";
-  EXPECT_EQ(make_params(config, view, point, "")->server, view.server_settings);
+  EXPECT_EQ(make_params(config, view, point, {})->server, view.server_settings);
 }
 
 TEST(RestoreCommandTest, ResumesOnlyForTheSameTarget) {

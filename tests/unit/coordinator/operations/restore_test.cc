@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "common/reasons/agent.h"
+#include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
 #include "tests/unit/coordinator/operations/membership_fixture.h"
 
@@ -79,6 +80,41 @@ TEST_F(RestoreTest, AFailedStageChangesNothing) {
   EXPECT_EQ(pinned(), old_uuid);
   EXPECT_EQ(members(), "sw1 sw2 sw3");
   EXPECT_FALSE(harness.agent(1).spec()->restore.staging);
+}
+
+TEST_F(RestoreTest, DiscardsEachOldCopyOnlyOnceTheNodeBeforeItServes) {
+  start();
+  params.discards = true;
+  harness.on_step = [&](Duration) {
+    int discarded = 0;
+    int restored = 0;
+    for (const fakes::FakeAgent* agent : harness.agents()) {
+      discarded += std::ranges::count(agent->tasks_run, TaskKind::DiscardData) > 0 ? 1 : 0;
+      restored += agent->database.primary && agent->database.uuid != old_uuid ? 1 : 0;
+    }
+    EXPECT_LE(discarded, restored + 1);
+  };
+  EXPECT_EQ(error_of(operate(params)), "");
+  expect_restored();
+  for (const fakes::FakeAgent* agent : harness.agents())
+    EXPECT_EQ(std::ranges::count(agent->tasks_run, TaskKind::DiscardData), 1);
+}
+
+TEST_F(RestoreTest, AFailedStageCostsOnlyTheCopyThatMadeSpaceForIt) {
+  start();
+  params.discards = true;
+  harness.agent(1).failing_tasks = {TaskKind::BackupJob};
+  EXPECT_EQ(reason_of(operate(params)), Reason::ChangeFailed);
+  EXPECT_EQ(error_of(harness.up()), "");
+  EXPECT_EQ(pinned(), old_uuid);
+  EXPECT_EQ(members(), "sw1 sw2 sw3");
+  EXPECT_THAT(harness.agent(2).tasks_run, testing::Not(testing::Contains(TaskKind::DiscardData)));
+}
+
+TEST_F(RestoreTest, NeverDiscardsTheOnlyCopy) {
+  start(1);
+  params.discards = true;
+  EXPECT_EQ(reason_of(operate(params)), Reason::NodeCannotBeSpared);
 }
 
 TEST_F(RestoreTest, DoesNotStartTheOldDataOfAStoppedCluster) {

@@ -120,9 +120,20 @@ TEST(ResyncSpaceTest, NeedsSpaceForTheDonorsDataAndAReserve) {
   NodeState donor;
   target.health.emplace().volumes["mysql"] = {.size = gib(100), .used = gib(45)};
   donor.health.emplace().galera.transfer.bytes = gib(40);
-  EXPECT_TRUE(check_resync_space(target, donor));
+  EXPECT_TRUE(check_resync_space(target, donor, false));
   donor.health->galera.transfer.bytes = gib(41);
-  EXPECT_EQ(check_resync_space(target, donor).error().reason, Reason::NoSpaceToSetAside);
+  EXPECT_EQ(check_resync_space(target, donor, false).error().reason, Reason::NoSpaceToSetAside);
+  target.health->galera.transfer.bytes = gib(41);
+  EXPECT_TRUE(check_resync_space(target, donor, true));
+}
+
+TEST(DonorTest, SparesARunningBackupFirstAndTheBackupNodeLast) {
+  protocol::Health backup_node;
+  backup_node.backup.emplace().is_backup_node = true;
+  EXPECT_LT(donor_drawbacks(protocol::Health{}, false), donor_drawbacks(backup_node, false));
+  EXPECT_LT(donor_drawbacks(backup_node, false), donor_drawbacks(protocol::Health{}, true));
+  backup_node.backup->job.emplace();
+  EXPECT_GT(donor_drawbacks(backup_node, false), donor_drawbacks(protocol::Health{}, true));
 }
 
 }  // namespace resync_test
