@@ -83,6 +83,13 @@ NodeId lose_one_machine(World& world) {
   return dead;
 }
 
+Command cut_all_power(World& world) {
+  const std::vector<NodeId> machines = current_machines(world);
+  for (const NodeId& machine : machines) world.datacenter.cut_power(machine);
+  for (const NodeId& machine : machines) world.datacenter.switch_on(machine);
+  return UpRequest{};
+}
+
 Command replace_dead(World& world) {
   return replace_machines(world, {lose_one_machine(world)});
 }
@@ -175,6 +182,7 @@ Command eject_one(World& world) {
   return operate(world, EjectParams{node, 20s});
 }
 
+template <bool Discards>
 Command resync_one(World& world) {
   std::vector<NodeId> members = current_machines(world);
   std::erase_if(members, [data = world.config.data_nodes()](const NodeId& machine) {
@@ -183,21 +191,23 @@ Command resync_one(World& world) {
   if (members.size() < 2) return std::nullopt;
   const NodeId node = world.env.rng.pick(members);
   std::erase(members, node);
-  return operate(world, ResyncParams{node, world.env.rng.pick(members)});
+  return operate(world, ResyncParams{node, world.env.rng.pick(members), Discards});
 }
 
 /// The repository has a backup of whichever release series skep.yaml names.
+template <bool Discards>
 Command restore_data(World& world) {
   const Config& config = world.config.intended;
   const Ledger& ledger = world.coordinator.ledger();
   if (!config.backup.enabled || !ledger.has(fact::kStateUuid)) return std::nullopt;
   return operate(world, RestoreParams{.target = {.backup = "b1"},
                                       .server = configured_settings(config, ""),
-                                      .origin = ledger.get(fact::kClusterId)});
+                                      .origin = ledger.get(fact::kClusterId),
+                                      .discards = Discards});
 }
 
 Command restore_without_one(World& world) {
-  Command command = restore_data(world);
+  Command command = restore_data<false>(world);
   if (!command || world.config.intended.nodes.size() < 3) return std::nullopt;
   lose_one_machine(world);
   return command;
@@ -263,8 +273,13 @@ constexpr Change kChanges[] = {
     {"switchover", SwitchoverParams::kName, Fault::AdminCommand, switch_writer,
      Impact::MovesWriter},
     {"eject", EjectParams::kName, Fault::AdminCommand, eject_one, Impact::RestartsOne},
-    {"resync", ResyncParams::kName, Fault::AdminCommand, resync_one, Impact::RestartsOne},
-    {"restore", RestoreParams::kName, Fault::RestoreAsked, restore_data, Impact::RestoresAll},
+    {"resync", ResyncParams::kName, Fault::AdminCommand, resync_one<false>, Impact::RestartsOne},
+    {"resync-discard", ResyncParams::kName, Fault::AdminCommand, resync_one<true>,
+     Impact::RestartsOne},
+    {"restore", RestoreParams::kName, Fault::RestoreAsked, restore_data<false>,
+     Impact::RestoresAll},
+    {"restore-discard", RestoreParams::kName, Fault::RestoreAsked, restore_data<true>,
+     Impact::DiscardsAll},
     {"restore-absent", RestoreParams::kName, Fault::RestoreAsked, restore_without_one,
      Impact::RestoresAll, kSucceeds, true},
     {"add-accounts", "", Fault::AdminCommand, add_accounts},
@@ -290,6 +305,7 @@ constexpr Change kChanges[] = {
      .prepare = finish_client_ca,
      .follows = "rotate-client-ca"},
     {"rebuild", "", Fault::TakenDown, rebuild, Impact::RebuildsAll},
+    {"power-cut", "", std::nullopt, cut_all_power, Impact::RebootsAll},
     {"give-disk", GiveDiskParams::kName, std::nullopt, give_offered_disk, Impact::None, kSucceeds,
      true},
 };

@@ -26,6 +26,7 @@ enum class Impact {
   DestroysAll,
   RebuildsAll,  ///< Stops the cluster, and erases Docker on each machine exactly once.
   RestoresAll,  ///< Stops the cluster. Each member that serves again has set its old data aside.
+  DiscardsAll,  ///< Likewise, but no such member has its old data any more.
 };
 
 struct Change {

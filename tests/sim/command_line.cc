@@ -44,6 +44,7 @@ bool* find_flag(const std::string& name, CommandLine& command) {
   if (name == "--trace") return &command.trace;
   if (name == "--expect-failure") return &command.expect_failure;
   if (name == "--no-checks") return &command.options.no_checks;
+  if (name == "--slow-work") return &command.options.faults.slow_work;
   if (name == "--bring-up") return &command.options.faults.bring_up;
   return nullptr;
 }
@@ -115,6 +116,7 @@ Fault profile:
 Testing operations without random faults:
   --operation NAME     Run one of the changes in tests/sim/changes.cc. With --runs, repeat it with
                        every interruption below at every write. NAME can then be "all"
+  --slow-work          Make each transfer, recovery and shutdown take one to two hours
   --crash-before N     Kill the coordinator just before its Nth ledger write
   --crash-after N      Kill it just after that write
   --abort-after N      Kill it just after that write, and abort the operation
@@ -151,6 +153,7 @@ std::string to_arguments(const Options& options) {
   if (!profile.disabled.empty()) text += " --disable " + join(profile.disabled, ",");
   if (profile.fault_minutes > 0)
     text += " --fault-minutes " + std::to_string(profile.fault_minutes);
+  if (profile.slow_work) text += " --slow-work";
   if (profile.bring_up) text += " --bring-up";
   if (options.no_checks) text += " --no-checks";
   if (!options.operation.empty()) text += " --operation " + options.operation;

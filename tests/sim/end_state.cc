@@ -15,14 +15,18 @@ std::string describe_count(const char* what, std::size_t actual, std::size_t exp
   return std::to_string(actual) + " " + what + " instead of " + std::to_string(expected) + ". ";
 }
 
-std::string describe_unrestored_member(const World& world) {
+std::string describe_unrestored_member(const World& world, bool keeps_data) {
   const GaleraModel& galera = world.datacenter.cluster.galera;
   for (const auto& [node, machine] : world.datacenter.machines()) {
     if (!galera.is_synced(node)) continue;
     if (galera.is_replaced(galera.data(node).innodb_position().uuid))
       return node.value + " still serves the old data";
-    if (!machine->has_file_from_before_restore("ibdata1"))
-      return node.value + " has not kept its old data";
+    const Epoch epoch = world.coordinator.ledger().get(coordinator::fact::kRestoreEpoch);
+    const bool has_old_data =
+        machine->has_file_from_before_restore("ibdata1") ||
+        machine->file("/opt/mysql/replaced." + std::to_string(epoch) + "/ibdata1");
+    if (has_old_data != keeps_data)
+      return node.value + (keeps_data ? " has not kept its old data" : " has kept its old data");
   }
   return world.has_primary() ? "" : "no member serves the restored data";
 }
@@ -41,7 +45,8 @@ MachineHistories machine_histories(const World& world) {
 
 std::string describe_wrong_impact(const World& world, const MachineHistories& before,
                                   Impact impact) {
-  if (impact == Impact::RestoresAll) return describe_unrestored_member(world);
+  if (impact == Impact::RestoresAll || impact == Impact::DiscardsAll)
+    return describe_unrestored_member(world, impact == Impact::RestoresAll);
   MachineHistories after = machine_histories(world);
   std::size_t destroyed = 0;
   std::size_t members = 0;

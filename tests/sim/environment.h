@@ -45,6 +45,12 @@ struct Environment {
   std::set<NodeId> confirmed_off;  ///< Hosts that the operator has promised to keep off.
   std::string version = "0.1.0";   ///< Of `skep` and the agents that it installs.
 
+  bool slow_work = false;  ///< The data is so large that each step with it takes hours.
+
+  /// Returns the additional time that a transfer, recovery or shutdown takes.
+  Duration slow_work_time() {
+    return slow_work ? rng.between(std::chrono::hours(1), std::chrono::hours(2)) : Duration{0};
+  }
   bool faults_active() const { return profile.faults_active(queue.now()); }
   bool is_before_faults() const { return queue.now() < profile.faults_start; }
   /// Decides whether a one-in-N fault occurs now, and counts it if so.

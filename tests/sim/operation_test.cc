@@ -20,6 +20,7 @@ using namespace std::chrono_literals;
 using namespace coordinator;
 
 constexpr Duration kCommandTimeout = 30min;
+constexpr Duration kSlowCommandTimeout = 24h;
 /// After an operation has ended, its members must come back without a coordinator in this time.
 constexpr Duration kRejoinTimeout = 3min;
 
@@ -47,11 +48,13 @@ class OperationTest {
     const Config original = world_.config.intended;
     const MachineHistories before = machine_histories(world_);
     world_.env.trace.log("test", "change: " + options_.operation);
+    world_.env.slow_work = options_.faults.slow_work;
     const auto request = change_.prepare(world_);
     if (!request) return "not applicable";
     world_.requires_primary =
         world_.has_primary() && !world_.datacenter.cluster.galera.is_wiping() &&
-        change_.impact != Impact::RebuildsAll && change_.impact != Impact::RestoresAll;
+        change_.impact != Impact::RebuildsAll && change_.impact != Impact::RestoresAll &&
+        change_.impact != Impact::DiscardsAll;
     const std::uint64_t first_version = writer_version();
     make_change(*request);
     const OperationState result = check_ledger();
@@ -87,8 +90,10 @@ class OperationTest {
   bool command(const Request& request) {
     if (world_.has_failed()) return false;
     skep_.run(request);
-    require(world_.run_until([this] { return !skep_.is_running(); }, now() + kCommandTimeout),
-            "the command did not finish");
+    require(
+        world_.run_until([this] { return !skep_.is_running(); },
+                         now() + (world_.env.slow_work ? kSlowCommandTimeout : kCommandTimeout)),
+        "the command did not finish");
     return skep_.has_succeeded();
   }
 
@@ -243,7 +248,7 @@ std::vector<Options> list_operation_tests(Options options, std::uint64_t seeds) 
       // These are slow, and only repeat steps of "replace" or "rotate-all".
       const bool repeats = change.name == "replace-all" ||
                            (change.kind == RotateParams::kName && change.name != "rotate-all");
-      const bool too_slow = selected == kAllChanges && repeats;
+      const bool too_slow = (selected == kAllChanges && repeats) || options.faults.slow_work;
       options.interruption = too_slow ? Interruption::None : Interruption::Each;
       if (selected == kAllChanges || selected == change.name) runs.push_back(options);
     }

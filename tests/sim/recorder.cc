@@ -16,7 +16,7 @@ namespace {
 // The product's longest ordinary deadline, which is for package transactions.
 constexpr Duration kMaxEffectDeadline = 30min;
 // mariadb-upgrade and init scripts may rebuild tables. They run as tasks, so they delay no repair.
-constexpr Duration kMaxRebuildDeadline = 6h;
+constexpr Duration kMaxRebuildDeadline = std::chrono::weeks(2);
 
 }  // namespace
 

@@ -89,6 +89,7 @@ class SimMachine::Programs : public fakes::FakeProgram {
   int stop(const std::string& name, fakes::StopMode ending) override {
     const bool handles_sigterm =
         name == "consul" || !machine_.cluster_.galera.ignores_sigterm(machine_.node_);
+    if (name != "consul") machine_.cluster_.galera.check_not_interrupted(machine_.node_);
     if (name == "consul") {
       machine_.cluster_.consul.kill(machine_.node_);
     } else if (ending == fakes::StopMode::Graceful) {
@@ -499,6 +500,7 @@ EffectResult SimMachine::dispatch(const Effect& effect) {
                       std::holds_alternative<InstallIdentity>(effect) ||
                       std::holds_alternative<GenerateKey>(effect);
   if (full_ && writes) return Error{Code::Unavailable, "no space left on device"};
+  if (auto result = run_slow_work(effect)) return *std::move(result);
   if (const auto* call = std::get_if<CallDocker>(&effect)) {
     const bool changes = call->method != "GET" && docker_.is_running();
     return changes && env_.inject(Fault::EngineKilled) ? kill_engine() : call_docker(*call);
@@ -525,6 +527,29 @@ EffectResult SimMachine::dispatch(const Effect& effect) {
   }
   host_.system().identities.now = env_.queue.clocks().utc + clock_offset_;
   return host_.execute(effect);
+}
+
+std::optional<EffectResult> SimMachine::run_slow_work(const Effect& effect) {
+  if (!env_.slow_work) return std::nullopt;
+  GaleraModel& galera = cluster_.galera;
+  const auto* call = std::get_if<CallDocker>(&effect);
+  if (call != nullptr && call->path.ends_with("/stop?t=-1") && galera.is_listening(node_)) {
+    galera.stop(node_);
+    env_.queue.after(galera.start_slow_work(node_), [this] { on_member_exit(0); });
+    return EffectResult(Error{Code::Unavailable, "docker: timed out"});
+  }
+  if (!galera.has_slow_work(node_)) return std::nullopt;
+  const std::int64_t seconds = env_.queue.now().time_since_epoch() / 1s;
+  const auto* read = std::get_if<ReadFile>(&effect);
+  if (read != nullptr && read->path.ends_with("/io"))
+    return EffectResult(
+        FileContents{"\nwrite_bytes: " + std::to_string(seconds * 50'000'000) + "\n"});
+  const auto* tool = std::get_if<RunTool>(&effect);
+  if (tool == nullptr || tool->argv[0] != "du" || !contains(tool->argv, "--time"))
+    return std::nullopt;
+  const std::string changed = "0\t" + std::to_string(seconds) + "\t/opt/mysql/data/ibdata1\n";
+  return EffectResult(
+      ToolResult{.out = changed + std::get<ToolResult>(*host_.execute(effect)).out});
 }
 
 EffectResult SimMachine::call_docker(const CallDocker& call) {
@@ -673,7 +698,8 @@ Duration SimMachine::stop_delay(const Effect& effect) const {
   const std::string stop = "/containers/db-" + configured_name(node_).value + "/stop?t=";
   if (call == nullptr || !call->path.starts_with(stop)) return Duration(0);
   if (!cluster_.galera.ignores_sigterm(node_)) return Duration(0);
-  return std::chrono::seconds(std::stoi(call->path.substr(stop.size())));
+  const int grace = std::stoi(call->path.substr(stop.size()));
+  return grace < 0 ? call->timeout : std::chrono::seconds(grace);
 }
 
 std::string SimMachine::describe_leftovers() const {

@@ -23,7 +23,7 @@ class BoundedWaits : public Checker {
       const Recorder::LimitViolation& entry = world.recorder.unbounded_effects.front();
       return entry.node.value + " started an effect without a valid deadline: " + entry.message;
     }
-    const bool overdue = world.coordinator.is_running() &&
+    const bool overdue = world.coordinator.is_running() && !world.galera.is_work_slow() &&
                          world.now - std::max(world.coordinator.started_at(), world.faults_end) >
                              kMaxCommandDuration;
     return overdue ? "a command did not finish" : "";

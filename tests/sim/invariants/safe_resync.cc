@@ -38,7 +38,7 @@ class SafeResync : public Checker {
       copies_before_[attempt] = count_resynced_copies(machine);
     if (!copying || !new_transfer || transfers.back().joiner != resync->node) return "";
     ++check_count_;
-    if (copies_before_.contains(attempt) &&
+    if (!resync->discards && copies_before_.contains(attempt) &&
         count_resynced_copies(machine) <= copies_before_[attempt])
       return resync->node.value + " is being resynced, but its old data was not set aside";
     // After an outage, the operation fails and says that any donor may be used.

@@ -107,7 +107,9 @@ struct FaultOptions {
   std::vector<std::string> disabled;
   std::vector<std::string> boosted;  ///< Enabled in every run, at their highest rate.
   std::int64_t fault_minutes = 0;    ///< 0 selects a random duration of a few minutes.
-  bool bring_up = false;             ///< Simulate one bring-up and no other command.
+  bool slow_work =
+      false;  ///< With an operation: its transfers, recoveries and shutdowns take hours.
+  bool bring_up = false;  ///< Simulate one bring-up and no other command.
 };
 
 /// Draws a profile that satisfies `options`.

@@ -115,6 +115,7 @@ void GaleraModel::stop(const NodeId& node) {
 void GaleraModel::kill(const NodeId& node, bool after_sigterm) {
   if (member(node).phase == Phase::Down) return;
   if (after_sigterm && !is_starting(node) && env_.rng.percent(50)) data(node).forget_view();
+  member(node).has_crashed = true;
   // A lagging member would not have reached the schema change yet.
   const Member& db = member(node);
   const bool caught_up = db.phase == Phase::Synced && db.position.seqno == db.component->committed;
@@ -481,7 +482,7 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_s
   const auto donor_reachable = [this, node, donor, run_id = member(donor).run_id] {
     return member(donor).run_id == run_id && links_.members_connected(node, donor);
   };
-  const Duration duration = env_.rng.between(1s, 8s);
+  const Duration duration = env_.rng.between(1s, 8s) + start_slow_work(node);
   env_.queue.after(duration, [this, donor, run_id = member(donor).run_id] {
     if (member(donor).run_id == run_id) member(donor).is_donor = false;
   });

@@ -155,6 +155,21 @@ class GaleraModel {
   void start_arbitrator(const NodeId& node, const std::string& cluster_name);
   /// Sends SIGTERM, followed by SIGKILL if the member ignores it.
   void stop(const NodeId& node);
+  /// Starts work that keeps writing to the data directory. Returns Environment::slow_work_time().
+  Duration start_slow_work(const NodeId& node) {
+    const Duration time = env_.slow_work_time();
+    member(node).writes_until = env_.queue.now() + time;
+    return time;
+  }
+  bool is_work_slow() const { return env_.slow_work; }
+  bool has_slow_work(const NodeId& node) const {
+    return env_.queue.now() < members_.at(node).writes_until;
+  }
+  /// Call this when Skep stops the container, or kills it.
+  void check_not_interrupted(const NodeId& node) {
+    if (has_slow_work(node))
+      violations_.push_back(node.value + " was stopped while it made progress");
+  }
   /// Injects a SIGKILL through the host, so that Docker sees the exit.
   void crash(const NodeId& node) {
     if (member(node).phase != Phase::Down) member(node).host.kill();
@@ -295,6 +310,8 @@ class GaleraModel {
     bool appliers_running = true;
     bool disconnected = false;  ///< Has left the cluster by itself but is still running.
     Component* component = nullptr;
+    bool has_crashed = false;  ///< Since its position was last recovered.
+    Tick writes_until{};       ///< The end of a long transfer, recovery or shutdown.
   };
 
   Member& member(const NodeId& node) { return members_.at(node); }

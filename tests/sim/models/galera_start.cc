@@ -73,7 +73,13 @@ void GaleraModel::continue_start(const NodeId& node,
   const bool installs = std::holds_alternative<datadir::InstallDatabase>(action);
   if (installs) has_sentinel_ = false;
   const bool slow = installs || std::holds_alternative<datadir::RecoverPosition>(action);
-  schedule(node, 1ms, slow ? 1200ms : 10ms, [=, this] { continue_start(node, program); });
+  // Only a crash leaves a redo log to apply.
+  const bool recovers =
+      std::holds_alternative<datadir::RecoverPosition>(action) && member(node).has_crashed;
+  const Duration extra = recovers ? start_slow_work(node) : Duration{0};
+  if (recovers) member(node).has_crashed = false;
+  schedule(node, extra + 1ms, extra + (slow ? 1200ms : 10ms),
+           [=, this] { continue_start(node, program); });
 }
 
 std::string GaleraModel::configured(const NodeId& node, const std::string& option) const {
