@@ -17,9 +17,9 @@ Result<std::string> Repository::read(const Record& record, Bytes max) {
   return content;
 }
 
-Result<Catalog> Repository::claim(const Claimant& claimant) {
+Result<Catalog> Repository::claim(const Claimant& claimant, bool may_initialize) {
   auto current = catalog();
-  if (!current && current.error().reason == Reason::RepositoryNotFound) {
+  if (may_initialize && !current && current.error().reason == Reason::RepositoryNotFound) {
     RETURN_IF_ERROR(initialize());
     current = catalog();
   }

@@ -59,8 +59,9 @@ class Repository {
   Result<std::string> read(const Record& record, Bytes max);
 
   /// Returns the catalog if `claimant` may write, and fails like decide_claim() if not.
-  /// Initializes an empty location and records a new owner where that is due.
-  Result<Catalog> claim(const Claimant& claimant);
+  /// Records a new owner where that is due. Two nodes must not initialize an empty location at the
+  /// same time: each would store its own key, and the repository could not be opened.
+  Result<Catalog> claim(const Claimant& claimant, bool may_initialize = true);
 };
 
 }  // namespace skep::backup

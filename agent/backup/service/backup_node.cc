@@ -14,6 +14,8 @@ using protocol::BackupActivity;
 
 /// Only the catalog shows what other nodes have added, or that another cluster has taken over.
 constexpr Duration kCatalogLifetime = std::chrono::minutes(5);
+/// When the repository changes, two nodes can believe for a second or two that they have the role.
+constexpr Duration kRoleSettleTime{4'000};
 /// A job starts only on a catalog that is newer than this.
 constexpr Duration kFreshCatalogAge{60'000};
 
@@ -25,13 +27,16 @@ BackupNode::BackupNode(const protocol::BackupSettings& settings, Repository& rep
       repository_(repository),
       problems_(problems),
       clock_(clock),
+      started_(clock.now().tick),
       archiver_(repository, settings.paths.volume + "/data", settings.state_uuid),
       scheduler_(clock.now()) {}
 
 bool BackupNode::read_catalog() {
   invalidate_catalog();
   if (!problems_.may_try(BackupActivity::Repository, clock_.now().tick)) return false;
-  auto catalog = repository_.claim(claimant_of(settings_));
+  const bool is_settled = clock_.now().tick >= started_ + kRoleSettleTime;
+  auto catalog = repository_.claim(claimant_of(settings_), is_settled);
+  if (!is_settled && !catalog && catalog.error().reason == Reason::RepositoryNotFound) return false;
   const Now now = clock_.now();
   problems_.record(BackupActivity::Repository, catalog ? Result<void>{} : catalog.error(), now);
   if (!catalog) return false;

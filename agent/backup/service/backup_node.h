@@ -46,6 +46,7 @@ class BackupNode {
   Repository& repository_;
   Problems& problems_;
   const Clock& clock_;
+  Tick started_;
   Archiver archiver_;
   Scheduler scheduler_;
 

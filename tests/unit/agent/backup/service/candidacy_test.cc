@@ -77,6 +77,16 @@ TEST_F(CandidacyTest, TheHolderContinuesWhileTheTablesCannotBeRead) {
   EXPECT_TRUE(run(2min));
 }
 
+TEST_F(CandidacyTest, InitializesTheRepositoryOnlyOnceItHasKeptTheRole) {
+  repository.initialized = false;
+  settings.standby = true;
+  tables.view.holder = settings.node;
+  run(2s);
+  EXPECT_FALSE(repository.initialized);
+  run(5s);
+  EXPECT_TRUE(repository.initialized);
+}
+
 TEST_F(CandidacyTest, AnnouncesAJobThatItRunsWithoutTheRole) {
   tables.view = {.holder = NodeId("sw2"), .candidates = {{NodeId("sw2")}}};
   run(1min);
