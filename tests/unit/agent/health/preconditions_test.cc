@@ -126,7 +126,7 @@ TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
        HttpResult{200, R"({"Spec":{"EncryptionConfig":{"AutoLockManagers":true}}})"}, ""},
       {MemberDetached, "GET /containers",
        HttpResult{200, R"({"Id":"c","State":{"Status":"running"}})"}, "--ip 10.78.0.11"},
-      {IpForwardingDisabled, "read /proc", FileContents{"0\n"}, "tee /proc"},
+      {IpForwardingDisabled, "ipv4/ip_forward", FileContents{"0\n"}, "tee /proc"},
       {PeerPortsUnreachable, "dial 10.77.0.12", DialResult{}, ""},
       {EndpointNotReady, "log in 10.77.0.12", Error{Code::TimedOut, "timed out"}, ""},
       {GaleraPortsBlocked, "dial 10.78.0.11", DialResult{}, ""},
@@ -229,7 +229,7 @@ TEST_F(PreconditionsTest, FailedProbesAndFailedPeersRaiseNothing) {
 }
 
 TEST_F(PreconditionsTest, PauseAndDriftReportPreventRepairs) {
-  answers = {{"read /proc", FileContents{"0\n"}}, {"-t nat", ToolResult{}}};
+  answers = {{"ipv4/ip_forward", FileContents{"0\n"}}, {"-t nat", ToolResult{}}};
   for (const bool paused : {true, false}) {
     context.spec.paused = paused;
     context.spec.report_drift = !paused;
