@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
 #include "agent/clients/database.h"
 #include "agent/clients/docker.h"
@@ -27,6 +28,7 @@ constexpr Bytes kMaxSmallTable = mib(64);
 constexpr Bytes kRebuildRate = mib(10);
 constexpr Duration kToolPollInterval{1'000};
 constexpr std::uint32_t kToolLogLines = 30;
+constexpr std::size_t kMaxToolErrors = 5;
 constexpr std::size_t kToolTriggers = 3;
 
 constexpr const char* kToolContainer = "skep-alter";
@@ -103,12 +105,13 @@ std::string describe_progress(const std::vector<std::string>& log) {
          (figures == std::string::npos ? "" : ": " + trim(last.substr(figures + 2)));
 }
 
-/// Its errors can quote values of the rows.
+/// Returns the errors, or else the last lines. They can quote values of the rows.
 std::vector<std::string> tool_errors(std::vector<std::string> log) {
-  std::erase_if(log, [](const std::string& line) {
-    return !contains(to_lower(line), "error") && !contains(line, "annot") &&
-           !contains(line, "Can't");
-  });
+  const auto is_error = [](const std::string& line) {
+    return contains(to_lower(line), "error") || contains(line, "annot") || contains(line, "Can't");
+  };
+  if (std::ranges::any_of(log, is_error)) std::erase_if(log, std::not_fn(is_error));
+  if (log.size() > kMaxToolErrors) log.erase(log.begin(), log.end() - kMaxToolErrors);
   for (std::string& line : log) line = truncated(line.substr(0, line.find(" [for Statement")), 300);
   return log;
 }
@@ -326,6 +329,17 @@ Result<Step> AlterTableTask::on_described_again(const TaskInput& input, const Re
   now.size = before_.size;
   if (own != kToolTriggers || now != before_)
     return abandoned_copy("someone else has changed the table's definition or triggers");
+  return send(
+      as_changer(input, alter::describe(alter::scratch_table(alter_request(input), Role::Shadow))),
+      &AlterTableTask::on_copy_described);
+}
+
+Result<Step> AlterTableTask::on_copy_described(const TaskInput& input, const Result<Rows>& rows) {
+  if (!rows) return abandoned_copy(rows.error().message);
+  alter::Definition copy = alter::parse_definition(rows->rows);
+  copy.size = after_.size;
+  if (copy != after_)
+    return abandoned_copy("someone else has changed the copy's definition or triggers");
   return send(as_changer(input, alter::swap_tables(alter_request(input))),
               &AlterTableTask::on_swapped);
 }

@@ -41,6 +41,7 @@ class AlterTableTask final : public SessionTask<AlterTableTask> {
   Result<Step> on_tool_log(const TaskInput& input, const Result<Rows>&);
   Result<Step> on_compared(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_described_again(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> on_copy_described(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_swapped(const TaskInput& input, const Result<Rows>& rows);
 
   alter::Definition before_;

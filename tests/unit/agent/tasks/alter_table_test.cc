@@ -52,17 +52,18 @@ class AlterTableTest : public testing::Test {
     for (const auto& [text, message] : errors) {
       if (contains(statements, text)) return Error{Code::Unavailable, message};
     }
-    if (contains(statements, "SELECT 'table'")) return describe();
+    if (contains(statements, "SELECT 'table'"))
+      return describe(contains(statements, "_skep_7_new") ? added_to_copy : added_to_table);
     if (contains(statements, "SUM(CRC32")) return Rows{{{"9", "1234"}, {"9", shadow_checksum}}};
     if (contains(statements, "SELECT TRIGGER_NAME")) return Rows{{{"pt_osc_ins"}}};
     return Rows{{{"200"}}};  // Milliseconds, or a password.
   }
 
-  Rows describe() const {
+  Rows describe(const std::vector<SqlRow>& added) const {
     Rows table{{{"table", "BASE TABLE", "InnoDB", std::to_string(size.count)},
                 {"column", "id", "int(11)", "NO", "", "", "", ""},
                 {"primary", "`id`"}}};
-    if (tool_started) table.rows.insert(table.rows.end(), after_copy.begin(), after_copy.end());
+    if (tool_started) table.rows.insert(table.rows.end(), added.begin(), added.end());
     return table;
   }
 
@@ -72,10 +73,11 @@ class AlterTableTest : public testing::Test {
   std::map<std::string, std::string> errors{{"INSTANT", "1846 ALGORITHM=INSTANT is not supported"}};
   int tool_status = 0;
   std::string shadow_checksum = "1234";
-  /// What the table's description has gained once the tool has run.
-  std::vector<std::vector<std::string>> after_copy{{"trigger", "ins", "skep_alter_7@localhost"},
-                                                   {"trigger", "upd", "skep_alter_7@localhost"},
-                                                   {"trigger", "del", "skep_alter_7@localhost"}};
+  /// What the descriptions have gained once the tool has run.
+  std::vector<SqlRow> added_to_copy;
+  std::vector<SqlRow> added_to_table{{"trigger", "ins", "skep_alter_7@localhost"},
+                                     {"trigger", "upd", "skep_alter_7@localhost"},
+                                     {"trigger", "del", "skep_alter_7@localhost"}};
 
   std::string sql;
   bool tool_started = false;
@@ -121,11 +123,17 @@ TEST_F(AlterTableTest, DoesNotSwapInACopyThatDiffers) {
 }
 
 TEST_F(AlterTableTest, DoesNotSwapAfterOtherDdl) {
-  after_copy.push_back({"key", "`id`"});
+  added_to_table.push_back({"key", "`id`"});
   EXPECT_THAT(run(), HasSubstr("someone else"));
-  after_copy.pop_back();
-  after_copy.back()[2] = "app@%";
+  added_to_table.pop_back();
+  added_to_table.back()[2] = "app@%";
   EXPECT_THAT(run(), HasSubstr("someone else"));
+  EXPECT_THAT(sql, Not(HasSubstr("RENAME")));
+}
+
+TEST_F(AlterTableTest, DoesNotSwapInACopyThatHasGainedATrigger) {
+  added_to_copy = {{"trigger", "planted", "app@%"}};
+  EXPECT_THAT(run(), HasSubstr("the copy's definition or triggers"));
   EXPECT_THAT(sql, Not(HasSubstr("RENAME")));
 }
 
