@@ -11,6 +11,10 @@
 
 namespace skep::agent::tasks {
 
+/// For a statement that reads or writes a whole table, and shows no progress. That is enough for a
+/// terabyte at 2 MB/s.
+inline constexpr Duration kWholeTableTimeout = std::chrono::weeks(1);
+
 /// `Derived` is a chain of handlers that begins with its start(). Each sends statements and names
 /// the handler of their result.
 template <typename Derived>

@@ -11,7 +11,7 @@ namespace skep::agent::tasks {
 namespace {
 
 /// Checking or rebuilding one large table can take hours, without any output.
-constexpr Duration kTableUpgradeTimeout = 24h;
+constexpr Duration kTableUpgradeTimeout = std::chrono::weeks(1);
 constexpr Duration kUpgradeTablesTimeout = std::chrono::weeks(2);
 
 /// What CHECK TABLE, REPAIR TABLE and ALTER TABLE need, without replication. EXECUTE is missing: an

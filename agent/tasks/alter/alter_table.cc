@@ -20,8 +20,6 @@ using alter::Role;
 using protocol::AlterPhase;
 using protocol::AlterRequest;
 
-/// Comparing a terabyte takes hours.
-constexpr Duration kAlterStatementTimeout = std::chrono::days(7);
 /// No larger table can be copied in the second for which a plain ALTER TABLE may pause writes.
 constexpr Bytes kMaxSmallTable = mib(64);
 /// About what ALTER TABLE copies in a second. Only for a rough estimate.
@@ -39,7 +37,7 @@ const AlterRequest& alter_request(const TaskInput& input) {
 }
 
 RunInSession as_changer(const TaskInput& input, std::string sql) {
-  return {"changer", std::string(database::kSocket), std::move(sql), kAlterStatementTimeout,
+  return {"changer", std::string(database::kSocket), std::move(sql), kWholeTableTimeout,
           alter::job_grants(alter_request(input))};
 }
 
@@ -52,7 +50,7 @@ RunInSession as_cleaner(const TaskInput& input, std::string sql) {
 
 /// Root manages the account, and touches no table.
 RunInSession as_account_manager(std::string sql) {
-  return {"root", std::string(database::kSocket), std::move(sql), kAlterStatementTimeout};
+  return {"root", std::string(database::kSocket), std::move(sql), kWholeTableTimeout};
 }
 
 Error alter_refusal(const TaskInput& input, const std::string& objection,

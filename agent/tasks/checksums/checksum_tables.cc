@@ -15,8 +15,6 @@ namespace {
 
 using protocol::TableKind;
 
-/// A listing opens every table, and a table without a key is a single chunk.
-constexpr Duration kTableReadTimeout = std::chrono::hours(6);
 constexpr Duration kMaxChunkRest{20'000};
 /// No table is begun after this time. A snapshot keeps InnoDB from purging old row versions.
 constexpr Duration kMaxPageTime{20'000};
@@ -27,11 +25,12 @@ RunInSession as_root(const char* session, std::string sql) {
   return {session, std::string(database::kSocket), std::move(sql)};
 }
 
+/// A table without a key is a single chunk.
 RunInSession as_reader(std::string sql) {
   return {"reader",
           std::string(database::kSocket),
           std::move(sql),
-          kTableReadTimeout,
+          kWholeTableTimeout,
           {barrier::kReaderGrant}};
 }
 
@@ -39,7 +38,7 @@ RunInSession as_lister(std::string sql) {
   return {"lister",
           std::string(database::kSocket),
           std::move(sql),
-          kTableReadTimeout,
+          kWholeTableTimeout,
           {kDescribeTables}};
 }
 

@@ -19,7 +19,6 @@ using protocol::RepairPhase;
 using protocol::RepairRequest;
 using protocol::TableName;
 
-constexpr Duration kRepairStatementTimeout = std::chrono::hours(6);
 /// A chunk is one write set, which every member applies before later commits.
 constexpr Duration kCopyChunkTime{100};
 constexpr std::uint64_t kMaxCopyChunkRows = 16'384;
@@ -40,7 +39,7 @@ RunInSession as_inspector(std::string sql) {
   return {"inspector",
           std::string(database::kSocket),
           std::move(sql),
-          kRepairStatementTimeout,
+          kWholeTableTimeout,
           {kDescribeTables, "TRIGGER ON *.*"}};
 }
 
@@ -48,7 +47,7 @@ RunInSession as_repairer(std::string sql) {
   return {"repairer",
           std::string(database::kSocket),
           std::move(sql),
-          kRepairStatementTimeout,
+          kWholeTableTimeout,
           {"SELECT, INSERT, CREATE, DROP, ALTER, TRIGGER, SET USER ON *.*"}};
 }
 

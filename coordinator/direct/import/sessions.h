@@ -14,7 +14,7 @@
 namespace skep::coordinator {
 
 /// One statement can take hours, for example if it adds an index.
-inline constexpr Duration kImportStatementTimeout = std::chrono::hours(24);
+inline constexpr Duration kImportStatementTimeout = std::chrono::weeks(1);
 
 /// A new session has read this many lines of input.
 inline constexpr int kImportSetupLines = 2;

@@ -22,7 +22,7 @@ using protocol::GtidPosition;
 using OnProgress = std::function<Result<void>(const std::string&)>;
 
 /// For statements whose duration depends on the data.
-inline constexpr Duration kLongTimeout = std::chrono::hours(6);
+inline constexpr Duration kLongTimeout = std::chrono::weeks(1);
 
 /// All sessions use UTC and an empty sql_mode, and have no time limits.
 struct Member {
