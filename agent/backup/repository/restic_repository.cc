@@ -83,15 +83,19 @@ class ResticRepository : public Repository {
     snapshot = {.time = SystemClock().now().utc, .node = node_};
     const auto tags = encode_tags(stamped);
     if (!decode_tags(tags)) return Error{Code::Internal, "invalid record: " + join(tags, " ")};
+    // --force skips the search for a parent, which reads every snapshot.
+    std::vector<std::string> command{"backup",
+                                     "--force",
+                                     "--no-scan",
+                                     "--host=" + node_.value,
+                                     "--tag=" + join(tags, ","),
+                                     "--stdin-filename=" + content_name(record)};
+    // A new node has to fetch the whole index. In a long upload, each connection takes 16 MiB.
+    if (!std::holds_alternative<StreamRecord>(record))
+      command.push_back(many_connections_option(location_));
     Json summary;
     RETURN_IF_ERROR(with_repository_lock(setup_, LockMode::Shared, [&]() -> Result<void> {
-      // --force skips the search for a parent, which reads every snapshot.
-      ASSIGN_OR_RETURN(
-          const auto output,
-          write_to_restic(setup_,
-                          {"backup", "--force", "--no-scan", "--host=" + node_.value,
-                           "--tag=" + join(tags, ","), "--stdin-filename=" + content_name(record)},
-                          produce));
+      ASSIGN_OR_RETURN(const auto output, write_to_restic(setup_, command, produce));
       for (const auto& line : split_lines(output)) summary = parse_json(line).value_or(summary);
       return {};
     }));
