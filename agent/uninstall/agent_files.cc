@@ -12,6 +12,8 @@ namespace skep::agent::uninstall {
 namespace {
 
 constexpr const char* kAgentUnit = "skep-agent.service";
+/// The agent's unit creates this transient one (packaging/systemd/skep-db-stop).
+constexpr const char* kShutdownUnit = "skep-db-stop.service";
 
 /// The build ID goes first, because the installer takes it to mean that all files are present.
 constexpr std::array kAgentPaths{"/opt/skep/build-id",
@@ -56,6 +58,7 @@ void stop_agent(Host& host) {
     host.change("stop the agent", ChangeUnit{.verb = UnitVerb::Stop, .unit = kAgentUnit});
   if (host.unit(kAgentUnit).enabled)
     host.change("disable the agent", ChangeUnit{.verb = UnitVerb::Disable, .unit = kAgentUnit});
+  host.try_run({"systemctl", "stop", kShutdownUnit});
   host.try_run({"systemctl", "reset-failed", kAgentUnit});
 }
 
