@@ -38,7 +38,7 @@ target_link_libraries(skep_backup_core PUBLIC skep_messages ZLIB::ZLIB)
 skep_library(skep_backup
   backup/archive/*.cc backup/commands/*.cc backup/jobs/*.cc backup/scratch/*.cc backup/member/*.cc
   backup/repository/*.cc backup/service/*.cc clients/own_table.cc effects/results.cc
-  runtime/executor/abandoned_sql.cc
+  runtime/executor/abandoned_sql.cc runtime/executor/damaged_status.cc
   runtime/executor/hangups.cc runtime/executor/pinned_path.cc runtime/executor/sql.cc)
 target_link_libraries(skep_backup PUBLIC skep_backup_core skep_common PRIVATE PkgConfig::MARIADB)
 add_executable(skep-backup cmd/skep_backup.cc)

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "agent/runtime/executor/damaged_status.h"
 #include "agent/runtime/executor/sql_packets.h"
 #include "agent/runtime/executor/tls_socket.h"
 #include "common/reasons/certificates.h"
@@ -49,7 +50,7 @@ class RemoteSession {
     }
     RemoteRows result;
     for (const std::string& statement : sql_.statements) {
-      auto rows = query(comment + statement);
+      auto rows = repeat_while_damaged([&] { return query(comment + statement); });
       if (!rows) {
         result.failure = std::move(rows).error();
         return result;

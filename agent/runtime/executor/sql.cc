@@ -13,6 +13,7 @@
 
 #include "agent/effects/results.h"
 #include "agent/runtime/executor/abandoned_sql.h"
+#include "agent/runtime/executor/damaged_status.h"
 #include "agent/runtime/executor/pinned_path.h"
 #include "common/descriptor.h"
 #include "common/job_account.h"
@@ -67,7 +68,7 @@ class Sql::Connection {
   Result<Rows> run(const std::vector<std::string>& statements, const std::string& comment = "") {
     Result<Rows> last = Rows{};
     for (const std::string& statement : statements) {
-      last = query(comment + statement);
+      last = repeat_while_damaged([&] { return query(comment + statement); });
       if (!last) break;
     }
     return last;
