@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <utility>
 
 #include "common/machine_name.h"
@@ -187,21 +187,31 @@ void add_snapshot(const Page& page, Utc now, Comparison& comparison) {
   check.pending.insert(check.pending.begin(), again.begin(), again.end());
 }
 
+bool ends_before(const protocol::ChecksumResult& a, const protocol::ChecksumResult& b) {
+  return a.unlisted > 0 && (b.unlisted == 0 || a.listed.back() < b.listed.back());
+}
+
+bool may_have_changed(const protocol::ChecksumResult& result, const TableName& name) {
+  return std::ranges::count(result.listed, name) > 0 ||
+         (result.unlisted > 0 && result.listed.back() < name);
+}
+
 /// DDL runs on all members, so a table has changed only if all list it. After an SST, all files of
-/// one member are new. Otherwise one member is enough, because the others may lack the table.
+/// one member are new, so the list that reaches furthest sets the pace. A listing of all tables
+/// follows the shortest instead, and takes any member's, because the others may lack a table.
 void add_listing(const Page& page, Comparison& comparison) {
   DataCheck& check = comparison.check;
   const bool of_changes = check.task->checksums->changed_since != 0;
   std::optional<TableListing>& listing = of_changes ? check.changes : check.listing;
-  std::optional<TableName> end;  // The last table that all members have reached, if more follow.
-  std::map<TableName, std::size_t> listed;
-  for (const protocol::ChecksumResult& result : page) {
-    if (result.unlisted > 0 && (!end || result.listed.back() < *end)) end = result.listed.back();
-    for (const TableName& name : result.listed) ++listed[name];
-  }
-  for (const auto& [name, members] : listed) {
+  const auto pace = of_changes ? std::ranges::max_element(page, ends_before)
+                               : std::ranges::min_element(page, ends_before);
+  const auto end = pace->unlisted > 0 ? std::optional(pace->listed.back()) : std::nullopt;
+  std::set<TableName> listed;
+  for (const auto& result : page) listed.insert(result.listed.begin(), result.listed.end());
+  for (const TableName& name : listed) {
     if (end && name > *end) break;
-    if (of_changes && members == page.size()) add_changed_table(name, check);
+    const auto agrees = [&](const auto& result) { return may_have_changed(result, name); };
+    if (of_changes && std::ranges::all_of(page, agrees)) add_changed_table(name, check);
     if (!of_changes)
       check.pending.push_back(
           {{name, "", check.token.empty() ? kFirstSliceRows : kRequestedSliceRows}});

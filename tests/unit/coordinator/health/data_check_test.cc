@@ -185,6 +185,15 @@ TEST_F(ServiceCheckTest, ComparesOnlyTheAlteredTableAndClearsItsDifference) {
   EXPECT_THAT(differing_nodes(), IsEmpty());
 }
 
+TEST_F(ServiceCheckTest, TheNewFilesOfOneMemberTakeNoFurtherListing) {
+  watch(2min);
+  const auto before = pages();
+  for (auto& [name, sum] : harness.agent(3).tables) sum.altered_at = "100";
+  alter(240, 1);
+  EXPECT_EQ(watch(1min).data_check.value().check.equal_tables, 1U);
+  EXPECT_EQ(pages() - before, 2);
+}
+
 TEST_F(ServiceCheckTest, AnAlteredTableDoesNotWaitForAHugeOne) {
   for (fakes::FakeAgent* agent : harness.agents()) agent->tables[table(3)].rows = 1ULL << 62;
   watch(20s);
