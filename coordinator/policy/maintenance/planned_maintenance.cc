@@ -21,7 +21,11 @@ std::optional<std::string> planned_maintenance(const ClusterState& state, const 
   const Step& step = operation->steps[operation->current];
   const bool taken_out = state.get(fact::kMaintenance.of(node.name)) >= Maintenance::Drained;
   const std::string& uuid = state.get(fact::kStateUuid);
-  const bool being_set_up = step.node == node.name && step.kind != StepKind::Reserve &&
+  // Reserving changes nothing, but the node may still be recovering from the step before.
+  const bool is_untouched =
+      step.kind == StepKind::Reserve &&
+      (operation->current == 0 || operation->steps[operation->current - 1].node != node.name);
+  const bool being_set_up = step.node == node.name && !is_untouched &&
                             !describe_not_serving(node, Membership{}, uuid).empty();
   const bool getting_keys = step.kind == StepKind::ReplaceAgentKeys &&
                             step.state == StepState::Running && node.phase != Phase::Absent;

@@ -117,6 +117,19 @@ TEST_F(HealthMonitorTest, HealthyClusterHasNoConditions) {
   EXPECT_EQ(node_health(1).age, Duration{0});
 }
 
+TEST_F(HealthMonitorTest, ReservingANodeIsMaintenanceOnlyAfterAnotherStepOnIt) {
+  request = WatchRequest{};
+  member(2) = {};
+  for (const int previous : {1, 2}) {
+    Operation operation{
+        .id = 14, .steps = {{StepKind::Reboot, node(previous)}, {StepKind::Reserve, node(2)}}};
+    operation.current = 1;
+    state.apply(Put{{{fact::kOperations, std::vector{operation}}}});
+    advance(minutes(2));
+    EXPECT_EQ(node_health(2).reason == Reason::NodeInMaintenance, previous == 2);
+  }
+}
+
 TEST_F(HealthMonitorTest, MaintenanceIsHealthyOnlyWhileItsOperationRuns) {
   Operation operation{.id = 14, .steps = {{StepKind::Reboot, node(2)}}};
   state.apply(Put{{{fact::kOperations, std::vector{operation}},
