@@ -14,7 +14,7 @@ Rows intact_status() {
 
 TEST(DamagedStatusTest, FindsGarbledValuesAndMissingRows) {
   EXPECT_FALSE(is_damaged_status(intact_status()));
-  for (const int row : {0, 1, 2}) {
+  for (const unsigned row : {0U, 1U, 2U}) {
     Rows status = intact_status();
     status.rows[row][1] = "\x90\x1f\x7f";
     EXPECT_TRUE(is_damaged_status(status)) << row;
