@@ -108,18 +108,31 @@ SELECT 'key', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, SEQ_IN_INDEX, ''
       condition, kStoresRows);
 }
 
-std::string list_names_sql(const TableName& after, std::size_t limit, std::int64_t changed_since) {
+std::string list_names_sql(const TableName& after, std::size_t window, std::int64_t changed_since) {
+  const auto follows = [](const std::string& database, const std::string& table) {
+    return fmt::format(
+        "(BINARY TABLE_SCHEMA > {0} OR BINARY TABLE_SCHEMA = {0} AND BINARY TABLE_NAME > {1})",
+        database, table);
+  };
   // CREATE_TIME is that of the definition's file. Reading it opens the table in its engine.
   const std::string changed =
       changed_since == 0 ? ""
                          : fmt::format(" AND UNIX_TIMESTAMP(CREATE_TIME) >= {}", changed_since);
+  // The server checks the conditions on names before it opens a table.
   return fmt::format(
-      "SELECT TABLE_SCHEMA, TABLE_NAME, COUNT(*) OVER () FROM information_schema.TABLES"
-      " WHERE {0} AND (BINARY TABLE_SCHEMA > {1} OR BINARY TABLE_SCHEMA = {1}"
-      " AND BINARY TABLE_NAME > {2}) AND {3}"
-      " ORDER BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME LIMIT {4}",
-      kIsComparedSchema, quote_string(after.database), quote_string(after.table),
-      kStoresRows + changed, limit);
+      R"(
+SET @last_database = '', @last_table = '', @beyond = 0;
+SELECT TABLE_SCHEMA, TABLE_NAME, COUNT(*) OVER () - {window}
+  INTO @last_database, @last_table, @beyond {source} {order} LIMIT {last}, 1;
+SELECT TABLE_SCHEMA, TABLE_NAME {source} AND (@beyond = 0 OR NOT {is_beyond}) AND {wanted} {order};
+SELECT @last_database, @last_table, @beyond)",
+      fmt::arg("source",
+               fmt::format("FROM information_schema.TABLES WHERE {} AND {}", kIsComparedSchema,
+                           follows(quote_string(after.database), quote_string(after.table)))),
+      fmt::arg("order", "ORDER BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME"),
+      fmt::arg("window", window), fmt::arg("last", window - 1),
+      fmt::arg("is_beyond", follows("@last_database", "@last_table")),
+      fmt::arg("wanted", kStoresRows + changed));
 }
 
 Tables parse_tables(const std::vector<SqlRow>& rows) {

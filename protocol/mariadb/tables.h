@@ -59,10 +59,11 @@ std::string list_tables_sql(const std::optional<TableName>& only = {});
 Tables parse_tables(const std::vector<SqlRow>& rows);
 std::set<TableName> parse_views(const std::vector<SqlRow>& rows);
 
-/// Lists the first `limit` of those tables that follow `after`, with the same job account. Each row
-/// has the database, the name, and the number of all tables that follow `after`. With
-/// `changed_since`, in seconds since 1970, it lists only tables that DDL has touched since then.
-std::string list_names_sql(const TableName& after, std::size_t limit, std::int64_t changed_since);
+/// Lists those tables among the `window` names that follow `after`, with the same job account, and
+/// opens no others. Each row has the database and the name. A final row has those of the window's
+/// end, and the number of names beyond it. With `changed_since`, in seconds since 1970, it lists
+/// only tables that DDL has touched since then.
+std::string list_names_sql(const TableName& after, std::size_t window, std::int64_t changed_since);
 
 /// The first or the next `size` rows of a table, or all rows if it has no key. The position is kept
 /// in the session. Like base_table_sql(), it never reads a view.

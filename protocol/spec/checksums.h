@@ -95,7 +95,7 @@ struct ChecksumResult {
   /// One for each of the first slices, and at least one. Only the last can have an `end`.
   std::vector<TableChecksum> tables{};
   std::vector<TableName> listed{};  // In order.
-  std::uint64_t unlisted = 0;       // The number of tables that follow those.
+  std::uint64_t unlisted = 0;       // At most this many tables follow those.
   std::int64_t listed_at = 0;       // The member's time before it listed them, in seconds.
   bool operator==(const ChecksumResult&) const = default;
 };

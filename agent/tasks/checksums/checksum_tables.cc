@@ -19,6 +19,8 @@ constexpr Duration kMaxChunkRest{20'000};
 /// No table is begun after this time. A snapshot keeps InnoDB from purging old row versions.
 constexpr Duration kMaxPageTime{20'000};
 constexpr std::size_t kMaxTableErrorBytes = 150;
+/// Below the agent's limit on the rows of a result.
+constexpr std::size_t kMaxListingWindow = 3'200;
 
 /// Root touches only Skep's own tables.
 RunInSession as_root(const char* session, std::string sql) {
@@ -63,10 +65,10 @@ Result<Step> ChecksumTablesTask::start(const TaskInput& input, const Result<Rows
   const std::string settings = barrier::kSessionSettings;
   if (request->slices.empty()) {
     set_activity("Listing the tables");
-    return send(as_lister(settings + "SET wsrep_sync_wait = 1; SELECT UNIX_TIMESTAMP();" +
-                          protocol::list_names_sql(request->after, protocol::kTablesPerPage,
-                                                   request->changed_since)),
-                &ChecksumTablesTask::on_names);
+    return send(
+        as_lister(settings + "SET wsrep_sync_wait = 1; SELECT UNIX_TIMESTAMP();" +
+                  protocol::list_names_sql(request->after, window_, request->changed_since)),
+        &ChecksumTablesTask::on_names);
   }
   set_activity("Starting a snapshot");
   script_ = {as_root("control", settings + barrier::prepare_tables(is_origin(input))),
@@ -111,15 +113,29 @@ Result<Step> ChecksumTablesTask::on_snapshot(const TaskInput& input, const Resul
   return next_table(input, rows);
 }
 
-Result<Step> ChecksumTablesTask::on_names(const TaskInput& /*input*/, const Result<Rows>& rows) {
+/// Reads ever larger windows until the page is full, so that all pages together open each table
+/// about once.
+Result<Step> ChecksumTablesTask::on_names(const TaskInput& input, const Result<Rows>& rows) {
   RETURN_IF_ERROR(rows);
+  const SqlRow end = rows->rows.empty() ? SqlRow{} : rows->rows.back();
+  if (end.size() != 3 || !parse_integer_into(end[2], result_.unlisted))
+    return Error{Code::Corrupt, "MariaDB returned a malformed list of tables"};
+  const auto is_full = [this] { return result_.listed.size() == protocol::kTablesPerPage; };
   for (const SqlRow& row : rows->rows) {
-    if (row.size() == 1 && parse_integer_into(row[0], result_.listed_at)) continue;
-    if (row.size() != 3 || !parse_integer_into(row[2], result_.unlisted))
-      return Error{Code::Corrupt, "MariaDB returned a malformed list of tables"};
-    result_.listed.push_back({row[0], row[1]});
+    if (row.size() == 1) result_.listed_at = parse_integer<std::int64_t>(row[0]).value_or(0);
+    if (row.size() != 2) continue;
+    if (is_full()) {
+      ++result_.unlisted;
+    } else {
+      result_.listed.push_back({row[0], row[1]});
+    }
   }
-  result_.unlisted -= result_.listed.size();
+  if (!is_full() && result_.unlisted > 0) {
+    window_ = std::min(2 * window_, kMaxListingWindow);
+    return send(as_lister(protocol::list_names_sql({end[0], end[1]}, window_,
+                                                   checksum_request(input).changed_since)),
+                &ChecksumTablesTask::on_names);
+  }
   return Succeeded{.message = "listed " + plural(result_.listed.size(), "table"),
                    .checksums = std::move(result_)};
 }

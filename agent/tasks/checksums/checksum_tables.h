@@ -26,6 +26,7 @@ class ChecksumTablesTask final : public SessionTask<ChecksumTablesTask> {
   std::deque<RunInSession> script_;  // Statements whose rows do not matter.
   Handler after_script_ = nullptr;   // Receives the rows of the last of them.
 
+  std::size_t window_ = protocol::kTablesPerPage;  // See list_names_sql().
   protocol::Table table_;
   std::uint64_t chunk_rows_ = 0;
   Duration chunk_started_{0};

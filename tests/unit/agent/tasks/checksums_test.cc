@@ -58,7 +58,7 @@ class ChecksumTaskTest : public testing::Test {
     if (contains(sql, "SELECT @signal")) return Rows{{{"signal"}}};
     if (sql.starts_with("TRUNCATE TABLE")) ++barriers;
     if (contains(sql, "CONSISTENT SNAPSHOT")) return aligned ? Rows{{{"42"}}} : Rows{};
-    if (contains(sql, "COUNT(*) OVER")) return Rows{{{"99"}, {"d", "a", "3"}, {"d", "b", "3"}}};
+    if (contains(sql, "COUNT(*) OVER")) return list_window(sql);
     const std::string table = text_between(sql, "TABLE_NAME = '", "'");
     if (contains(sql, "information_schema.COLUMNS"))
       return Rows{{{table == view ? "view" : "table", "d", table, "InnoDB", "", "5"}}};
@@ -69,7 +69,21 @@ class ChecksumTaskTest : public testing::Test {
     return Rows{{{++chunks % 2 == 0 ? "" : "x39", "10", "7"}}};
   }
 
+  /// The tables are named 0 to 9999.
+  Rows list_window(const std::string& sql) {
+    const int first = parse_integer<int>(text_between(sql, "TABLE_NAME > '", "'")).value_or(-1) + 1;
+    const int end = std::min(first + *parse_integer<int>(text_between(sql, "() - ", "\n")), 10'000);
+    Rows result{{{"99"}}};
+    for (int i = first; i < end; ++i, ++opened_tables) {
+      if (i % one_table_in == 0) result.rows.push_back({"d", std::to_string(i)});
+    }
+    result.rows.push_back({"d", std::to_string(end - 1), std::to_string(10'000 - end)});
+    return result;
+  }
+
   Context context;
+  int one_table_in = 1;
+  int opened_tables = 0;
   std::map<std::string, std::string> running;
   bool aligned = true;
   bool snapshot_ended = false;
@@ -100,10 +114,23 @@ TEST_F(ChecksumTaskTest, ThePageEndsWithASliceThatEndsBeforeItsTable) {
 TEST_F(ChecksumTaskTest, ListsTablesWithoutABarrier) {
   context.spec.task->checksums->slices.clear();
   const auto result = run().value();
-  EXPECT_THAT(result.listed, testing::SizeIs(2));
-  EXPECT_EQ(result.unlisted, 1U);
+  EXPECT_THAT(result.listed, testing::SizeIs(100));
+  EXPECT_EQ(result.unlisted, 9'900U);
+  EXPECT_EQ(opened_tables, 100);
   EXPECT_EQ(result.listed_at, 99);
   EXPECT_EQ(barriers, 0);
+}
+
+TEST_F(ChecksumTaskTest, ListsOnUntilThePageIsFullOrTheTablesEnd) {
+  context.spec.task->checksums->slices.clear();
+  one_table_in = 2;
+  EXPECT_EQ(run()->listed.back().table, "198");
+  EXPECT_EQ(std::exchange(opened_tables, 0), 300);
+  one_table_in = 9'999;
+  const auto result = run().value();
+  EXPECT_THAT(result.listed, testing::SizeIs(2));
+  EXPECT_EQ(result.unlisted, 0U);
+  EXPECT_EQ(opened_tables, 10'000);
 }
 
 TEST_F(ChecksumTaskTest, OnlyTheFirstMemberRunsTheBarrier) {
