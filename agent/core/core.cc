@@ -224,7 +224,11 @@ void Core::State::on(EffectsCompleted& event, Now now) {
     if (reconciler->removes_applied_spec && result) discard_applied_spec(now);
     loop.on_results(std::move(event.results), now.tick);
   } else if (const auto* probe = std::get_if<ForProbe>(&purpose)) {
+    const bool was_in_swarm = monitor.is_in_swarm();
     monitor.on_result(probe->id, result, now.tick);
+    // Docker has no event for the failure of its swarm component.
+    if (result && was_in_swarm && !monitor.is_in_swarm())
+      loop.trigger(protocol::reconciler::kSwarm, now.tick);
   } else if (const auto* store = std::get_if<ForStore>(&purpose)) {
     on_stored(store->kind, result, now);
   } else if (const auto* owner = std::get_if<ForFailover>(&purpose)) {

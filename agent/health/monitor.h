@@ -61,6 +61,7 @@ class HealthMonitor {
   }
   bool member_running() const { return state_.running(); }
   bool member_answered() const { return state_.member.answered; }
+  bool is_in_swarm() const { return state_.swarm_role != protocol::SwarmRole::None; }
   bool member_expected() const { return state_.member_expected(); }
   /// Returns the number of consecutive samples in which the member was serving.
   std::uint32_t good_samples() const { return state_.good_samples; }

@@ -65,6 +65,11 @@ bool is_for_hung_docker(const ReconcilerStatus& requester) {
          !requester.report.findings.engine.responsive;
 }
 
+bool is_for_failed_swarm(const NodeState& node, const ReconcilerStatus& requester) {
+  return requester.report.reconciler.value == protocol::reconciler::kSwarm && node.health &&
+         node.health->swarm_role == protocol::SwarmRole::None;
+}
+
 /// A suspended operation cannot end the maintenance of a node that is starting or leaving, so the
 /// repair that has suspended it must not wait for that.
 bool is_held_by_operation(const ClusterState& state, const NodeId& node) {
@@ -101,8 +106,10 @@ bool is_last_usable_member(const PolicyInput& input, const NodeState& node) {
 bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, protocol::RaftGroup group) {
   const bool is_consul = group == protocol::RaftGroup::Consul;
   const ReconcilerStatus* requester = permit_requester(node);
-  // A manager with a hung Docker daemon has no vote to lose, and the restart restores it.
-  const bool restores_vote = !is_consul && requester != nullptr && is_for_hung_docker(*requester);
+  // A manager whose daemon hangs or whose swarm has failed has no vote until it is restarted.
+  const bool restores_vote =
+      !is_consul && requester != nullptr &&
+      (is_for_hung_docker(*requester) || is_for_failed_swarm(node, *requester));
   const std::size_t total = count_servers(fleet.nodes);
   std::size_t available = 0;
   bool any_voter = false;

@@ -114,6 +114,10 @@ bool may_stop_member(const Facts& facts, const protocol::QuorumRecoverySpec& rec
 
 }  // namespace
 
+std::string start_state_path(const docker::Info& info) {
+  return info.root + "/swarm/docker-state.json";
+}
+
 std::vector<Effect> probes() {
   return {docker::get_info(),
           ReadFile{.path = std::string(kMemberPath)},
@@ -132,6 +136,8 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
   Facts listed{.quorum_recovery = parse_recovery_marker(*marker)};
   const auto info = docker::read_info(results[0]);
   if (info) listed.info = *info;
+  if (listed.info.swarm_state == "error")
+    return {docker::inspect_container(member), ReadFile{.path = start_state_path(listed.info)}};
   if (may_stop_member(listed, recovery)) return {docker::inspect_container(member)};
   read_nodes(parse_json_body(results[3]).root().elements(), {}, listed);
   std::vector<Effect> dials;
@@ -160,6 +166,8 @@ Result<Facts> read(std::span<const EffectResult> results,
   const bool inspected_member = may_stop_member(facts, recovery);
   if (inspected_member && !follow_ups.empty()) {
     ASSIGN_OR_RETURN(facts.member, docker::read_container(follow_ups.front()));
+    if (follow_ups.size() > 1)
+      facts.start_state = file_text(follow_ups[1]).value_or(std::nullopt).value_or("");
   }
 
   const JsonDocument result = parse_json_body(results[2]);

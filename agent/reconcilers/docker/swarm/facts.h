@@ -70,9 +70,14 @@ struct Facts {
   std::optional<docker::Container> member;
   std::vector<HostRoute> routes;
   Credentials credentials{};
+  /// The file at start_state_path(), if the swarm has failed and the file is readable.
+  std::string start_state{};
 
   bool is_member() const { return member_of && !member_of->empty(); }
 };
+
+/// Returns the JSON file from which Docker starts its swarm component.
+std::string start_state_path(const docker::Info& info);
 
 std::vector<Effect> probes();
 /// Inspects the container `member` if the next step might stop it. Otherwise, if `managers` calls

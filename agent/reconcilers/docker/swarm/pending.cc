@@ -2,11 +2,13 @@
 
 #include <array>
 #include <cstdio>
+#include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
 
 #include "agent/reconcilers/docker/swarm/requests.h"
 #include "agent/reconcilers/shared/start_attempts.h"
+#include "common/json.h"
 #include "common/reasons/docker.h"
 
 namespace skep::agent::swarm {
@@ -58,6 +60,28 @@ Wait await_swarm_restart(const Facts& facts, const Desired& desired) {
           .progress = {facts.info.swarm_error}};
 }
 
+/// A daemon that has joined the swarm repeats that join whenever its swarm component fails, and
+/// records this for its next start (moby, daemon/cluster/noderunner.go). A manager does not vote
+/// until a leader has accepted the join, so if most managers fail at once, there never is one.
+std::optional<Wait> await_repeated_join(const Facts& facts) {
+  auto state = parse_json(facts.start_state);
+  if (!state || !json_bool(*state, "JoinInProgress")) return std::nullopt;
+  (*state)["JoinInProgress"] = false;
+  Change change = restart_docker("restart Docker without its attempt to join the swarm again");
+  change.followed_by = {std::exchange(
+      change.effect,
+      ReplaceFile{.path = start_state_path(facts.info), .text = dump_json(*state), .mode = 0600})};
+  // If there is a leader, Docker's next attempt succeeds without stopping MariaDB.
+  const bool member_runs = facts.member && facts.member->running();
+  return Wait{
+      .reason = Reason::SwarmComponentFailed,
+      .message = "Docker cannot join its swarm again (" + facts.info.swarm_error +
+                 "); it will be restarted if that lasts",
+      .explanation = {.fix = {"Check that Docker's disk has free space on every node."}},
+      .on_timeout = TimeoutAction{kSwarmRestartTimeout * (member_runs ? 3 : 1), std::move(change)},
+      .progress = {facts.start_state}};
+}
+
 /// Handles a swarm that failed on its certificate's validity period. The clock may have been wrong
 /// only briefly, at boot.
 std::optional<Decision> check_certificate(const Facts& facts, const Desired& desired) {
@@ -87,6 +111,7 @@ Result<Decision> handle_pending_or_error(const Facts& facts, const Desired& desi
   const std::string& error = facts.info.swarm_error;
   if (facts.is_member()) {
     if (auto decision = check_certificate(facts, desired)) return *std::move(decision);
+    if (auto wait = await_repeated_join(facts)) return *std::move(wait);
     if (facts.info.swarm_state == "error") return await_swarm_restart(facts, desired);
     return Wait{.reason = Reason::AwaitingSwarmQuorum,
                 .message = "waiting for a quorum of swarm managers" +

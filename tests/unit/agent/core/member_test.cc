@@ -193,6 +193,17 @@ TEST_F(MemberTest, RunsEachProbeAtItsOwnInterval) {
   EXPECT_EQ(node.count("/info"), 2U);
 }
 
+TEST_F(MemberTest, ReconcilesTheSwarmWhenAProbeFindsItFailed) {
+  serve();
+  node.advance(30s);
+  node.executed.clear();
+  node.advance(30s);
+  EXPECT_EQ(node.count("probe swarm"), 0U);
+  node.swarm_failed = true;
+  node.advance(30s);
+  EXPECT_GT(node.count("probe swarm"), 0U);
+}
+
 TEST_F(MemberTest, ProbesMoreOftenWhileJoining) {
   serve();
   node.member[0][1] = "Joining";

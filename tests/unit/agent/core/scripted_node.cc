@@ -237,6 +237,8 @@ EffectResult ScriptedNode::execute(const Effect& effect) {
       return EffectResult(HttpResult{.status = gone ? 404 : 200, .body = container});
     }
     if (call->path == "/info") {
+      if (swarm_failed)
+        return HttpResult{200, R"({"Swarm":{"LocalNodeState":"error","Error":"x"}})"};
       return EffectResult(HttpResult{
           200, R"({"Swarm":{"LocalNodeState":"active","ControlAvailable":true,"NodeID":"n"}})"});
     }

@@ -48,6 +48,7 @@ class ScriptedNode {
   bool disk_full = false;
   bool docker_stopped = false;
   bool docker_hangs = false;
+  bool swarm_failed = false;
   bool member_hangs = false;
   std::vector<std::vector<std::string>> member;  // wsrep status rows. Empty if none is running.
   bool runs_without_sql = false;  // The container is running, but SQL is unavailable.

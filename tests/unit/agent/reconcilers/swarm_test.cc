@@ -429,6 +429,33 @@ TEST_F(SwarmTest, RestartsDockerAfterSwarmFailureUnlessMariaDbRuns) {
   EXPECT_THAT(waits().message, HasSubstr("Docker will retry"));
 }
 
+TEST_F(SwarmTest, CancelsARepeatedJoinThatWaitsForALeader) {
+  const Context context = support::context_of(0);
+  ASSERT_EQ(run(0, context), "");
+  host.docker.stop_daemon();
+  host.docker.start_daemon("", true);
+  const std::string path = "/var/lib/docker/swarm/docker-state.json";
+  const std::string joining = R"({"JoinInProgress":true,"RemoteAddr":"10.77.0.12:2377"})";
+  ASSERT_TRUE(host.execute(ReplaceFile{.path = path, .text = joining}));
+  const auto wait_for = [&](Duration elapsed) {
+    const SwarmReconciler reconciler(context);
+    WaitHistory history;
+    history.reason = Reason::SwarmComponentFailed;
+    history.progress = {joining};
+    history.elapsed = elapsed;
+    Runner runner(reconciler, history);
+    while (auto effect = runner.next()) {
+      if (std::holds_alternative<ChangeUnit>(*effect)) return "restart with " + host.files[path];
+      runner.on_result(host.execute(*effect));
+    }
+    return std::string("wait");
+  };
+  host.docker.containers["db-sw1"].status = "running";
+  EXPECT_EQ(wait_for(60s), "wait");
+  EXPECT_EQ(wait_for(90s),
+            R"(restart with {"JoinInProgress":false,"RemoteAddr":"10.77.0.12:2377"})");
+}
+
 // With a dead clock battery, the time is corrected only after Docker has started.
 TEST(SwarmClockTest, RestartsDockerOnceClockIsCorrected) {
   Facts facts{.member_of = "swarm1"};

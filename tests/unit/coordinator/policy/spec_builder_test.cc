@@ -769,6 +769,15 @@ TEST_F(PermitTest, IsGrantedIfRestartingHungDockerRestoresQuorum) {
   EXPECT_EQ(next_permit_holder(input()), nullptr) << "a restart would restore no vote";
 }
 
+TEST_F(PermitTest, IsGrantedIfRestartingAFailedSwarmRestoresQuorum) {
+  fleet.nodes[0].health->swarm_role = protocol::SwarmRole::Manager;
+  request_permit(1);
+  fleet.nodes[1].reconcilers["engine"].report.reconciler = ReconcilerName("swarm");
+  EXPECT_NE(next_permit_holder(input()), nullptr);
+  fleet.nodes[1].health->swarm_role = protocol::SwarmRole::Manager;
+  EXPECT_EQ(next_permit_holder(input()), nullptr) << "it has a vote to lose";
+}
+
 TEST_F(PermitTest, RequestDoesNotHideAProblemThatNeedsTheOperator) {
   request_permit(0);
   ReconcilerStatus& galera = fleet.nodes[0].reconcilers["galera"];
