@@ -14,13 +14,21 @@ std::string has_table(std::string_view name) {
       name);
 }
 
-/// Gives up after 8 s, which is before the readers do.
+/// Gives up after 8 s, which is before the readers do. Outside a SELECT, the condition would lock
+/// the rows that it reads, and another member's announcement would abort the statement.
 std::string wait_until(const std::string& condition) {
-  return fmt::format(
-      "BEGIN NOT ATOMIC DECLARE polls INT DEFAULT 0; WHILE NOT ({}) DO"
-      " SET polls = polls + 1 + SLEEP(0.02); IF polls >= 400 THEN SIGNAL SQLSTATE '45000'"
-      " SET MESSAGE_TEXT = 'the other members did not start in time'; END IF; END WHILE; END;",
-      condition);
+  return fmt::format(R"sql(
+BEGIN NOT ATOMIC
+  DECLARE polls, met INT DEFAULT 0;
+  REPEAT
+    IF polls = 400 THEN
+      SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'the other members did not start in time';
+    END IF;
+    SELECT {} INTO met;
+    SET polls = polls + 1 + IF(met, 0, SLEEP(0.02));
+  UNTIL met END REPEAT;
+END;)sql",
+                     condition);
 }
 
 }  // namespace
