@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <future>
 #include <utility>
 
@@ -120,7 +121,8 @@ Result<RelayLog> write_relay_log(binlog::EventReader& reader, std::string& forma
   return relay;
 }
 
-/// Applies the binlog from `pipe` in parts. The last part is applied only if `is_complete`.
+/// Applies the binlog from `pipe` in parts, each while the next is downloaded. The last part is
+/// applied only if `is_complete`.
 Result<void> apply_binlog(int pipe, const std::function<bool()>& is_complete,
                           const std::string& path, ScratchServer& server) {
   binlog::EventReader reader([pipe](std::uint64_t, std::span<char> into) -> Result<std::size_t> {
@@ -130,13 +132,18 @@ Result<void> apply_binlog(int pipe, const std::function<bool()>& is_complete,
   });
   ASSIGN_OR_RETURN(const auto started, reader.read_format());
   std::string format = reader.format();
+  const std::string next_path = path + ".next";
+  std::future<Result<void>> applying;
+  const auto await_previous = [&] { return applying.valid() ? applying.get() : Result<void>{}; };
   for (bool more = started; more;) {
-    ASSIGN_OR_RETURN(const auto relay, write_relay_log(reader, format, path));
+    ASSIGN_OR_RETURN(const auto relay, write_relay_log(reader, format, next_path));
+    RETURN_IF_ERROR(await_previous());
     more = !relay.is_last;
     if (!more && !is_complete()) break;
-    RETURN_IF_ERROR(apply_relay_log(server, relay));
+    if (::rename(next_path.c_str(), path.c_str()) != 0) return errno_error(path);
+    applying = std::async(std::launch::async, apply_relay_log, std::ref(server), relay);
   }
-  return {};
+  return await_previous();
 }
 
 /// INSTALL PLUGIN is not in the binary log, but a CREATE USER that needs the plugin is. Returns the
@@ -185,7 +192,7 @@ Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan
       "SET GLOBAL gtid_slave_pos=''; CHANGE MASTER TO MASTER_HOST='none', MASTER_USE_GTID=no;"
       "FLUSH RELAY LOGS"));
   ASSIGN_OR_RETURN(const auto plugins, install_login_plugins(server));
-  ASSIGN_OR_RETURN(auto pipe, make_pipe());
+  ASSIGN_OR_RETURN(auto pipe, make_bulk_pipe());
   const std::shared_future written =
       std::async(std::launch::async, [&] {
         const Descriptor output = std::move(pipe.write);
