@@ -7,6 +7,7 @@
 #include "agent/backup/plan/ownership.h"
 #include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/plan/verification.h"
+#include "agent/backup/repository/pipe_io.h"
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/processes.h"

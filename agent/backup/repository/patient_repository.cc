@@ -1,6 +1,9 @@
 #include "agent/backup/repository/patient_repository.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <future>
 
 #include "agent/backup/repository/pipe_io.h"
@@ -12,6 +15,16 @@ namespace skep::backup {
 namespace {
 
 constexpr Duration kRepositoryRetryInterval{10'000};
+
+/// Stops early at the end of the input.
+Result<void> skip_bytes(int pipe, std::uint64_t count) {
+  std::string buffer(std::min(count, kib(256).count), '\0');
+  for (ssize_t size = 1; count > 0 && size > 0; count -= static_cast<std::uint64_t>(size)) {
+    size = TEMP_FAILURE_RETRY(::read(pipe, buffer.data(), std::min(count, buffer.size())));
+    if (size < 0) return errno_error("cannot read");
+  }
+  return {};
+}
 
 }  // namespace
 
@@ -48,18 +61,17 @@ Result<Snapshot> PatientRepository::upload(const Record& record, const Producer&
 Result<void> PatientRepository::copy_to(const Record& record, int output) {
   std::uint64_t delivered = 0;
   for (Tick last_progress = clock_.now().tick;;) {
-    std::uint64_t to_skip = delivered;
+    const std::uint64_t resumed_at = delivered;
     bool is_wanted = true;
-    const auto forward = [&](std::string_view chunk) {
-      const std::size_t skipped = std::min<std::uint64_t>(to_skip, chunk.size());
-      to_skip -= skipped;
-      delivered += chunk.size() - skipped;
-      if (skipped < chunk.size()) last_progress = clock_.now().tick;
-      auto written = write_fully(output, chunk.substr(skipped));
-      is_wanted = written.has_value();
-      return written;
-    };
-    auto copied = inner_.download(record, [&](int pipe) { return read_chunks(pipe, forward); });
+    auto copied = inner_.download(record, [&](int pipe) -> Result<void> {
+      RETURN_IF_ERROR(skip_bytes(pipe, resumed_at));
+      auto moved = move_stream(pipe, output, [&](Bytes done) {
+        delivered = resumed_at + done.count;
+        last_progress = clock_.now().tick;
+      });
+      is_wanted = moved.has_value();
+      return moved;
+    });
     if (!is_wanted) return {};  // The consumer has stopped early, and has its own result.
     if (copied || !wait_after(copied.error(), last_progress)) return copied;
   }

@@ -39,6 +39,16 @@ Result<void> read_chunks(int descriptor,
   }
 }
 
+Result<void> move_stream(int from, int to, const std::function<void(Bytes)>& on_progress) {
+  for (Bytes total;;) {
+    const auto moved = TEMP_FAILURE_RETRY(::splice(from, nullptr, to, nullptr, mib(1).count, 0));
+    if (moved < 0) return errno_error("splice");
+    if (moved == 0) return {};
+    total.count += static_cast<std::uint64_t>(moved);
+    on_progress(total);
+  }
+}
+
 std::function<Result<void>(int)> collect_into(std::string& text, Bytes max) {
   return [&text, max](int descriptor) {
     return read_chunks(descriptor, [&](std::string_view chunk) -> Result<void> {

@@ -27,4 +27,7 @@ Result<void> read_chunks(int descriptor, const std::function<Result<void>(std::s
 /// more than `max`.
 std::function<Result<void>(int)> collect_into(std::string& text, Bytes max);
 
+/// Moves everything from one pipe to another without copying it. `on_progress` gets the total.
+Result<void> move_stream(int from, int to, const std::function<void(Bytes)>& on_progress);
+
 }  // namespace skep::backup

@@ -106,14 +106,4 @@ bool becomes_ready(int descriptor, short events, Duration timeout) {
   return TEMP_FAILURE_RETRY(::poll(&entry, 1, static_cast<int>(timeout.count()))) > 0;
 }
 
-Result<void> move_stream(int from, int to, const std::function<void(Bytes)>& on_progress) {
-  for (Bytes total;;) {
-    const auto moved = TEMP_FAILURE_RETRY(::splice(from, nullptr, to, nullptr, kFifoSize, 0));
-    if (moved < 0) return errno_error("splice");
-    if (moved == 0) return {};
-    total.count += static_cast<std::uint64_t>(moved);
-    on_progress(total);
-  }
-}
-
 }  // namespace skep::backup

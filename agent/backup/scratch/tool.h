@@ -61,7 +61,4 @@ class Tool {
 /// Waits for poll(2) `events`, an error or the end of a pipe. Returns false after `timeout`.
 bool becomes_ready(int descriptor, short events, Duration timeout);
 
-/// Moves everything from one pipe to another without copying it. `on_progress` gets the total.
-Result<void> move_stream(int from, int to, const std::function<void(Bytes)>& on_progress);
-
 }  // namespace skep::backup
