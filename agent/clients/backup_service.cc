@@ -19,6 +19,10 @@ protocol::BackupSettings settings_of(const protocol::NodeSpec& spec) {
   if (!is_wanted(spec)) return {};
   const auto members = std::ranges::count_if(
       spec.peers, [](const protocol::Peer& peer) { return !peer.arbitrator && !peer.excluded; });
+  // If all members differ from each other, any backup is better than none.
+  const std::vector<NodeId>& differing = spec.endpoint.differing;
+  const bool differs =
+      std::ranges::count(differing, spec.node) > 0 && std::ssize(differing) < members;
   protocol::BackupSettings settings{.backup = spec.backup,
                                     .cluster_name = spec.cluster_name,
                                     .cluster = spec.cluster,
@@ -26,7 +30,7 @@ protocol::BackupSettings settings_of(const protocol::NodeSpec& spec) {
                                     .state_uuid = spec.galera.state_uuid,
                                     .server = protocol::server_settings(spec.galera),
                                     .members = static_cast<std::uint32_t>(members),
-                                    .standby = spec.self().drained || spec.paused,
+                                    .standby = spec.self().drained || spec.paused || differs,
                                     .user = kBackupUser,
                                     .paths = {.bundle = "/opt/skep",
                                               .cache = kCacheDirectory,

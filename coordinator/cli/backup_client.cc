@@ -75,12 +75,14 @@ void BackupClient::add_nodes(const View& view, const std::vector<Machine>& machi
     const Node candidate{.machine = *machine,
                          .status = seen.health->backup.value_or(protocol::BackupStatus{}),
                          .serving = seen.position.source == PositionSource::RunningPrimary,
-                         .writer = seen.name == view.writer};
+                         .writer = seen.name == view.writer,
+                         .data_differs = seen.data_differs};
     // A service that is only just starting has no status yet. `submit` waits for it.
     if (candidate.status.alive || candidate.serving) nodes_.push_back(candidate);
   }
   std::ranges::stable_sort(nodes_, {}, [](const Node& each) {
-    return std::tuple(!each.serving, !each.status.alive, !each.status.is_backup_node, each.writer);
+    return std::tuple(!each.serving, !each.status.alive, each.data_differs,
+                      !each.status.is_backup_node, each.writer);
   });
 }
 

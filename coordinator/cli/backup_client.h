@@ -45,6 +45,7 @@ class BackupClient {
     protocol::BackupStatus status;
     bool serving = false;
     bool writer = false;
+    bool data_differs = false;
   };
 
   BackupClient(const Invocation& invocation, const ClusterContext& context)

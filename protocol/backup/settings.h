@@ -38,7 +38,7 @@ struct BackupSettings {
   std::string state_uuid{};   // The cluster's timeline. Empty until the first bootstrap.
   ServerSettings server{};    // What the member runs with.
   std::uint32_t members = 1;  // The number of data members in the cluster.
-  bool standby = false;       // The node is drained or paused.
+  bool standby = false;       // The node is drained or paused, or its rows differ from the others'.
   std::map<std::string, Secret> proxy_environment{};  // http_proxy, https_proxy and no_proxy.
   std::optional<std::uint32_t> user{};  // restic's uid and gid. Unset on the operator's computer.
   BackupPaths paths{};

@@ -19,7 +19,7 @@ struct Candidate {
   NodeId node;
   bool no_repository = false;   // It cannot reach the repository.
   bool cannot_archive = false;  // It has tried to continue the archive, and failed.
-  bool standby = false;         // It is drained or paused.
+  bool standby = false;         // See BackupSettings::standby.
   bool operator==(const Candidate&) const = default;
 };
 

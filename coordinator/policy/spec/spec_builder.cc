@@ -101,7 +101,8 @@ std::vector<NodeId> donors_for_sst(const PolicyInput& input, const NodeState& no
       donors.push_back(other.name);
   }
   std::ranges::stable_sort(donors, {}, [&](const NodeId& name) {
-    return donor_drawbacks(input.fleet.find(name)->health, name == writer);
+    return std::pair(has_odd_data(state, name),
+                     donor_drawbacks(input.fleet.find(name)->health, name == writer));
   });
   return donors;
 }

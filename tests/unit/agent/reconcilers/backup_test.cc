@@ -17,6 +17,15 @@ class BackupServiceTest : public support::HostFixture {
   }
 };
 
+TEST_F(BackupServiceTest, AMemberWhoseRowsDifferStandsByUnlessAllDo) {
+  std::vector<NodeId>& differing = context.spec.endpoint.differing;
+  differing = {context.spec.node};
+  EXPECT_TRUE(settings_of(context.spec).standby);
+  differing.clear();
+  for (const protocol::Peer& peer : context.spec.peers) differing.push_back(peer.node);
+  EXPECT_FALSE(settings_of(context.spec).standby);
+}
+
 TEST_F(BackupServiceTest, ChangesSettingsWithoutARestart) {
   ASSERT_TRUE(run<BackupReconciler>());
   const UnitStatus started = host->units.at(kUnit);
