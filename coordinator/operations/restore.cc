@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "common/explanation.h"
+#include "common/reasons/health.h"
 #include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
@@ -38,14 +39,34 @@ const NodeState* choose_staging_node(const PolicyInput& input,
   return best;
 }
 
+/// Returns the other data nodes, in the order in which they give up their old data. The last one
+/// archives the last transactions, so it is the writer if possible.
+std::vector<NodeId> discard_order(const PolicyInput& input, const NodeId& staging,
+                                  const std::optional<NodeId>& writer) {
+  std::vector<NodeId> order;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.name != staging && !node.arbitrator) order.push_back(node.name);
+  }
+  std::ranges::stable_sort(order, {}, [&](const NodeId& name) {
+    return std::pair(is_known_serving(input, *input.fleet.find(name)), name == writer);
+  });
+  return order;
+}
+
 /// Another member must keep the old data until the copy serves, and must be known to have all of
 /// it.
 Result<void> check_can_discard(const PolicyInput& input, const RestoreParams& params,
-                               const NodeState& staging) {
-  const auto has_old_data = [&](const NodeState& node) {
-    return &node != &staging && !node.arbitrator && is_known_serving(input, node);
-  };
-  if (!require_running_cluster(input) || !std::ranges::any_of(input.fleet.nodes, has_old_data) ||
+                               const std::vector<NodeId>& order) {
+  if (const std::string& tables = input.state.get(fact::kDifferingTables); !tables.empty()) {
+    return refusal(
+        Reason::DataDiffers, "members hold different data in " + tables + ". Nothing was changed",
+        {.cause = "A backup has the rows of one member, so --discard-old-data would "
+                  "delete the only copy of the others.",
+         .fix = {"Repair the difference as `skep why` says, then run `skep backup create`.",
+                 "skep acknowledge  # or give up those rows"}});
+  }
+  if (!require_running_cluster(input) || order.empty() ||
+      !is_known_serving(input, *input.fleet.find(order.back())) ||
       current_operation(input.state) != nullptr) {
     return refusal(
         Reason::NodeCannotBeSpared,
@@ -81,19 +102,19 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
               .is_repair = unfinished_restore(input.state) == nullptr};
   if (node_settings(input.state, source) != params.server)
     append_steps(result.steps, source, {ValidateSettings});
+  std::vector<NodeId> discarding;
   if (params.discards) {
-    RETURN_IF_ERROR(check_can_discard(input, params, *staging));
+    discarding = discard_order(input, source, writer);
+    RETURN_IF_ERROR(check_can_discard(input, params, discarding));
     append_steps(result.steps, source, {Reserve, Drain, Stop, DiscardData});
   }
   append_steps(result.steps, source, {StageRestore});
-  append_steps(result.steps, writer.value_or(source), {DrainCluster, FlushArchive});
+  append_steps(result.steps, params.discards ? discarding.back() : writer.value_or(source),
+               {DrainCluster, FlushArchive});
   append_steps(result.steps, source, {CommitRestore, StartRestored});
   if (input.config.accounts.spec != protocol::AccountsSpec{} || input.state.has(fact::kHasAccounts))
     append_steps(result.steps, source, {ReapplyAccounts});
-  for (const NodeState& node : input.fleet.nodes) {
-    if (params.discards && &node != staging && !node.arbitrator)
-      result.steps.push_back({DiscardReplaced, node.name});
-  }
+  for (const NodeId& node : discarding) result.steps.push_back({DiscardReplaced, node});
   if (input.fleet.nodes.size() > 1) result.steps.push_back({JoinRestored});
   return result;
 }

@@ -143,7 +143,8 @@ struct ClusterRestore {
     if (!params && options.database.empty()) return params.error();
     if (!invocation.json) {
       return print_or_fail("Restore point:\n" + restoring::target_text(point, view.copy_time) +
-                           "\nNothing was changed.\n");
+                           "\n" + (params && params->discards ? kDiscardWarning : "") +
+                           "Nothing was changed.\n");
     }
     print_json(command_json(invocation, cluster, restore_point_fields, point));
     return 0;

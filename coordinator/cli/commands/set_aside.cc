@@ -20,7 +20,7 @@ namespace {
 std::string describe_origin(const set_aside::Copy& copy) {
   if (copy.name.starts_with(protocol::kResyncedPrefix)) return "skep resync";
   if (copy.name.starts_with(protocol::kBeforeRestorePrefix)) return "skep restore";
-  if (copy.name.starts_with(protocol::kReplacedPrefix)) return "outage recovery";
+  if (copy.name.starts_with(protocol::kReplacedPrefix)) return "recovery or restore";
   const std::string origin = copy.name.starts_with(protocol::kInterruptedPrefix)
                                  ? "crash in DDL or a vote"
                                  : "expelled, or known to differ";

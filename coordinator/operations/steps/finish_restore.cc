@@ -1,6 +1,8 @@
 // The steps of a restore after its switch. The usual policies bootstrap the copy and let the other
 // members join, so these steps mostly watch. They never fail, as there is nothing to go back to.
 
+#include <algorithm>
+
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
 #include "common/reasons/policy.h"
@@ -51,6 +53,25 @@ Blocked block_without_copy(Error error) {
   return {std::move(error)};
 }
 
+/// Returns whether the old data of the step's node may have the last copy of some transactions. If
+/// the member that was to archive them was not even serving, any node's may.
+bool has_unarchived_data(const StepInput& input) {
+  const Step& flush =
+      *std::ranges::find(input.operation.steps, StepKind::FlushArchive, &Step::kind);
+  return flush.state == StepState::Skipped ||
+         (flush.state == StepState::Failed && flush.node == input.name);
+}
+
+/// Such a node joins once the operator has deleted its old data.
+bool lacks_space_beside_kept_data(const StepInput& input, const NodeState& node) {
+  const auto keeps_data = [&](const Step& step) {
+    return step.kind == StepKind::DiscardReplaced && step.node == node.name &&
+           step.state == StepState::Skipped;
+  };
+  return std::ranges::any_of(input.operation.steps, keeps_data) &&
+         gate_join(input, node).reason == Reason::DiskTooSmall;
+}
+
 }  // namespace
 
 /// Waits until the cluster has been bootstrapped from the copy.
@@ -88,7 +109,8 @@ Outcome reapply_accounts(const StepInput& input) {
 }
 
 /// Deletes the old data of one node. By then the restored copy serves, and so does each node that
-/// has lost its old data before. An absent node keeps it.
+/// has lost its old data before. An absent node keeps it, and so does one with transactions that
+/// the archive lacks.
 Outcome discard_replaced(const StepInput& input) {
   if (input.node == nullptr) return Done{};
   if (auto stopped = await_restart_after_down(input)) return *std::move(stopped);
@@ -112,6 +134,8 @@ Outcome discard_replaced(const StepInput& input) {
       if (stall) return Blocked{*std::move(stall)};
       return Wait{"setting the old data aside"};
     }
+    if (has_unarchived_data(input))
+      return Done{.state = StepState::Skipped, .cause = "its last transactions are not archived"};
   }
   Outcome outcome =
       run_task(input, {.kind = protocol::TaskKind::DiscardData,
@@ -130,6 +154,7 @@ Outcome join_restored(const StepInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     const bool absent = node.phase != Phase::Online && predates_restore(input.state, node.name);
     if (absent || is_detached(input.state, node.name) || is_known_serving(input, node)) continue;
+    if (lacks_space_beside_kept_data(input, node)) continue;
     waiting.push_back(node.name);
     if (auto stall = find_stall(input, node)) {
       stalls.push_back(*std::move(stall));

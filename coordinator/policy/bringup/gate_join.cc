@@ -45,6 +45,13 @@ Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
   const Bytes taken = frees_nothing ? used : Bytes{};
   if (size.count == 0 || data.count + taken.count <= size.count) return Gate::pass();
   const Bytes usable{size.count - std::min(size, taken).count};
+  if (predates_restore(input.state, node.name) && data <= size) {
+    return Gate::refuse(
+        Reason::DiskTooSmall,
+        fmt::format("the restored data needs {}, but only {} is free beside the old "
+                    "data. Enlarge the disk, or see `skep set-aside list {}`",
+                    format_bytes(data), format_bytes(usable), configured_name(node.name).value));
+  }
   const NodeConfig* machine = find_in_roster(input.config.nodes, node.name);
   const bool replacing = machine != nullptr && machine->listing == Listing::Replacement;
   return Gate::refuse(

@@ -53,7 +53,7 @@ std::vector<std::string> steps_after_rotation(const RotateParams& params) {
           "skep rotate client-ca --finish  # once all of them have it", renew_export};
 }
 
-std::vector<std::string> steps_after_restore(const View& view) {
+std::vector<std::string> steps_after_restore(const View& view, const OperationView& operation) {
   std::vector<std::string> steps;
   for (const NodeView& node : view.nodes) {
     if (node.condition != NodeCondition::Lost && node.condition != NodeCondition::Stopped) continue;
@@ -61,7 +61,13 @@ std::vector<std::string> steps_after_restore(const View& view) {
                     " is back: it was absent, and still has the old data");
   }
   steps.emplace_back("skep scheduler status  # any scheduled events are off until you enable them");
-  steps.emplace_back("skep set-aside list  # any old data is kept until you delete it");
+  if (!std::get<RestoreParams>(operation.params).discards)
+    steps.emplace_back("skep set-aside list  # any old data is kept until you delete it");
+  for (const Step& step : operation.steps) {
+    if (step.kind != StepKind::DiscardReplaced || step.state == StepState::Done) continue;
+    steps.push_back("skep set-aside list " + configured_name(step.node).value +
+                    "  # it has kept its old data, and can join only if it has space");
+  }
   return steps;
 }
 
@@ -85,11 +91,22 @@ std::string ejection_text(const EjectParams& params, bool via_service, const Sty
   return hanging_text("", text, style) + next_steps({"skep up  # to start it now"});
 }
 
+std::vector<std::string> steps_after_abort(const OperationView& operation) {
+  if (has_switched_data(operation.steps))
+    return {"skep status", "skep restore  # again, if the restored copy is lost"};
+  const auto discard = std::ranges::find(operation.steps, StepKind::DiscardData, &Step::kind);
+  if (discard == operation.steps.end() || discard->state != StepState::Done) return {"skep status"};
+  return {"skep status  # the data of " + configured_name(discard->node).value +
+              " was deleted, so it copies another member's",
+          "skep verify --data  # once it is serving"};
+}
+
 /// Returns what a successful operation leaves for the operator to do.
 std::vector<std::string> remaining_steps(const View& view, const OperationView& operation) {
   if (const auto* rotate = std::get_if<RotateParams>(&operation.params))
     return steps_after_rotation(*rotate);
-  if (std::holds_alternative<RestoreParams>(operation.params)) return steps_after_restore(view);
+  if (std::holds_alternative<RestoreParams>(operation.params))
+    return steps_after_restore(view, operation);
   if (std::holds_alternative<GiveDiskParams>(operation.params))
     return {"skep up  # waits until the node is serving"};
   if (const auto* resync = std::get_if<ResyncParams>(&operation.params)) {
@@ -138,7 +155,7 @@ std::string operation_result_text(const View& before, const View& view, bool via
 
   std::vector<std::string> steps;
   if (operation->state == OperationState::Succeeded) steps = remaining_steps(view, *operation);
-  if (operation->state == OperationState::Aborted) steps = {"skep status"};
+  if (operation->state == OperationState::Aborted) steps = steps_after_abort(*operation);
   if (const OperationView* suspended = current_operation(view);
       suspended != nullptr && !std::holds_alternative<CommandParams>(suspended->params))
     steps.push_back("skep operation resume  # " + suspended->title);

@@ -111,6 +111,25 @@ TEST_F(RestoreTest, AFailedStageCostsOnlyTheCopyThatMadeSpaceForIt) {
   EXPECT_THAT(harness.agent(2).tasks_run, testing::Not(testing::Contains(TaskKind::DiscardData)));
 }
 
+TEST_F(RestoreTest, KeepsOneOldCopyIfItsLastTransactionsAreNotArchived) {
+  start();
+  params.discards = true;
+  harness.agent(3).failing_tasks = {TaskKind::BackupJob};
+  EXPECT_EQ(error_of(operate(params)), "");
+  EXPECT_EQ(flush_state(), StepState::Failed);
+  EXPECT_EQ(std::ranges::count(harness.agent(2).tasks_run, TaskKind::DiscardData), 1);
+  EXPECT_EQ(std::ranges::count(harness.agent(3).tasks_run, TaskKind::DiscardData), 0);
+}
+
+TEST_F(RestoreTest, DiscardsNothingWhileRowsDiffer) {
+  start();
+  params.discards = true;
+  harness.agent(2).tables[{"d", "t"}] = {.kind = protocol::TableKind::Table};
+  harness.run(RecordRequest{.data_check = "1"});
+  harness.run(WatchRequest{}, Duration{20'000});
+  EXPECT_EQ(reason_of(operate(params)), Reason::DataDiffers);
+}
+
 TEST_F(RestoreTest, NeverDiscardsTheOnlyCopy) {
   start(1);
   params.discards = true;
