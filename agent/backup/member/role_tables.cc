@@ -49,15 +49,16 @@ constexpr const char* kShowMembership =
     " 'wsrep_cluster_state_uuid', 'wsrep_local_state_comment', 'wsrep_incoming_addresses',"
     " 'wsrep_local_index')";
 
-/// The limit is above what an intact table can have, so that no row hides another.
+/// The limit is above what an intact table can have, so that no row hides another. The sum changes
+/// with each gap, also if several members record the same one.
 constexpr const char* kSelectRoles =
     "SELECT 'holder', node, '', 0, 0, 0 FROM {0} WHERE cluster = {2}"
     " UNION ALL SELECT 'candidate', node, address, no_repository, cannot_archive, standby"
     " FROM {1} WHERE cluster = {2}"
     " UNION ALL SELECT 'job', node, '', 0, 0, 0 FROM {3} WHERE cluster = {2}"
     " AND job_until BETWEEN UNIX_TIMESTAMP() AND UNIX_TIMESTAMP() + 2 * {4}"
-    " UNION ALL (SELECT 'archive', '', BIT_XOR(gap) OVER (), since, archived, transactions FROM {3}"
-    " WHERE cluster = {2} ORDER BY archived DESC LIMIT 1) LIMIT 4096";
+    " UNION ALL (SELECT 'archive', '', SUM(CRC32(gap)) OVER (), since, archived, transactions"
+    " FROM {3} WHERE cluster = {2} ORDER BY archived DESC LIMIT 1) LIMIT 4096";
 
 void add_roles(const std::vector<SqlRow>& rows, const std::vector<std::string>& addresses,
                const NodeId& self, MemberView& view) {
