@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -17,6 +18,8 @@ using protocol::QueryDigest;
 constexpr Duration kDigestPeriod = std::chrono::minutes(5);
 /// The limit of one result. Skep's default for the server's table is lower.
 constexpr std::size_t kMaxDigests = 4'000;
+/// An interval keeps this many statements for each measure.
+constexpr std::size_t kKeptDigests = 50;
 
 /// The row into which a full table puts all new statements.
 constexpr std::string_view kOverflowId = "other";
@@ -54,24 +57,19 @@ std::string without_middle(const std::string& text) {
   return truncated(text, protocol::kMaxDigestBytes - kTailBytes - 4) + " ..." + text.substr(tail);
 }
 
-std::optional<QueryDigest> read_digest(const std::vector<std::string>& row) {
-  if (row.size() != 6) return std::nullopt;
-  const bool has_literals = row[0].starts_with(kOpenPreparedPrefix);
-  QueryDigest digest{
-      .id = truncated(row[0], protocol::kMaxDigestBytes),
-      .database = truncated(row[1], protocol::kMaxDigestBytes),
-      .text = without_middle(trim(has_literals ? redact_statement(row[2]) : row[2]))};
-  parse_integer_into(row[3], digest.calls);
-  parse_integer_into(row[4], digest.time_us);
-  parse_integer_into(row[5], digest.rows_examined);
-  return digest;
+enum DigestColumn : std::uint8_t { DigestId, DigestDatabase, DigestText, FirstMeasure };
+enum DigestMeasure : std::uint8_t { Calls, TimeUs, RowsExamined };
+
+QueryDigest describe_digest(const std::vector<std::string>& row) {
+  const std::string& text = row[DigestText];
+  const bool has_literals = row[DigestId].starts_with(kOpenPreparedPrefix);
+  return {.id = row[DigestId],
+          .database = truncated(row[DigestDatabase], protocol::kMaxDigestBytes),
+          .text = without_middle(trim(has_literals ? redact_statement(text) : text))};
 }
 
-constexpr std::uint64_t QueryDigest::*kMeasures[]{&QueryDigest::calls, &QueryDigest::time_us,
-                                                  &QueryDigest::rows_examined};
-
-void subtract(QueryDigest& from, const QueryDigest& part) {
-  for (const auto measure : kMeasures) from.*measure -= std::min(from.*measure, part.*measure);
+void subtract(auto& from, const auto& part) {
+  for (std::size_t i = 0; i < from.size(); ++i) from[i] -= std::min(from[i], part[i]);
 }
 
 }  // namespace
@@ -87,52 +85,80 @@ std::vector<std::string> DigestHistory::next_statements() const {
 
 void DigestHistory::add(const Rows& digests, Tick now) {
   if (std::exchange(must_reset_, false)) {
-    for (auto& [id, total] : totals_) {
-      if (!id.starts_with(kAllPreparedId)) subtract(total, QueryDigest(total));
-    }
+    std::erase_if(totals_,
+                  [](const auto& entry) { return !entry.first.starts_with(kAllPreparedId); });
     return;
   }
   if (digests.rows.empty()) return;
-  std::vector<QueryDigest> growth;
-  for (const std::vector<std::string>& row : digests.rows) {
-    const auto digest = read_digest(row);
-    if (!digest) continue;
-    QueryDigest grown{digest->id, "", "", digest->calls, digest->time_us, digest->rows_examined};
-    subtract(grown, std::exchange(totals_[digest->id], *digest));
-    const bool is_part = digest->id.starts_with(kOpenPreparedPrefix) && !growth.empty();
-    if (is_part && growth.front().id == kAllPreparedId) subtract(growth.front(), grown);
-    must_reset_ = must_reset_ || digest->id == kOverflowId;
-    if (grown.calls > 0) growth.push_back(std::move(grown));
-  }
-  if (read_at_) intervals_.push_back({now - *read_at_, std::move(growth)});
-  read_at_ = now;
+  Interval interval = measure_growth(digests, now - read_at_.value_or(now));
+  if (std::exchange(read_at_, now)) intervals_.push_back(std::move(interval));
   summarize();
+}
+
+DigestHistory::Interval DigestHistory::measure_growth(const Rows& digests, Duration length) {
+  struct Growth {
+    const std::vector<std::string>* row;
+    Measures measures;
+    bool kept = false;
+  };
+  std::vector<Growth> all;
+  std::set<std::string_view> open_statements;
+  for (const std::vector<std::string>& row : digests.rows) {
+    Measures grown{};
+    if (row.size() != FirstMeasure + grown.size()) continue;
+    const std::string& id = row[DigestId];
+    if (id.size() > protocol::kMaxDigestBytes) continue;
+    for (std::size_t i = 0; i < grown.size(); ++i)
+      parse_integer_into(row[FirstMeasure + i], grown[i]);
+    subtract(grown, std::exchange(totals_[id], grown));
+    if (id.starts_with(kOpenPreparedPrefix)) {
+      open_statements.insert(id);
+      if (!all.empty() && all.front().row->front() == kAllPreparedId)
+        subtract(all.front().measures, grown);
+    }
+    must_reset_ = must_reset_ || id == kOverflowId;
+    if (grown[Calls] > 0) all.push_back({&row, grown});
+  }
+  // Prepared statements can have any number of texts.
+  std::erase_if(totals_, [&](const auto& entry) {
+    return totals_.size() > kMaxDigests && entry.first.starts_with(kOpenPreparedPrefix) &&
+           !open_statements.contains(entry.first);
+  });
+  for (const DigestMeasure measure : {TimeUs, Calls, RowsExamined}) {
+    std::ranges::stable_sort(all, std::greater{},
+                             [&](const Growth& each) { return each.measures[measure]; });
+    for (std::size_t i = 0; i < std::min(all.size(), kKeptDigests); ++i) all[i].kept = true;
+  }
+  Interval interval{length};
+  for (const auto& [row, measures, kept] : all) {
+    interval.total_time_us += measures[TimeUs];
+    if (!kept) continue;
+    interval.growth.emplace_back(row->front(), measures);
+    if (!sums_.contains(row->front())) sums_[row->front()] = describe_digest(*row);
+  }
+  return interval;
 }
 
 void DigestHistory::summarize() {
   protocol::QueryStatistics summary;
-  Digests sums;
+  std::map<std::string, QueryDigest> previous = std::exchange(sums_, {});
+  for (auto& [id, sum] : previous) sum.calls = sum.time_us = sum.rows_examined = 0;
   auto interval = intervals_.end();
   while (interval != intervals_.begin() && summary.period < kDigestPeriod) {
     summary.period += (--interval)->length;
-    for (const QueryDigest& grown : interval->growth) {
-      for (const auto measure : kMeasures) sums[grown.id].*measure += grown.*measure;
-      summary.total_time_us += grown.time_us;
+    summary.total_time_us += interval->total_time_us;
+    for (const auto& [id, grown] : interval->growth) {
+      sums_.insert(previous.extract(id));
+      QueryDigest& sum = sums_.at(id);
+      sum.calls += grown[Calls];
+      sum.time_us += grown[TimeUs];
+      sum.rows_examined += grown[RowsExamined];
     }
   }
   intervals_.erase(intervals_.begin(), interval);
-  // Totals of zero are from before a reset. Prepared statements can have any number of texts.
-  std::erase_if(totals_, [&](const auto& entry) {
-    const bool is_prepared = entry.first.starts_with(kOpenPreparedPrefix);
-    const bool dispensable =
-        entry.second.calls == 0 || (is_prepared && totals_.size() > kMaxDigests);
-    return dispensable && !sums.contains(entry.first);
-  });
   std::vector<QueryDigest> all;
-  for (const auto& [id, sum] : sums) {
-    const QueryDigest& total = totals_.at(id);
-    if (sum.calls > 0)
-      all.push_back({id, total.database, total.text, sum.calls, sum.time_us, sum.rows_examined});
+  for (const auto& [id, sum] : sums_) {
+    if (sum.calls > 0) all.push_back(sum);
   }
   summary.digests = protocol::top_digests(std::move(all));
   summary_ = std::move(summary);

@@ -2,11 +2,13 @@
 
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "agent/effects/effect.h"
@@ -28,16 +30,20 @@ class DigestHistory {
   const std::optional<protocol::QueryStatistics>& summary() const { return summary_; }
 
  private:
-  using Digests = std::map<std::string, protocol::QueryDigest>;  // By ID.
+  using Measures = std::array<std::uint64_t, 3>;  // Calls, microseconds and rows examined.
   struct Interval {
     Duration length;
-    std::vector<protocol::QueryDigest> growth;  // Without database and text.
+    std::uint64_t total_time_us = 0;
+    /// Only of the costliest statements, because an application with many tables has any number.
+    std::vector<std::pair<std::string, Measures>> growth{};
   };
 
+  Interval measure_growth(const Rows& digests, Duration length);
   void summarize();
 
-  Digests totals_;
-  std::deque<Interval> intervals_;  // Oldest first.
+  std::map<std::string, Measures> totals_;             // The server's, by ID.
+  std::map<std::string, protocol::QueryDigest> sums_;  // Of `intervals_`, by ID.
+  std::deque<Interval> intervals_;                     // Oldest first.
   std::optional<Tick> read_at_;
   bool must_reset_ = false;
   std::optional<protocol::QueryStatistics> summary_;

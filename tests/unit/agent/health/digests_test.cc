@@ -65,5 +65,14 @@ TEST_F(DigestsTest, KeepsTheEndOfALongStatementAndTheTopOfEachRanking) {
   EXPECT_THAT(digests.back().text, testing::EndsWith("ccc ... FROM t"));
 }
 
+TEST_F(DigestsTest, KeepsOnlyTheTotalTimeOfCheapStatements) {
+  read({row("a", 0)});
+  std::vector<std::vector<std::string>> rows{row("a", 1)};
+  for (int i = 0; i < 1'000; ++i) rows.push_back(row(std::to_string(i), 2));
+  read(rows);
+  EXPECT_EQ(history.summary()->total_time_us, 20'010U);
+  EXPECT_EQ(read({row("a", 501)}).at(0).calls, 500U);
+}
+
 }  // namespace digests_test
 }  // namespace skep::agent::workload
