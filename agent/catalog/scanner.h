@@ -31,6 +31,10 @@ class Scanner {
   std::optional<routing::CatalogRecord> checksums() const;
   /// Returns the failure of a query, unless the catalog has been current since.
   std::optional<protocol::FailingProbe> failure(Tick now) const;
+  /// Returns whether the last scan found more objects than a digest can name.
+  bool has_many_tables() const {
+    return run_.schemas.digest.objects.size() >= protocol::kMaxCatalogObjects;
+  }
 
  private:
   /// A digest, and what is needed to extend its last range.

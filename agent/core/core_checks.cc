@@ -22,7 +22,11 @@ void Core::State::run_checks(Tick now) {
   if (applied_spec || loop.stage() >= protocol::Stage::Prepared) precondition_monitor.on_prepared();
   // The spec that is being stored may pause the node.
   if (const auto due = precondition_monitor.due(); due && *due <= now && !pending_assign) {
-    auto batch = precondition_monitor.next({enforced_spec, hello.facts, monitor.member(now)}, now);
+    auto batch = precondition_monitor.next({.spec = enforced_spec,
+                                            .host = hello.facts,
+                                            .member = monitor.member(now),
+                                            .has_many_tables = catalog_scanner.has_many_tables()},
+                                           now);
     preconditions_requested_at = now;
     start(std::move(batch.effects), ForCheck::Preconditions,
           batch.on_open_connection ? Lane::Member : Lane::Precondition);

@@ -14,6 +14,8 @@ namespace {
 constexpr Duration kRoundInterval{10'000};
 /// The probes of When::ViewComplete cost the most, and run in every other round.
 constexpr Duration kSlowProbeInterval{15'000};
+/// Visiting the files of 10,000 tables takes 0.1 s of CPU time.
+constexpr Duration kManyTablesInterval{300'000};
 /// For this long after a problem's grace, rounds and repairs follow each other quickly.
 constexpr Duration kRepairPeriod{12'000};
 constexpr Duration kQuickRoundInterval{2'000};
@@ -47,6 +49,7 @@ void Monitor::set_spec(const protocol::NodeSpec& spec) {
   if (rechecking_) slow_probes_due_ = Tick{};
   // A member that is about to restart depends on this node's certificates and on it as a donor.
   const bool any_drained = std::ranges::any_of(spec.peers, &protocol::Peer::drained);
+  if (rechecking_ || any_drained) table_probes_due_ = Tick{};
   if (rechecking_ || any_drained || !unmet_.empty()) probe_now();
   if (enabled_) return;
   prepared_ = false;
@@ -73,11 +76,14 @@ Batch Monitor::next(const Node& node, Tick now) {
   }
   const bool with_slow = now >= slow_probes_due_;
   if (with_slow) slow_probes_due_ = now + kSlowProbeInterval;
+  const bool with_tables = !node.has_many_tables || now >= table_probes_due_;
+  if (with_tables) table_probes_due_ = now + kManyTablesInterval;
   Batch batch;
   probed_.clear();
   for (const Precondition& precondition : table()) {
-    const bool slow = precondition.when == When::ViewComplete;
-    if (slow && !with_slow && !unmet_.contains(precondition.reason)) continue;
+    const bool rests = (precondition.when == When::ViewComplete && !with_slow) ||
+                       (precondition.visits_all_tables && !with_tables);
+    if (rests && !unmet_.contains(precondition.reason)) continue;
     Probes probes = probes_for(precondition, node);
     probed_.emplace_back(&precondition, probes.size());
     std::ranges::move(probes, std::back_inserter(batch.effects));

@@ -77,6 +77,7 @@ class Monitor {
   Step step_ = Step::InspectDocker;
   Tick round_due_{};
   Tick slow_probes_due_{};
+  Tick table_probes_due_{};
   UnitStatus docker_;
   std::vector<std::pair<const Precondition*, std::size_t>> probed_;  // With its number of effects.
   std::deque<std::pair<ReasonCode, Repair>> repairs_;                // Still to do in this round.

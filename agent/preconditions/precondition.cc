@@ -17,6 +17,7 @@ std::span<const Precondition> table() {
   using namespace Reason;
   using enum protocol::Prevents;
   using enum When;
+  constexpr bool kAllTables = true;
   // clang-format off
   static constexpr Precondition kTable[]{
     // The database.
@@ -46,10 +47,10 @@ std::span<const Precondition> table() {
     {VolumeReadOnly,       Restart,  Always,        0s, probe_writability,  check_writability},
     {VolumeExhausted,      Restart,  Always,        0s, probe_free_space,   check_free_space},
     {ThinPoolExhausted,    Restart,  Always,        0s, probe_thin_pool,    check_thin_pool},
-    {DataNotAccessible,    Donation, Always,        2s, probe_permissions,  check_permissions},
-    {StrayTablespace,      Donation, MemberRuns,    0s, probe_stray_files,  check_stray_files},
+    {DataNotAccessible,    Donation, Always,        2s, probe_permissions,  check_permissions, kAllTables},
+    {StrayTablespace,      Donation, MemberRuns,    0s, probe_stray_files,  check_stray_files, kAllTables},
     {BinaryLogDeleted,     Restart,  Always,        2s, probe_binary_log,   check_binary_log},
-    {DataFileDeleted,      Restart,  MemberRuns,   10s, probe_open_files,   check_open_files},
+    {DataFileDeleted,      Restart,  MemberRuns,   10s, probe_open_files,   check_open_files, kAllTables},
   };
   // clang-format on
   return kTable;

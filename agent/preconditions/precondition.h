@@ -24,6 +24,7 @@ struct Node {
   const protocol::HostFacts& host;
   const protocol::GaleraSample& member;
   bool task_running = false;
+  bool has_many_tables = false;
 
   /// Returns the command line with which the operator runs `command` on this node.
   std::string ssh(const std::string& command) const {
@@ -73,6 +74,7 @@ struct Precondition {
   Probes (*probes)(const Node&);
   /// Judges the results of those effects.
   Finding (*check)(const Node&, Results);
+  bool visits_all_tables = false;
 };
 
 /// Returns all preconditions.

@@ -81,7 +81,7 @@ class PreconditionsTest : public testing::Test {
 
   /// Returns the reasons of the unmet preconditions after `time`.
   std::vector<ReasonCode> run(Duration time) {
-    const Node node{context.spec, context.host, member};
+    const Node node{context.spec, context.host, member, false, has_many_tables};
     const Tick end = now + time;
     while (monitor.due() && *monitor.due() <= end) {
       now = std::max(now, *monitor.due());
@@ -104,6 +104,7 @@ class PreconditionsTest : public testing::Test {
   std::map<std::string, EffectResult> answers;  // By a part of text_of().
   std::vector<std::string> executed;
   bool used_open_connection = false;
+  bool has_many_tables = false;
   Tick now{5h};
   Monitor monitor;
 };
@@ -217,6 +218,16 @@ TEST_F(PreconditionsTest, DrainWaitsUntilARecentProblemIsReported) {
   EXPECT_TRUE(monitor.is_rechecking());
   EXPECT_THAT(run(1s), ElementsAre(Reason::AgentLockedOut));
   EXPECT_FALSE(monitor.is_rechecking());
+}
+
+TEST_F(PreconditionsTest, VisitsManyTablesRarelyButBeforeEachStop) {
+  has_many_tables = true;
+  run(9min);
+  EXPECT_THAT(executed, Contains(HasSubstr("~]*.ibd")).Times(2));
+  answers = {{"~]*.ibd", ToolResult{.out = "/opt/mysql/data/shop.bak/t.ibd"}}};
+  context.spec.task = protocol::TaskSpec{.kind = protocol::TaskKind::Drain};
+  monitor.set_spec(context.spec);
+  EXPECT_THAT(run(1s), ElementsAre(Reason::StrayTablespace));
 }
 
 TEST_F(PreconditionsTest, FailedProbesAndFailedPeersRaiseNothing) {
