@@ -1,15 +1,18 @@
 // Streams mariadb-backup into the repository, and then records the backup.
 
 #include <filesystem>
+#include <future>
 #include <thread>
 
 #include "agent/backup/archive/anchor.h"
 #include "agent/backup/jobs/jobs.h"
 #include "agent/backup/jobs/mbstream.h"
 #include "agent/backup/jobs/restored_copy.h"
+#include "agent/backup/jobs/upload_spool.h"
 #include "agent/backup/member/gtid_alignment.h"
 #include "agent/backup/member/member_sql.h"
 #include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/scratch/container.h"
 #include "agent/clients/server_state.h"
 #include "common/files.h"
@@ -23,6 +26,8 @@ namespace {
 /// mariadb-backup cannot release its locks while its output is blocked. Until it takes them, near
 /// its end, only restic's own limit applies.
 constexpr Duration kUploadStallTimeout{120'000};
+/// Even the smallest redo log lasts this long.
+constexpr Duration kSpoolAfter{3'000};
 constexpr Duration kBackupExitDelay{5'000};
 /// The donor of an IST is finished sooner, and does not need the backup lock.
 constexpr Duration kMaxDonorWait{5'000};
@@ -101,6 +106,25 @@ struct BackupRun {
     if (stream.position && stream.position->uuid == job.settings.state_uuid) return {};
     return backup_interrupted("the member has no position in the cluster's history");
   }
+
+  Result<void> produce_with_spool(Container& container, const ScratchDirectory& scratch,
+                                  int output) {
+    // As much again stays free for the binlogs, which cannot be uploaded either.
+    const SpoolSettings spool{scratch.control(), kSpoolAfter,
+                              [&](Bytes size) { return scratch.check_fits(size).has_value(); }};
+    ASSIGN_OR_RETURN(auto pipe, make_bulk_pipe());
+    std::stop_source stop;
+    auto moving = std::async(std::launch::async, [&] {
+      const Descriptor input = std::move(pipe.read);
+      return move_with_spool(input.get(), output, spool, stop.get_token());
+    });
+    auto produced = produce(container, pipe.write.get());
+    container.kill();  // After a failure, this releases the member at once.
+    pipe.write.close();
+    if (produced) return moving.get();
+    stop.request_stop();
+    return produced;
+  }
 };
 
 /// Leaves an empty location to the backup node at first, because two processes that initialize it
@@ -131,7 +155,6 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   // The backup is valid without this. Other members may then be unable to continue its archive.
   if (const auto aligned = align_gtids(settings, catalog); !aligned)
     log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
-  // mariadb-backup keeps the redo log that is written meanwhile in a temporary file.
   ASSIGN_OR_RETURN(const auto scratch, ScratchDirectory::create(settings.paths.volume, Bytes{}));
   ASSIGN_OR_RETURN(
       const auto container,
@@ -142,9 +165,7 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
                                   .member_socket = member_socket_directory(settings)}));
   BackupRun copy{job, catalog.backups.empty() ? Bytes{} : catalog.backups.back().stream.size};
   const auto uploaded = job.repository.upload(StreamRecord{}, [&](int pipe) {
-    auto produced = copy.produce(*container, pipe);
-    container->kill();  // After a failure, this releases the member at once.
-    return produced;
+    return copy.produce_with_spool(*container, *scratch, pipe);
   });
   if (!uploaded) return scratch->explain(uploaded.error());
 

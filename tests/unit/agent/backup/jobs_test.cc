@@ -3,7 +3,10 @@
 #include <fcntl.h>
 #include <gtest/gtest.h>
 
+#include <future>
+
 #include "agent/backup/jobs/mbstream.h"
+#include "agent/backup/jobs/upload_spool.h"
 #include "agent/backup/plan/extraction.h"
 #include "agent/backup/plan/scratch_options.h"
 #include "agent/backup/plan/tool_errors.h"
@@ -79,6 +82,45 @@ TEST(Mbstream, StopsWhenTheUploadStalls) {
   const auto summary = forward(payload("ibdata1", std::string(20'000, 'x')), output, 4096);
   ASSERT_FALSE(summary);
   EXPECT_EQ(summary.error().code, Code::TimedOut);
+}
+
+TEST(UploadSpool, AcceptsInputDuringAStallAndKeepsItsOrder) {
+  std::string part;
+  for (int i = 0; part.size() < mib(70).count; ++i)
+    part += std::to_string(i) + std::string(999, 'x');
+  Pipe from = make_pipe().value();
+  Pipe to = make_pipe().value();
+  auto moving = std::async(std::launch::async, [&] {
+    const Descriptor output = std::move(to.write);
+    return move_with_spool(from.read.get(), output.get(),
+                           {testing::TempDir(), Duration{10}, [](Bytes) { return true; }}, {});
+  });
+  EXPECT_TRUE(write_fully(from.write.get(), part));
+  std::string output;
+  auto reading = std::async(std::launch::async, collect_into(output, gib(1)), to.read.get());
+  EXPECT_TRUE(write_fully(from.write.get(), part));
+  from.write.close();
+  EXPECT_TRUE(moving.get());
+  EXPECT_TRUE(reading.get());
+  EXPECT_TRUE(output == part + part);
+}
+
+TEST(UploadSpool, LeavesTheInputWaitingIfThereIsNoSpace) {
+  Pipe from = make_pipe().value();
+  const Pipe to = make_pipe().value();
+  ::fcntl(to.write.get(), F_SETPIPE_SZ, 4096);
+  EXPECT_TRUE(write_fully(from.write.get(), std::string(5'000, 'x')));
+  from.write.close();
+  std::stop_source stop;
+  const auto refuse = [&](Bytes) {
+    stop.request_stop();
+    return false;
+  };
+  EXPECT_FALSE(move_with_spool(from.read.get(), to.write.get(),
+                               {testing::TempDir(), Duration{0}, refuse}, stop.get_token()));
+  std::string rest;
+  EXPECT_TRUE(collect_into(rest, mib(1))(from.read.get()));
+  EXPECT_EQ(rest.size(), 5'000U - 4096);
 }
 
 bool marks_backup(std::optional<int> status, std::string_view log) {
