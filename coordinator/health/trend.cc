@@ -116,11 +116,17 @@ bool Trend::is_queue_growing() const {
 std::optional<Duration> Trend::time_until_full(const std::string& volume) const {
   const auto entry = usage_.find(volume);
   if (entry == usage_.end() || entry->second.empty()) return std::nullopt;
-  const UsagePoint& first = entry->second.front();
-  const UsagePoint& last = entry->second.back();
-  const Duration elapsed = last.at - first.at;
-  if (elapsed < kMinUsageWindow) return std::nullopt;
-  return extrapolate(first.volume.used, last.volume, elapsed);
+  const auto& points = entry->second;
+  const UsagePoint& last = points.back();
+  const auto recent = std::find_if(points.rbegin(), points.rend(), [&](const UsagePoint& point) {
+    return last.at - point.at >= kMinUsageWindow;
+  });
+  if (recent == points.rend()) return std::nullopt;
+  const auto since = [&](const UsagePoint& point) {
+    return extrapolate(point.volume.used, last.volume, last.at - point.at);
+  };
+  // Growth that has stopped, such as one import, says nothing about the next hours.
+  return since(*recent) ? since(points.front()) : std::nullopt;
 }
 
 std::optional<Duration> Trend::long_term_time_until_full(const std::string& volume) const {
@@ -129,7 +135,7 @@ std::optional<Duration> Trend::long_term_time_until_full(const std::string& volu
   if (entry == hourly_usage_.end() || std::ssize(entry->second) < 2 * kPointsPerDay)
     return std::nullopt;
   const auto& points = entry->second;
-  const auto lowest_of_day = [](auto start) {
+  const auto lowest_of_day = [](const auto& start) {
     return std::ranges::min_element(start, start + kPointsPerDay, {},
                                     [](const UsagePoint& point) { return point.volume.used; })
         ->volume.used;

@@ -682,6 +682,16 @@ TEST(TrendTest, ARestoredCopyIsNotGrowth) {
   EXPECT_EQ(trend.time_until_full("mysql"), std::nullopt);
 }
 
+TEST(TrendTest, GrowthThatHasStoppedIsNotExtrapolated) {
+  Trend trend;
+  protocol::Health health;
+  for (std::uint64_t minute = 0; minute < 30; ++minute) {
+    health.volumes["mysql"] = {.size = gib(100), .used = gib(20 + std::min(minute, 15UL))};
+    trend.add_sample(health, Tick(std::chrono::minutes(minute)));
+    EXPECT_EQ(trend.time_until_full("mysql").has_value(), minute >= 10 && minute < 25) << minute;
+  }
+}
+
 TEST_F(HealthMonitorTest, NoForecastWithoutGrowth) {
   health(1).volumes["mysql"] = {.size = gib(100), .used = gib(84)};
   advance(hours(2));
