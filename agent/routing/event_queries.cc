@@ -56,7 +56,7 @@ RunSql event_session(std::vector<std::string> statements) {
 
 std::string quote_definer(const std::string& definer) {
   const std::size_t at = definer.rfind('@');
-  const std::string user = quote_identifier(definer.substr(0, at));
+  std::string user = quote_identifier(definer.substr(0, at));
   if (at == std::string::npos || at + 1 == definer.size()) return user;
   return user + "@" + quote_identifier(definer.substr(at + 1));
 }

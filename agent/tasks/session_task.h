@@ -59,6 +59,9 @@ class SessionTask : public Task {
   void set_activity(std::string activity) { activity_ = std::move(activity); }
 
  private:
+  friend Derived;
+  SessionTask() = default;
+
   Handler handler_ = &Derived::start;
   std::optional<RunInSession> awaited_;
   std::string activity_ = "connecting to MariaDB";

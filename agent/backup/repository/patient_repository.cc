@@ -83,7 +83,7 @@ Result<void> PatientRepository::download(const Record& record, const Consumer& c
     const Descriptor output = std::move(pipe.write);
     return copy_to(record, output.get());
   });
-  const auto consumed = consume(pipe.read.get());
+  auto consumed = consume(pipe.read.get());
   pipe.read.close();
   RETURN_IF_ERROR(copying.get());
   return consumed;

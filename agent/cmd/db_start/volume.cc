@@ -72,7 +72,7 @@ void Volume::remove_false_markers() const {
 
 std::optional<std::string> Volume::reset_temporary_directory() const {
   if (!can_set_aside()) return std::nullopt;
-  const std::string path = volume_ + "/tmp";
+  std::string path = volume_ + "/tmp";
   std::error_code ignored;  // No process of the container is running yet, so no link can appear.
   std::filesystem::remove_all(path, ignored);
   if (::mkdir(path.c_str(), 0700) != 0) return std::nullopt;

@@ -82,7 +82,7 @@ Result<std::string> refresh_client_ca(const ClusterContext& context, const std::
   RETURN_IF_ERROR(publish_client_ca(directory, authorities));
   if (copy.empty()) return client_ca_path(directory);
   if (authorities.empty()) return Error{Code::Invalid, "TLS is off, so there is no CA to write"};
-  const std::string path = std::filesystem::absolute(copy).lexically_normal();
+  std::string path = std::filesystem::absolute(copy).lexically_normal();
   RETURN_IF_ERROR(replace_file(path, authorities));
   return path;
 }

@@ -71,7 +71,9 @@ void add_rolling_commands(const CommandGroup& group) {
           "The longest time for which it stays stopped (default: 1h)")
       ->option_text("TIME")
       ->check(CLI::Validator(check_period, ""));
+}
 
+void add_replace_command(const CommandGroup& group) {
   auto replace = group.add<ReplaceOptions>(
       {.name = "replace",
        .summary = "Move nodes to new machines, one at a time",
@@ -180,6 +182,7 @@ void add_node_commands(const CommandGroup& group) {
 
 void add_maintain_commands(const CommandGroup& group) {
   add_rolling_commands(group);
+  add_replace_command(group);
   add_rotate_command(group);
   add_operation_commands(group);
   add_node_commands(group);
