@@ -178,6 +178,7 @@ void Core::State::on(const Connected& /*event*/, Now now) {
   // A command has started, and may depend on these.
   precondition_monitor.probe_now();
   catalog_scanner.probe_now();
+  monitor.probe_volumes_now();
 }
 
 void Core::State::on(const Disconnected& /*event*/, Now /*now*/) {

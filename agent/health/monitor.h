@@ -24,6 +24,8 @@ class HealthMonitor {
 
   /// The context and the node's stage determine which probes run. None runs without a context.
   void set_context(Context context);
+  /// Measures the volumes again without waiting for the interval.
+  void probe_volumes_now() { state_.schedule(ProbeId::Disk, Tick{}); }
   void set_stage(protocol::Stage stage);
 
   /// Returns the probes that are due and not in flight. Call on_result() exactly once for each.

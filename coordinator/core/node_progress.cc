@@ -22,6 +22,9 @@ namespace {
 
 using protocol::Stage;
 
+/// An agent measures its volumes when it connects, so its first samples may predate freed space.
+constexpr std::uint32_t kSamplesToMeasureDisk = 4;
+
 bool has_refused_reconciler(const NodeState& node) {
   return std::ranges::any_of(node.reconcilers, [](const auto& entry) {
     return entry.second.report.state == protocol::ReconcilerState::Refused;
@@ -152,6 +155,8 @@ NodeProgress node_progress(const PolicyInput& input, const NodeState& node) {
       return {ProgressState::Gated, timeout_error(requester->report), requester->state_since};
     }
     const StageLimit limit = stage_limit(input, node);
+    if (limit.gate.reason == Reason::DiskTooSmall && node.history.samples < kSamplesToMeasureDisk)
+      return {.state = ProgressState::Progressing};
     // A member that a closed gate keeps stopped has gone as far as it can.
     const bool held_stopped = stalled && node.spec.sent->galera.stopped && !limit.gate.open;
     if (stage >= limit.until && (stage < Stage::Serving || limit.gate.refused || held_stopped)) {
