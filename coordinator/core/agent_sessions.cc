@@ -142,7 +142,6 @@ std::optional<Error> check_agent_state(const ClusterState& state,
   return std::nullopt;
 }
 
-/// Two machines with one key cannot be distinguished, and a bootstrap order could reach both.
 /// Logs the repairs that are new in `health`. An earlier run may have logged those of the first
 /// one.
 void log_repairs(RunState& run, const NodeState& node, const protocol::Health& health) {
@@ -154,6 +153,7 @@ void log_repairs(RunState& run, const NodeState& node, const protocol::Health& h
   }
 }
 
+/// Two machines with one key cannot be distinguished, and a bootstrap order could reach both.
 Error duplicate_node_error(const NodeId& node) {
   const std::string& name = node.value;
   // Stopping the agent is not enough: Consul and MariaDB keep running, and Consul starts at boot.

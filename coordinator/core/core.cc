@@ -148,6 +148,13 @@ void Core::evaluate_health() {
       run_.save(Put{{{fact::kLatchedCondition.of(to_string(critical.reason)), critical.message}}});
     run_.log_event(critical.node, "", EventKind::HealthCritical, critical.message);
   }
+  for (const ActiveCondition& cleared : monitor_.take_cleared()) {
+    // The conditions of a node that has gone silent are only unknown.
+    const NodeState* node = run_.fleet().find(cleared.node);
+    if (!run_.request().maintains() || (node != nullptr && node->phase != Phase::Online)) continue;
+    run_.log_event(cleared.node, "", EventKind::HealthCleared,
+                   "no longer critical: " + cleared.message, cleared.duration);
+  }
   if (const NodeState* slow = monitor_.find_slow_member(run_.fleet(), run_.now().tick))
     operations_.on_slow_member(*slow);
   if (const auto stall = monitor_.take_ended_stall(); stall && run_.request().maintains()) {

@@ -33,6 +33,12 @@ EventKind event_for_phase(Phase phase) {
   return EventKind::NodeUnknown;
 }
 
+/// Every run finds each node this way, even if nothing has happened to it.
+bool is_part_of_connecting(EventKind kind) {
+  return kind == EventKind::NodeEnrolled || kind == EventKind::AgentConnected ||
+         kind == EventKind::StageReached;
+}
+
 /// Events kept for the timeline and the critical path: 64 nodes x 16 reconcilers x 8 events.
 constexpr std::size_t kMaxRunEvents = 8'192;
 
@@ -143,7 +149,8 @@ void RunState::log_event(const NodeId& node, const std::string& reconciler, Even
                     .kind = kind,
                     .message = message,
                     .duration = duration};
-  if (may_write()) emit(LogEvent{event});
+  if (!is_part_of_connecting(kind)) eventful_nodes_.insert(node);
+  if (may_write() && eventful_nodes_.contains(node)) emit(LogEvent{event});
   // Monitoring has no timeline. Other runs use the monotonic clock, as the wall clock may jump.
   if (events_.size() >= kMaxRunEvents || request_.kind() == RunKind::Watch) return;
   event.at = started_at_.utc + (now_.tick - started_at_.tick);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -69,7 +70,8 @@ class RunState {
   std::uint64_t roster_revision() const { return roster_revision_; }
   /// Returns the machines that were removed since the last call.
   std::vector<NodeId> take_removed() { return std::exchange(removed_, {}); }
-  /// Adds an entry to the event log. An empty `node` means the whole cluster.
+  /// Adds an entry to the event log. An empty `node` means the whole cluster. A node's connection
+  /// and stage reach the ledger only once something else has happened to it in this run.
   void log_event(const NodeId& node, const std::string& reconciler, EventKind kind,
                  const std::string& message, Duration duration = Duration{0});
   /// Returns the events logged in this run, timed by the monotonic clock.
@@ -106,6 +108,7 @@ class RunState {
   std::vector<NodeId> removed_;
   std::vector<Action> effects_;
   std::vector<LedgerEvent> events_;
+  std::set<NodeId> eventful_nodes_;
 };
 
 }  // namespace skep::coordinator

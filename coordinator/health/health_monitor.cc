@@ -225,7 +225,17 @@ std::vector<Condition> HealthMonitor::track(const PolicyInput& input,
     tracked.insert_or_assign(key, std::move(current));
   }
   for (auto& [key, before] : tracked_) {
-    if (before.condition.latched && before.critical) tracked.try_emplace(key, std::move(before));
+    if (!before.critical) continue;
+    const Condition& condition = before.condition;
+    if (condition.latched) {
+      tracked.try_emplace(key, std::move(before));
+    } else if (const auto still = tracked.find(key);
+               still == tracked.end() || !still->second.critical) {
+      cleared_.push_back({.node = condition.node,
+                          .reason = condition.reason,
+                          .message = condition.message,
+                          .duration = now - before.since});
+    }
   }
   tracked_ = std::move(tracked);
   return newly_critical;

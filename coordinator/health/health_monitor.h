@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "common/reasons/health.h"
@@ -45,6 +46,9 @@ class HealthMonitor {
   /// that nothing else is critical. Otherwise returns null.
   const NodeState* find_slow_member(const Fleet& fleet, Tick now) const;
 
+  /// Returns the conditions that have stopped being critical since the last call.
+  std::vector<ActiveCondition> take_cleared() { return std::exchange(cleared_, {}); }
+
   /// Returns each stall that was a condition once, after it has ended.
   std::optional<Stall> take_ended_stall() { return stalls_.take_ended(); }
 
@@ -73,6 +77,7 @@ class HealthMonitor {
   QuorumChecker quorum_;
   StallChecker stalls_;
   std::map<Key, TrackedCondition> tracked_;
+  std::vector<ActiveCondition> cleared_;
 };
 
 }  // namespace skep::coordinator

@@ -654,6 +654,19 @@ TEST_F(HealthMonitorTest, WarnsOnUnsynchronizedClock) {
   EXPECT_THAT(node_health(1).message, HasSubstr("no time server is reachable"));
 }
 
+TEST_F(HealthMonitorTest, ReportsOnceThatACriticalConditionHasCleared) {
+  health(1).disk_percent["mysql"] = 99;
+  advance(minutes(2));
+  EXPECT_TRUE(monitor.take_cleared().empty());
+  health(1).disk_percent["mysql"] = 10;
+  advance(seconds(10));
+  const auto cleared = monitor.take_cleared();
+  ASSERT_EQ(cleared.size(), 1U);
+  EXPECT_EQ(cleared[0].node, node(1));
+  advance(seconds(10));
+  EXPECT_TRUE(monitor.take_cleared().empty());
+}
+
 TEST(TrendTest, ForecastsDaysAheadFromWhatStays) {
   const auto forecast = [](Bytes daily_growth) {
     Trend trend;
