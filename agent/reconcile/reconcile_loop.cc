@@ -8,6 +8,7 @@
 #include "agent/effects/limits.h"
 #include "common/check.h"
 #include "common/reasons/agent.h"
+#include "common/reasons/galera.h"
 #include "common/strings.h"
 #include "common/time.h"
 

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <string_view>
 
+#include "agent/datadir/corruption.h"
 #include "agent/datadir/start_exit.h"
 #include "common/reasons/galera.h"
 
@@ -37,6 +38,11 @@ std::string last_error(const Facts& facts) {
     return [text](const std::string& line) { return line.find(text) != std::string::npos; };
   };
   if (start_was_refused(facts)) return facts.log.back();
+  // A stack trace and the server's limits follow this line.
+  for (const std::string_view crash : {"Assertion failure", "got signal"}) {
+    const auto line = std::find_if(facts.log.rbegin(), facts.log.rend(), mentions(crash));
+    if (line != facts.log.rend()) return *line;
+  }
   const auto end = std::find_if(facts.log.rbegin(), facts.log.rend(), mentions("[ERROR] Aborting"));
   if (end == facts.log.rend()) return facts.log.back();
   const auto cause = std::find_if(std::next(end), facts.log.rend(), mentions("[ERROR] "));
@@ -76,13 +82,16 @@ std::optional<Decision> back_off_after_crash(const Facts& facts, const Desired& 
   const std::int64_t backoff = urgent ? 0 : backoff_seconds(before.consecutive);
   const auto elapsed = docker::seconds_between(member.finished_at, facts.info.system_time);
   if (!elapsed || *elapsed < 0 || *elapsed >= backoff) return std::nullopt;
-  return Wait{.reason = Reason::MemberCrashLoop,
-              .message = fmt::format(
-                  "{} and has failed {} times in a row; restarting in {} s. Its log says: {}",
-                  describe_exit(member), before.consecutive, backoff - *elapsed, last_error(facts)),
-              .explanation = {.fix = {"Check the log: skep logs " + desired.spec.node.value +
-                                      " --container db"}},
-              .recheck_after = std::chrono::seconds(std::min<std::int64_t>(backoff - *elapsed, 5))};
+  const auto corruption = datadir::explain_corruption(desired.spec, facts.log);
+  return Wait{
+      .reason = Reason::MemberCrashLoop,
+      .message =
+          fmt::format("{} and has failed {} times in a row; restarting in {} s. {}",
+                      describe_exit(member), before.consecutive, backoff - *elapsed,
+                      corruption ? "Its data is corrupt" : "Its log says: " + last_error(facts)),
+      .explanation = corruption.value_or(Explanation{
+          .fix = {"Check the log: skep logs " + desired.spec.node.value + " --container db"}}),
+      .recheck_after = std::chrono::seconds(std::min<std::int64_t>(backoff - *elapsed, 5))};
 }
 
 }  // namespace skep::agent::galera

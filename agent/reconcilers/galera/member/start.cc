@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/datadir/corruption.h"
 #include "agent/datadir/token.h"
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/inconsistency.h"
@@ -71,10 +72,10 @@ Result<void> check_data_allows_start(const Facts& facts, const Desired& desired)
   if (facts.data.kind == datadir::Kind::Standalone && data_stays) {
     return refusal(Reason::DataWithoutGaleraState,
                    "MariaDB stays stopped: its data directory has a database but no grastate.dat",
-                   {.cause = "The data may be a restored backup, which joining the cluster would "
+                   {.cause = database::data_directory(desired.spec) +
+                             " may hold a restored backup, which joining the cluster would "
                              "overwrite. It was not modified.",
-                    .fix = {"Move " + database::data_directory(desired.spec) +
-                            " to a safe place and run `skep up`. The member will rejoin by SST."}});
+                    .fix = {datadir::resync_command(desired.spec)}});
   }
   return {};
 }

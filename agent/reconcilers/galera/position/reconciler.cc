@@ -1,6 +1,7 @@
 #include "agent/reconcilers/galera/position/reconciler.h"
 
 #include "agent/clients/option_file.h"
+#include "agent/datadir/corruption.h"
 #include "agent/datadir/start_exit.h"
 #include "common/reasons/galera.h"
 
@@ -27,9 +28,7 @@ bool has_generation(const docker::Container& recovery, std::uint64_t generation)
 
 Explanation recovery_advice(const protocol::NodeSpec& spec) {
   return {.fix = {"Fix that error, then run `skep up`.",
-                  "If the data is damaged and the other members have every row, move " +
-                      database::data_directory(spec) +
-                      " to a safe place. The member will rejoin by SST."}};
+                  "If the data is damaged: " + datadir::resync_command(spec)}};
 }
 
 /// Returns the position that a successful recovery logged. Falls back to MariaDB's line on stderr,
@@ -72,6 +71,10 @@ Result<Decision> handle_exit(const Facts& facts, const protocol::NodeSpec& spec)
                  Reason::PositionRecoveryNoSpace,
                  {.fix = {"Free some space on the volume of " + database::data_directory(spec) +
                           ". Recovery is retried automatically."}}};
+  }
+  if (auto corruption = datadir::explain_corruption(spec, facts.recovery_log)) {
+    return refusal(Reason::PositionRecoveryFailed, "MariaDB stays stopped: its data is corrupt",
+                   *std::move(corruption));
   }
   // Success without a position occurs when Docker's disk is too full to store the log.
   const char* why =

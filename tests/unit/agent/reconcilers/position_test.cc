@@ -274,6 +274,12 @@ TEST_F(PositionTest, RetriesRefusedRecoveryLater) {
   observe();
   EXPECT_THAT(error, HasSubstr("position recovery failed"));
   EXPECT_THAT(error, RefusesWith(Reason::PositionRecoveryFailed, "`skep up`"));
+  host.docker.containers["skep-recover"].log = {
+      "skep-db-start: refused: no position could be recovered from /var/lib/mysql: InnoDB: "
+      "Inconsistent tablespace ID in ./ibdata1"};
+  observe();
+  EXPECT_THAT(error, RefusesWith(Reason::PositionRecoveryFailed, "its data is corrupt"));
+  EXPECT_THAT(error, HasSubstr("skep resync sw1"));
   host.wait(Duration(90'000));
   EXPECT_EQ(observe().position, (protocol::Position{kUuid, 10482})) << error;
 }
