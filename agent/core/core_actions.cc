@@ -41,6 +41,10 @@ void Core::State::advance(Now now) {
     const bool docker_hung = hang_detector.is_hung(now.tick);
     loop.set_permit(permit.expiry(), monitor.serving(now.tick, docker_hung), now.tick);
     loop.set_docker_hung(docker_hung, now.tick);
+    loop.set_others_serve(std::ranges::any_of(router.status().members, [&](const auto& member) {
+      return member.node != spec->node && (member.usability == protocol::Usability::Usable ||
+                                           member.usability == protocol::Usability::Desynced);
+    }));
     run_checks(now.tick);
     cancel_blocking_pull(now.tick);
     if (!pending_assign) run_task(now.tick);

@@ -43,6 +43,7 @@ struct Context {
   bool settings_pending = false;  // New settings await a permit; their images may be downloading.
   std::optional<DockerRestart> docker_restart{};
   Serving serving = Serving::Unknown;
+  bool others_serve = false;  // Another member answers the probes of its client port, as Primary.
 
   /// Returns the spec to enforce now. Containers are repaired with the settings that they had.
   protocol::NodeSpec effective_spec() const {

@@ -67,6 +67,10 @@ void ReconcileLoop::set_docker_hung(bool hung, Tick now) {
   if (hung) trigger(protocol::reconciler::kEngine, now);
 }
 
+void ReconcileLoop::set_others_serve(bool serve) {
+  if (std::exchange(context_.others_serve, serve) != serve) stale_ = true;
+}
+
 void ReconcileLoop::set_docker_restart(const std::optional<DockerRestart>& restart, Tick now) {
   if (context_.docker_restart == restart) return;
   context_.docker_restart = restart;
@@ -184,7 +188,7 @@ std::optional<Tick> ReconcileLoop::due() const {
     if (is_behind_gate(slot)) break;
     if (is_blocked(slot, blocker)) continue;
     if (slot.due && (!soonest || *slot.due < *soonest)) soonest = slot.due;
-    if (blocker == nullptr && slot.blocks()) blocker = &slot;
+    if (slot.blocks() && (blocker == nullptr || is_optional(*blocker))) blocker = &slot;
   }
   return soonest;
 }
@@ -272,6 +276,14 @@ bool ReconcileLoop::is_behind_gate(const Slot& slot) const {
 bool ReconcileLoop::is_blocked(const Slot& slot, const Slot* blocker) const {
   if (blocker == nullptr) return false;
   if (slot.independent) return blocker->stage <= Stage::Prepared;
+  if (is_optional(*blocker)) {
+    if (slot.stage < Stage::Serving) return false;
+    // Only Consul shows whether it is safe to restore a cluster, but joining one always is.
+    if (slot.name == protocol::reconciler::kGalera && context_.others_serve) return false;
+  }
+  // A resync waits for the stop, and is the fix for data without a recoverable position.
+  if (blocker->reason == Reason::PositionRecoveryFailed && context_.spec.galera.stopped)
+    return slot.name != protocol::reconciler::kGalera;
   // A partition that isolates the member also makes Consul and the swarm wait. The member must be
   // stopped regardless (agent/clients/last_view.h).
   const bool starting = serving_ == Serving::Starting || serving_ == Serving::Frozen;
@@ -279,6 +291,12 @@ bool ReconcileLoop::is_blocked(const Slot& slot, const Slot* blocker) const {
   if (!exempt || context_.spec.down) return true;
   // A change that waits for the member must not block the only reconciler that can stop it.
   return blocker->stage < Stage::Quorate && blocker->reason != Reason::HeldForStartingMember;
+}
+
+bool ReconcileLoop::is_optional(const Slot& blocker) const {
+  const protocol::NodeSpec& spec = context_.spec;
+  return blocker.name == protocol::reconciler::kConsul && !spec.down && spec.galera.run &&
+         !spec.galera.state_uuid.empty() && spec.swarm.kind == protocol::SwarmKind::Native;
 }
 
 ReconcileLoop::Slot* ReconcileLoop::find(std::string_view name) {
@@ -297,7 +315,7 @@ ReconcileLoop::Slot* ReconcileLoop::next_due(Tick now) {
     if (is_behind_gate(slot)) return nullptr;
     if (is_blocked(slot, blocker)) continue;
     if (slot.due && *slot.due <= now) return &slot;
-    if (blocker == nullptr && slot.blocks()) blocker = &slot;
+    if (slot.blocks() && (blocker == nullptr || is_optional(*blocker))) blocker = &slot;
   }
   return nullptr;
 }

@@ -50,6 +50,8 @@ class ReconcileLoop {
   void set_permit(Tick permit_until, Serving serving, Tick now);
   /// Updates Context::docker_hung, and triggers the Docker reconciler when a hang begins.
   void set_docker_hung(bool hung, Tick now);
+  /// Updates Context::others_serve.
+  void set_others_serve(bool serve);
   /// Passes a request, or its withdrawal, to the Docker reconciler.
   void set_docker_restart(const std::optional<DockerRestart>& restart, Tick now);
 
@@ -142,8 +144,11 @@ class ReconcileLoop {
   /// Returns whether the reconciler belongs to a stage that the node may not enter yet.
   bool is_behind_gate(const Slot& slot) const;
   /// Returns whether the reconciler of `slot` has to wait for an earlier one.
-  /// `blocker` is the first earlier reconciler that is not ready, or null if there is none.
+  /// `blocker` is the first earlier reconciler that is not ready, or null if there is none. Any
+  /// other takes precedence over an optional one.
   bool is_blocked(const Slot& slot, const Slot* blocker) const;
+  /// Returns whether `blocker` is Consul, and the member can start without it.
+  bool is_optional(const Slot& blocker) const;
   Slot* find(std::string_view name);
   Slot* active_slot();
   Slot* next_due(Tick now);

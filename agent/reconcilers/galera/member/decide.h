@@ -24,7 +24,8 @@ struct Desired {
   Epoch promised_epoch = 0;
   /// The highest seqno that any member of the cluster is known to have reached, or -1.
   std::int64_t highest_seqno = -1;
-  bool assigned = false;  // The coordinator has sent this spec since the agent started.
+  bool assigned = false;      // The coordinator has sent this spec since the agent started.
+  bool others_serve = false;  // According to the agent's probes, which do not need Consul.
 };
 
 /// Returns the next step. Refuses with Reason::StaleEpoch or Reason::DataUuidMismatch, or as

@@ -29,7 +29,8 @@ GaleraReconciler::GaleraReconciler(const Context& context)
                .promised_epoch = context.persistent_state.epoch,
                .highest_seqno = std::max(context.spec.galera.highest_seqno,
                                          context.persistent_state.highest_seqno),
-               .assigned = context.assigned} {}
+               .assigned = context.assigned,
+               .others_serve = context.others_serve} {}
 
 Reconciler::Evaluation GaleraReconciler::evaluate(std::span<const EffectResult> results) const {
   const auto facts = read(desired_.spec, results);

@@ -55,6 +55,13 @@ Wait await_primary_after_ddl() {
 std::optional<Wait> await_restorable_view(const Facts& facts, const Desired& desired) {
   const LastView& view = facts.view;
   if (!view.saved || is_bootstrap_due(facts, desired)) return std::nullopt;
+  if (!view.consul_available && desired.others_serve) {
+    return Wait{.reason = Reason::AwaitingEviction,
+                .message = "MariaDB will join the other members once they have dropped it",
+                .recheck_after = kPeerRecheckInterval,
+                .on_timeout = TimeoutAction{.timeout = kIsolationTimeout,
+                                            .change = discard_saved_view(desired)}};
+  }
   if (!view.consul_available) {
     return Wait{
         .reason = Reason::AwaitingConsulLeader,

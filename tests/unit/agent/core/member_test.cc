@@ -204,6 +204,22 @@ TEST_F(MemberTest, ReconcilesTheSwarmWhenAProbeFindsItFailed) {
   EXPECT_GT(node.count("probe swarm"), 0U);
 }
 
+TEST_F(MemberTest, JoinsTheSwarmWithoutConsulOnlyInSwarmMode) {
+  node.reconcilers = {
+      {"consul", Stage::Quorate}, {"swarm", Stage::Swarmed}, {"galera", Stage::Serving}};
+  for (const auto kind : {protocol::SwarmKind::Classic, protocol::SwarmKind::Native}) {
+    const bool native = kind == protocol::SwarmKind::Native;
+    node.states = {{"consul", "waiting"}};
+    node.restart();
+    Assign assign = serving(native ? 2 : 1);
+    assign.spec.swarm.kind = kind;
+    node.assign(assign);
+    node.advance(1s);
+    EXPECT_EQ(node.count("make swarm"), native ? 1U : 0U);
+    EXPECT_EQ(node.count("make galera"), 0U) << "no other member is known to serve";
+  }
+}
+
 TEST_F(MemberTest, ProbesMoreOftenWhileJoining) {
   serve();
   node.member[0][1] = "Joining";

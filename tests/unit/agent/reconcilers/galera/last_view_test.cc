@@ -252,6 +252,19 @@ TEST_F(GaleraTest, WaitsForEvictedMemberMissingFromConfig) {
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
+TEST_F(GaleraTest, JoinsServingMembersWithoutConsul) {
+  bring_up();
+  world.host(0).docker.crash("db-sw1", 137);
+  world.host(0).files["/opt/mysql/data/gvwstate.dat"] = full_view(6);
+  cluster.quorum.up.clear();
+  contexts[0].others_serve = true;
+  const std::string message = pass(0);
+  EXPECT_THAT(message, WaitsWith(Reason::AwaitingEviction));
+  (void)pass(0, after(message, kIsolationTimeout));
+  EXPECT_THAT(changes, Contains(HasSubstr("discard the outdated saved view")));
+  EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
+}
+
 TEST_F(GaleraTest, WaitsForConsulLeaderBeforeRestoringView) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
