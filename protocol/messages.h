@@ -39,6 +39,9 @@ struct PersistentState {
   std::uint64_t recovery_generation = 0;
   std::uint64_t credential_revision = 0;  // That of the last accepted spec.
   Epoch restore_epoch = 0;                // The highest RestoreSpec::epoch that was accepted.
+
+  /// Returns whether the state was damaged, and has been rebuilt from the stored spec.
+  bool has_lost_term() const { return !cluster.empty() && term == 0; }
   bool operator==(const PersistentState&) const = default;
 };
 
@@ -81,6 +84,8 @@ struct Assign {
   NodeSpec spec;
   std::optional<Permit> permit;
   bool reconcile_now = false;  // Run all reconcilers even if the spec is unchanged (`skep up`).
+  /// Set for an agent that has lost its term, once the other nodes show that `term` is current.
+  bool confirms_term = false;
   bool operator==(const Assign&) const = default;
 };
 

@@ -66,6 +66,7 @@ void fields(M& m, F&& f) {
   f("spec", m.spec);
   f("permit", m.permit);
   f("reconcile_now", m.reconcile_now);
+  f("confirms_term", m.confirms_term);
 }
 
 template <Is<Position> M, typename F>
@@ -688,6 +689,7 @@ void fields(M& m, F&& f) {
   f("acl", m.acl);
   f("store", m.store);
   f("register_containers", m.register_containers);
+  f("may_reset", m.may_reset);
 }
 
 template <Is<SwarmSpec> M, typename F>
@@ -700,6 +702,7 @@ void fields(M& m, F&& f) {
   f("quorum_recovery", m.quorum_recovery);
   f("token_version", m.token_version);
   f("ca_version", m.ca_version);
+  f("may_reset", m.may_reset);
 }
 
 template <Is<ManagerSpec> M, typename F>

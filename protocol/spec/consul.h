@@ -35,6 +35,7 @@ struct ConsulSpec {
   ConsulAclSpec acl{};
   StoreSpec store{};
   bool register_containers = false;  // Register the published ports of other containers.
+  bool may_reset = false;            // The others have a leader, so damaged state may be set aside.
   bool operator==(const ConsulSpec&) const = default;
 };
 

@@ -49,6 +49,7 @@ struct SwarmSpec {
   /// When these increase, a manager replaces the join tokens or the swarm's root CA.
   std::uint64_t token_version = 0;
   std::uint64_t ca_version = 0;
+  bool may_reset = false;  // The others have a leader, so damaged state may be set aside.
   bool operator==(const SwarmSpec&) const = default;
 };
 
