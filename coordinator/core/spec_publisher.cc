@@ -10,6 +10,7 @@
 #include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/plan.h"
+#include "coordinator/policy/recovery/lost_state.h"
 #include "coordinator/policy/recovery/rebuild.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
@@ -151,6 +152,9 @@ void SpecPublisher::send_specs() {
     };
     const bool permit_differs =
         node.spec.sent && node.spec.assign.permit != permit_for(run_.state(), node.name);
+    const bool confirms_term = may_relearn_term(run_.policy_input(), node);
+    if (confirms_term && !node.spec.assign.confirms_term) node.spec.sent_at.reset();
+    node.spec.assign.confirms_term = confirms_term;
     if (!node.spec.sent || permit_differs || !is_equivalent_spec(*node.spec.sent, desired())) {
       due.push_back({&node, desired()});
     } else if (needs_resend(run_.state(), node, run_.now().tick)) {

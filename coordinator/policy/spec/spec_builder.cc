@@ -22,6 +22,7 @@
 #include "coordinator/policy/maintenance/server_roles.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/data_differences.h"
+#include "coordinator/policy/recovery/lost_state.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
@@ -330,9 +331,11 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   spec.wait_message = limit.gate.message;
   spec.wait_reason = limit.gate.reason;
   for (const protocol::RaftGroup group : swarm_policy(input).raft_groups()) {
-    auto& recovery = group == protocol::RaftGroup::Consul ? spec.consul.quorum_recovery
-                                                          : spec.swarm.quorum_recovery;
-    recovery = quorum_recovery_spec(input.state, node.name, group);
+    const bool is_consul = group == protocol::RaftGroup::Consul;
+    (is_consul ? spec.consul.quorum_recovery : spec.swarm.quorum_recovery) =
+        quorum_recovery_spec(input.state, node.name, group);
+    (is_consul ? spec.consul.may_reset : spec.swarm.may_reset) =
+        may_reset_state(input, node, group);
   }
   const Intent* network = input.state.intent(NetworkCreateIntent{current_incarnation(input.state)});
   spec.network.create =

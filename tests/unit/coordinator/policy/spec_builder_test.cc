@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "common/reasons/agent.h"
+#include "common/reasons/docker.h"
 #include "common/reasons/galera.h"
 #include "common/reasons/policy.h"
 #include "common/reasons/storage.h"
@@ -17,6 +18,7 @@
 #include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/maintenance/server_roles.h"
 #include "coordinator/policy/plan.h"
+#include "coordinator/policy/recovery/lost_state.h"
 #include "coordinator/policy/spec/server_settings.h"
 #include "coordinator/policy/swarm/swarm.h"
 #include "tests/fakes/coordinator/bring_up.h"
@@ -729,6 +731,34 @@ TEST_F(PermitTest, IsDeniedIfConsulWouldLoseQuorum) {
   // The node whose Consul server is down may restart.
   request_permit(1);
   EXPECT_EQ(next_permit_holder(input())->name, node(2));
+}
+
+using LostStateTest = PermitTest;
+
+TEST_F(LostStateTest, ConsulIsResetOnlyWhileTheOthersHaveALeader) {
+  const auto may_reset = [&](std::size_t index) {
+    return may_reset_state(input(), fleet.nodes[index], protocol::RaftGroup::Consul);
+  };
+  for (NodeState& node : fleet.nodes) node.health->consul_role = protocol::ConsulRole::Voter;
+  fleet.nodes[2].reconcilers["consul"].report.reason = Reason::ConsulCrashLoop;
+  EXPECT_FALSE(may_reset(2));
+  fleet.nodes[0].health->consul_leader = true;
+  EXPECT_TRUE(may_reset(2));
+  EXPECT_FALSE(may_reset(1)) << "it works";
+  fleet.nodes[2].reconcilers["consul"].report = {.state = protocol::ReconcilerState::Working};
+  fleet.nodes[2].spec.sent.emplace().consul.may_reset = true;
+  EXPECT_TRUE(may_reset(2)) << "a new spec would interrupt the reset";
+  fleet.nodes[1].phase = Phase::Lost;
+  EXPECT_FALSE(may_reset(2)) << "the leader's sample may be old";
+}
+
+TEST_F(LostStateTest, ATermIsConfirmedOnlyByMostOfTheOthers) {
+  NodeState& node = fleet.nodes[2];
+  node.hello.emplace().persistent_state = {.cluster = ClusterId("c1")};
+  node.spec.acked_generation = 0;
+  EXPECT_TRUE(may_relearn_term(input(), node));
+  fleet.nodes[0].phase = Phase::Refused;
+  EXPECT_FALSE(may_relearn_term(input(), node));
 }
 
 TEST_F(PermitTest, IsGrantedOnlyForRepairsWhileRaftIsDown) {
