@@ -16,7 +16,6 @@
 #include "common/log.h"
 #include "common/reasons/agent.h"
 #include "protocol/encoding/codec.h"
-#include "protocol/encoding/state_file.h"
 
 namespace skep::agent {
 namespace {
@@ -142,25 +141,18 @@ void Core::State::on(const Started& event, Now now) {
            .agent_version = settings.version,
            .boot_id = event.boot_id,
            .facts = event.facts};
-  if (event.state_file) {
-    auto decoded = protocol::decode_state(*event.state_file);
-    if (!decoded) {
-      state_error = std::move(decoded).error().within(settings.state_path);
-      log::error("state_unreadable", {{"message", state_error->message}});
-      return;
-    }
-    persistent_state = *std::move(decoded);
-  }
+  const auto stored = protocol::decode_node_spec(event.spec_file.value_or(""));
+  const bool is_ours = stored && check_addressee(settings.node, *stored);
+  load_state(event.state_file, is_ours ? &*stored : nullptr);
   if (!event.spec_file || persistent_state.cluster.empty()) return;
-  auto decoded = protocol::decode_node_spec(*event.spec_file);
-  if (!decoded || !check_addressee(settings.node, *decoded) ||
-      decoded->cluster != persistent_state.cluster) {
-    log::warn("stored_spec_ignored",
-              {{"message",
-                decoded ? "the spec is for another node or cluster" : decoded.error().message}});
+  if (!is_ours || stored->cluster != persistent_state.cluster) {
+    log::warn("stored_spec_ignored", {{"message", stored ? "the spec is for another node or cluster"
+                                                         : stored.error().message}});
     return;
   }
-  spec = *std::move(decoded);
+  // A teardown may erase data, and a later spec may have withdrawn it.
+  if (stored->down && persistent_state.has_lost_term()) return;
+  spec = *stored;
   if (auto applied = protocol::decode_node_spec(event.applied_spec_file.value_or(""))) {
     applied_spec = *std::move(applied);
   }

@@ -13,6 +13,28 @@ namespace skep::agent {
 
 using protocol::Assign;
 
+/// The state is written before the spec, so a spec without a state shows that the state was lost.
+void Core::State::load_state(const std::optional<std::string>& file,
+                             const protocol::NodeSpec* stored) {
+  auto decoded = file ? protocol::decode_state(*file) : protocol::PersistentState{};
+  const bool is_lost = decoded ? !file : decoded.error().code == Code::Corrupt;
+  if (is_lost && stored != nullptr) {
+    log::warn("state_rebuilt", {{"message", decoded ? "it is missing" : decoded.error().message}});
+    persistent_state = rebuild_state(*stored);
+    std::vector<Effect> writes;
+    if (file) writes.emplace_back(ReplaceFile{settings.state_path + ".aside", *file, 0600});
+    writes.emplace_back(
+        ReplaceFile{settings.state_path, protocol::encode_state(persistent_state), 0600});
+    position_store_in_flight = true;
+    execute(std::move(writes), ForStore{StoreKind::HighWaterMark});
+  } else if (decoded) {
+    persistent_state = *std::move(decoded);
+  } else {
+    state_error = std::move(decoded).error().within(settings.state_path);
+    log::error("state_unreadable", {{"message", state_error->message}});
+  }
+}
+
 void Core::State::on_assign(const MessageReceived& received, const Assign& assign, Now now) {
   if (state_error)
     return refuse(received.sequence, Reason::AgentStateUnreadable, state_error->message);

@@ -165,6 +165,7 @@ struct Core::State {
   void on(const ViewChanged& event, Now now);
   void on(const TimerFired& /*event*/, Now /*now*/) {}
 
+  void load_state(const std::optional<std::string>& file, const protocol::NodeSpec* stored);
   void on_assign(const MessageReceived& received, const protocol::Assign& assign, Now now);
   void on_stored(StoreKind kind, const EffectResult& result, Now now);
   /// Makes the spec of `pending_assign` the current one. It must already be on disk.

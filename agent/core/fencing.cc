@@ -25,6 +25,11 @@ Result<void> check_authority(const PersistentState& state, const Assign& assign)
   if (assign.spec.cluster != state.cluster) {
     return refusal(Reason::WrongCluster, "this node belongs to cluster " + state.cluster.value);
   }
+  if (state.has_lost_term() && !assign.confirms_term) {
+    return refusal(Reason::AgentStateUnreadable,
+                   "the agent has lost its state, and cannot tell whether this coordinator is "
+                   "current until most of the other nodes are online");
+  }
   if (assign.term < state.term) {
     return refusal(Reason::StaleTerm, "this coordinator's term " + std::to_string(assign.term) +
                                           " is outdated; a newer coordinator has term " +
@@ -100,6 +105,17 @@ Result<PersistentState> accept_assign(const PersistentState& state, const NodeId
   return next;
 }
 
+PersistentState rebuild_state(const NodeSpec& stored) {
+  return {.cluster = stored.cluster,
+          .epoch = stored.galera.epoch,
+          .state_uuid = stored.galera.state_uuid,
+          .highest_seqno = stored.galera.highest_seqno,
+          .seqno_reset_epoch = stored.galera.seqno_reset_epoch,
+          .recovery_generation = stored.galera.recovery_generation,
+          .credential_revision = stored.credential_revision,
+          .restore_epoch = stored.restore.epoch};
+}
+
 std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before,
                                                           const NodeSpec& after) {
   NodeSpec rest = after;
@@ -146,6 +162,8 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   if (before.consul.acl.version != after.consul.acl.version)
     reconcilers.insert(protocol::reconciler::kGalera);
   if (before.swarm != after.swarm) reconcilers.insert(protocol::reconciler::kSwarm);
+  if (before.swarm.may_reset != after.swarm.may_reset)
+    reconcilers.insert(protocol::reconciler::kEngine);
   if (before.network != after.network) reconcilers.insert(protocol::reconciler::kNetwork);
   if (before.galera != after.galera) reconcilers.insert(protocol::reconciler::kGalera);
   if (before.endpoint != after.endpoint) reconcilers.insert(protocol::reconciler::kProxy);

@@ -18,9 +18,13 @@ namespace skep::agent {
 ///
 /// Fails with Code::Refused and one of the reasons MalformedMessage, WrongNode, WrongCluster,
 /// StaleTerm, TermConflict (the same term from another ledger instance), StaleGeneration,
-/// LedgerOutdated (the spec predates a restore) or InvalidSpec. See protocol/README.md.
+/// LedgerOutdated (the spec predates a restore), AgentStateUnreadable (the node has lost its term,
+/// and `assign` does not confirm it) or InvalidSpec. See protocol/README.md.
 Result<protocol::PersistentState> accept_assign(const protocol::PersistentState& state,
                                                 const NodeId& self, const protocol::Assign& assign);
+
+/// Returns what the last accepted spec shows of a state that was lost. That excludes the term.
+protocol::PersistentState rebuild_state(const protocol::NodeSpec& stored);
 
 /// Fails with Reason::WrongNode unless `spec` is addressed to `self` and lists it as a peer.
 Result<void> check_addressee(const NodeId& self, const protocol::NodeSpec& spec);

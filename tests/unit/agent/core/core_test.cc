@@ -565,7 +565,46 @@ TEST_F(CoreTest, RefusesALowerTermAndAnotherLedger) {
   EXPECT_EQ(node.core().persistent_state().instance, InstanceId("i-9"));
 }
 
-TEST_F(CoreTest, RefusesAllSpecsIfTheStateFileIsUnreadable) {
+TEST_F(CoreTest, FollowsItsStoredSpecWithoutATermIfItsStateIsLost) {
+  Assign assign = node.make_assign(1, Stage::Prepared);
+  assign.spec.galera.epoch = 4;
+  node.connect();
+  node.assign(assign);
+  for (const bool missing : {false, true}) {
+    node.files["state"] = "{";
+    if (missing) node.files.erase("state");
+    node.contexts.clear();
+    node.restart();
+    node.connect();
+    EXPECT_EQ(node.files["state.aside"], "{");
+    ASSERT_TRUE(protocol::decode_state(node.files["state"])->has_lost_term());
+    EXPECT_EQ(node.core().persistent_state().epoch, 4U);
+
+    assign.confirms_term = false;
+    node.assign(assign);
+    EXPECT_EQ(node.all<Refusal>().back().reason, Reason::AgentStateUnreadable);
+    ASSERT_FALSE(node.contexts.empty());
+    EXPECT_FALSE(node.contexts.back().assigned) << "so it neither bootstraps nor runs a task";
+
+    assign.confirms_term = true;
+    node.assign(assign);
+    EXPECT_EQ(node.core().persistent_state().term, assign.term);
+  }
+}
+
+TEST_F(CoreTest, DoesNotResumeATeardownIfItsStateIsLost) {
+  Assign assign = node.make_assign(1, Stage::Prepared);
+  assign.spec.down = true;
+  node.connect();
+  node.assign(assign);
+  node.files["state"] = "{";
+  node.contexts.clear();
+  node.restart();
+  node.restart();
+  EXPECT_THAT(node.contexts, IsEmpty());
+}
+
+TEST_F(CoreTest, RefusesAllSpecsIfTheStateFileIsUnreadableAndNoSpecIsStored) {
   node.files["state"] = "{\"cluster\": \"c1";
   node.restart();
   node.connect();
