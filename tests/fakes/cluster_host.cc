@@ -146,13 +146,13 @@ EffectResult ClusterHost::run(const RunTool& tool) {
   }
   if (argv[0] == "ss") return ToolResult{.status = 0, .out = listening};
   if (argv[0] == "mv" || argv[0] == "rm") {
-    const std::string from = (argv[0] == "mv" ? argv[2] : argv.back()) + "/";
+    const std::string from = argv[argv.size() - (argv[0] == "mv" ? 2 : 1)] + "/";
     std::map<std::string, std::string> kept;
     for (const auto& [path, text] : files) {
       if (!path.starts_with(from)) {
         kept[path] = text;
       } else if (argv[0] == "mv") {
-        kept[argv[3] + "/" + path.substr(from.size())] = text;
+        kept[argv.back() + "/" + path.substr(from.size())] = text;
       }
     }
     files = std::move(kept);

@@ -1,19 +1,24 @@
 #include "agent/reconcilers/consul/decide.h"
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 
+#include "agent/clients/service_users.h"
 #include "agent/reconcilers/consul/configuration.h"
 #include "agent/reconcilers/consul/credentials.h"
 #include "agent/reconcilers/consul/keyring.h"
 #include "agent/reconcilers/consul/membership.h"
 #include "agent/reconcilers/consul/versions.h"
+#include "agent/reconcilers/shared/damaged_state.h"
 #include "common/reasons/docker.h"
 #include "common/strings.h"
 
 namespace skep::agent::consul {
 namespace {
 
+/// Lets Docker try again before Consul's data is taken for damaged.
+constexpr Duration kResetDelay{3'000};
 constexpr std::string_view kNoRaftStateHint =
     "; this node has no Raft state to recover from, so bring back an excluded node";
 
@@ -46,16 +51,43 @@ Change remove_for_restart(std::string description) {
           .disruptive = true};
 }
 
-/// Consul does not fsync its node ID. A power cut in its first 30 s leaves the file empty, and
-/// Consul then exits at every start (1.8.7). Such a new server holds no data that the others lack.
-std::optional<Change> reset_invalid_node_id(const Facts& facts) {
-  const bool id_invalid =
-      !facts.log.empty() && facts.log.back().find("node-id is invalid") != std::string::npos;
-  if (!facts.has_id || !id_invalid) return std::nullopt;
+/// The node keeps a valid ID, because the catalog reserves its name for that one.
+Change set_data_aside(const Facts& facts) {
   const std::string directory(kDataDirectory);
-  return Change{.description = "set Consul's data aside: its node ID is corrupt",
-                .effect = RunTool{.argv = {"mv", "--no-target-directory", "--backup=numbered",
-                                           directory, directory + ".aside"}}};
+  Change change{.description = "set Consul's data aside",
+                .effect = docker::remove_container(std::string(kContainer)),
+                .restores_service = true,
+                .followed_by = {move_aside(directory)}};
+  if (!protocol::is_uuid(facts.node_id)) return change;
+  change.followed_by.emplace_back(MakeDirectory{directory, 0700, kConsulUser});
+  change.followed_by.emplace_back(
+      ReplaceFile{directory + "/node-id", facts.node_id, 0640, kConsulUser});
+  return change;
+}
+
+bool blames_data(const std::string& report) {
+  constexpr std::array kParts{"/consul/data", "start Raft",   "/raft",     "/bolt",
+                              "node ID",      "service file", "check file"};
+  return !is_host_error(report) &&
+         std::ranges::any_of(kParts, [&](const char* part) { return contains(report, part); });
+}
+
+Decision handle_crash_loop(const Facts& facts, const Desired& desired) {
+  const auto report = exit_report(facts.log);
+  const std::string cause = report.empty() ? "no log output" : report.front();
+  // Consul does not fsync its node ID. A power cut in its first 30 s leaves the file empty, and
+  // Consul then exits at every start (1.8.7). Such a new server holds no data that the others lack.
+  if (facts.has_id && facts.node_id.empty() && contains(cause, "node-id is invalid"))
+    return set_data_aside(facts);
+  Wait wait{
+      .reason = Reason::ConsulCrashLoop,
+      .message = "Consul keeps exiting: " + cause,
+      .explanation = {.fix = {"Check its log: skep logs " + desired.node + " --container consul"}}};
+  if (!blames_data(join(report, "\n"))) return wait;
+  wait.explanation = reset_advice("Consul");
+  if (desired.consul.may_reset)
+    wait.on_timeout = TimeoutAction{kResetDelay, set_data_aside(facts), /*exponential=*/true};
+  return wait;
 }
 
 /// Returns whether the container has to be recreated. The list of servers matters to a running
@@ -97,12 +129,7 @@ Result<Decision> ensure_container(const Facts& facts, const Desired& desired) {
     return remove_for_restart("remove the Consul container to apply its new configuration");
   }
   if (auto change = clear_rejoin_check(facts)) return *std::move(change);
-  if (status == "restarting") {
-    if (auto change = reset_invalid_node_id(facts)) return *std::move(change);
-    return Wait{.reason = Reason::ConsulCrashLoop,
-                .message = "Consul keeps exiting: " +
-                           (facts.log.empty() ? "no log output" : facts.log.back())};
-  }
+  if (status == "restarting") return handle_crash_loop(facts, desired);
   if (status != "running") {
     return Change{.description = "start Consul", .effect = docker::start_container(name)};
   }

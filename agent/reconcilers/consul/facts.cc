@@ -6,14 +6,13 @@
 #include "agent/clients/json.h"
 #include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
+#include "agent/reconcilers/shared/damaged_state.h"
 #include "common/ipv4.h"
 #include "common/strings.h"
 
 namespace skep::agent::consul {
 namespace {
 
-// Enough to show why Consul exited.
-constexpr std::uint32_t kLogLines = 5;
 // Serf's member status codes.
 constexpr int kAlive = 1;
 constexpr int kFailed = 4;
@@ -138,7 +137,7 @@ std::vector<Effect> probes(const protocol::ConsulSpec& spec) {
           ReadFile{.path = std::string(kPeersPath)},
           ListDirectory{.path = data},
           docker::inspect_container(name),
-          docker::get_logs(name, kLogLines),
+          docker::get_logs(name, kExitLogLines),
           get({}, "/v1/status/leader"),
           get(recovery_token, "/v1/agent/self"),
           get(recovery_token, "/v1/agent/members"),

@@ -4,6 +4,7 @@
 
 #include "agent/clients/json.h"
 #include "agent/reconcilers/docker/engine/cluster_store.h"
+#include "agent/reconcilers/docker/engine/damage.h"
 #include "agent/reconcilers/docker/engine/drop_in.h"
 #include "agent/reconcilers/docker/engine/rollback.h"
 #include "agent/reconcilers/shared/start_attempts.h"
@@ -149,7 +150,10 @@ Result<Decision> ensure_running(const Facts& facts, const Desired& desired,
     first.restores_service = true;
     return first;
   }
-  if (is_stopped(facts.service)) return start_docker(facts, desired);
+  if (is_stopped(facts.service)) {
+    const Change start = start_docker(facts, desired);
+    return repair_damage(facts, desired, start).value_or(start);
+  }
   if (auto step = unblock_store(facts, desired)) return *std::move(step);
   // A deadlocked daemon does not recover by itself.
   if (!facts.info && desired.hung && facts.service.active == "active") {

@@ -20,8 +20,9 @@ struct Desired {
   bool down = false;
   bool hung = false;  // Requests have timed out for kDockerHangTimeout.
   std::optional<DockerRestart> restart{};
-  Secret environment{};     // The contents of Paths::environment, which may be empty.
-  bool uses_store = false;  // See cluster_store.h.
+  Secret environment{};          // The contents of Paths::environment, which may be empty.
+  bool uses_store = false;       // See cluster_store.h.
+  bool may_reset_swarm = false;  // See damage.h.
 };
 
 }  // namespace skep::agent::engine

@@ -24,7 +24,8 @@ EngineReconciler::EngineReconciler(const Context& context)
                .hung = context.docker_hung,
                .restart = context.docker_restart,
                .environment = environment_file(context.spec),
-               .uses_store = context.spec.consul.store.enabled} {}
+               .uses_store = context.spec.consul.store.enabled,
+               .may_reset_swarm = context.spec.swarm.may_reset} {}
 
 std::vector<Effect> EngineReconciler::follow_up_probes(
     std::span<const EffectResult> results) const {

@@ -1,6 +1,7 @@
 #include "agent/reconcilers/docker/engine/rollback.h"
 
 #include "agent/effects/results.h"
+#include "agent/reconcilers/shared/damaged_state.h"
 #include "common/reasons/docker.h"
 #include "common/strings.h"
 
@@ -24,7 +25,8 @@ bool is_rejected(const Facts& facts, const std::string& options) {
 std::optional<RunTool> complaint_probe(const Facts& facts, const Desired& desired) {
   if (desired.down) return std::nullopt;
   if (facts.service.active == "failed")
-    return RunTool{.argv = {"journalctl", "--identifier=dockerd", "--output=cat", "--lines=1"}};
+    return RunTool{.argv = {"journalctl", "--identifier=dockerd", "--output=cat",
+                            "--lines=" + std::to_string(kExitLogLines)}};
   if (!facts.info || parse_leading_integer<int>(facts.info->version) < kFirstValidatingVersion)
     return std::nullopt;
   const std::string options = desired_options(facts, desired);
@@ -35,8 +37,11 @@ std::optional<RunTool> complaint_probe(const Facts& facts, const Desired& desire
 
 std::string read_complaint(const EffectResult& result) {
   const auto tool = as<ToolResult>(result);
+  if (!tool || tool->status != 0) return tool ? trim(tool->err) : "";
   // A successful validation prints only to stderr.
-  return !tool ? "" : trim(tool->status == 0 ? tool->out : tool->err);
+  const std::vector<std::string> log = split_lines(tool->out);
+  const auto report = exit_report(log);
+  return join(report, "\n");
 }
 
 std::optional<Change> detect_rejection(const Facts& facts, const std::string& options,

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "agent/reconcilers/docker/swarm/requests.h"
+#include "agent/reconcilers/shared/damaged_state.h"
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/json.h"
 #include "common/reasons/docker.h"
@@ -40,10 +41,10 @@ std::string timestamp_after(const std::string& text, std::string_view marker) {
 /// retry, so a restart would only stop MariaDB.
 Wait await_swarm_restart(const Facts& facts, const Desired& desired) {
   const std::string failure = "Docker's swarm component failed (" + facts.info.swarm_error + ")";
-  const Explanation advice{
-      .fix = {"If this persists, check that Docker's disk has free space.",
-              "If it does and other managers are running, make this node rejoin: " +
-                  leave_command(desired)}};
+  const bool damaged = !is_host_error(facts.info.swarm_error);
+  const Explanation advice =
+      damaged ? reset_advice("the swarm")
+              : Explanation{.fix = {"skep ssh " + desired.node + " -- df -h " + facts.info.root}};
   // Without `progress`, so that the timeout below starts only when the member has stopped.
   if (facts.member && facts.member->running()) {
     return {.reason = Reason::SwarmComponentFailed,
@@ -51,12 +52,14 @@ Wait await_swarm_restart(const Facts& facts, const Desired& desired) {
             .explanation = advice};
   }
   const std::string seconds = std::to_string(kSwarmRestartTimeout / std::chrono::seconds(1));
+  const Change restart =
+      damaged && desired.swarm.may_reset
+          ? set_docker_state_aside("set the swarm's state aside", facts.info.root + "/swarm")
+          : restart_docker("restart Docker: its swarm component did not start");
   return {.reason = Reason::SwarmComponentFailed,
           .message = failure + "; Docker will be restarted after " + seconds + " s",
           .explanation = advice,
-          .on_timeout =
-              TimeoutAction{kSwarmRestartTimeout,
-                            restart_docker("restart Docker: its swarm component did not start")},
+          .on_timeout = TimeoutAction{kSwarmRestartTimeout, restart},
           .progress = {facts.info.swarm_error}};
 }
 

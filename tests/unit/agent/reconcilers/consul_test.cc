@@ -265,6 +265,27 @@ TEST(ConsulDecideTest, SetsDataAsideIfNodeIdIsCorrupt) {
   EXPECT_EQ(message(), "") << "an unrelated error";
 }
 
+TEST(ConsulDecideTest, SetsDamagedDataAsideOnlyWithConsent) {
+  Desired desired;
+  desired.consul.image = "skep/consul:1";
+  desired = complete(std::move(desired));
+  Facts facts;
+  facts.config = desired.config;
+  facts.keyrings.fill({""});
+  facts.container = docker::Container{.status = "restarting", .labels = desired.container.labels};
+  const auto wait_after = [&](const std::string& error) {
+    facts.log = {"Starting Consul agent", error, "[INFO]  agent: Exit code: code=1"};
+    return std::get<Wait>(*decide(facts, desired));
+  };
+  const std::string damage = "Failed to start Raft: invalid database";
+  EXPECT_THAT(wait_after(damage).message, HasSubstr(damage));
+  EXPECT_FALSE(wait_after(damage).on_timeout);
+  desired.consul.may_reset = true;
+  EXPECT_TRUE(wait_after(damage).on_timeout);
+  EXPECT_FALSE(wait_after("Failed to start Raft: no space left on device").on_timeout);
+  EXPECT_FALSE(wait_after("Error parsing consul.json").on_timeout);
+}
+
 TEST_F(ConsulTest, ConfigChangeIsDisruptive) {
   bring_up();
   auto context = support::context_of(0);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "agent/reconcilers/docker/engine/cluster_store.h"
+#include "agent/reconcilers/docker/engine/damage.h"
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "agent/reconcilers/docker/engine/rollback.h"
 #include "agent/reconcilers/docker/swarm/address_pool.h"
@@ -153,6 +154,37 @@ TEST(EngineDecide, RecognizesABuildWithoutStores) {
   EXPECT_EQ(reason("discovery initialization failed (discovery service not supported)"),
             Reason::EngineLacksClusterStore);
   EXPECT_NE(reason("error initializing graphdriver"), Reason::EngineLacksClusterStore);
+}
+
+/// Returns what is set aside after dockerd has exited with this log, or "wait" or "nothing".
+std::string repair_after(const std::string& log, bool may_reset_swarm = false) {
+  Facts facts;
+  facts.service.active = "failed";
+  facts.complaint = read_complaint(ToolResult{.out = log});
+  const auto step =
+      repair_damage(facts, {.docker_path = "/d", .may_reset_swarm = may_reset_swarm}, {});
+  if (!step || std::holds_alternative<Wait>(*step)) return step ? "wait" : "nothing";
+  return std::get<RunTool>(std::get<Change>(*step).followed_by.at(1)).argv.at(3);
+}
+
+TEST(EngineDamageTest, SetsAsideOnlyWhatTheLastStartFailedOn) {
+  const std::string network = "Error initializing network controller: invalid database\n";
+  EXPECT_EQ(repair_after(network), "/d/network/files/local-kv.db");
+  EXPECT_EQ(repair_after("Couldn't create reference store repository: EOF\n"),
+            "/d/image/overlay2/repositories.json");
+  EXPECT_EQ(repair_after(network + "unable to configure the Docker daemon\n"), "nothing");
+  EXPECT_EQ(repair_after("Error initializing network controller: iptables not found\n"), "nothing");
+  EXPECT_EQ(repair_after("Error starting cluster component: no space left on device\n", true),
+            "nothing");
+}
+
+TEST(EngineDamageTest, SetsTheSwarmAsideOnlyWithConsent) {
+  const std::string panic =
+      "panic: runtime error: makeslice: len out of range\n"
+      "created by github.com/docker/swarmkit/node.(*Node).runManager\n"
+      "\t/src/github.com/docker/swarmkit/node/node.go:1033 +0x53b\n";
+  EXPECT_EQ(repair_after(panic), "wait");
+  EXPECT_EQ(repair_after(panic, true), "/d/swarm");
 }
 
 TEST_F(EngineTest, RestartsDaemonIfOnlySwarmHangs) {
