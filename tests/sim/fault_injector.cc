@@ -3,6 +3,8 @@
 #include <limits>
 #include <utility>
 
+#include "protocol/encoding/state_file.h"
+
 namespace skep::sim {
 
 using namespace std::chrono_literals;
@@ -53,6 +55,8 @@ void FaultInjector::start() {
   schedule(Fault::TablesDamaged, [this] { damage_tables(random_node()); });
   schedule(Fault::SchemaDiffers, [this] { add_local_table(random_node()); });
   schedule(Fault::MemberSlow, [this] { slow_down_member(random_node()); });
+  schedule(Fault::ConsulDamaged, [this] { damage_consul(random_node()); });
+  schedule(Fault::AgentStateLost, [this] { damage_agent_state(random_node()); });
 }
 
 void FaultInjector::schedule(Fault fault, std::function<void()> callback) {
@@ -235,6 +239,21 @@ void FaultInjector::add_local_table(const NodeId& node) {
   });
 }
 
+void FaultInjector::damage_consul(const NodeId& node) {
+  if (!datacenter_.cluster.galera.is_synced(node) || !datacenter_.cluster.consul.damage(node))
+    return;
+  env_.trace.log(node.value, "Consul's Raft log is damaged");
+  datacenter_.machine(node).crash_consul();
+  datacenter_.cluster.galera.crash(node);
+}
+
+void FaultInjector::damage_agent_state(const NodeId& node) {
+  if (!datacenter_.cluster.galera.is_synced(node)) return;
+  env_.trace.log(node.value, "the agent's state is damaged");
+  datacenter_.agents().at(node)->kill();
+  datacenter_.machine(node).host().files().write(protocol::kStatePath, "{");
+}
+
 /// Sends a teardown and wipe request from another coordinator. The agent must reject it.
 void FaultInjector::send_foreign_spec(const NodeId& node) {
   AgentProcess& agent = *datacenter_.agents().at(node);
@@ -247,6 +266,7 @@ void FaultInjector::send_foreign_spec(const NodeId& node) {
   assign.instance = InstanceId("00000000000000ff");
   if (env_.rng.percent(20)) assign.spec.cluster = ClusterId("00000000000c1aff");
   assign.generation += env_.rng.below(100);
+  assign.confirms_term = false;  // The other nodes would refuse this coordinator.
   assign.spec.down = true;
   assign.spec.wipe_data = true;
   agent.receive_foreign_spec(assign);

@@ -35,6 +35,8 @@ class FaultInjector {
   void slow_down_member(const NodeId& node);
   void damage_tables(const NodeId& node);
   void add_local_table(const NodeId& node);
+  void damage_consul(const NodeId& node);
+  void damage_agent_state(const NodeId& node);
   void send_foreign_spec(const NodeId& node);
 
   World& world_;

@@ -314,6 +314,11 @@ void SimMachine::kill_frozen_member() {
   emit_container_events();
 }
 
+void SimMachine::crash_consul() {
+  docker_.crash("consul", 1);
+  emit_container_events();
+}
+
 void SimMachine::shut_member_down() {
   if (cluster_.links.is_frozen(node_) ||
       !(cluster_.galera.is_synced(node_) || cluster_.galera.is_arbitrating(node_)))

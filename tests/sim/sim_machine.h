@@ -102,6 +102,7 @@ class SimMachine : public Machine {
   bool has_file_from_before_restore(const std::string& name) const;
   /// Shuts down a Synced member directly, bypassing Docker.
   void shut_member_down();
+  void crash_consul();
   void kill_frozen_member();
 
   /// The operator removes the host's quirk if `reason` points to it.

@@ -32,7 +32,8 @@ class TermFencing : public Checker {
   std::string check(const WorldState& world) override {
     for (const auto& [node, agent] : world.agents) {
       const protocol::PersistentState* state = agent->persistent_state();
-      if (state == nullptr) continue;
+      // The term that it learns next is compared with the one that it has lost.
+      if (state == nullptr || state->has_lost_term()) continue;
       const Authority now{state->cluster, state->term, state->instance};
       const Authority before = std::exchange(followed_[world.machines.at(node)->id()], now);
       if (now.cluster.empty()) continue;

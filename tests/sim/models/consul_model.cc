@@ -16,6 +16,8 @@ using Json = nlohmann::json;
 namespace {
 
 constexpr const char* kNodeIdPath = "/var/lib/skep/consul/node-id";
+constexpr const char* kRaftLogPath = "/var/lib/skep/consul/raft/raft.db";
+constexpr const char* kDamaged = "damaged";
 constexpr Duration kNodeIdSyncDelay{30'000};
 
 EffectResult ok(fakes::JsonText& json) {
@@ -117,10 +119,19 @@ void ConsulModel::lose_power(const NodeId& node) {
     instance.files->write(kNodeIdPath, "");
 }
 
+bool ConsulModel::damage(const NodeId& node) {
+  const auto intact = std::ranges::count_if(servers_, [&](const auto& entry) {
+    return entry.first != node && is_active_voter(entry.first);
+  });
+  if (!is_active_voter(node) || 2 * intact <= std::ssize(voters_)) return false;
+  servers_.at(node).files->write(kRaftLogPath, kDamaged);
+  kill(node);
+  return true;
+}
+
 void ConsulModel::forget_erased_state() {
   const auto copies = std::ranges::count_if(servers_, [&](const auto& entry) {
-    return voters_.contains(entry.second.address) &&
-           entry.second.files->read("/var/lib/skep/consul/raft/raft.db");
+    return voters_.contains(entry.second.address) && entry.second.files->read(kRaftLogPath);
   });
   if (copies > 0) return;
   voters_.clear();
@@ -130,6 +141,8 @@ void ConsulModel::forget_erased_state() {
 }
 
 std::string ConsulModel::startup_error(const NodeId& node) const {
+  if (servers_.at(node).files->read(kRaftLogPath) == kDamaged)
+    return "Failed to start Consul server: Failed to start Raft: invalid database";
   if (servers_.at(node).files->read(kNodeIdPath) != "") return "";
   return "==> failed to setup node ID: NodeID in /consul/data/node-id is invalid: length";
 }

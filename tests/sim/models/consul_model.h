@@ -33,6 +33,9 @@ class ConsulModel {
   void kill(const NodeId& node);
   /// May truncate the node-id file, which is not synced until 30 s after the first start.
   void lose_power(const NodeId& node);
+  /// Overwrites the Raft log of a voter, unless the others could not rebuild it. Returns whether
+  /// it has.
+  bool damage(const NodeId& node);
   /// Discards the replicated state if no voter has it on disk any more.
   void forget_erased_state();
   /// Returns the error with which Consul would fail to start, or "" if it can start.

@@ -82,6 +82,8 @@ constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::RotationAsked,        "rotation-asked",               1,       4},
     {Fault::RestoreAsked,         "restore-asked",                1,       4},
     {Fault::MemberSlow,           "member-slow",             15'000,  90'000},
+    {Fault::ConsulDamaged,        "consul-damaged",          20'000,  90'000},
+    {Fault::AgentStateLost,       "agent-state-lost",        20'000,  90'000},
 }};
 // clang-format on
 
@@ -143,7 +145,7 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
         (row.fault >= Fault::SchemaChanges && row.fault <= Fault::JoinerAhead) ||
         (row.fault > Fault::LedgerLost && row.fault < Fault::TakenDown) ||
         row.fault > Fault::Unattended;
-    const bool added_last = row.fault == Fault::LostVote || row.fault == Fault::MemberSlow;
+    const bool added_last = row.fault == Fault::LostVote || row.fault >= Fault::MemberSlow;
     Rng& source = added_last ? vote_rng : added_later ? side_rng : rng;
     const std::uint64_t rate = row.min_period + source.below(row.max_period - row.min_period + 1);
     const bool enabled = source.percent(enable_percent) && !fault_free;
@@ -151,6 +153,7 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
     const bool other_command = row.fault >= Fault::TakenDown || row.fault == Fault::SecondOperator;
     if ((!enabled && !is_boosted) || is_listed(options.disabled, row.fault)) continue;
     if (options.bring_up && other_command) continue;
+    if (row.fault >= Fault::ConsulDamaged && !is_boosted) continue;
     profile.rates[static_cast<std::size_t>(row.fault)] = is_boosted ? row.min_period : rate;
   }
   // These faults need a running cluster and therefore a long run. Keep such runs rare.

@@ -85,8 +85,12 @@ enum class Fault : std::uint8_t {
 
   // Injected like the timed faults above, in runs that have unattended periods.
   MemberSlow,  ///< A member causes flow control. If it is ejected, another may crash.
+
+  // Timed faults that damage what a node can rebuild.
+  ConsulDamaged,   ///< Consul's Raft log is overwritten, and the member is killed.
+  AgentStateLost,  ///< The agent's state file is overwritten.
 };
-inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::MemberSlow) + 1;
+inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::AgentStateLost) + 1;
 
 /// Returns the name that the command line uses for the fault.
 std::string_view fault_name(Fault fault);
