@@ -143,6 +143,8 @@ void HealthMonitor::set_context(Context context) {
     state_.schedule(ProbeId::DataDirectory, Tick{});
     state_.schedule(ProbeId::Disk, Tick{});
   }
+  // A resync checks the free space again once the member has stopped.
+  if (context.spec.galera.stopped && !state_.context.spec.galera.stopped) probe_volumes_now();
   state_.context = std::move(context);
   has_context_ = true;
   set_stage(state_.stage);

@@ -29,9 +29,10 @@ Error repeated_copy_error(const StepInput& input, const NodeId& donor) {
   return {Code::Unavailable,
           "the copy from " + donor.value + " keeps failing",
           Reason::MemberCrashLoop,
-          {.cause = "The donor may be unable to read its own files.",
+          {.cause = "The donor may be down, or unable to read its own files.",
            .evidence = input.node->donor_log.lines,
-           .fix = {"skep ssh " + donor.value + " -- tail " + input.config.disk.mysql_path +
+           .fix = {"skep why " + donor.value,
+                   "skep ssh " + donor.value + " -- tail " + input.config.disk.mysql_path +
                        "/data/mariabackup.backup.log",
                    "skep logs " + input.name.value,
                    "skep resync " + input.name.value + " --from DONOR  # try another donor"}}};
