@@ -241,16 +241,23 @@ TEST_F(ConsulTest, RecreatesRemovedContainer) {
   EXPECT_EQ(host.docker.containers.at("consul").status, "running");
 }
 
-/// A power failure in Consul's first half minute.
-TEST(ConsulDecideTest, SetsDataAsideIfNodeIdIsCorrupt) {
+class ConsulCrashLoopTest : public testing::Test {
+ protected:
+  ConsulCrashLoopTest() {
+    desired.consul.image = "skep/consul:1";
+    desired = complete(std::move(desired));
+    facts.config = desired.config;
+    facts.keyrings.fill({""});
+    facts.container = docker::Container{.status = "restarting", .labels = desired.container.labels};
+  }
+
   Desired desired;
-  desired.consul.image = "skep/consul:1";
-  desired = complete(std::move(desired));
   Facts facts;
-  facts.config = desired.config;
+};
+
+/// A power failure in Consul's first half minute.
+TEST_F(ConsulCrashLoopTest, SetsDataAsideIfNodeIdIsCorrupt) {
   facts.has_id = true;
-  facts.keyrings.fill({""});
-  facts.container = docker::Container{.status = "restarting", .labels = desired.container.labels};
   facts.log = {"==> failed to setup node ID: NodeID in /consul/data/node-id is invalid: length"};
   const auto message = [&] {
     const auto decision = decide(facts, desired);
@@ -265,14 +272,7 @@ TEST(ConsulDecideTest, SetsDataAsideIfNodeIdIsCorrupt) {
   EXPECT_EQ(message(), "") << "an unrelated error";
 }
 
-TEST(ConsulDecideTest, SetsDamagedDataAsideOnlyWithConsent) {
-  Desired desired;
-  desired.consul.image = "skep/consul:1";
-  desired = complete(std::move(desired));
-  Facts facts;
-  facts.config = desired.config;
-  facts.keyrings.fill({""});
-  facts.container = docker::Container{.status = "restarting", .labels = desired.container.labels};
+TEST_F(ConsulCrashLoopTest, SetsDamagedDataAsideOnlyWithConsent) {
   const auto wait_after = [&](const std::string& error) {
     facts.log = {"Starting Consul agent", error, "[INFO]  agent: Exit code: code=1"};
     return std::get<Wait>(*decide(facts, desired));
