@@ -39,7 +39,9 @@ struct PersistentState {
   std::uint64_t recovery_generation = 0;
   std::uint64_t credential_revision = 0;  // That of the last accepted spec.
   Epoch restore_epoch = 0;                // The highest RestoreSpec::epoch that was accepted.
+  std::uint64_t revision = 0;             // The highest Assign::revision in `term`.
 
+  LedgerVersion ledger_version() const { return {term, revision}; }
   /// Returns whether the state was damaged, and has been rebuilt from the stored spec.
   bool has_lost_term() const { return !cluster.empty() && term == 0; }
   bool operator==(const PersistentState&) const = default;
@@ -86,6 +88,10 @@ struct Assign {
   bool reconcile_now = false;  // Run all reconcilers even if the spec is unchanged (`skep up`).
   /// Set for an agent that has lost its term, once the other nodes show that `term` is current.
   bool confirms_term = false;
+  std::uint64_t revision = 0;  // As in LedgerVersion. It can rise without a new `generation`.
+  /// Set while a standby takes over: the version of its copy. An agent that has seen a later one
+  /// refuses the new term.
+  std::optional<LedgerVersion> takeover_from{};
   bool operator==(const Assign&) const = default;
 };
 

@@ -28,6 +28,7 @@ void fields(M& m, F&& f) {
   f("seqno_reset_epoch", m.seqno_reset_epoch);
   f("credential_revision", m.credential_revision);
   f("restore_epoch", m.restore_epoch);
+  f("revision", m.revision);
 }
 
 template <Is<HostFacts> M, typename F>
@@ -58,6 +59,12 @@ void fields(M& m, F&& f) {
   f("lifetime_ms", m.lifetime);
 }
 
+template <Is<LedgerVersion> M, typename F>
+void fields(M& m, F&& f) {
+  f("term", m.term);
+  f("revision", m.revision);
+}
+
 template <Is<Assign> M, typename F>
 void fields(M& m, F&& f) {
   f("term", m.term);
@@ -67,6 +74,8 @@ void fields(M& m, F&& f) {
   f("permit", m.permit);
   f("reconcile_now", m.reconcile_now);
   f("confirms_term", m.confirms_term);
+  f("revision", m.revision);
+  f("takeover_from", m.takeover_from);
 }
 
 template <Is<Position> M, typename F>
@@ -522,6 +531,8 @@ void fields(M& m, F&& f) {
   f("failing_probes", m.failing_probes);
   f("live_import", m.live_import);
   f("stall", m.stall);
+  f("ledger", m.ledger);
+  f("instance", m.instance);
 }
 
 template <Is<LogLines> M, typename F>
@@ -814,6 +825,7 @@ void fields(M& m, F&& f) {
   f("sentinel", m.sentinel);
   f("fast_failover", m.fast_failover);
   f("converts_tables", m.converts_tables);
+  f("segment", m.segment);
   f("run", m.run);
   f("stopped", m.stopped);
   f("donors", m.donors);
@@ -867,6 +879,7 @@ template <Is<FirewallSpec> M, typename F>
 void fields(M& m, F&& f) {
   f("enabled", m.enabled);
   f("clients", m.clients);
+  f("blocked", m.blocked);
 }
 
 template <Is<NodeSpec> M, typename F>

@@ -135,6 +135,14 @@ struct FailingProbe {
   bool operator==(const FailingProbe&) const = default;
 };
 
+/// A point in the history of the coordinator's ledger. Later ones compare greater.
+struct LedgerVersion {
+  Term term = 0;
+  /// Counts the ledger's lasting changes. It stays 0 in a cluster that has never had a standby.
+  std::uint64_t revision = 0;
+  auto operator<=>(const LedgerVersion&) const = default;
+};
+
 /// Agent to coordinator: a complete health sample, never a delta.
 struct Health {
   std::string boot_id;
@@ -170,6 +178,9 @@ struct Health {
   /// Set during a live import, while the member is part of the Primary Component.
   std::optional<ImportStatus> live_import{};
   StallReport stall{};
+  /// The ledger that the agent follows, according to its PersistentState on disk.
+  LedgerVersion ledger{};
+  InstanceId instance{};
   bool operator==(const Health&) const = default;
 };
 

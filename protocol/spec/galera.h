@@ -77,8 +77,14 @@ struct GaleraSpec {
   /// A request counter. When it increases, the agent determines the UUID and seqno of its data
   /// again. It is unrelated to the spec's Generation.
   std::uint64_t recovery_generation = 0;
-  bool publish = true;  // If false, clients can connect only on the overlay network.
+  bool publish = true;        // If false, clients can connect only on the overlay network.
+  std::uint32_t segment = 0;  // gmcast.segment, from 1 to 255. 0 if the nodes have no zones.
   bool operator==(const GaleraSpec&) const = default;
 };
+
+/// Returns the provider option for `segment`, or "" if that is 0.
+inline std::string segment_option(const GaleraSpec& galera) {
+  return galera.segment == 0 ? "" : "gmcast.segment=" + std::to_string(galera.segment);
+}
 
 }  // namespace skep::protocol
