@@ -23,10 +23,13 @@
 #include "agent/runtime/executor/docker.h"
 #include "agent/runtime/host_facts.h"
 #include "agent/runtime/inspect/dialogue.h"
+#include "agent/runtime/presence.h"
 #include "agent/runtime/relay.h"
 #include "agent/runtime/uninstall.h"
+#include "agent/runtime/witness.h"
 #include "common/files.h"
 #include "common/log.h"
+#include "common/strings.h"
 #include "common/time.h"
 #include "protocol/limits.h"
 
@@ -63,7 +66,8 @@ constexpr const char* kUsage =
     "Commands (the coordinator runs these over SSH):\n"
     "  enroll     Write the agent's configuration, keys and systemd unit. Requires\n"
     "             --node NAME --cluster ID --endpoint URL --coordinator-key KEY\n"
-    "  relay      Connect the agent's socket to stdin and stdout\n"
+    "  relay      Connect the agent's socket to stdin and stdout. Takes the coordinator's TERM\n"
+    "  witness    Print every second which coordinator manages this node. Takes --standby\n"
     "  disks      List this host's disks for `skep disk give`\n"
     "  uninstall  Remove Skep from this host. Requires CLUSTER_ID TERM [--wipe-data]\n"
     "  inspect    Answer the requests of `skep check` on stdin. Changes nothing\n"
@@ -177,10 +181,24 @@ int run_enroll(std::span<const std::string_view> arguments) {
   return 0;
 }
 
-int run_relay() {
+Result<void> relay_for(Term term) {
+  ASSIGN_OR_RETURN(auto presence, Presence::open(Paths{}.presence()));
+  RETURN_IF_ERROR(presence.announce_coordinator(term));
+  return relay(Paths{}.relay(), STDIN_FILENO, STDOUT_FILENO, kRelayTimeout,
+               [&] { return presence.has_coordinator(term + 1); });
+}
+
+/// Skep 1.0 passes no term.
+int run_relay(std::span<const std::string_view> arguments) {
   ::signal(SIGPIPE, SIG_IGN);
-  auto result = relay(Paths{}.relay(), STDIN_FILENO, STDOUT_FILENO, kRelayTimeout);
+  const auto result =
+      relay_for(arguments.empty() ? 0 : parse_integer<Term>(arguments[0]).value_or(0));
   return result ? 0 : report_failure(result.error());
+}
+
+int run_witness(std::span<const std::string_view> arguments) {
+  const bool for_standby = !arguments.empty() && arguments[0] == "--standby";
+  return report_failure(witness(Paths{}, STDOUT_FILENO, for_standby).error());
 }
 
 int run_disks() {
@@ -212,7 +230,8 @@ int run(std::span<const std::string_view> arguments) {
   if (arguments.empty()) return serve();
   if (arguments[0] == "--version") return print_version();
   if (arguments[0] == "enroll") return run_enroll(arguments.subspan(1));
-  if (arguments[0] == "relay") return run_relay();
+  if (arguments[0] == "relay") return run_relay(arguments.subspan(1));
+  if (arguments[0] == "witness") return run_witness(arguments.subspan(1));
   if (arguments[0] == "inspect") return run_inspect();
   if (arguments[0] == "disks") return run_disks();
   if (arguments[0] == "uninstall") return run_uninstall(arguments.subspan(1));

@@ -186,6 +186,8 @@ void Core::State::send_health(Now now) {
   const auto since_boot = static_cast<std::uint64_t>(now.tick.time_since_epoch().count());
   health.sequence = health_sequence = std::max(health_sequence + 1, since_boot);
   health.generation = generation;
+  health.ledger = persistent_state.ledger_version();
+  health.instance = persistent_state.instance;
   health.stage = loop.stage();
   health.clock_offset = loop.clock_offset();
   send(std::move(health));

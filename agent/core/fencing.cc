@@ -39,7 +39,11 @@ Result<void> check_authority(const PersistentState& state, const Assign& assign)
     return refusal(Reason::LedgerOutdated,
                    "the spec predates a restore, and would bring back the replaced data");
   }
-  if (assign.term > state.term) return {};
+  if (assign.term > state.term) {
+    if (!assign.takeover_from || state.ledger_version() <= *assign.takeover_from) return {};
+    return refusal(Reason::LedgerOutdated,
+                   "the standby's copy of the state lacks a change that this node has seen");
+  }
   if (assign.instance != state.instance) {
     return refusal(Reason::TermConflict,
                    "a coordinator with another copy of the ledger manages this node");
@@ -60,9 +64,9 @@ auto position_inputs(const GaleraSpec& galera) {
 
 /// The same for the firewall reconciler, apart from the fields that affect all reconcilers.
 auto firewall_inputs(const NodeSpec& spec) {
-  return std::tie(spec.firewall.clients, spec.galera.client_port, spec.galera.publish,
-                  spec.endpoint.writer_port, spec.endpoint.reader_port, spec.endpoint.virtual_ip,
-                  spec.endpoint.bridge_address);
+  return std::tie(spec.firewall.clients, spec.firewall.blocked, spec.galera.client_port,
+                  spec.galera.publish, spec.endpoint.writer_port, spec.endpoint.reader_port,
+                  spec.endpoint.virtual_ip, spec.endpoint.bridge_address);
 }
 
 }  // namespace
@@ -85,6 +89,7 @@ Result<PersistentState> accept_assign(const PersistentState& state, const NodeId
   next.term = assign.term;
   next.instance = assign.instance;
   next.generation = assign.generation;
+  next.revision = std::max(assign.revision, assign.term == state.term ? state.revision : 0);
   next.credential_revision = assign.spec.credential_revision;
   next.restore_epoch = assign.spec.restore.epoch;
   // The promised epoch never decreases. A spec with a lower epoch is accepted but cannot bootstrap.
@@ -138,6 +143,7 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   rest.image_sources = before.image_sources;
   rest.endpoint = before.endpoint;
   rest.firewall.clients = before.firewall.clients;
+  rest.firewall.blocked = before.firewall.blocked;
   // The pin matters only to an installation that has yet to begin.
   rest.packages.pinned_versions = before.packages.pinned_versions;
   // These fields matter mainly to routing, which is not a reconciler.

@@ -18,8 +18,9 @@ namespace skep::agent {
 ///
 /// Fails with Code::Refused and one of the reasons MalformedMessage, WrongNode, WrongCluster,
 /// StaleTerm, TermConflict (the same term from another ledger instance), StaleGeneration,
-/// LedgerOutdated (the spec predates a restore), AgentStateUnreadable (the node has lost its term,
-/// and `assign` does not confirm it) or InvalidSpec. See protocol/README.md.
+/// LedgerOutdated (the spec predates a restore, or a standby has missed a change),
+/// AgentStateUnreadable (the node has lost its term, and `assign` does not confirm it) or
+/// InvalidSpec. See protocol/README.md.
 Result<protocol::PersistentState> accept_assign(const protocol::PersistentState& state,
                                                 const NodeId& self, const protocol::Assign& assign);
 

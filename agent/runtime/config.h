@@ -9,6 +9,7 @@
 #include "common/ids.h"
 #include "common/result.h"
 #include "protocol/encoding/state_file.h"
+#include "protocol/report/witness.h"
 
 namespace skep::agent {
 
@@ -38,6 +39,8 @@ struct Paths {
   std::string applied_spec() const { return root + "/var/lib/skep/applied-spec"; }
   std::string unit() const { return root + "/etc/systemd/system/skep-agent.service"; }
   std::string relay() const { return root + "/run/skep/relay.sock"; }
+  std::string presence() const { return root + "/run/skep/presence"; }
+  std::string state_copy() const { return root + protocol::kStateCopyPath; }
 };
 
 /// Reads the state file, or returns nullopt on a new node. Fails with Reason::NodeStateUnsupported

@@ -70,18 +70,27 @@ bool forward_bytes(int from, int to) {
   return bytes_read > 0 && write_all(to, {buffer.data(), static_cast<std::size_t>(bytes_read)});
 }
 
-void forward_until_closed(int agent, int in, int out) {
+Error superseded_error() {
+  return {Code::Refused, "a newer coordinator manages this node"};
+}
+
+Result<void> forward_until_closed(int agent, int in, int out,
+                                  const std::function<bool()>& is_superseded) {
+  constexpr int kCheckIntervalMs = 1'000;
   std::array<pollfd, 2> fds{pollfd{agent, POLLIN, 0}, pollfd{in, POLLIN, 0}};
-  for (;;) {
-    if (::poll(fds.data(), fds.size(), -1) < 0 && errno != EINTR) return;
-    if (fds[0].revents != 0 && !forward_bytes(agent, out)) return;
-    if (fds[1].revents != 0 && !forward_bytes(in, agent)) return;
+  while (!is_superseded()) {
+    if (::poll(fds.data(), fds.size(), kCheckIntervalMs) < 0 && errno != EINTR) return {};
+    if (fds[0].revents != 0 && !forward_bytes(agent, out)) return {};
+    if (fds[1].revents != 0 && !forward_bytes(in, agent)) return {};
   }
+  return superseded_error();
 }
 
 }  // namespace
 
-Result<void> relay(const std::string& path, int in, int out, Duration timeout) {
+Result<void> relay(const std::string& path, int in, int out, Duration timeout,
+                   const std::function<bool()>& is_superseded) {
+  if (is_superseded()) return superseded_error();
   RETURN_IF_ERROR(make_directory(path.substr(0, path.rfind('/'))));
   ASSIGN_OR_RETURN(auto listening, listen_on(path));
   const SocketFileGuard guard(path);
@@ -95,8 +104,7 @@ Result<void> relay(const std::string& path, int in, int out, Duration timeout) {
   const Descriptor agent(::accept4(listening.get(), nullptr, nullptr, SOCK_CLOEXEC));
   if (!agent.is_open()) return errno_error(path);
   listening.close();
-  forward_until_closed(agent.get(), in, out);
-  return {};
+  return forward_until_closed(agent.get(), in, out, is_superseded);
 }
 
 }  // namespace skep::agent

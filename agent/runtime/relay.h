@@ -5,6 +5,7 @@
 
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "common/result.h"
@@ -15,6 +16,10 @@ namespace skep::agent {
 /// Waits for the agent to connect to the Unix socket `path`, then copies bytes from `in` to the
 /// agent and from the agent to `out` until either side closes. Fails with Code::TimedOut if the
 /// agent does not connect within `timeout`.
-Result<void> relay(const std::string& path, int in, int out, Duration timeout);
+///
+/// The agent has only one connection. The relay therefore gives it up, and fails with
+/// Code::Refused, within a second after `is_superseded` has begun to return true.
+Result<void> relay(const std::string& path, int in, int out, Duration timeout,
+                   const std::function<bool()>& is_superseded);
 
 }  // namespace skep::agent

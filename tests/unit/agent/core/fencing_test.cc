@@ -43,6 +43,25 @@ TEST(Fencing, RejectsASpecFromBeforeARestoreEvenInANewTerm) {
   EXPECT_EQ(accept_assign(state, self, assign).error().reason, Reason::LedgerOutdated);
 }
 
+TEST(Fencing, RefusesAStandbyWhoseCopyHasMissedARevision) {
+  const NodeId self("sw1");
+  protocol::Assign assign{.term = 1, .instance = InstanceId("i"), .generation = 1, .revision = 8};
+  assign.spec.node = self;
+  assign.spec.cluster = ClusterId("c");
+  assign.spec.peers = {{.node = self}};
+  protocol::PersistentState state = *accept_assign({}, self, assign);
+  assign.revision = 7;  // A delayed message.
+  state = *accept_assign(state, self, assign);
+
+  assign.term = 2;
+  assign.takeover_from = {1, 7};
+  EXPECT_EQ(accept_assign(state, self, assign).error().reason, Reason::LedgerOutdated);
+  assign.takeover_from = {1, 8};
+  EXPECT_TRUE(accept_assign(state, self, assign));
+  assign.takeover_from.reset();  // The operator has decided, or most nodes have accepted.
+  EXPECT_EQ(accept_assign(state, self, assign)->ledger_version(), (protocol::LedgerVersion{2, 7}));
+}
+
 TEST(Fencing, RemembersItsLastBootstrapWithinATerm) {
   const NodeId self("sw1");
   protocol::Assign assign{.term = 1, .instance = InstanceId("i"), .generation = 1};

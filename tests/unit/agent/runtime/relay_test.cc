@@ -7,9 +7,12 @@
 #include <cstring>
 #include <thread>
 
+#include "agent/runtime/witness.h"
 #include "common/descriptor.h"
 #include "common/files.h"
+#include "common/sha256.h"
 #include "common/spawn.h"
+#include "protocol/encoding/state_file.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::agent {
@@ -37,6 +40,7 @@ class RelayTest : public testing::Test {
   }
 
   test::TempDirectory directory;
+  const std::function<bool()> never = [] { return false; };
   std::string path = directory / "run/relay.sock";
   Pipe to_relay = std::move(*make_pipe());
   Pipe from_relay = std::move(*make_pipe());
@@ -44,8 +48,9 @@ class RelayTest : public testing::Test {
 
 TEST_F(RelayTest, ForwardsBothWaysUntilTheSessionCloses) {
   Result<void> result;
-  std::thread relaying(
-      [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
+  std::thread relaying([&] {
+    result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}, never);
+  });
   const Descriptor agent = dial();
 
   ASSERT_EQ(::write(agent.get(), "hello", 5), 5);
@@ -62,8 +67,9 @@ TEST_F(RelayTest, ForwardsBothWaysUntilTheSessionCloses) {
 
 TEST_F(RelayTest, ReturnsWhenTheAgentDisconnects) {
   Result<void> result;
-  std::thread relaying(
-      [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
+  std::thread relaying([&] {
+    result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}, never);
+  });
   dial().close();
 
   relaying.join();
@@ -71,7 +77,7 @@ TEST_F(RelayTest, ReturnsWhenTheAgentDisconnects) {
 }
 
 TEST_F(RelayTest, TimesOutIfTheAgentDoesNotConnect) {
-  const auto result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{20});
+  const auto result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{20}, never);
 
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::TimedOut);
@@ -81,7 +87,8 @@ TEST_F(RelayTest, TimesOutIfTheAgentDoesNotConnect) {
 TEST_F(RelayTest, FailsIfTheSessionClosesBeforeTheAgentConnects) {
   to_relay.write.close();
 
-  const auto result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000});
+  const auto result =
+      relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}, never);
 
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::Unavailable);
@@ -89,8 +96,9 @@ TEST_F(RelayTest, FailsIfTheSessionClosesBeforeTheAgentConnects) {
 
 TEST_F(RelayTest, DoesNotRemoveTheSocketOfANewerRelay) {
   Result<void> result;
-  std::thread first(
-      [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
+  std::thread first([&] {
+    result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}, never);
+  });
   while (::access(path.c_str(), F_OK) != 0) std::this_thread::yield();
   ASSERT_EQ(::unlink(path.c_str()), 0);
   ASSERT_TRUE(replace_file(path, "newer relay"));
@@ -99,6 +107,51 @@ TEST_F(RelayTest, DoesNotRemoveTheSocketOfANewerRelay) {
   first.join();
 
   EXPECT_EQ(::access(path.c_str(), F_OK), 0);
+}
+
+TEST_F(RelayTest, GivesWayToAHigherTerm) {
+  Presence own = *Presence::open(directory / "run/presence");
+  ASSERT_TRUE(own.announce_coordinator(4));
+  Result<void> result;
+  std::thread relaying([&] {
+    result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000},
+                   [&] { return own.has_coordinator(5); });
+  });
+  const Descriptor agent = dial();
+  Presence other = *Presence::open(directory / "run/presence");
+  ASSERT_TRUE(other.announce_coordinator(4));
+  ASSERT_EQ(::write(agent.get(), "hello", 5), 5);
+  EXPECT_EQ(read_from(from_relay.read), "hello");
+
+  ASSERT_TRUE(other.announce_coordinator(5));
+  relaying.join();
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::Refused);
+}
+
+TEST(WitnessTest, ReportsTheStateAndWhoIsPresent) {
+  const test::TempDirectory directory;
+  const Paths paths{directory.path()};
+  const Presence presence = *Presence::open(paths.presence());
+  EXPECT_EQ(observe_coordinators(paths, presence), protocol::WitnessReport{});
+
+  ASSERT_TRUE(
+      replace_file(paths.state(),
+                   protocol::encode_state({.cluster = ClusterId("c"), .term = 2, .revision = 9})));
+  ASSERT_TRUE(replace_file(paths.state_copy(), "copy"));
+  std::optional<Presence> other = *Presence::open(paths.presence());
+  ASSERT_TRUE(other->announce_standby());
+  protocol::WitnessReport report = observe_coordinators(paths, presence);
+  EXPECT_EQ(report.version, (protocol::LedgerVersion{2, 9}));
+  EXPECT_EQ(report.copy_digest, sha256("copy"));
+  EXPECT_TRUE(report.has_standby);
+  EXPECT_FALSE(report.has_coordinator);
+
+  ASSERT_TRUE(other->announce_coordinator(0));
+  EXPECT_TRUE(observe_coordinators(paths, presence).has_coordinator);
+  other.reset();
+  report = observe_coordinators(paths, presence);
+  EXPECT_FALSE(report.has_coordinator || report.has_standby);
 }
 
 }  // namespace relay_test
