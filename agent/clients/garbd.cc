@@ -11,7 +11,8 @@ namespace skep::agent::garbd {
 std::string config_fingerprint(const protocol::NodeSpec& spec, const std::string& revision) {
   return docker::fingerprint(spec.galera.image + "\n" + spec.galera.cluster_name + "\n" +
                              spec.network.name + "\n" + revision +
-                             join(protocol::membership_timers(spec.galera.settings), ";"));
+                             join(protocol::membership_timers(spec.galera.settings), ";") +
+                             protocol::segment_option(spec.galera));
 }
 
 docker::ContainerSpec container(const protocol::NodeSpec& spec, const std::string& revision) {
@@ -22,6 +23,7 @@ docker::ContainerSpec container(const protocol::NodeSpec& spec, const std::strin
   options.emplace_back("pc.recovery=true");
   for (const std::string& timer : protocol::membership_timers(spec.galera.settings))
     options.push_back(timer);
+  if (spec.galera.segment != 0) options.push_back(protocol::segment_option(spec.galera));
   const std::string directory(kWorkDirectory);
   return {
       .image = spec.galera.image,

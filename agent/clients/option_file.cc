@@ -83,6 +83,7 @@ std::string merged_provider_options(const NodeSpec& spec) {
   for (const std::string& option : extra_provider_options(spec)) {
     if (!option.starts_with("gcache.size=")) all.push_back(option);
   }
+  if (spec.galera.segment != 0) all.push_back(protocol::segment_option(spec.galera));
   for (const std::string& option : tls_provider_options(spec.tls)) all.push_back(option);
   return join(all, ";");
 }

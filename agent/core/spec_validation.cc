@@ -54,6 +54,7 @@ void check_host_fields(const protocol::NodeSpec& spec, FieldChecker& check) {
   check("resolv.search", is_line, spec.resolv.search);
   check("resolv.upstream", is_address, spec.resolv.upstream);
   check("firewall.clients", is_subnet, spec.firewall.clients);
+  check("firewall.blocked", is_address, spec.firewall.blocked);
   check("http_proxy.url", is_url, spec.http_proxy.url.reveal());
   check("http_proxy.no_proxy", is_host_pattern, spec.http_proxy.no_proxy);
 }

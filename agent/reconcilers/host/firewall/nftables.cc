@@ -34,7 +34,15 @@ std::string nft_match(const Rule& rule) {
 
 Statements table_statements(const protocol::NodeSpec& spec, const std::vector<Rule>& allowed) {
   const std::string vxlan = fmt::format("udp dport {}", protocol::kVxlanPort);
-  Statements all{"ct state established,related accept", "iifname \"lo\" accept"};
+  Statements all;
+  // These come first, so that they also end established connections.
+  for (const std::string& address : spec.firewall.blocked) {
+    for (Rule& rule : restricted_traffic(spec)) {
+      rule.source = address;
+      all.push_back(nft_match(rule) + " counter drop");
+    }
+  }
+  all.insert(all.end(), {"ct state established,related accept", "iifname \"lo\" accept"});
   // VXLAN has no authentication, so a peer's address counts only on the interface that leads to it.
   all.push_back(vxlan + " fib saddr . iif oif missing counter drop");
   for (const Rule& rule : allowed) all.push_back(nft_match(rule) + " accept");

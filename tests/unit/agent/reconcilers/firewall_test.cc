@@ -102,6 +102,14 @@ TEST_F(FirewallTest, LeavesADisabledUfwAlone) {
   EXPECT_THAT(rules(), Not(HasSubstr("comment=")));
 }
 
+TEST_F(FirewallTest, BlocksAKeptMachineEvenAsAClientAndOnOpenConnections) {
+  context.spec.firewall.blocked = {"10.9.0.7"};
+  reconcile();
+  const std::string text = rules();
+  EXPECT_LT(text.find("saddr 10.9.0.7 ip daddr 10.77.0.11 tcp dport { 53, 2376, 3306,"),
+            text.find("ct state established"));
+}
+
 TEST_F(FirewallTest, FollowsAReplacedPeer) {
   add_firewalls(*host);
   reconcile();
