@@ -113,9 +113,10 @@ struct NodeConfig {
   std::string private_address;  // The address in network.private.
   std::string user = "root";
   std::uint16_t port = 22;
-  std::string key;   // The path of the SSH key, or of its public half if ssh-agent has it.
-  std::string disk;  // Such as "/dev/vdb". If empty, the only empty disk is used.
-  int line = 0;      // The node's line in skep.yaml, for messages.
+  std::string key;     // The path of the SSH key, or of its public half if ssh-agent has it.
+  std::string disk;    // Such as "/dev/vdb". If empty, the only empty disk is used.
+  std::string zone{};  // The failure domain. Either all nodes have one, or none.
+  int line = 0;        // The node's line in skep.yaml, for messages.
   /// The machine to order, in a type that only the provider knows. May be empty.
   std::any provider_settings{};
 
@@ -135,8 +136,33 @@ struct WatchConfig {
   std::string metrics = "127.0.0.1:9641";
   /// The pause between comparisons of all rows. With 0, changed tables are not compared either.
   Duration verify_data = std::chrono::days(7);
+  bool standby = false;  // Another machine runs `skep serve --standby`.
 
   bool operator==(const WatchConfig&) const = default;
+};
+
+/// The most that one machine may cost, in the currency of the provider's account.
+struct PriceLimit {
+  std::int64_t amount = 0;  // In ten-thousandths of the currency unit.
+  bool hourly = true;       // Or else monthly.
+  std::string text{};       // As written: "0.25/hour".
+};
+
+/// An existing host that may take the place of a lost one, with that node's SSH settings.
+struct SpareHost {
+  std::string address;
+  std::string private_address;
+  std::string zone{};
+};
+
+/// When and with what the service replaces a lost machine; see policy/maintenance/auto_replace.h.
+struct AutoReplaceConfig {
+  Duration after{0};  // 0 turns it off.
+  std::size_t per_day = 1;
+  PriceLimit max_price{};           // For a provider that bills.
+  std::vector<SpareHost> spares{};  // For existing hosts.
+
+  bool enabled() const { return after != Duration{0}; }
 };
 
 /// The web console of `skep serve`.
@@ -197,6 +223,9 @@ struct Config {
   BackupConfig backup{};
   ConsoleConfig console{};
   protocol::ImportSpec live_import{};  // From pki/import_login.h. Set when a run starts.
+  AutoReplaceConfig auto_replace{};
+  /// The IPv4 addresses of the coordinator's own machine. Set when a run starts.
+  std::vector<std::string> own_addresses{};
 };
 
 /// An error or warning about skep.yaml, printed as "FILE:LINE:COLUMN: KEY: MESSAGE".

@@ -3,10 +3,13 @@
 #include <algorithm>
 
 #include "common/machine_name.h"
+#include "common/strings.h"
 #include "coordinator/config/host_name.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/config/provider_schema.h"
 #include "coordinator/config/readers.h"
+#include "coordinator/config/zones.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator::config {
 namespace {
@@ -90,6 +93,7 @@ void read_node(Diagnostics& errors, const Tree& tree, std::size_t index,
     }
     section.read_choice("role", {"data", "arbitrator"},
                         [&](std::size_t n) { node.role = static_cast<NodeRole>(n); });
+    read_zone(section, node.zone);
     const Tree* disk = section.find("disk");
     if (disk != nullptr && section.read_scalar(*disk, section.full_key("disk"), node.disk) &&
         (!node.disk.starts_with("/dev/") || node.disk.ends_with('/') ||
@@ -110,6 +114,30 @@ void read_node(Diagnostics& errors, const Tree& tree, std::size_t index,
   config.nodes.push_back(std::move(node));
 }
 
+void check_zones(Diagnostics& errors, Diagnostics& warnings, Location location,
+                 const Config& config) {
+  std::vector<std::string> zones;
+  for (const NodeConfig& node : config.nodes) zones.push_back(node.zone);
+  if (std::ranges::all_of(zones, &std::string::empty)) return;
+  const auto options = protocol::option_value(config.galera.settings, protocol::kProviderOptions);
+  if (contains(options.value_or(""), "gmcast.segment"))
+    errors.add(location, "nodes", "zones set gmcast.segment; remove it from galera.settings");
+
+  if (const auto node = std::ranges::find(config.nodes, "", &NodeConfig::zone);
+      node != config.nodes.end()) {
+    errors.add({.line = node->line, .column = 1}, "nodes",
+               node->name.value + " has no zone; give one to every node, or to none");
+  } else if (const auto zone = find_dominant_zone(zones)) {
+    warnings.add(location, "nodes",
+                 "losing the zone " + *zone + " would stop the cluster: it has " +
+                     std::to_string(std::ranges::count(zones, *zone)) + " of " +
+                     std::to_string(zones.size()) + " votes. Each zone must have fewer than half");
+  } else if (config.max_servers == 1) {
+    warnings.add(location, "nodes",
+                 "with consul.servers: 1, losing one zone would stop Consul and the swarm");
+  }
+}
+
 /// The data nodes must outnumber the arbitrators, or a quorum could exist without any data.
 void check_roles(Diagnostics& errors, Location location, const Config& config) {
   const auto arbitrators =
@@ -122,6 +150,14 @@ void check_roles(Diagnostics& errors, Location location, const Config& config) {
 }
 
 }  // namespace
+
+void read_zone(Section& section, std::string& zone) {
+  section.read_string("zone", zone);
+  if (zone.empty() || is_host_name(zone)) return;
+  section.add_error(
+      *section.find("zone"), "zone",
+      "\"" + zone + "\" is not a valid name (lower-case letters, digits and hyphens)");
+}
 
 void read_nodes(Diagnostics& errors, const Tree* nodes, const ProviderSchema& provider,
                 Config& config) {
@@ -149,6 +185,7 @@ void check_nodes(Diagnostics& errors, Diagnostics& warnings, const Tree* nodes,
   const std::size_t count = config.nodes.size();
   if (nodes == nullptr || count == 0) return;
   check_roles(errors, nodes->location, config);
+  check_zones(errors, warnings, nodes->location, config);
   const std::string node_count = std::to_string(count) + " nodes";
   if (count == 1) {
     warnings.add(nodes->location, "nodes",

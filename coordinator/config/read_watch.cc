@@ -76,6 +76,12 @@ void read_watch(Section section, Config& config) {
   }
   read_listen_address(section, "metrics", watch.metrics);
   read_verify_data(section, watch.verify_data);
+  section.read_bool("standby", watch.standby);
+  if (watch.standby && config.capabilities.on_this_computer) {
+    section.add_error(
+        *section.find("standby"), "standby",
+        "only this computer can manage the machines of the " + config.provider + " provider");
+  }
   section.report_unknown_keys();
 }
 

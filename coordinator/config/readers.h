@@ -79,7 +79,11 @@ void read_console(Section section, Config& config);
 void read_nodes(Diagnostics& errors, const Tree* nodes, const ProviderSchema& provider,
                 Config& config);
 
-/// Checks the number of nodes.
+/// Reads the key `zone`.
+void read_zone(Section& section, std::string& zone);
+/// Requires the nodes, their host keys and the section `network` to have been read.
+void read_auto_replace(Section& top, Config& config);
+/// Checks the number of nodes, their roles and their zones.
 void check_nodes(Diagnostics& errors, Diagnostics& warnings, const Tree* nodes,
                  const Config& config);
 /// Reports images that do not suit the nodes, or are out of support. Requires the defaults.

@@ -102,6 +102,10 @@ constexpr const char* kCommon = R"(
 ## `auto` ejects it if at least three nodes remain.
 # slow_member: auto
 
+## The service can replace a machine that stays lost. By default, it only alerts.
+# auto_replace:
+#   after: off                     # or a time such as 30m; see skep.yaml(5) for what that needs
+
 ## Who may connect to the database. Skep sets up the nodes' firewalls accordingly.
 # client:
 #   allow: [10.0.9.0/24]           # example; by default the nodes' private network
