@@ -56,6 +56,7 @@ REASON(SchemasDiffer)  // The member's databases or their definitions differ fro
 REASON(TablesNotReplicated)  // Some tables do not use InnoDB.
 REASON(TablesWithoutPrimaryKey)  // Some tables have no primary key.
 REASON(CommittedRowsLost)  // The cluster came back below a seqno that was seen committed.
+REASON(ZoneHoldsQuorum)  // Losing one zone would cost a quorum. Subject: the zone.
 REASON(ConsulQuorumLost)  // At most half of the Consul servers are voters.
 REASON(ConsulVotersMissing)  // Consul has quorum, but some servers are missing.
 REASON(ConsulNoLeader)  // No Consul server reports that it is the leader.

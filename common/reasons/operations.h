@@ -29,6 +29,12 @@ REASON(PackageUpdateFailed)  // The package manager could not update the node.
 REASON(TaskFailed)  // A task failed, and no more specific reason applies.
 REASON(TaskTimedOut)  // A node did not report the result of a task in time.
 
+// Replacing machines.
+REASON(ReplacementDue)  // The node is gone, and the service will replace it.
+REASON(ReplacementHeld)  // The service should replace a node that is gone, but may not.
+REASON(MachineKept)  // A machine that was replaced automatically has not been discarded yet.
+REASON(MachineRunsCoordinator)  // The machine to destroy is the one that the coordinator runs on.
+
 // Settings and upgrades.
 REASON(SettingsRejected)  // MariaDB does not accept a new setting.
 REASON(SettingsRolledBack)  // A member did not start with the new settings.

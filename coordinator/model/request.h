@@ -80,7 +80,8 @@ struct ImportChange {
   bool operator==(const ImportChange&) const = default;
 };
 
-/// Stores what `verify --data`, `import` or `uninstall` ask for, or else acknowledges conditions.
+/// Stores what `verify --data`, `import`, `uninstall` or `promote` ask for, or else acknowledges
+/// conditions.
 struct RecordRequest {
   Duration timeout{0};  // As in ObserveRequest.
   /// Starts the comparison of rows with this token, or takes it as far as it can go without
@@ -90,6 +91,8 @@ struct RecordRequest {
   std::optional<ImportChange> live_import{};
   bool wiped = false;                 // The uninstalled nodes were also erased.
   std::vector<NodeId> uninstalled{};  // The nodes that Skep was removed from.
+  /// Lifts the limits of a standby, and continues in at least this term. 0 asks for neither.
+  Term promote_to = 0;
   bool operator==(const RecordRequest&) const = default;
 };
 

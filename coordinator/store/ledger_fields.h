@@ -24,6 +24,12 @@ void fields(protocol::Is<RosterEntry> auto& m, auto&& f) {
   f("arbitrator", m.arbitrator);
   f("key", m.key);
   f("disk", m.disk);
+  f("zone", m.zone);
+}
+void fields(protocol::Is<KeptMachine> auto& m, auto&& f) {
+  f("id", m.id);
+  f("private_address", m.private_address);
+  f("powered_off", m.powered_off);
 }
 void fields(protocol::Is<CredentialState> auto& m, auto&& f) {
   f("version", m.version);

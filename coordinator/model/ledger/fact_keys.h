@@ -19,6 +19,7 @@
 #include "coordinator/model/ledger/operation.h"
 #include "protocol/mariadb/position.h"
 #include "protocol/report/findings.h"
+#include "protocol/report/health.h"
 #include "protocol/spec/node_spec.h"
 #include "protocol/stage.h"
 
@@ -63,8 +64,18 @@ struct RosterEntry {
   std::string key;
   std::string disk;
   bool arbitrator = false;
+  std::string zone{};
 
   bool operator==(const RosterEntry&) const = default;
+};
+
+/// A machine that the service has replaced. It is out of the cluster, but still has its disk.
+struct KeptMachine {
+  std::string id;  // Machine::id
+  std::string private_address;
+  bool powered_off = false;  // The provider has confirmed that once. The operator may start it.
+
+  bool operator==(const KeptMachine&) const = default;
 };
 
 /// A serialized API document that the service keeps across restarts. No policy reads one.
@@ -80,7 +91,8 @@ using FactValue = std::variant<
     protocol::Position, protocol::SavedView, protocol::QuorumRecovery, protocol::Stage,
     std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>, Maintenance,
     protocol::TaskSpec, protocol::ServerSettings, CredentialState, std::vector<IssuedCertificate>,
-    protocol::SwarmKind, TableDifferences, DataCheckHistory, DataCheck>;
+    protocol::SwarmKind, TableDifferences, DataCheckHistory, DataCheck, KeptMachine,
+    std::vector<Utc>, protocol::LedgerVersion>;
 
 enum class FactScope : std::uint8_t { Cluster, Node, Named };
 

@@ -41,6 +41,8 @@ struct ReplaceParams {
   /// For existing hosts: the new host of each node, as ADDRESS or SSH_ADDRESS=PRIVATE_ADDRESS.
   std::vector<std::string> addresses{};
   std::optional<std::int64_t> lose_after{};
+  /// The service has decided on it, for one lost machine. That is kept instead of being destroyed.
+  bool automatic = false;
   bool operator==(const ReplaceParams&) const = default;
 };
 
@@ -48,9 +50,10 @@ void fields(protocol::Is<ReplaceParams> auto& m, auto&& f) {
   f("nodes", m.nodes);
   f("addresses", m.addresses);
   f("lose_after", m.lose_after);
+  f("automatic", m.automatic);
 }
 
-/// Takes machines out of the cluster and destroys them.
+/// Takes machines out of the cluster and destroys them. It may also name kept machines.
 struct RemoveParams {
   static constexpr std::string_view kName = "remove";
   std::vector<NodeId> nodes{};

@@ -10,6 +10,7 @@
 #include "common/reasons/health.h"
 #include "common/reasons/policy.h"
 #include "common/time.h"
+#include "coordinator/config/zones.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/report.h"
 #include "coordinator/model/nodes/servers.h"
@@ -189,12 +190,18 @@ const NodeState* Fleet::find(const NodeId& node) const {
 }
 
 Fleet make_fleet(const Config& config, Tick now) {
+  std::vector<const NodeConfig*> servers;
+  for (const NodeConfig& node : config.nodes) servers.push_back(&node);
+  const std::size_t count = server_count(servers.size(), config.max_servers);
+  spread_over_zones(servers, count, [](const NodeConfig* node) { return node->zone; });
+  servers.resize(count);
+
   Fleet fleet;
   for (const NodeConfig& node : config.nodes) {
     NodeState state;
     state.name = node.name;
     state.arbitrator = node.role == NodeRole::Arbitrator;
-    state.server = fleet.nodes.size() < server_count(config.nodes.size(), config.max_servers);
+    state.server = std::ranges::count(servers, &node) > 0;
     state.phase_since = now;
     state.last_progress = now;
     state.last_ready_at = now;

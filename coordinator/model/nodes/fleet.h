@@ -181,6 +181,21 @@ struct DonorLog {
   std::vector<std::string> lines;
 };
 
+/// The wait for an automatic replacement (core/auto_replacer.h).
+struct ReplacementState {
+  std::optional<Tick> gone_since;  // Since when the other nodes have agreed that it is gone.
+  CallState pricing;
+  std::optional<std::string> approval;  // The new machine's entry for an OrderApproval.
+  std::optional<Error> obstacle;        // Why it is overdue.
+};
+
+/// The work on a machine that has left the roster (fact::kKeptMachine).
+struct KeptState {
+  CallState power_off;
+  CallState destruction;
+  bool destroyed = false;
+};
+
 struct NodeState {
   // From the roster.
   NodeId name;
@@ -221,6 +236,7 @@ struct NodeState {
   DeliveryState delivery;
   SshAccess ssh_access;
   SigningState signing;
+  ReplacementState replacement;
   /// The task with which this run applies accounts (core/account_sync.h).
   std::optional<protocol::TaskSpec> account_task;
 
@@ -254,13 +270,14 @@ struct NodeState {
 struct Fleet {
   std::vector<NodeState> nodes;  // In the order of Config::nodes.
   std::unordered_map<std::string, std::size_t> index_by_name;
+  std::map<NodeId, KeptState> kept;
 
   /// Returns null if the node is not in the roster (roster.h).
   NodeState* find(const NodeId& node);
   const NodeState* find(const NodeId& node) const;
 };
 
-/// Returns the initial state of each node, with the first server_count() nodes as servers.
+/// Returns the initial state of each node, with server_count() servers across the zones.
 Fleet make_fleet(const Config& config, Tick now);
 
 /// Applies the transition for `event`, if the node's phase has one.

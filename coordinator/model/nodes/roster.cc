@@ -57,6 +57,7 @@ NodeConfig deleted_machine(const NodeId& name, const Facts& facts) {
           .port = static_cast<std::uint16_t>(entry.port),
           .key = entry.key,
           .disk = entry.disk,
+          .zone = entry.zone,
           .listing = Listing::Deleted};
 }
 
@@ -87,9 +88,10 @@ const NodeConfig* find_in_roster(const std::vector<NodeConfig>& roster, const No
 }
 
 FactUpdate roster_update(const NodeConfig& machine) {
-  return {fact::kRosterEntry.of(machine.name),
-          RosterEntry{machine.address, machine.private_address, machine.user, machine.port,
-                      machine.key, machine.disk, machine.role == NodeRole::Arbitrator}};
+  return {
+      fact::kRosterEntry.of(machine.name),
+      RosterEntry{machine.address, machine.private_address, machine.user, machine.port, machine.key,
+                  machine.disk, machine.role == NodeRole::Arbitrator, machine.zone}};
 }
 
 NodeId host_owner(const ClusterState& state, const NodeConfig& node) {
@@ -106,6 +108,10 @@ Result<void> check_roles_unchanged(const Config& roster) {
       Reason::RoleChanged, "cannot change the role of " + name + ". Nothing was changed",
       {.fix = {"Restore its role in " + roster.path + ".",
                "Or add a node with the new role under another name, and delete " + name + "."}});
+}
+
+bool is_kept(const ClusterState& state, const NodeId& machine) {
+  return state.has(fact::kKeptMachine.of(machine.value));
 }
 
 bool is_retiring(const ClusterState& state, const NodeId& machine) {

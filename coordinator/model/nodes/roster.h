@@ -33,6 +33,10 @@ NodeId host_owner(const ClusterState& state, const NodeConfig& node);
 /// keeps the recorded one, because a data node that turned arbitrator would hide its data.
 Result<void> check_roles_unchanged(const Config& roster);
 
+/// Returns whether the service has replaced the machine, and the operator has not discarded it yet.
+/// Such a machine is not in the roster.
+bool is_kept(const ClusterState& state, const NodeId& machine);
+
 /// Returns whether an operation is taking the machine out of the cluster.
 bool is_retiring(const ClusterState& state, const NodeId& machine);
 

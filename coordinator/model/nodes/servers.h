@@ -1,5 +1,6 @@
 // Counts the servers: the voters of Consul and the managers of the swarm. A new cluster's servers
-// are its first nodes. policy/maintenance/server_roles.h moves the role as nodes come and go.
+// are the first nodes of each zone. policy/maintenance/server_roles.h moves the role as nodes come
+// and go.
 
 #pragma once
 

@@ -52,10 +52,15 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("overlay_address":"b","private_address":"a","published":true,"swarm_manager":true}])"},
       {{fact::kRosterEntry.of(kNode), RosterEntry{"a", "b", "root", 22, "k", "d", true}},
        R"({"address":"a","arbitrator":true,"disk":"d","key":"k","port":22,)"
-       R"("private_address":"b","user":"root"})"},
+       R"("private_address":"b","user":"root","zone":""})"},
+      {{fact::kKeptMachine.of("sw1"), KeptMachine{"7", "b", true}},
+       R"({"id":"7","powered_off":true,"private_address":"b"})"},
+      {{fact::kAutomaticReplacements, std::vector{Utc(Duration(5))}}, "[5]"},
+      {{fact::kTakeoverFrom, protocol::LedgerVersion{2, 9}}, R"({"revision":9,"term":2})"},
       {{fact::kOperations, std::vector{operation}},
        R"([{"approved_orders":{"sw1":"digest"},"current":0,"failure":null,"id":7,"obstacle":null,)"
-       R"("params":{"replace":{"addresses":[],"lose_after":null,"nodes":["sw1"]}},)"
+       R"("params":{"replace":{"addresses":[],"automatic":false,"lose_after":null,)"
+       R"("nodes":["sw1"]}},)"
        R"("request_token":"","started_at_ms":0,"state":"running","step_started_at_ms":0,)"
        R"("steps":[{"duration_ms":0,"kind":"destroy_machine","node":"sw1","state":"pending"}],)"
        R"("summary":"","title":""}])"},
