@@ -36,9 +36,6 @@ class MachineControl {
   /// Generates the password on first use. The server need not be running.
   virtual Result<BackupServer> backup_server() = 0;
 
-  /// Kills the machine without a shutdown. Unsynced writes survive in the host's page cache.
-  virtual Result<void> power_off(const NodeId& node) = 0;
-
   /// Attaches the terminal to the machine until the user detaches. May replace this process.
   virtual Result<void> console(const NodeId& node) = 0;
 

@@ -64,6 +64,12 @@ class Provider {
   /// Returns the price of a new machine for each of `nodes`, whether or not it has one now.
   virtual Result<PriceQuote> quote(std::span<const NodeConfig> /*nodes*/) { return PriceQuote{}; }
 
+  /// Returns the approval that order() needs for `node`, if its price is within `limit`, and the
+  /// machine could be reached. Otherwise fails with a message that says why not.
+  virtual Result<std::string> approve(const NodeConfig& /*node*/, const PriceLimit& /*limit*/) {
+    return std::string();
+  }
+
   /// Returns the sizes of the machines that quote() prices, by machine name.
   virtual std::map<NodeId, MachineSize> sizes(std::span<const NodeConfig> /*nodes*/) { return {}; }
 
@@ -80,6 +86,17 @@ class Provider {
 
   /// Returns the machines of those `nodes` that have one, without changing any.
   virtual Result<std::vector<Machine>> describe(std::span<const NodeConfig> nodes) = 0;
+
+  /// Like describe(), but needs no credential, and may take all machines in `facts` to be running.
+  virtual Result<std::vector<Machine>> describe_recorded(std::span<const NodeConfig> nodes,
+                                                         const Facts& /*facts*/) {
+    return describe(nodes);
+  }
+
+  /// Cuts the machine's power, and keeps its disk. Requires ProviderCapabilities::manages_machines.
+  virtual Result<void> power_off(const NodeId& node) {
+    return Error{Code::Refused, "the provider cannot power off " + node.value};
+  }
 
   /// Destroys the node's machine with its data, stops its billing and forgets its SSH host key.
   /// Idempotent. Does nothing if the node has a machine whose Machine::id is not `machine_id`.

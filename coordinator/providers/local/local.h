@@ -33,6 +33,8 @@ class LocalProvider : public Provider, public MachineControl {
   Result<std::vector<Machine>> describe(std::span<const NodeConfig> nodes) override;
   /// A machine's ID is its host key. Its address stays reserved for a new machine of that name.
   Result<void> destroy(const NodeId& node, const std::string& machine_id) override;
+  /// Unsynced writes survive in this computer's page cache.
+  Result<void> power_off(const NodeId& node) override;
   Result<Inventory> discover() override;
   Result<std::vector<Prerequisite>> check() override;
   MachineControl* machine_control() override { return this; }
@@ -40,7 +42,6 @@ class LocalProvider : public Provider, public MachineControl {
   Result<std::vector<Machine>> list() override;
   ProviderEnvironment saved_environment() const override;
   Result<BackupServer> backup_server() override;
-  Result<void> power_off(const NodeId& node) override;
   Result<void> console(const NodeId& node) override;
   Result<void> destroy_all() override;
 

@@ -253,6 +253,9 @@ void read_softlayer(Section section, Config& config) {
   section.read_strings("tags", softlayer.tags);
   section.read_choice("ssh_over", {"private", "public"},
                       [&](std::size_t n) { softlayer.ssh_over_public = n == 1; });
+  section.read_choice("placement_group", {"auto", "required", "off"}, [&](std::size_t n) {
+    softlayer.placement = static_cast<PlacementPolicy>(n);
+  });
   section.read_bool("trust_first_use", softlayer.trust_first_use);
   read_route_check(section, softlayer);
   read_extra(section, softlayer);
@@ -286,6 +289,14 @@ void check_softlayer(Diagnostics& errors, const Config& config) {
   }
   if (softlayer.ssh_over_public && softlayer.shape.private_only) {
     add_error("ssh_over", "cannot be `public`: with `private_only`, guests have no public address");
+  }
+  const PriceLimit& limit = config.auto_replace.max_price;
+  const auto is_billed_alike = [&](const NodeConfig& node) {
+    return guest_shape(node).hourly == limit.hourly;
+  };
+  if (limit.amount != 0 && std::ranges::none_of(config.nodes, is_billed_alike)) {
+    errors.add(Location{}, "auto_replace.max_price",
+               std::string("the guests are billed by the ") + (limit.hourly ? "month" : "hour"));
   }
   for (const std::string& tag : softlayer.tags) {
     const bool valid = !tag.empty() && tag.find_first_not_of(

@@ -45,6 +45,9 @@ struct CredentialSource {
   bool environment = false;          // Read SL_USERNAME and SL_API_KEY.
 };
 
+/// Whether guests are ordered into a placement group. Auto does without if the account cannot.
+enum class PlacementPolicy : std::uint8_t { Auto, Required, Off };
+
 struct SoftLayerConfig {
   GuestShape shape;
   std::string domain;
@@ -59,6 +62,7 @@ struct SoftLayerConfig {
   std::string post_install;
   std::string ssh_key_label;  // For a key that Skep adds to the account. Default: "skep CLUSTER".
   std::vector<std::string> tags;
+  PlacementPolicy placement = PlacementPolicy::Auto;
   bool ssh_over_public = false;
   bool trust_first_use = false;  // Accept an unverified host key on the public network.
   /// A TCP server that answers only if the private network is reachable. IBM's instructions for the

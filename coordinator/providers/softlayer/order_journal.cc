@@ -99,6 +99,11 @@ std::set<GuestId> OrderJournal::cancelled() const {
   return guests;
 }
 
+std::optional<Facts> OrderJournal::standby_facts() const {
+  const std::lock_guard guard(mutex_);
+  return ledger_.has(fact::kStandby) ? std::optional(ledger_.facts()) : std::nullopt;
+}
+
 bool OrderJournal::owns_key(const std::string& fingerprint) const {
   const std::lock_guard guard(mutex_);
   return ledger_.get(fact::kOwnsSshKey.of(fingerprint));

@@ -71,6 +71,9 @@ class OrderJournal {
   /// Returns the guests whose cancellation has completed.
   std::set<GuestId> cancelled() const;
 
+  /// Returns the ledger's facts if it is a standby's, which has no credential for the API.
+  std::optional<Facts> standby_facts() const;
+
   /// Returns whether Skep added this SSH key to the account, and may therefore remove it.
   bool owns_key(const std::string& fingerprint) const;
   Result<void> record_key(const std::string& fingerprint);

@@ -278,6 +278,7 @@ Result<OrderStatus> Provisioner::buy(const NodeConfig& node, const OrderOptions&
   GuestOrder guest_order = make_order(config_, node);
   if (guest_order.shape.needs_default_os()) guest_order.shape.os = options.default_os;
   guest_order.keys = options.keys;
+  guest_order.placement_group = options.placement_group;
   {
     const std::lock_guard guard(mutex_);
     marker.nonce = generate_nonce(deps_.random);

@@ -25,6 +25,7 @@ struct OrderOptions {
   std::string user_data{};           // The operator's user data, without the owner marker.
   std::vector<std::int64_t> keys{};  // The IDs of SSH keys.
   std::string default_os{};          // For a node that names neither `os` nor `image`.
+  std::int64_t placement_group = 0;  // Its ID, or 0.
 };
 
 /// The progress of one node's order.

@@ -172,6 +172,33 @@ Request delete_key(std::int64_t id) {
                       "SoftLayer_Security_Ssh_Key/" + std::to_string(id) + "/deleteObject.json");
 }
 
+Request list_placement_groups() {
+  Request request = make_request("list the placement groups", RequestKind::Read, kGet,
+                                 "SoftLayer_Account/getPlacementGroups.json");
+  request.query = {{"objectMask", "mask[id,name,backendRouterId,guests[hostname]]"},
+                   {"resultLimit", "0," + std::to_string(kPageSize * kMaxPages)}};
+  return request;
+}
+
+Request list_placement_routers() {
+  Request request = make_request("list the routers for placement groups", RequestKind::Read, kGet,
+                                 "SoftLayer_Virtual_PlacementGroup/getAvailableRouters.json");
+  request.query = {{"objectMask", "mask[id,hostname,topLevelLocation[name]]"}};
+  return request;
+}
+
+Request list_placement_rules() {
+  return make_request("list the rules for placement groups", RequestKind::Read, kGet,
+                      "SoftLayer_Virtual_PlacementGroup_Rule/getAllObjects.json");
+}
+
+Request create_placement_group(const std::string& name, std::int64_t router, std::int64_t rule) {
+  Json group = {{"name", name}, {"backendRouterId", router}, {"ruleId", rule}};
+  return make_request("create the placement group " + name, RequestKind::Change, kPost,
+                      "SoftLayer_Virtual_PlacementGroup/createObject.json",
+                      parameters(std::move(group)));
+}
+
 GuestOrder make_order(const Config& config, const NodeConfig& node) {
   return {.node = node.name,
           .shape = guest_shape(node),
@@ -210,6 +237,7 @@ Json order_template(const GuestOrder& order) {
   } else {
     guest["blockDeviceTemplateGroup"] = named("globalIdentifier", shape.image);
   }
+  if (order.placement_group != 0) guest["placementGroupId"] = order.placement_group;
   if (shape.private_only) guest["privateNetworkOnlyFlag"] = true;
   if (shape.public_vlan != 0) guest["primaryNetworkComponent"] = vlan(shape.public_vlan);
   if (shape.private_vlan != 0) {
@@ -261,6 +289,11 @@ Request set_note(GuestId id, const std::string& note) {
 Request power_on(GuestId id) {
   return make_request("power on guest " + std::to_string(id), RequestKind::Change, kGet,
                       guest_path(id, "powerOn"));
+}
+
+Request power_off(GuestId id) {
+  return make_request("power off guest " + std::to_string(id), RequestKind::Change, kGet,
+                      guest_path(id, "powerOff"));
 }
 
 Request cancel_guest(GuestId id) {

@@ -39,6 +39,12 @@ Request list_keys();
 Request create_key(const std::string& label, const std::string& text);
 Request delete_key(std::int64_t id);
 
+/// Requests the account's placement groups, with the host names of their guests.
+Request list_placement_groups();
+Request list_placement_routers();
+Request list_placement_rules();
+Request create_placement_group(const std::string& name, std::int64_t router, std::int64_t rule);
+
 /// Everything that goes into an order. `user_data` includes the owner marker, and `keys` are the
 /// IDs of SSH keys.
 struct GuestOrder {
@@ -49,6 +55,7 @@ struct GuestOrder {
   std::string post_install;
   std::vector<std::int64_t> keys;
   std::map<std::string, std::string> extra;
+  std::int64_t placement_group = 0;  // Its ID, or 0.
 };
 /// Returns the order that skep.yaml describes. The caller adds user data and keys.
 GuestOrder make_order(const Config& config, const NodeConfig& node);
@@ -65,6 +72,7 @@ Request verify_order(const Json& container);
 Request set_tags(GuestId id, std::span<const std::string> tags);
 Request set_note(GuestId id, const std::string& note);
 Request power_on(GuestId id);
+Request power_off(GuestId id);
 Request cancel_guest(GuestId id);
 
 /// IAM token requests. Their bodies contain the secret and must not be logged.

@@ -146,6 +146,18 @@ Result<PriceQuote> SoftLayerProvider::quote(std::span<const NodeConfig> nodes) {
   return result;
 }
 
+/// A setup fee counts as part of the first hour or month.
+Result<std::string> SoftLayerProvider::approve(const NodeConfig& node, const PriceLimit& limit) {
+  ASSIGN_OR_RETURN(const auto prices, softlayer::fetch_quotes(api_, config_, std::span(&node, 1)));
+  const softlayer::Quote& price = prices.front();
+  if (price.hourly != limit.hourly || price.recurring + price.setup > limit.amount) {
+    return refusal(Reason::OrderNotApproved, "a new guest costs " + softlayer::describe(price) +
+                                                 ", but auto_replace.max_price is " + limit.text);
+  }
+  RETURN_IF_ERROR(check_route());
+  return approval_digest(config_, node, price, journal_.guests_bought(node.name));
+}
+
 Result<void> SoftLayerProvider::check_route() {
   constexpr std::size_t kMaxGuestsTried = 3;
   const SoftLayerConfig& settings = softlayer_config(config_);
@@ -206,8 +218,10 @@ Result<OrderOptions> SoftLayerProvider::authorize(const NodeConfig& node,
     return softlayer::not_approved_error(true);
   }
   RETURN_IF_ERROR(check_route());
-  auto options = order_options();
-  if (options) options->default_os = prices.front().shape.os;
+  ASSIGN_OR_RETURN(auto options, order_options());
+  options.default_os = prices.front().shape.os;
+  ASSIGN_OR_RETURN(options.placement_group,
+                   placement_.choose_group(node, !journal_.purchased_nodes().empty()));
   return options;
 }
 
@@ -223,6 +237,7 @@ Result<Machine> SoftLayerProvider::order(const NodeConfig& node, const std::stri
 }
 
 Result<std::vector<Machine>> SoftLayerProvider::describe(std::span<const NodeConfig> nodes) {
+  if (const auto facts = journal_.standby_facts()) return describe_recorded(nodes, *facts);
   // Avoid needing credentials or the network before the first order.
   if (journal_.purchases().empty()) return std::vector<Machine>{};
   ASSIGN_OR_RETURN(auto statuses, provisioner_.statuses(nodes));
@@ -236,6 +251,31 @@ Result<std::vector<Machine>> SoftLayerProvider::describe(std::span<const NodeCon
     result.push_back(std::move(machine));
   }
   return result;
+}
+
+Result<std::vector<Machine>> SoftLayerProvider::describe_recorded(std::span<const NodeConfig> nodes,
+                                                                  const Facts& facts) {
+  std::vector<Machine> machines;
+  for (const NodeConfig& node : nodes) {
+    softlayer::Guest guest;
+    guest.private_address = facts.get(fact::kPrivateAddress.of(node.name));
+    guest.public_address =
+        facts.find(fact::kSshAddress.of(node.name)).value_or(guest.private_address);
+    if (guest.private_address.empty()) continue;
+    machines.push_back(access_.to_machine(node.name, guest));
+    machines.back().running = true;
+  }
+  return machines;
+}
+
+Result<void> SoftLayerProvider::power_off(const NodeId& node) {
+  const auto purchase = journal_.current_purchase(node);
+  if (!purchase) return {};
+  ASSIGN_OR_RETURN(const auto guest, api_.guest(purchase->guest));
+  if (!guest || guest->halted) return {};
+  const softlayer::Request request = softlayer::power_off(guest->id);
+  const softlayer::ApiResponse response = api_.call(request);
+  return response.ok() ? Result<void>{} : to_error(response, request.action);
 }
 
 Result<void> SoftLayerProvider::destroy(const NodeId& node, const std::string& machine_id) {

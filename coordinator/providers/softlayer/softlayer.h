@@ -14,6 +14,7 @@
 #include "coordinator/providers/softlayer/access.h"
 #include "coordinator/providers/softlayer/account.h"
 #include "coordinator/providers/softlayer/cancel.h"
+#include "coordinator/providers/softlayer/placement.h"
 #include "coordinator/providers/softlayer/provisioner.h"
 
 namespace skep::coordinator {
@@ -31,12 +32,17 @@ class SoftLayerProvider : public Provider {
   /// skep.yaml asks for something that SoftLayer does not offer.
   Result<ProviderEnvironment> prepare() override;
   Result<PriceQuote> quote(std::span<const NodeConfig> nodes) override;
+  Result<std::string> approve(const NodeConfig& node, const PriceLimit& limit) override;
   std::map<NodeId, MachineSize> sizes(std::span<const NodeConfig> nodes) override;
   /// Connects to softlayer.route_check or, failing that, to one of the cluster's guests.
   Result<void> check_route() override;
   /// Does not wait for provisioning: the machine is not `running` until its guest is ready.
   Result<Machine> order(const NodeConfig& node, const std::string& approval) override;
   Result<std::vector<Machine>> describe(std::span<const NodeConfig> nodes) override;
+  Result<std::vector<Machine>> describe_recorded(std::span<const NodeConfig> nodes,
+                                                 const Facts& facts) override;
+  /// The guest stays billed.
+  Result<void> power_off(const NodeId& node) override;
   /// A machine's ID is its guest's. Destroying the last one also removes the uploaded SSH key.
   Result<void> destroy(const NodeId& node, const std::string& machine_id) override;
   Result<Inventory> discover() override;
@@ -63,6 +69,7 @@ class SoftLayerProvider : public Provider {
   softlayer::Canceller canceller_;
   const softlayer::GuestAccess access_;
   softlayer::Account account_;
+  softlayer::Placement placement_{config_, api_};
 
   std::mutex key_mutex_;  // Serializes generating, uploading and removing the SSH key.
 };

@@ -33,6 +33,7 @@ softlayer:
 #   billing: hourly                # or monthly
 #   private_only: false            # true orders guests without a public address
 #   tags: []
+#   placement_group: auto          # keeps the guests on separate hypervisors; or required, off
 #   ssh_over: private              # or public, which needs `trust_first_use: true`
 #   route_check: 10.0.80.11:53     # must answer before anything is ordered; or off
 #   endpoint: public               # the API endpoint: public, private or a URL

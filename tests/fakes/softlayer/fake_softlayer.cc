@@ -138,6 +138,7 @@ ApiReply FakeSoftLayer::dispatch(const Call& call, Tick now) {
   if (call.service == "Security_Ssh_Key") return handle_keys(call);
   if (call.service == "Virtual_Guest") return handle_guests(call, now);
   if (call.service == "Product_Order") return handle_orders(call, now);
+  if (call.service.starts_with("Virtual_PlacementGroup")) return handle_placement(call);
   if (call.service == "Tag") return handle_tags(call);
   if (call.service == "Network_Pod") return json_reply(Json::array());
   return error_reply(404, "Service does not exist", kPublic);
@@ -195,6 +196,15 @@ ApiReply FakeSoftLayer::handle_account(const Call& call, Tick now) {
                      {"modifyDate", nullptr}});
     }
     return list(call, "sshKeys", std::move(all));
+  }
+  if (call.method == "getPlacementGroups") {
+    for (const auto& [id, group] : groups_) {
+      all.push_back({{"id", id},
+                     {"name", group.name},
+                     {"backendRouterId", group.router},
+                     {"guests", guests_in_group(id)}});
+    }
+    return list(call, "placementGroups", std::move(all));
   }
   if (call.method == "getNetworkVlans") {
     return list(call, "networkVlans", vlans());
@@ -267,7 +277,39 @@ ApiReply FakeSoftLayer::handle_keys(const Call& call) {
       404, "Function (\"" + call.method + "\") is not a valid method for this service.", kPublic);
 }
 
+ApiReply FakeSoftLayer::handle_placement(const Call& call) {
+  if (call.service.ends_with("_Rule"))
+    return json_reply(Json::array({{{"id", 1}, {"keyName", "SPREAD"}, {"name", "SPREAD"}}}));
+  if (call.method == "getAvailableRouters") return json_reply(backend_routers());
+  if (call.method != "createObject") {
+    return error_reply(
+        404, "Function (\"" + call.method + "\") is not a valid method for this service.", kPublic);
+  }
+  const FakePlacementGroup group{call.argument(0).value("name", ""),
+                                 number(call.argument(0).value("backendRouterId", Json()))};
+  for (const auto& [id, other] : groups_) {
+    if (other.name == group.name) return error_reply(500, "The name is already in use.", kPublic);
+  }
+  // Counted apart from the guests, whose IDs many tests know.
+  const auto id = static_cast<std::int64_t>(groups_.size()) + 1;
+  groups_[id] = group;
+  return json_reply(Json{{"id", id}, {"name", group.name}});
+}
+
+Json FakeSoftLayer::guests_in_group(std::int64_t id) const {
+  Json members = Json::array();
+  for (const auto& [guest_id, guest] : guests_) {
+    if (!guest.cancelled && number(guest.order.value("placementGroupId", Json())) == id)
+      members.push_back({{"id", guest_id}, {"hostname", guest.hostname()}});
+  }
+  return members;
+}
+
 std::optional<ApiReply> FakeSoftLayer::check_order(const Json& order) const {
+  if (const int group = number(order.value("placementGroupId", Json())); group != 0) {
+    if (!groups_.contains(group) || guests_in_group(group).size() >= 5)
+      return error_reply(500, "Invalid value provided for 'placementGroupId'.", kPublic);
+  }
   for (const Json& key : order.value("sshKeys", Json::array())) {
     const Json id = key.value("id", Json());
     if (keys_.contains(number(id))) continue;
@@ -412,6 +454,7 @@ ApiReply FakeSoftLayer::handle_guest(const Call& call, FakeGuest& guest, Tick no
   }
   if (method == "powerOff" || method == "powerOffSoft" || method == "pause") guest.on = false;
   if (method == "powerOn" || method == "resume") guest.on = true;
+  if (method.starts_with("power") && on_power_changed) on_power_changed(guest);
   if (method.starts_with("power") || method == "pause" || method == "resume")
     return json_reply(true);
   if (method.starts_with("reboot")) return busy("REBOOT", 20);

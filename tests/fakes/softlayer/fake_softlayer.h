@@ -98,6 +98,11 @@ class FakeSoftLayer {
     std::string notes;
   };
 
+  struct FakePlacementGroup {
+    std::string name;
+    std::int64_t router = 0;
+  };
+
   FakeSoftLayer(std::string user, std::string key);
 
   ApiReply handle(const ApiRequest& request, Tick now);
@@ -107,6 +112,7 @@ class FakeSoftLayer {
   /// Optional hooks, for example to start and stop a real machine for each guest.
   std::function<void(FakeGuest&)> on_created;
   std::function<void(const FakeGuest&)> on_cancelled;
+  std::function<void(const FakeGuest&)> on_power_changed;
 
   /// Computes a public key's MD5 fingerprint. If unset, a simple hash in the same format is used.
   std::function<std::string(const std::string& text)> fingerprint;
@@ -132,6 +138,8 @@ class FakeSoftLayer {
   ApiReply handle_keys(const Call& call);
   ApiReply handle_guests(const Call& call, Tick now);
   ApiReply handle_guest(const Call& call, FakeGuest& guest, Tick now);
+  ApiReply handle_placement(const Call& call);
+  Json guests_in_group(std::int64_t id) const;
   ApiReply handle_tags(const Call& call);
   static void set_tags(FakeGuest& guest, std::string text);
   ApiReply handle_orders(const Call& call, Tick now);
@@ -145,6 +153,7 @@ class FakeSoftLayer {
   std::string key_;
   std::map<std::int64_t, FakeGuest> guests_;
   std::map<std::int64_t, FakeKey> keys_;
+  std::map<std::int64_t, FakePlacementGroup> groups_;
   std::int64_t next_ = 100'001;
   std::uint64_t calls_ = 0;
   std::uint64_t orders_ = 0;

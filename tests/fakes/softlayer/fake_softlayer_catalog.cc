@@ -115,6 +115,18 @@ std::vector<Json> vlans() {
   return all;
 }
 
+Json backend_routers() {
+  Json all = Json::array();
+  for (const FakeVlan& item : kVlans) {
+    const std::string router = item.router;
+    if (!router.starts_with("bcr")) continue;
+    all.push_back({{"id", item.id % 1000},
+                   {"hostname", router},
+                   {"topLevelLocation", {{"name", router.substr(7)}}}});
+  }
+  return all;
+}
+
 Json expand_flavor(Json order) {
   const std::string flavor =
       order.value("supplementalCreateObjectOptions", Json::object()).value("flavorKeyName", "");

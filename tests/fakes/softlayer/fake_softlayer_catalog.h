@@ -21,6 +21,8 @@ int number(const nlohmann::json& value);
 /// Returns the response to getCreateObjectOptions.
 nlohmann::json options();
 std::vector<nlohmann::json> vlans();
+/// Returns the response to getAvailableRouters.
+nlohmann::json backend_routers();
 /// Returns SoftLayer's error reply, or nullopt if the order is valid.
 std::optional<ApiReply> validate_order(const nlohmann::json& order);
 /// Adds the cores and memory of the order's flavor, if it has one.

@@ -97,7 +97,7 @@ void add_order(JsonBuilder& add, const FakeGuest& guest) {
   ordered("privateNetworkOnlyFlag", "privateNetworkOnlyFlag", false);
   ordered("localDiskFlag", "localDiskFlag", false);
   add("dedicatedAccountHostOnlyFlag", [] { return false; });
-  add("placementGroupId", [] { return nullptr; });
+  ordered("placementGroupId", "placementGroupId", nullptr);
   add("datacenter", [&] {
     return Json{{"id", 448994},
                 {"name", guest.order["datacenter"].value("name", "")},

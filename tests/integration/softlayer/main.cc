@@ -55,6 +55,11 @@ class MachineHooks {
     service_.on_cancelled = [this](const fakes::FakeSoftLayer::FakeGuest& guest) {
       hooks_.emplace_back([this, host = guest.hostname()] { hook("destroy", host, ""); });
     };
+    service_.on_power_changed = [this](const fakes::FakeSoftLayer::FakeGuest& guest) {
+      hooks_.emplace_back([this, host = guest.hostname(), on = guest.on] {
+        hook(on ? "create" : "destroy", host, "");
+      });
+    };
   }
 
  private:

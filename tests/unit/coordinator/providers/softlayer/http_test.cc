@@ -200,7 +200,7 @@ TEST_F(SoftLayerHttpTest, DestroysAnAbandonedOrderWhoseReplyWasLost) {
 TEST_F(SoftLayerHttpTest, FindsGuestAfterLostReplyWithoutOrderingAgain) {
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
-  inject_once("createObject", ApiFault::LostAfter);
+  inject_once("Virtual_Guest/createObject", ApiFault::LostAfter);
   const auto lost = order(*cloud, NodeId("sw1"));
   ASSERT_TRUE(lost) << lost.error().message;
   EXPECT_THAT(lost->message, HasSubstr("no clear response"));
@@ -214,7 +214,7 @@ TEST_F(SoftLayerHttpTest, UnknownOutcomeSurvivesRestart) {
   {
     const auto cloud = provider();
     ASSERT_TRUE(cloud->prepare());
-    inject_once("createObject", ApiFault::EmptyBefore);
+    inject_once("Virtual_Guest/createObject", ApiFault::EmptyBefore);
     ASSERT_TRUE(order(*cloud, NodeId("sw1")));
   }
   const auto other = provider();
@@ -236,7 +236,7 @@ TEST_F(SoftLayerHttpTest, RefusesToSettleOrderWithForeignGuest) {
   const NodeId node("sw1");
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
-  inject_once("createObject", ApiFault::LostBefore);
+  inject_once("Virtual_Guest/createObject", ApiFault::LostBefore);
   ASSERT_TRUE(order(*cloud, node));
   const auto add_foreign = [&](const char* user_data) {
     GuestId guest = 0;
@@ -717,7 +717,7 @@ TEST_F(SoftLayerHttpTest, DoesNotLeakCredentialsToFilesChildrenLogsOrMessages) {
     const auto cloud = provider();
     const auto environment = cloud->prepare();
     ASSERT_TRUE(environment) << environment.error().message;
-    inject_once("createObject", ApiFault::ErrorAfter);
+    inject_once("Virtual_Guest/createObject", ApiFault::ErrorAfter);
     for (const auto& node : config.nodes) message += order(*cloud, node.name)->message;
     inject_once("getVirtualGuests", ApiFault::Html);
     server.locked([&] { service.forbidden = {"getObject"}; });
