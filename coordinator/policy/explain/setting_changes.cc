@@ -162,6 +162,25 @@ void add_database_settings(const Config& config, const protocol::ServerSettings&
   add("client.tls.names", ApplyBy::Online, join(config.client_tls.names, ", "));
 }
 
+void add_auto_replace_settings(const AutoReplaceConfig& replace, Settings& all) {
+  if (!replace.enabled()) return;
+  const SettingAdder add{all};
+  std::vector<std::string> spares;
+  for (const SpareHost& spare : replace.spares) spares.push_back(spare.address);
+  add("auto_replace.after", ApplyBy::Online, format_period(replace.after));
+  add("auto_replace.per_day", ApplyBy::Online, std::to_string(replace.per_day));
+  add("auto_replace.max_price", ApplyBy::Online, replace.max_price.text);
+  add("auto_replace.spares", ApplyBy::Online, join(spares, ", "));
+}
+
+/// A node that is added or removed has a line of its own in the plan.
+void add_zones(const Config& config, const Config& other, Settings& all) {
+  for (const NodeConfig& node : config.nodes) {
+    if (!node.zone.empty() && std::ranges::count(other.nodes, node.name, &NodeConfig::name) > 0)
+      all["nodes." + node.name.value + ".zone"] = {ApplyBy::RestartMariaDb, node.zone};
+  }
+}
+
 /// Returns the settings by their key in skep.yaml. A new key needs a line here.
 Settings list_settings(const Config& config, const protocol::ServerSettings& server) {
   Settings all = list_package_settings(config);
@@ -213,6 +232,8 @@ Settings list_settings(const Config& config, const protocol::ServerSettings& ser
   add("console.listen", ApplyBy::Online, config.console.listen);
   add("console.certificate", ApplyBy::Online, config.console.certificate_file);
   add("console.key", ApplyBy::Online, config.console.key_file);
+  add_auto_replace_settings(config.auto_replace, all);
+  add("watch.standby", ApplyBy::Online, config.watch.standby ? "true" : "false");
   add("watch.metrics", ApplyBy::Online, config.watch.metrics);
   const Duration verify_data = config.watch.verify_data;
   add("watch.verify_data", ApplyBy::Online,
@@ -342,6 +363,8 @@ void add_setting_changes(const Config& applied, const Config& desired, std::vect
   Settings before = list_settings(applied, from);
   Settings after = list_settings(desired, to);
   add_manager_image(applied, desired, before, after);
+  add_zones(applied, desired, before);
+  add_zones(desired, applied, after);
   for (const auto& [key, setting] : before) after.try_emplace(key, Setting{setting.apply, {}});
   if (protocol::is_older_series(to.series, from.series))
     after["galera.version"].apply = has_data ? ApplyBy::Downgrade : ApplyBy::RestartMariaDb;

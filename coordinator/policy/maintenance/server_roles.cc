@@ -6,6 +6,7 @@
 
 #include "common/machine_name.h"
 #include "common/reasons/policy.h"
+#include "coordinator/config/zones.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/policy/bringup/gate_join.h"
@@ -27,8 +28,8 @@ const NodeState* staying_successor(const PolicyInput& input, const NodeState& no
   return successor == nullptr || is_retiring(input.state, successor->name) ? nullptr : successor;
 }
 
-/// Returns the nodes that should be servers. Current servers keep their role where possible. A
-/// replacement shares the role of its predecessor until that one retires.
+/// Returns the nodes that should be servers. Current servers keep their role where the zones allow.
+/// A replacement shares the role of its predecessor until that one retires.
 ServerList wanted_servers(const PolicyInput& input) {
   ServerList wanted;
   for (const NodeState& node : input.fleet.nodes) {
@@ -41,6 +42,9 @@ ServerList wanted_servers(const PolicyInput& input) {
     return std::pair(listing_of(input, *node) == Listing::Deleted, !node->server);
   });
   const std::size_t count = server_count(wanted.size(), input.config.max_servers);
+  spread_over_zones(wanted, count, [&](const NodeState* node) {
+    return find_in_roster(input.config.nodes, node->name)->zone;
+  });
   wanted.resize(count);
   for (std::size_t i = 0; i < count; ++i) {
     if (const NodeState* successor = staying_successor(input, *wanted[i]))

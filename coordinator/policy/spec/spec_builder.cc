@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 #include <utility>
 
 #include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
+#include "common/sha256.h"
+#include "common/strings.h"
 #include "coordinator/model/nodes/enrollment.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/routing.h"
@@ -146,11 +149,29 @@ protocol::ImageSources image_sources(const PolicyInput& input, std::vector<std::
   return sources;
 }
 
+/// Derives the number from the zone's name, so that adding a zone rarely restarts another's
+/// members.
+std::uint32_t galera_segment(const Config& config, const std::string& own_zone) {
+  constexpr std::uint32_t kSegments = 255;
+  if (own_zone.empty()) return 0;
+  std::set<std::string> zones;
+  for (const NodeConfig& node : config.nodes) zones.insert(node.zone);
+  std::set<std::uint32_t> taken;
+  std::uint32_t segment = 0;
+  for (const std::string& zone : zones) {
+    segment = *parse_integer<std::uint32_t>(sha256(zone).substr(0, 4), 16) % kSegments + 1;
+    while (!taken.insert(segment).second) segment = segment % kSegments + 1;
+    if (zone == own_zone) break;
+  }
+  return segment;
+}
+
 void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec& spec) {
   const auto& nodes = input.config.nodes;
   const auto own = std::find_if(nodes.begin(), nodes.end(),
                                 [&](const NodeConfig& entry) { return entry.name == node.name; });
   if (own != nodes.end() && !own->disk.empty()) spec.disk.device = own->disk;
+  if (own != nodes.end()) spec.galera.segment = galera_segment(input.config, own->zone);
   spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
   if (node.arbitrator) spec.backup = {};
@@ -168,6 +189,19 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   }
   spec.image_sources = image_sources(input, spec.engine.images);
   swarm_policy(input).add_node_spec(input, node, spec);
+}
+
+/// The operator may have removed a kept machine behind Skep's back, and a peer got its address.
+std::vector<std::string> kept_addresses(const ClusterState& state,
+                                        const std::vector<protocol::Peer>& peers) {
+  std::vector<std::string> addresses;
+  for (const auto& [name, machine] : state.facts.all(fact::kKeptMachine)) {
+    const std::string& address = machine.private_address;
+    if (!address.empty() &&
+        std::ranges::count(peers, address, &protocol::Peer::private_address) == 0)
+      addresses.push_back(address);
+  }
+  return addresses;
 }
 
 /// Jumbo frames must be configured: an interface does not show whether the switches carry them.
@@ -283,6 +317,7 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
   spec.galera.cluster_name = galera_cluster_name(input);
   spec.endpoint = build_endpoint_spec(input, environment);
   spec.firewall = build_firewall_spec(config, spec.private_subnet);
+  spec.firewall.blocked = kept_addresses(input.state, spec.peers);
   spec.credential_revision = credential_revision(input.state.facts);
   spec.network.subnet = config.overlay_subnet;
   spec.network.probe_image = config.probe_image;
