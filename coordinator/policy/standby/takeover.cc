@@ -1,0 +1,174 @@
+#include "coordinator/policy/standby/takeover.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "common/reasons/state.h"
+#include "coordinator/model/errors.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/policy/standby/revision.h"
+
+namespace skep::coordinator {
+namespace {
+
+constexpr Duration kReportLifetime = 5 * protocol::kWitnessInterval;
+
+bool is_majority(const ClusterState& state, std::ptrdiff_t count) {
+  return 2 * count > std::ssize(witness_nodes(state));
+}
+
+/// Predicts the answer of an agent that follows `instance` at `version` (agent/core/fencing.h).
+bool refuses_takeover(const ClusterState& state, protocol::LedgerVersion version,
+                      const InstanceId& instance) {
+  const auto from = state.find(fact::kTakeoverFrom);
+  return from && version > *from && instance != state.get(fact::kInstanceId);
+}
+
+/// The service may have begun work that the copy shows only in part.
+std::string describe_unfinished_work(const ClusterState& copy) {
+  if (const Operation* operation = current_operation(copy))
+    return "operation " + std::to_string(operation->id) + " (" + operation->title +
+           ") is unfinished";
+  if (copy.has(fact::kDown)) return "the cluster was stopped with `skep down`";
+  if (!is_gate_open(copy, fact::kBootstrapGate)) return "a bootstrap of the cluster is unfinished";
+  return "";
+}
+
+}  // namespace
+
+void Witnesses::add(const NodeId& node, const protocol::WitnessReport& report, Tick now) {
+  const auto [entry, is_new] = witnesses_.try_emplace(node);
+  Witness& witness = entry->second;
+  if (is_new || report.has_coordinator || now - witness.heard_at > kReportLifetime)
+    witness.attended_at = now;
+  witness.report = report;
+  witness.heard_at = now;
+}
+
+/// An agent that has lost its state cannot vouch for anything.
+std::map<NodeId, Witnesses::Witness> Witnesses::current(const ClusterState& state, Tick now) const {
+  std::map<NodeId, Witness> found;
+  for (const NodeId& node : witness_nodes(state)) {
+    const auto entry = witnesses_.find(node);
+    if (entry == witnesses_.end() || now - entry->second.heard_at > kReportLifetime) continue;
+    const protocol::WitnessReport& report = entry->second.report;
+    if (report.cluster == state.get(fact::kClusterId) && report.version.term != 0)
+      found.insert(*entry);
+  }
+  return found;
+}
+
+StandbyAssessment Witnesses::assess(const ClusterState& copy, Tick now) const {
+  const auto witnesses = current(copy, now);
+  const auto count_unattended = [&](Duration time) {
+    return std::ranges::count_if(witnesses | std::views::values, [&](const Witness& witness) {
+      return witness.heard_at - witness.attended_at >= time;
+    });
+  };
+  const auto unattended = count_unattended(kServiceGoneAfter);
+  StandbyAssessment result{
+      .is_service_gone = is_majority(copy, unattended) || unattended == std::ssize(witnesses),
+      .obstacle = describe_doubt(copy, now)};
+  if (result.obstacle.empty() && result.is_service_gone)
+    result.obstacle = describe_unfinished_work(copy);
+  result.takes_over =
+      result.obstacle.empty() && is_majority(copy, count_unattended(kTakeoverAfter));
+  return result;
+}
+
+std::string Witnesses::describe_doubt(const ClusterState& copy, Tick now) const {
+  const auto witnesses = current(copy, now);
+  for (const auto& [node, witness] : witnesses) {
+    if (witness.report.version > ledger_version(copy.facts))
+      return "its copy of the state lacks a change that " + node.value + " has seen";
+  }
+  if (is_majority(copy, std::ssize(witnesses))) return "";
+  return "it reaches only " + std::to_string(witnesses.size()) + " of " +
+         std::to_string(witness_nodes(copy).size()) + " nodes";
+}
+
+bool Witnesses::is_outvoted(const ClusterState& state, Tick now) const {
+  std::ptrdiff_t later = 0;
+  std::ptrdiff_t refusing = 0;
+  for (const auto& [node, witness] : current(state, now)) {
+    if (witness.report.version.term > state.get(fact::kTerm)) ++later;
+    if (refuses_takeover(state, witness.report.version, witness.report.instance)) ++refusing;
+  }
+  return is_majority(state, later) ||
+         (refusing > 0 && !is_majority(state, std::ssize(witness_nodes(state)) - refusing));
+}
+
+Term Witnesses::next_term(const ClusterState& state, Tick now) const {
+  // A faulty node must not make the term overflow.
+  constexpr Term kMaxMissedTerms = 1'000;
+  const Term own = state.get(fact::kTerm);
+  Term highest = own;
+  for (const auto& [node, witness] : current(state, now))
+    highest = std::clamp(witness.report.version.term, highest, own + kMaxMissedTerms);
+  return highest + 1;
+}
+
+bool Witnesses::have_all_answered(const ClusterState& state, Tick now) const {
+  return current(state, now).size() == witness_nodes(state).size();
+}
+
+bool Witnesses::has_coordinator(const ClusterState& state, Tick now) const {
+  return std::ranges::any_of(current(state, now),
+                             [](const auto& entry) { return entry.second.report.has_coordinator; });
+}
+
+bool Witnesses::is_standby_missing(const ClusterState& state, Tick now) const {
+  const auto witnesses = current(state, now);
+  return !witnesses.empty() && std::ranges::none_of(witnesses, [](const auto& entry) {
+    return entry.second.report.has_standby;
+  });
+}
+
+bool accepts_copy(const NodeView& node) {
+  return node.last_seen && *node.last_seen < kAgentSilenceTimeout &&
+         node.condition != NodeCondition::Refused;
+}
+
+FactUpdates takeover_facts(const Facts& copy) {
+  return {{fact::kStandby, true}, {fact::kTakeoverFrom, ledger_version(copy)}};
+}
+
+bool can_win_majority(const PolicyInput& input) {
+  const auto may_accept = [&](const NodeId& name) {
+    const NodeState* node = input.fleet.find(name);
+    if (node == nullptr || node->phase != Phase::Online || !node->hello) return false;
+    const protocol::PersistentState& seen = node->hello->persistent_state;
+    return !refuses_takeover(input.state, seen.ledger_version(), seen.instance);
+  };
+  return is_majority(input.state, std::ranges::count_if(witness_nodes(input.state), may_accept));
+}
+
+std::optional<Decision> confirm_takeover(const PolicyInput& input) {
+  if (!is_revision_acknowledged(input)) return std::nullopt;
+  return Decision{.entries = {Put{{{fact::kTakeoverFrom, kUnset}}}},
+                  .event = EventKind::StandbyTookOver,
+                  .message = "the service is gone, and the standby has taken over in term " +
+                             std::to_string(input.state.get(fact::kTerm))};
+}
+
+bool is_superseded(const Facts& own, const Facts& copy) {
+  return copy.get(fact::kTerm) > own.get(fact::kTerm);
+}
+
+FactUpdates promotion_facts(const Facts& facts, Term lowest_term) {
+  return {{fact::kTerm, std::max(facts.get(fact::kTerm), lowest_term)},
+          {fact::kStandby, kUnset},
+          {fact::kTakeoverFrom, kUnset}};
+}
+
+Result<void> check_promoted(const PolicyInput& input) {
+  const Request& request = input.request;
+  if (!input.state.has(fact::kStandby) || request.kind() == RunKind::Observe ||
+      request.kind() == RunKind::Watch || request.options<RecordRequest>().promote_to != 0)
+    return {};
+  return refusal(Reason::NotPromoted,
+                 "this machine is a standby, which only monitors the cluster. Nothing was changed",
+                 {.fix = {"skep promote  # to manage the cluster from here"}});
+}
+
+}  // namespace skep::coordinator
