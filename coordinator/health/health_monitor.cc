@@ -12,6 +12,7 @@
 #include "coordinator/health/flow_control.h"
 #include "coordinator/health/host.h"
 #include "coordinator/health/live_import.h"
+#include "coordinator/health/machines.h"
 #include "coordinator/health/member.h"
 #include "coordinator/health/reports.h"
 #include "coordinator/health/rotation.h"
@@ -196,7 +197,10 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_authorities(input, keyring, conditions);
     check_operation(input, conditions);
     check_rotations(input.state, conditions);
+    check_zones(input, conditions);
+    check_standby(input.state, conditions);
   }
+  check_replacements(input, conditions);
   return track(input, conditions.take());
 }
 

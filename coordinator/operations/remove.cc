@@ -56,8 +56,26 @@ Result<Plan> plan_discard(const PolicyInput& input, const RemoveParams& params) 
                    "destroying " + node.name.value + " was not confirmed. Nothing was changed");
   }
   Plan result{.title = "Destroy all machines", .supersedes_all = true};
-  for (const NodeId& name : params.nodes) append_steps(result.steps, name, {StepKind::Discard});
+  for (const NodeId& name : params.nodes) {
+    if (is_kept(input.state, name)) append_steps(result.steps, name, {StepKind::DiscardKept});
+  }
+  for (const NodeId& name : params.nodes) {
+    if (!is_kept(input.state, name)) append_steps(result.steps, name, {StepKind::Discard});
+  }
   return result;
+}
+
+/// The disk of a kept machine is the last resort if the cluster has lost its data since.
+Result<Plan> plan_kept_removal(const PolicyInput& input, const NodeId& machine) {
+  if (!is_served_by_others(input, machine)) {
+    return refusal(Reason::RemovalMayLoseData,
+                   "no member is serving, so the disk of " + machine.value +
+                       " may still be needed. Nothing was changed",
+                   {.fix = {"skep status"}});
+  }
+  return Plan{.title = "Discard " + machine.value,
+              .steps = {{StepKind::DiscardKept, machine}},
+              .is_repair = true};
 }
 
 /// Unlike `skep up`, a command does not bring up other nodes first, so it is checked at once.
@@ -100,9 +118,14 @@ Result<void> check_consul_can_restart(const PolicyInput& input, const RemovePara
 
 Result<Plan> plan(const PolicyInput& input, const RemoveParams& params) {
   for (const NodeId& name : params.nodes) {
-    if (input.fleet.find(name) == nullptr) return unknown_node_error(name);
+    const bool may_be_kept = params.whole_cluster || params.nodes.size() == 1;
+    if (input.fleet.find(name) == nullptr && !(may_be_kept && is_kept(input.state, name)))
+      return unknown_node_error(name);
+    RETURN_IF_ERROR(require_other_machine(input, name));
   }
   if (params.whole_cluster) return plan_discard(input, params);
+  if (params.nodes.size() == 1 && is_kept(input.state, params.nodes.front()))
+    return plan_kept_removal(input, params.nodes.front());
   const std::vector<const NodeState*> nodes = retirement_order(input, params.nodes);
   Plan result{.title = "Remove " + join_names(params.nodes), .is_repair = is_repair(input, nodes)};
   // The engine refuses this plan, and its message is more useful than any below.
@@ -123,6 +146,7 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
                    "cannot abort: the cluster's machines are already being destroyed",
                    {.fix = {"skep operation resume"}});
   }
+  if (operation.steps.front().kind == StepKind::DiscardKept) return Steps{};
   if (is_retirement_committed(input, operation)) return rest_of_retirement(operation);
   return Steps{{StepKind::Reinstate, operation.steps[operation.current].node}};
 }

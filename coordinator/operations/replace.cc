@@ -1,7 +1,8 @@
 // `skep replace`: moves nodes to new machines, one at a time.
 //
 // An active member's successor joins before the member leaves, so redundancy never drops. Any other
-// machine is destroyed first, and the new one takes its name.
+// machine is destroyed first, and the new one takes its name. If the service replaces a lost
+// machine by itself, that machine is kept, so the new one needs a successor's name too.
 
 #include <algorithm>
 
@@ -56,6 +57,7 @@ Result<void> check_replaceable(const PolicyInput& input, const ReplaceParams& pa
                                const NodeId& name) {
   const NodeState* node = input.fleet.find(name);
   if (node == nullptr) return unknown_node_error(name);
+  RETURN_IF_ERROR(require_other_machine(input, name));
   const ProviderCapabilities& provider = input.config.capabilities;
   const auto refuse = [&](ReasonCode reason, const std::string& why, const std::string& fix) {
     return refusal(reason, "cannot replace " + name.value + ": " + why, {.fix = {fix}});
@@ -68,7 +70,8 @@ Result<void> check_replaceable(const PolicyInput& input, const ReplaceParams& pa
     return refuse(Reason::InvalidNewHost, "it is online, and no new host was given",
                   "skep replace " + name.value + " --with ADDRESS");
   }
-  const NodeId ordered = is_active_member(input, *node) ? successor_name(name) : name;
+  const NodeId ordered =
+      params.automatic || is_active_member(input, *node) ? successor_name(name) : name;
   if (provider.billed && !input.request.approved_orders().contains(ordered)) {
     return refuse(Reason::OrderNotApproved, "the price of " + ordered.value + " was not approved",
                   "skep replace " + name.value);
@@ -99,6 +102,12 @@ Result<Plan> plan(const PolicyInput& input, const ReplaceParams& params) {
     // An active member can be spared only after the dead nodes before it have been replaced.
     if (!active || is_active_member(input, *nodes.front())) {
       RETURN_IF_ERROR(require_retirable(input, *node, params.lose_after));
+    }
+    if (params.automatic) {
+      result.title += ", which is gone";
+      append_steps(result.steps, node->name, {StepKind::Fence});
+      append_arrival(result.steps, successor_name(node->name));
+      continue;
     }
     if (active) {
       RETURN_IF_ERROR(require_running_cluster(input));

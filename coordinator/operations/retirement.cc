@@ -9,7 +9,9 @@
 #include "common/machine_name.h"
 #include "common/reasons/commands.h"
 #include "common/reasons/health.h"
+#include "common/reasons/operations.h"
 #include "common/reasons/providers.h"
+#include "common/strings.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/model/nodes/servers.h"
@@ -154,6 +156,17 @@ std::optional<Seqno> accepted_loss(const Operation& operation) {
   const auto* replace = std::get_if<ReplaceParams>(&operation.params);
   return replace != nullptr ? replace->lose_after
                             : std::get<RemoveParams>(operation.params).lose_after;
+}
+
+Result<void> require_other_machine(const PolicyInput& input, const NodeId& machine) {
+  if (!input.config.capabilities.manages_machines ||
+      !contains(input.config.own_addresses, input.state.get(fact::kPrivateAddress.of(machine))))
+    return {};
+  return refusal(Reason::MachineRunsCoordinator,
+                 "Skep itself runs on " + machine.value +
+                     ", and would lose its state with that machine. Nothing was changed",
+                 {.fix = {"Run `skep promote` on the standby, or move Skep to another machine with "
+                          "`skep state export`. Then retry there."}});
 }
 
 Result<void> require_retirable(const PolicyInput& input, const NodeState& node,

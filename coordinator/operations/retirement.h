@@ -31,6 +31,9 @@ bool is_repair(const PolicyInput& input, const std::vector<const NodeState*>& no
 /// Returns the --lose-after of a replacement or a removal.
 std::optional<Seqno> accepted_loss(const Operation& operation);
 
+/// Fails if the provider would destroy or power off the machine that the coordinator runs on.
+Result<void> require_other_machine(const PolicyInput& input, const NodeId& machine);
+
 /// Fails if taking `node` out of the cluster cannot start (see check_retirement()).
 Result<void> require_retirable(const PolicyInput& input, const NodeState& node,
                                std::optional<Seqno> lose_after);

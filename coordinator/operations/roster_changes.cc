@@ -7,6 +7,7 @@
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/policy/bringup/node_number.h"
+#include "coordinator/policy/maintenance/auto_replace.h"
 #include "coordinator/policy/security/revocation.h"
 
 namespace skep::coordinator::operations {
@@ -58,6 +59,22 @@ FactUpdate announce_removal(const ClusterState& state, const NodeId& machine) {
   return {fact::kRemovedPeers, std::move(removed)};
 }
 
+bool has_kept_machine(const ClusterState& state, const NodeId& node) {
+  return std::ranges::any_of(state.facts.all(fact::kKeptMachine), [&](const auto& kept) {
+    return configured_name(NodeId(kept.first)) == node;
+  });
+}
+
+/// Returns the facts that delete a machine, and that revoke whatever it knew.
+FactUpdates removal_facts(const ClusterState& state, const NodeId& machine) {
+  FactUpdates facts = unset_machine_facts(state, machine);
+  if (is_unused_machine(state, machine)) return facts;
+  facts.add(announce_removal(state, machine));
+  facts.add(mark_tokens_exposed(state));
+  facts.set(fact::kJoinTokenVersion, state.get(fact::kJoinTokenVersion) + 1);
+  return facts;
+}
+
 /// The next machine of this name takes over the overlay address and the role of the old one.
 void replace_in_place(const PolicyInput& input, const ReplaceParams& params, const NodeConfig& old,
                       FactUpdates& facts) {
@@ -104,16 +121,12 @@ std::vector<Entry> forget_machine(const PolicyInput& input, const Operation& ope
   const auto current = fact::kCurrentMachine.of(listed_name.value);
   const auto* replace = std::get_if<ReplaceParams>(&operation.params);
 
-  FactUpdates facts = unset_machine_facts(input.state, node.name);
-  if (!is_unused_machine(input.state, node.name)) {
-    facts.add(announce_removal(input.state, node.name));
-    facts.add(mark_tokens_exposed(input.state));
-    facts.set(fact::kJoinTokenVersion, input.state.get(fact::kJoinTokenVersion) + 1);
-  }
+  FactUpdates facts = removal_facts(input.state, node.name);
   if (input.fleet.find(successor) != nullptr && !is_retiring(input.state, successor)) {
     facts.set(current, successor);
   } else if (old.listing == Listing::Deleted && input.state.get(current) == node.name) {
-    facts.unset(current);
+    // Otherwise a node that is added under this name again would get the kept machine.
+    if (!has_kept_machine(input.state, listed_name)) facts.unset(current);
   } else if (old.listing == Listing::Current && replace != nullptr &&
              std::ranges::count(replace->nodes, node.name) > 0) {
     replace_in_place(input, *replace, old, facts);
@@ -126,6 +139,30 @@ std::vector<Entry> forget_machine(const PolicyInput& input, const Operation& ope
   return entries;
 }
 
+std::vector<Entry> keep_machine(const PolicyInput& input, const Operation& operation,
+                                const NodeState& node) {
+  const ClusterState& state = input.state;
+  const NodeConfig& old = *find_in_roster(input.config.nodes, node.name);
+  const NodeId listed_name = configured_name(node.name);
+  const NodeId successor = successor_name(node.name);
+  std::vector<Utc> replacements = recent_replacements(input);
+  replacements.push_back(input.now.utc);
+
+  FactUpdates facts = removal_facts(state, node.name);
+  facts.set(fact::kKeptMachine.of(node.name.value),
+            KeptMachine{.id = node.machine ? node.machine->id : "",
+                        .private_address = state.get(fact::kPrivateAddress.of(node.name))});
+  facts.set(fact::kAutomaticReplacements, std::move(replacements));
+  facts.set(fact::kCurrentMachine.of(listed_name.value), successor);
+  facts.set(fact::kServer.of(successor), node.server);
+  facts.set(fact::kNodeSettings.of(successor), state.find(fact::kNodeSettings.of(node.name)));
+
+  std::vector<Entry> entries = add_successor(input, std::get<ReplaceParams>(operation.params), old);
+  entries.emplace_back(Put{std::move(facts)});
+  close_machine_intents(state, node.name, entries);
+  return entries;
+}
+
 std::vector<Entry> forget_cluster(const ClusterState& state) {
   FactUpdates facts{{fact::kStateUuid, kUnset},       {fact::kHighestSeqno, kUnset},
                     {fact::kLastStoppedNode, kUnset}, {fact::kLastStoppedPosition, kUnset},
@@ -133,8 +170,9 @@ std::vector<Entry> forget_cluster(const ClusterState& state) {
                     {fact::kRemovedPeers, kUnset},    {fact::kDownWipesData, kUnset},
                     {fact::kDownPurges, kUnset},      {fact::kWipedEpoch, state.get(fact::kEpoch)},
                     {fact::kDown, DownState::Done}};
-  for (const auto& [name, machine] : state.facts.all(fact::kCurrentMachine))
-    facts.unset(fact::kCurrentMachine.of(name));
+  for (const auto& [name, machine] : state.facts.all(fact::kCurrentMachine)) {
+    if (!has_kept_machine(state, NodeId(name))) facts.unset(fact::kCurrentMachine.of(name));
+  }
   std::vector<Entry> entries;
   for (const NodeId& machine : state.facts.nodes()) {
     facts.append(unset_machine_facts(state, machine));

@@ -21,6 +21,11 @@ std::vector<Entry> add_successor(const PolicyInput& input, const ReplaceParams& 
 std::vector<Entry> forget_machine(const PolicyInput& input, const Operation& operation,
                                   const NodeState& node);
 
+/// Returns the entries that move a lost machine from the roster to the kept machines, and put its
+/// successor in its place.
+std::vector<Entry> keep_machine(const PolicyInput& input, const Operation& operation,
+                                const NodeState& node);
+
 /// Returns the entries that forget all machines and their data, so that `skep up` starts afresh.
 std::vector<Entry> forget_cluster(const ClusterState& state);
 

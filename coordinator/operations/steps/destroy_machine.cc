@@ -13,6 +13,7 @@
 #include "coordinator/operations/steps/removal_support.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/auto_replace.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 
@@ -112,6 +113,34 @@ Outcome destroy_machine(const StepInput& input) {
 /// For an existing host, the provider destroys nothing. The data stays on the host's disk.
 Outcome release_host(const StepInput& input) {
   return destroy_machine(input);
+}
+
+/// Takes a lost machine out of the cluster in one transaction. The other nodes then refuse it, and
+/// core/auto_replacer.h has it powered off.
+Outcome fence_machine(const StepInput& input) {
+  if (input.node == nullptr || !is_gone(input, *input.node)) {
+    return Failed{refusal(Reason::NodeStillOnline, "the other nodes no longer confirm that " +
+                                                       input.name.value + " is gone")};
+  }
+  if (auto risk = find_removal_risk(input, *input.node, std::nullopt))
+    return Failed{*std::move(risk)};
+  return Done{keep_machine(input, input.operation, *input.node)};
+}
+
+/// Destroys a kept machine, and then forgets it. An existing host is only forgotten.
+Outcome discard_kept_machine(const StepInput& input) {
+  const auto key = fact::kKeptMachine.of(input.name.value);
+  const auto found = input.fleet.kept.find(input.name);
+  const KeptState kept = found == input.fleet.kept.end() ? KeptState{} : found->second;
+  if (kept.destroyed || !input.state.has(key)) return Done{{Put{{{key, kUnset}}}}};
+
+  const MachineEffect effect{MachineEffect::Kind::Destroy, input.name, input.state.get(key).id};
+  const CallState& calls = kept.destruction;
+  if (!calls.failing_since || input.now.tick - *calls.failing_since <= kFailureTimeout)
+    return Perform{effect, calls.message};
+  return Blocked{{Code::Unavailable, "cannot destroy " + input.name.value + ": " + calls.message,
+                  Reason::DestroyFailed},
+                 effect};
 }
 
 /// Destroys one machine of a cluster that is given up. The last such step resets the ledger.

@@ -1,0 +1,89 @@
+#include "coordinator/policy/maintenance/auto_replace.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+
+#include "common/reasons/operations.h"
+#include "common/strings.h"
+#include "coordinator/model/errors.h"
+#include "coordinator/model/nodes/roster.h"
+#include "coordinator/model/nodes/serving.h"
+#include "coordinator/policy/maintenance/pause.h"
+
+namespace skep::coordinator {
+namespace {
+
+bool is_in_use(const PolicyInput& input, const SpareHost& spare) {
+  const auto has_address = [&](const auto& machine) {
+    return machine.private_address == spare.private_address;
+  };
+  return std::ranges::any_of(input.config.nodes, has_address) ||
+         std::ranges::any_of(input.state.facts.all(fact::kKeptMachine),
+                             [&](const auto& kept) { return has_address(kept.second); });
+}
+
+/// A host that has been a node before comes last: it may be broken, or still have its old data.
+const SpareHost* choose_spare(const PolicyInput& input, const std::string& zone) {
+  const SpareHost* former_node = nullptr;
+  for (const SpareHost& spare : input.config.auto_replace.spares) {
+    if (spare.zone != zone || is_in_use(input, spare)) continue;
+    if (std::ranges::count(input.state.get(fact::kRemovedPeers), spare.private_address,
+                           &protocol::Peer::private_address) == 0)
+      return &spare;
+    former_node = &spare;
+  }
+  return former_node;
+}
+
+}  // namespace
+
+bool is_gone(const PolicyInput& input, const NodeState& node) {
+  if (node.phase == Phase::Online || node.phase == Phase::Refused) return false;
+  const std::string& uuid = input.state.get(fact::kStateUuid);
+  const Membership members = membership(input.fleet, uuid);
+  std::size_t present = 0;
+  std::size_t largest_view = 0;
+  for (const NodeState& other : input.fleet.nodes) {
+    if (holds_data(other, uuid))
+      largest_view = std::max<std::size_t>(largest_view, other.health->galera.size);
+    if (holds_data(other, uuid) || is_arbitrating(other, members)) ++present;
+  }
+  return 2 * present > input.fleet.nodes.size() && largest_view == present;
+}
+
+bool awaits_replacement(const PolicyInput& input, const NodeState& node) {
+  const ClusterState& state = input.state;
+  const bool is_quiet = is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown) &&
+                        current_node_operation(state) == nullptr;
+  return input.config.auto_replace.enabled() && is_quiet && has_agent(state, node.name) &&
+         !is_paused(state, node.name) && is_gone(input, node);
+}
+
+Result<ReplaceParams> plan_automatic_replacement(const PolicyInput& input, const NodeState& node) {
+  const std::size_t limit = input.config.auto_replace.per_day;
+  if (recent_replacements(input).size() >= limit) {
+    return refusal(Reason::ReplacementHeld, "auto_replace.per_day allows only " +
+                                                plural(limit, "replacement") + " in 24 hours");
+  }
+  ReplaceParams params{.nodes = {node.name}, .automatic = true};
+  if (input.config.capabilities.manages_machines) return params;
+
+  const std::string& zone = find_in_roster(input.config.nodes, node.name)->zone;
+  const SpareHost* spare = choose_spare(input, zone);
+  if (spare == nullptr) {
+    return refusal(Reason::ReplacementHeld, "auto_replace.spares has no unused host" +
+                                                (zone.empty() ? "" : " in the zone " + zone));
+  }
+  const bool has_one_address = spare->address == spare->private_address;
+  params.addresses = {spare->address + (has_one_address ? "" : "=" + spare->private_address)};
+  return params;
+}
+
+std::vector<Utc> recent_replacements(const PolicyInput& input) {
+  std::vector<Utc> times = input.state.get(fact::kAutomaticReplacements);
+  std::erase_if(times, [&](Utc at) { return input.now.utc - at >= std::chrono::days(1); });
+  return times;
+}
+
+}  // namespace skep::coordinator
