@@ -29,6 +29,11 @@ constexpr std::uint32_t kMaxSpecRefusals = 5;
 /// The minimum time between scans for silent agents, so that not every message causes a scan.
 constexpr Duration kSilenceCheckInterval{50};
 
+/// A standby takes over from a service that leaves the nodes without a relay for kTakeoverAfter.
+constexpr Duration kRelayRetryWithStandby{3'000};
+/// A higher value would be an attempt to make the counter overflow.
+constexpr std::uint64_t kMaxPlausibleRevision = std::uint64_t{1} << 48U;
+
 using protocol::ReconcilerState;
 
 EventKind event_for_state(ReconcilerState state) {
@@ -240,6 +245,11 @@ void AgentSessions::on_hello(NodeState& node, const protocol::Hello& hello) {
   if (auto error = check_agent_state(run_.state(), hello.persistent_state)) {
     return run_.refuse(node, std::move(*error));
   }
+  // The ledger was restored from a backup. Its next changes must not look like ones already copied.
+  const protocol::PersistentState& seen = hello.persistent_state;
+  if (seen.term == run_.state().get(fact::kTerm) &&
+      seen.revision > run_.state().get(fact::kRevision))
+    run_.raise_revision(std::min(seen.revision, kMaxPlausibleRevision));
 }
 
 bool AgentSessions::on_report(NodeState& node, const protocol::Report& report) {
@@ -321,9 +331,13 @@ void AgentSessions::reconnect_relays() {
     const bool silent = node.phase != Phase::Online && node.phase != Phase::Refused;
     const bool enrolled =
         has_agent(run_.state(), node.name) && !run_.state().has(fact::kEnrollmentDue.of(node.name));
-    if (!silent || !enrolled || !node.machine || !node.machine->running) continue;
+    if (!silent || !enrolled || !node.machine) continue;
+    // The provider is slow to notice that a machine is back.
+    const bool has_standby = run_.config().watch.standby && !node.machine->ssh_address.empty();
+    if (!node.machine->running && !has_standby) continue;
     if (run_.now().tick < node.provisioning.calls.retry_at) continue;
-    node.provisioning.calls.retry_at = run_.now().tick + kMaxRetryDelay;
+    node.provisioning.calls.retry_at =
+        run_.now().tick + (has_standby ? kRelayRetryWithStandby : kMaxRetryDelay);
     run_.emit(OpenRelay{*node.machine});
   }
 }

@@ -17,6 +17,7 @@
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/spec/live_import.h"
+#include "coordinator/policy/standby/takeover.h"
 
 namespace skep::coordinator {
 namespace {
@@ -27,6 +28,8 @@ constexpr Duration kEvaluationInterval{1'000};
 constexpr Duration kHealthInterval{1'000};
 
 void record_request(RunState& run, const RecordRequest& record) {
+  if (record.promote_to != 0)
+    return run.save(Put{promotion_facts(run.state().facts, record.promote_to)});
   if (!record.uninstalled.empty()) return run.save(record_uninstall(run.policy_input()));
   if (record.live_import) return run.save(Put{record_import(*record.live_import)});
   if (record.data_check.empty()) run.save(Put{record_acknowledgement(run.state())});
@@ -53,7 +56,10 @@ std::vector<Action> Core::handle(std::span<const Event> events, Now now) {
   if (!finished() && sessions_.detect_silent_agents()) changed = true;
   // Evaluation is expensive. Without new input, it only has to notice timeouts.
   if (changed || !evaluated_at_ || now.tick - *evaluated_at_ >= kEvaluationInterval) evaluate();
-  if (!finished()) machines_.start_due_calls(operations_.effect());
+  if (!finished()) {
+    machines_.start_due_calls(operations_.effect());
+    replacer_.start_due_calls(operations_.effect());
+  }
   return run_.take_effects();
 }
 
@@ -62,6 +68,10 @@ bool Core::dispatch(const Event& event) {
     Core& core;
     MachineManager& machines;
     void operator()(const Started&) const {
+      core.finish_on_error(check_promoted(core.run_.policy_input()));
+      if (core.finished()) return;
+      // The configuration is part of the state too, and this run may apply a new one.
+      if (core.run_.request().brings_up()) core.run_.raise_revision();
       if (const auto* command = std::get_if<CommandRequest>(&core.run_.request())) {
         core.finish_on_error(core.operations_.accept(*command));
         if (!core.finished()) core.finish({});
@@ -80,7 +90,12 @@ bool Core::dispatch(const Event& event) {
       core.finish_on_error(machines.on_described(e));
     }
     void operator()(const MachineOrdered& e) const { machines.on_ordered(e); }
-    void operator()(const MachineDestroyed& e) const { machines.on_destroyed(e); }
+    void operator()(const MachineDestroyed& e) const {
+      machines.on_destroyed(e);
+      core.replacer_.on_destroyed(e);
+    }
+    void operator()(const MachinePoweredOff& e) const { core.replacer_.on_powered_off(e); }
+    void operator()(const PriceChecked& e) const { core.replacer_.on_price_checked(e); }
     void operator()(const SshChecked& e) const { machines.on_ssh_checked(e); }
     void operator()(const AgentInstalled& e) const { machines.on_installed(e); }
     void operator()(const ImagesDelivered& e) const { on_images_delivered(core.run_, e); }
@@ -113,6 +128,7 @@ void Core::evaluate() {
     evaluate_health();
   }
   if (finished()) return;
+  replacer_.evaluate();
   if (!operation_error_) {
     if (auto result = operations_.evaluate(); !result) operation_error_ = std::move(result).error();
   }
@@ -138,6 +154,7 @@ void Core::evaluate_data_check() {
   const Request& request = run_.request();
   const bool requested = !request.options<RecordRequest>().data_check.empty();
   if ((!requested && !request.runs_operations()) || !completion_.has_observed()) return;
+  if (run_.state().has(fact::kTakeoverFrom)) return;
   if (auto updates = advance_data_check(run_.policy_input())) run_.save(Put{*std::move(updates)});
 }
 

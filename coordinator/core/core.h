@@ -16,6 +16,7 @@
 
 #include "coordinator/core/account_sync.h"
 #include "coordinator/core/agent_sessions.h"
+#include "coordinator/core/auto_replacer.h"
 #include "coordinator/core/completion.h"
 #include "coordinator/core/events.h"
 #include "coordinator/core/machine_manager.h"
@@ -63,6 +64,7 @@ class Core {
   AgentSessions sessions_;
   SpecPublisher publisher_;
   OperationRunner operations_;
+  AutoReplacer replacer_{run_, operations_};
   CompletionChecker completion_;
   AccountSync accounts_{run_};
   std::optional<Tick> evaluated_at_;

@@ -38,6 +38,16 @@ struct MachineDestroyed {
   NodeId node;
   Result<void> result;
 };
+struct MachinePoweredOff {
+  NodeId node;
+  Result<void> result;
+};
+
+struct PriceChecked {
+  NodeId node;  // The lost machine.
+  Result<std::string> approval;
+};
+
 struct SshChecked {
   NodeId node;
   Result<void> result;
@@ -75,7 +85,8 @@ struct Interrupted {};  // The operator asked to stop, for example with Ctrl-C.
 using Event =
     std::variant<Started, EnvironmentPrepared, Listening, MachinesDescribed, MachineOrdered,
                  MachineDestroyed, SshChecked, AgentInstalled, ImagesDelivered, MessageReceived,
-                 CertificatesSigned, MaterialStored, CommandsObserved, TimerTick, Interrupted>;
+                 CertificatesSigned, MaterialStored, CommandsObserved, TimerTick, Interrupted,
+                 MachinePoweredOff, PriceChecked>;
 
 // Effects: work that the core asks the event loop to do.
 
@@ -101,6 +112,17 @@ struct DestroyMachine {
   NodeId node;
   std::string machine_id;
 };
+struct PowerOffMachine {
+  NodeId node;
+};
+
+/// Asks for Provider::approve() of the machine that would replace `node`.
+struct CheckPrice {
+  NodeId node;
+  NodeConfig successor;
+  PriceLimit limit;
+};
+
 /// Revokes the key of a machine's agent, and closes its relay.
 struct ForgetMachine {
   NodeId node;
@@ -156,9 +178,10 @@ struct LogEvent {
 };
 struct Finish {};  // Ends the event loop. Core::view() then has the outcome.
 
-using Action = std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine,
-                            DestroyMachine, ForgetMachine, CheckSsh, InstallAgent, DeliverImages,
-                            AuthorizeAgent, OpenRelay, SignCertificates, CreateMaterial,
-                            RenewAuthority, DeleteMaterial, Send, Save, LogEvent, Finish>;
+using Action =
+    std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine, DestroyMachine,
+                 ForgetMachine, CheckSsh, InstallAgent, DeliverImages, AuthorizeAgent, OpenRelay,
+                 SignCertificates, CreateMaterial, RenewAuthority, DeleteMaterial, Send, Save,
+                 LogEvent, Finish, PowerOffMachine, CheckPrice>;
 
 }  // namespace skep::coordinator

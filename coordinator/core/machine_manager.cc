@@ -12,6 +12,7 @@
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/bringup/node_number.h"
 #include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/standby/revision.h"
 
 namespace skep::coordinator {
 namespace {
@@ -36,6 +37,15 @@ std::string approval_for(const PolicyInput& input, const NodeId& machine) {
 CredentialVersion coordinator_key_version(const ClusterState& state) {
   constexpr Credential kKind = Credential::CoordinatorKey;
   return {kKind, credential_state(state.facts, kKind).version};
+}
+
+/// A standby has to reach the machines without the provider's credential.
+void record_ssh_address(RunState& run, const Machine& machine) {
+  if (!run.config().capabilities.billed || !run.may_write()) return;
+  const auto key = fact::kSshAddress.of(machine.node);
+  const std::string address =
+      machine.ssh_address == machine.private_address ? "" : machine.ssh_address;
+  if (run.state().get(key) != address) run.save(Put{{{key, address}}});
 }
 
 bool is_enrollment_due(const ClusterState& state, const NodeId& node) {
@@ -147,6 +157,7 @@ Result<void> MachineManager::on_described(const MachinesDescribed& event) {
         run_.state().get(address) != machine->private_address) {
       run_.save(Put{{{address, machine->private_address}}});
     }
+    record_ssh_address(run_, *machine);
     const bool enrolled = has_agent(run_.state(), node.name);
     run_.transition(node, enrolled ? PhaseEvent::EnrolledMachineOn : PhaseEvent::MachineOn);
   }
@@ -184,6 +195,7 @@ void MachineManager::on_ordered(const MachineOrdered& event) {
     const std::string address = event.machine->private_address;
     run_.save({Put{{{fact::kPrivateAddress.of(node->name), address}}}, End::done(*open, address)});
   }
+  record_ssh_address(run_, *event.machine);
   ++changes_;
   run_.log_event(node->name, "", EventKind::MachineRunning, event.machine->kind + " is running");
   const bool enrolled = has_agent(run_.state(), node->name);
@@ -283,7 +295,8 @@ void MachineManager::start_due_calls(const std::optional<operations::MachineEffe
   }
   using Kind = operations::MachineEffect::Kind;
   const bool provisions = effect && effect->kind == Kind::Provision;
-  if (effect && effect->kind == Kind::Destroy) start_destruction(*effect);
+  if (effect && effect->kind == Kind::Destroy && !is_kept(run_.state(), effect->node))
+    start_destruction(*effect);
   check_ssh_access(run_, effect && effect->kind == Kind::CheckSsh);
   if (!run_.listening() || !run_.may_write() || run_.awaits_material()) return;
   follow_key_rotation();
@@ -292,6 +305,7 @@ void MachineManager::start_due_calls(const std::optional<operations::MachineEffe
   for (const DueCall& call : due_calls(run_.fleet(), run_.now().tick)) {
     const bool wanted = (provisions && effect->node == call.node) ||
                         (brings_up && may_bring_up(run_.policy_input(), call));
+    if (call.kind == CallKind::Order && !may_change_machines(run_.policy_input())) continue;
     // Even a paused node needs the new keys, or it could never be resumed.
     const bool locked_out =
         call.kind != CallKind::Order && is_enrollment_due(run_.state(), call.node);

@@ -107,11 +107,19 @@ Result<void> OperationRunner::evaluate() {
 }
 
 void OperationRunner::on_slow_member(const NodeState& node) {
-  if (run_.request().kind() != RunKind::Watch || !run_.may_write() || !observed_) return;
-  const auto params = operations::implied_ejection(run_.policy_input(), node);
-  if (!params) return;
-  if (auto decision = operations::submit(run_.policy_input(), *params))
-    record(*std::move(decision));
+  if (run_.request().kind() != RunKind::Watch || run_.state().has(fact::kStandby) || !observed_)
+    return;
+  if (const auto params = operations::implied_ejection(run_.policy_input(), node))
+    (void)submit_unasked(*params, {});
+}
+
+Result<void> OperationRunner::submit_unasked(const OperationParams& params,
+                                             OrderApproval approved_orders) {
+  const Request request = OperateRequest{.approved_orders = std::move(approved_orders)};
+  const PolicyInput input{run_.config(), request, run_.state(), run_.fleet(), run_.now()};
+  ASSIGN_OR_RETURN(auto decision, operations::submit(input, params));
+  record(std::move(decision));
+  return {};
 }
 
 Result<void> OperationRunner::accept_request() {

@@ -29,6 +29,9 @@ class OperationRunner {
   Result<void> evaluate();
   /// Starts an ejection of a member that has long been slow, if this is the service and may do so.
   void on_slow_member(const NodeState& node);
+  /// Starts an operation that the service has decided on. The run does not end with it.
+  Result<void> submit_unasked(const OperationParams& params, OrderApproval approved_orders);
+
   /// Returns whether the request still has an operation to start or to wait for.
   bool is_busy() const;
   /// Returns false while an unfinished operation has not been checked against fresh reports. Its

@@ -7,6 +7,7 @@
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/bringup/node_number.h"
 #include "coordinator/policy/security/security_settings.h"
+#include "coordinator/policy/standby/revision.h"
 
 namespace skep::coordinator {
 namespace {
@@ -71,7 +72,7 @@ RunState::RunState(Config config, Request request, ClusterState state, Now now, 
 
 void RunState::set_environment(ProviderEnvironment environment) {
   environment_ = std::move(environment);
-  ++revision_;
+  ++change_count_;
 }
 
 PolicyInput RunState::policy_input() const {
@@ -85,15 +86,27 @@ void RunState::request_material(Action effect) {
 
 void RunState::on_material_stored(const MaterialStored& event) {
   --awaited_material_;
-  ++revision_;
+  ++change_count_;
   keyring_.entries[event.id] = event.material;
   invalidate_health();
 }
 
+/// Counting never stops, or a standby that was left running would take its old copy for current.
+bool RunState::counts_revisions() const {
+  return config_.watch.standby || state_.has(fact::kRevision);
+}
+
+void RunState::raise_revision(std::uint64_t seen) {
+  if (counts_revisions())
+    save(Put{{{fact::kRevision, std::max(seen, state_.get(fact::kRevision))}}});
+}
+
 void RunState::save(std::vector<Entry> entries) {
-  ++revision_;
+  ++change_count_;
   const std::vector<CredentialVersion> before = required_material(state_.facts);
   for (const Entry& entry : entries) state_.apply(entry);
+  if (counts_revisions() && has_lasting_change(entries))
+    state_.apply(entries.emplace_back(Put{{{fact::kRevision, state_.get(fact::kRevision) + 1}}}));
   update_server_roles();
   const std::vector<CredentialVersion> after = required_material(state_.facts);
   for (const CredentialVersion id : after) {
@@ -118,6 +131,7 @@ void RunState::save_and_update_roster(std::vector<Entry> entries) {
 
   config_ = std::move(roster);
   Fleet previous = std::exchange(fleet_, make_fleet(config_, now_.tick));
+  fleet_.kept = std::move(previous.kept);
   for (NodeState& node : fleet_.nodes) {
     NodeState* known = previous.find(node.name);
     if (known == nullptr || std::ranges::count(removed, node.name) > 0) continue;

@@ -46,7 +46,7 @@ class RunState {
   bool listening() const { return listening_; }
   void set_listening() { listening_ = true; }
   /// Returns a counter that increases whenever state(), environment() or keyring() changes.
-  std::uint64_t revision() const { return revision_; }
+  std::uint64_t change_count() const { return change_count_; }
 
   /// Returns the material that state() refers to. It is incomplete while awaits_material().
   const Keyring& keyring() const { return keyring_; }
@@ -63,6 +63,9 @@ class RunState {
   /// A read-only run changes only state().
   void save(std::vector<Entry> entries);
   void save(Entry entry) { save(std::vector{std::move(entry)}); }
+  /// Raises fact::kRevision, and above `seen`, without another change. save() does that by itself.
+  void raise_revision(std::uint64_t seen = 0);
+
   /// Like save(), for entries that may add or remove machines. This invalidates all references
   /// into config() and fleet().
   void save_and_update_roster(std::vector<Entry> entries);
@@ -90,6 +93,7 @@ class RunState {
 
  private:
   void update_server_roles();
+  bool counts_revisions() const;
 
   Config parsed_config_;
   Config config_;
@@ -103,7 +107,7 @@ class RunState {
   ProviderEnvironment environment_;
   bool listening_ = false;
   bool health_invalid_ = true;
-  std::uint64_t revision_ = 0;
+  std::uint64_t change_count_ = 0;
   std::uint64_t roster_revision_ = 0;
   std::vector<NodeId> removed_;
   std::vector<Action> effects_;

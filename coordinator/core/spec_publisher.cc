@@ -16,6 +16,7 @@
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/security/revocation.h"
 #include "coordinator/policy/security/rotation.h"
+#include "coordinator/policy/standby/takeover.h"
 
 namespace skep::coordinator {
 namespace {
@@ -36,13 +37,22 @@ constexpr int kMaxPlanSteps = 32;
 /// The agent responds with reports from all reconcilers, which replaces any that were lost.
 bool needs_resend(const ClusterState& state, const NodeState& node, Tick now) {
   if (!node.spec.sent_at) return true;
-  if (node.spec.acked_generation < node.spec.assign.generation) {
+  const bool lacks_revision = node.health && node.health->ledger.term != 0 &&
+                              node.health->ledger.revision < node.spec.assign.revision;
+  if (node.spec.acked_generation < node.spec.assign.generation || lacks_revision) {
     return now - *node.spec.sent_at > (node.refused ? kRefusedResendInterval : kResendInterval);
   }
   if (now - std::max(*node.spec.sent_at, node.last_progress) <= kIdleResendInterval) return false;
   if (is_rotating(state) || has_exposed_tokens(state)) return true;
   return node.spec.sent->down ? !is_torn_down(node)
                               : verified_stage(node, true) != protocol::Stage::Serving;
+}
+
+/// Returns whether `assign` has changed. Its generation stays, so the node's reports stay valid.
+bool update_revision(const ClusterState& state, protocol::Assign& assign) {
+  assign.takeover_from = state.find(fact::kTakeoverFrom);
+  const std::uint64_t revision = state.get(fact::kRevision);
+  return std::exchange(assign.revision, revision) != revision;
 }
 
 /// Returns whether the cluster is bootstrapped or being recovered, and `skep down` has not run.
@@ -56,9 +66,19 @@ bool is_started(const ClusterState& state) {
 
 void SpecPublisher::publish() {
   if (!run_.listening() || !may_publish()) return;
+  if (run_.state().has(fact::kTakeoverFrom)) return take_over();
   if (run_.request().kind() != RunKind::Record) record_decisions();
   renew_due_authorities(run_);
   if (!run_.awaits_material()) send_specs();
+}
+
+/// A node that accepts the new term is lost to the service, so none is asked until most can be.
+void SpecPublisher::take_over() {
+  if (auto decision = confirm_takeover(run_.policy_input())) {
+    run_.save(std::move(decision->entries));
+    run_.log_event({}, "", decision->event, decision->message);
+  }
+  if (can_win_majority(run_.policy_input()) && !run_.awaits_material()) send_specs();
 }
 
 /// Monitoring maintains a bootstrapped cluster. It leaves an interrupted bring-up or teardown to
@@ -112,10 +132,10 @@ void SpecPublisher::record_decisions() {
 }
 
 const protocol::NodeSpec& SpecPublisher::common_spec() {
-  if (common_revision_ != run_.revision()) {
+  if (common_built_at_ != run_.change_count()) {
     common_ = build_common_spec(run_.policy_input(),
                                 {.provider = run_.environment(), .keyring = run_.keyring()});
-    common_revision_ = run_.revision();
+    common_built_at_ = run_.change_count();
   }
   return common_;
 }
@@ -155,6 +175,7 @@ void SpecPublisher::send_specs() {
     const bool confirms_term = may_relearn_term(run_.policy_input(), node);
     if (confirms_term && !node.spec.assign.confirms_term) node.spec.sent_at.reset();
     node.spec.assign.confirms_term = confirms_term;
+    if (update_revision(run_.state(), node.spec.assign)) node.spec.sent_at.reset();
     if (!node.spec.sent || permit_differs || !is_equivalent_spec(*node.spec.sent, desired())) {
       due.push_back({&node, desired()});
     } else if (needs_resend(run_.state(), node, run_.now().tick)) {
@@ -188,6 +209,7 @@ void SpecPublisher::send_spec(NodeState& node, protocol::NodeSpec spec) {
   if (!spec.down) node.spec.teardown_generation = 0;
   node.spec.assign.reconcile_now = !node.spec.sent;
   node.spec.assign.term = run_.state().get(fact::kTerm);
+  update_revision(run_.state(), node.spec.assign);
   node.spec.assign.instance = run_.state().get(fact::kInstanceId);
   node.spec.assign.spec = spec;
   node.spec.assign.permit = permit_for(run_.state(), node.name);

@@ -23,6 +23,7 @@ class SpecPublisher {
 
  private:
   bool may_publish() const;
+  void take_over();
   void record_decisions();
   const protocol::NodeSpec& common_spec();
   void send_specs();
@@ -31,8 +32,8 @@ class SpecPublisher {
   RunState& run_;
   /// A cache of the part of the spec that is the same for all nodes.
   protocol::NodeSpec common_;
-  /// The RunState::revision() from which `common_` was built.
-  std::optional<std::uint64_t> common_revision_;
+  /// The RunState::change_count() from which `common_` was built.
+  std::optional<std::uint64_t> common_built_at_;
   /// When the stored high-water mark (the highest Galera seqno seen) was last checked for updates.
   std::optional<Tick> high_water_checked_at_;
 };

@@ -23,6 +23,7 @@
 #include "coordinator/pki/repository_access.h"
 #include "coordinator/policy/security/client_tls.h"
 #include "coordinator/runtime/checked_install.h"
+#include "coordinator/runtime/this_process.h"
 #include "coordinator/store/identity.h"
 #include "protocol/encoding/codec.h"
 
@@ -50,6 +51,12 @@ struct BlockingCall {
   }
   Event operator()(const DestroyMachine& effect) const {
     return MachineDestroyed{effect.node, provider.destroy(effect.node, effect.machine_id)};
+  }
+  Event operator()(const PowerOffMachine& effect) const {
+    return MachinePoweredOff{effect.node, provider.power_off(effect.node)};
+  }
+  Event operator()(const CheckPrice& effect) const {
+    return PriceChecked{effect.node, provider.approve(effect.successor, effect.limit)};
   }
   Event operator()(const CheckSsh& effect) const {
     return SshChecked{effect.machine.node, installer.check_reachable(effect.machine)};
@@ -210,7 +217,8 @@ void EventLoop::open_relay(const Machine& machine) {
   if (!router_) return;  // The core asks again after the Listening event.
   const auto known = relays_.find(machine.node);
   if (known != relays_.end() && known->second.is_running()) return;
-  auto relay = Relay::open(dependencies_.directory, machine, router_->endpoint());
+  auto relay = Relay::open(dependencies_.directory, machine, router_->endpoint(),
+                           dependencies_.ledger.get(fact::kTerm));
   if (!relay) {
     // The core will find the agent silent, check SSH and request the relay again.
     log::warn("relay_failed", {{"node", machine.node.value}, {"error", relay.error().message}});
@@ -332,6 +340,7 @@ Result<View> run_coordinator(const Config& config, const Request& request,
   const bool read_only = request.kind() == RunKind::Observe;
   ASSIGN_OR_RETURN(auto keyring, load_keyring(dependencies, read_only));
   Config complete = config;
+  complete.own_addresses = own_addresses();
   SystemRandom random;
   auto loaded = load_accounts(dependencies.directory, dependencies.ledger.facts(), request, random,
                               complete.accounts);

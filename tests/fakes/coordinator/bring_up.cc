@@ -120,7 +120,7 @@ void BringUp::step_agents() {
 }
 
 void BringUp::power_off(const NodeId& machine) {
-  provider.power_off(machine);
+  (void)provider.power_off(machine);
   agent(machine).power_off();
 }
 
@@ -179,6 +179,13 @@ bool BringUp::execute(const Action& action) {
   }
   if (const auto* call = std::get_if<DestroyMachine>(&action))
     after(kProviderCallDuration, MachineDestroyed{call->node, destroy(*call)});
+  if (const auto* call = std::get_if<PowerOffMachine>(&action)) {
+    power_off(call->node);
+    after(kProviderCallDuration, MachinePoweredOff{call->node, {}});
+  }
+  if (const auto* call = std::get_if<CheckPrice>(&action))
+    after(kProviderCallDuration,
+          PriceChecked{call->node, provider.approve(call->successor, call->limit)});
   if (const auto* call = std::get_if<ForgetMachine>(&action)) admitted_.erase(call->node);
   if (const auto* call = std::get_if<CheckSsh>(&action)) {
     after(kSshProbeDuration,

@@ -99,6 +99,7 @@ void FakeAgent::receive(const protocol::Assign& assign, Tick now) {
   state_.term = assign.term;
   state_.instance = assign.instance;
   state_.generation = assign.generation;
+  state_.revision = assign.revision;
   state_.epoch = std::max(state_.epoch, galera.epoch);
   if (!galera.state_uuid.empty()) state_.state_uuid = galera.state_uuid;
   const bool changed = !spec_ || spec_->down != assign.spec.down;
@@ -526,6 +527,8 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   protocol::Health health{.boot_id = node_.value + " boot " + std::to_string(boots_),
                           .sequence = ++sequence_,
                           .generation = assigned_ ? state_.generation : 0};
+  health.ledger = state_.ledger_version();
+  health.instance = state_.instance;
   health.task = task_;
   health.live_import = live_import;
   health.preconditions = preconditions;

@@ -55,8 +55,15 @@ Result<coordinator::Inventory> FakeProvider::discover() {
   return inventory;
 }
 
-void FakeProvider::power_off(const NodeId& node) {
+Result<std::string> FakeProvider::approve(const coordinator::NodeConfig& node,
+                                          const coordinator::PriceLimit& limit) {
+  if (price > limit.amount) return Error{Code::Refused, "it is too expensive"};
+  return "approval of " + node.name.value;
+}
+
+Result<void> FakeProvider::power_off(const NodeId& node) {
   machines_.at(node).running = false;
+  return {};
 }
 
 bool FakeProvider::is_running(const NodeId& node) const {

@@ -18,18 +18,21 @@ class FakeProvider : public coordinator::Provider {
   Result<std::vector<coordinator::Machine>> describe(
       std::span<const coordinator::NodeConfig> nodes) override;
   Result<void> destroy(const NodeId& node, const std::string& machine_id) override;
+  Result<std::string> approve(const coordinator::NodeConfig& node,
+                              const coordinator::PriceLimit& limit) override;
+  Result<void> power_off(const NodeId& node) override;
   Result<coordinator::Inventory> discover() override;
 
   /// Makes the next `times` calls of order() fail.
   void fail(const NodeId& node, int times) { failing_[node] = times; }
   /// Makes the next `polls` calls of order() report that the machine is still being created.
   void delay_provisioning(const NodeId& node, int polls) { pending_polls_[node] = polls; }
-  void power_off(const NodeId& node);
   bool is_running(const NodeId& node) const;
   bool exists(const NodeId& node) const { return machines_.contains(node); }
   int created() const { return created_; }  // How many machines were created.
 
   std::string kind = "container";
+  std::int64_t price = 0;  // As in PriceLimit::amount.
 
  private:
   std::map<NodeId, coordinator::Machine> machines_;
