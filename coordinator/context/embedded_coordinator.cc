@@ -8,18 +8,22 @@
 #include "common/json_codec.h"
 #include "common/log.h"
 #include "common/reasons/operations.h"
+#include "common/strings.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/backup_program.h"
 #include "coordinator/context/inputs/image_inputs.h"
 #include "coordinator/context/provider_factory.h"
 #include "coordinator/context/remote.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/render/status/timeline.h"
+#include "coordinator/runtime/state/state_copier.h"
 #include "coordinator/runtime/state/state_saver.h"
 #include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/ssh_installer.h"
 #include "coordinator/version.h"
 #include "protocol/limits.h"
+#include "protocol/report/witness.h"
 
 namespace skep::coordinator {
 namespace {
@@ -38,6 +42,31 @@ Result<void> put_state(const ClusterContext& context, Provider& provider, const 
 }
 
 }  // namespace
+
+/// The size tells a complete copy from one that a lost connection has cut short.
+Result<StateCopier::Delivery> prepare_copy(const ClusterContext& context, Provider& provider,
+                                           const Ledger& ledger, const NodeId& node,
+                                           const std::string& copy) {
+  const Config roster = resolve_roster(context.config, ledger.facts());
+  const NodeConfig* entry = find_in_roster(roster.nodes, node);
+  if (entry == nullptr) return Error{Code::NotFound, node.value + " has been removed"};
+  ASSIGN_OR_RETURN(const auto machines, provider.describe_recorded({entry, 1}, ledger.facts()));
+  if (machines.empty()) return Error{Code::NotFound, node.value + " has no machine"};
+  const std::string script =
+      R"(umask 077; new=$0.new; cat > $new && [ $(wc -c < $new) = $1 ] && sync $new && mv $new $0)";
+  const std::string line =
+      root_command(machines.front(),
+                   {"sh", "-c", script, protocol::kStateCopyPath, std::to_string(copy.size())});
+  ASSIGN_OR_RETURN(auto argv, ssh_arguments(context, machines.front(), false, line));
+  return StateCopier::Delivery([argv, copy](const std::atomic<bool>& cancel) -> Result<void> {
+    ASSIGN_OR_RETURN(const auto result, run({.argv = argv,
+                                             .input = copy,
+                                             .inherit_environment = true,
+                                             .timeout = kRemoteScriptTimeout,
+                                             .cancel = &cancel}));
+    return result.status == 0 ? Result<void>{} : Error{Code::Unavailable, first_line(result.err)};
+  });
+}
 
 void save_bring_up(const std::string& directory, const View& last) {
   if (!is_bring_up(last)) return;
@@ -67,12 +96,17 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
   if (read_only) return run_coordinator(context.config, request, dependencies, hooks);
   StateSaver saver(context.config, context.state_dir, ledger,
                    std::bind_front(put_state, std::cref(context), std::ref(*provider)));
+  StateCopier copier(
+      context.config, context.state_dir, ledger,
+      std::bind_front(prepare_copy, std::cref(context), std::ref(*provider), std::cref(ledger)));
   RunHooks saving = hooks;
   saving.on_view = [&](const View& view) {
     if (hooks.on_view) hooks.on_view(view);
+    copier.observe(view, SystemClock().now());
     saver.observe(view, SystemClock().now());
   };
   auto view = run_coordinator(context.config, request, dependencies, saving);
+  if (view) copier.finish(*view, SystemClock().now());
   if (view) saver.finish(*view, SystemClock().now());
   return view;
 }

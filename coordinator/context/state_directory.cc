@@ -8,7 +8,9 @@
 #include "common/files.h"
 #include "common/random.h"
 #include "common/reasons/commands.h"
+#include "common/reasons/state.h"
 #include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/runtime/state/standby_copy.h"
 #include "coordinator/store/identity.h"
 
 namespace skep::coordinator {
@@ -90,6 +92,14 @@ Result<void> check_cluster_name(const Ledger& ledger, const std::string& name) {
 Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
   RETURN_IF_ERROR(create_state_directory(context));
   RETURN_IF_ERROR(check_state_access(context));
+  if (is_waiting_standby(context.state_dir)) {
+    return Error{Code::Refused,
+                 "this machine is a standby, and does not manage the cluster",
+                 Reason::NotPromoted,
+                 {.fix = {"Run this command on the service's machine.",
+                          "skep promote --dry-run  # shows whether the service is running",
+                          "skep promote  # to manage the cluster from here"}}};
+  }
   if (has_lost_ledger(context)) {
     return Error{
         Code::Refused,
@@ -107,13 +117,24 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
 }
 
 Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& context) {
-  if (has_ledger(context) || has_lost_ledger(context)) return open_ledger(context);
+  if (has_ledger(context) || has_lost_ledger(context) || is_waiting_standby(context.state_dir))
+    return open_ledger(context);
   return make_memory_ledger();
 }
 
 Result<std::unique_ptr<const Ledger>> read_ledger(const ClusterContext& context) {
   ASSIGN_OR_RETURN(auto ledger, open_ledger_or_empty(context));
   return std::unique_ptr<const Ledger>(std::move(ledger));
+}
+
+bool is_standby(const ClusterContext& context) {
+  const auto ledger = read_ledger(context);
+  return ledger ? (*ledger)->has(fact::kStandby) : is_waiting_standby(context.state_dir);
+}
+
+bool is_kept_machine(const ClusterContext& context, const std::string& name) {
+  const auto ledger = read_ledger(context);
+  return ledger && (*ledger)->has(fact::kKeptMachine.of(name));
 }
 
 Result<ClusterId> ensure_cluster_id(const ClusterContext& context) {

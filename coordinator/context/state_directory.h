@@ -38,7 +38,8 @@ bool has_ledger(const ClusterContext& context);
 Result<void> check_cluster_name(const Ledger& ledger, const std::string& name);
 
 /// Opens the ledger, and creates it for a new cluster. Fails with Reason::LedgerLost if a ledger
-/// once existed but is now missing, and with the errors of the checks above.
+/// once existed but is now missing, with Reason::NotPromoted on a standby that has none, and with
+/// the errors of the checks above.
 Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context);
 
 /// Like open_ledger(), but returns an empty in-memory ledger instead of creating a file.
@@ -46,6 +47,12 @@ Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& conte
 
 /// Like open_ledger_or_empty(), for commands, which only read.
 Result<std::unique_ptr<const Ledger>> read_ledger(const ClusterContext& context);
+
+/// Returns whether this is a standby's directory, even if that has taken over, until its promotion.
+bool is_standby(const ClusterContext& context);
+
+/// Returns whether the service has replaced the machine `name`, and keeps it for the operator.
+bool is_kept_machine(const ClusterContext& context, const std::string& name);
 
 /// Creates the ledger if necessary. Machines are labeled with the cluster ID, and `skep local
 /// start` may create one before the first `up`.

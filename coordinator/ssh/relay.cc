@@ -65,9 +65,10 @@ Result<Descriptor> connect_tcp(const std::string& endpoint) {
 }  // namespace
 
 Result<Relay> Relay::open(const std::string& state, const Machine& machine,
-                          const std::string& endpoint) {
+                          const std::string& endpoint, Term term) {
   ASSIGN_OR_RETURN(auto argv, install::pinned_ssh_argv(state, machine));
-  argv.push_back(install::root_command(machine, "exec /opt/skep/bin/skep-agent relay", {}));
+  argv.push_back(install::root_command(
+      machine, "exec /opt/skep/bin/skep-agent relay " + std::to_string(term), {}));
   ASSIGN_OR_RETURN(auto program, find_program(argv.front(), kPath));
   auto router = endpoint.starts_with("ipc://") ? connect_unix(endpoint) : connect_tcp(endpoint);
   if (!router) return std::move(router).error();

@@ -19,9 +19,10 @@ namespace skep::coordinator {
 class Relay {
  public:
   /// Connects to the router at `endpoint` ("tcp://ADDRESS:PORT" or "ipc://PATH") and starts ssh
-  /// without waiting for the login. `state` is the directory with the pinned host keys.
+  /// without waiting for the login. `state` is the directory with the pinned host keys. On the
+  /// node, the relay of the highest `term` displaces the others.
   static Result<Relay> open(const std::string& state, const Machine& machine,
-                            const std::string& endpoint);
+                            const std::string& endpoint, Term term);
 
   Relay(Relay&& other) noexcept { *this = std::move(other); }
   Relay& operator=(Relay&& other) noexcept {

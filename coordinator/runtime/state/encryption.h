@@ -22,4 +22,9 @@ Result<std::string> encrypt_export(std::string_view text, const Secret& passphra
 /// wrong or `bytes` were modified. The two cannot be told apart.
 Result<std::string> decrypt_export(std::string_view bytes, const Secret& passphrase);
 
+/// Like the above, for the copies on the nodes. They have no header and no salt, and the key is the
+/// BLAKE2b hash of `secret`, which must be random.
+std::string encrypt_copy(std::string_view text, const Secret& secret);
+Result<std::string> decrypt_copy(std::string_view bytes, const Secret& secret);
+
 }  // namespace skep::coordinator

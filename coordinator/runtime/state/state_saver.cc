@@ -5,7 +5,6 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/log.h"
-#include "common/sha256.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/runtime/state/sealing.h"
 #include "coordinator/runtime/state/transfer.h"
@@ -18,21 +17,10 @@ constexpr Duration kFinalDeliveryTimeout{5'000};
 constexpr std::size_t kSavedEvents = 1'000;
 constexpr const char* kSavedDigestFile = "/saved-state.sha256";
 
-/// Ignores what changes all the time and is learned again from the nodes. Includes the date,
-/// because a node can be lost before it has uploaded the state.
-std::string durable_digest(StateFile state) {
-  state.at = std::chrono::floor<std::chrono::days>(state.at);
-  FactUpdates ignored{{fact::kHighestSeqno, kUnset},
-                      {fact::kGeneration, kUnset},
-                      {fact::kRequestNumber, kUnset},
-                      {fact::kRequestHolder, kUnset},
-                      {fact::kSubmittedRequest, kUnset}};
-  for (const NodeId& node : state.facts.nodes_with(fact::kLastSeen)) {
-    ignored.add({fact::kLastSeen.of(node), kUnset});
-    ignored.add({fact::kLastStage.of(node), kUnset});
-  }
-  state.facts.apply(ignored);
-  return sha256(encode(state));
+/// Includes the date, because a node can be lost before it has uploaded the state.
+std::string daily_digest(const StateFile& state) {
+  return lasting_digest(state) + " " +
+         format_rfc3339(std::chrono::floor<std::chrono::days>(state.at));
 }
 
 std::vector<NodeConfig> state_recipients(const View& view, const Config& roster) {
@@ -86,7 +74,7 @@ Result<void> StateSaver::deliver_if_changed(const View& view, Utc now) {
   ASSIGN_OR_RETURN(const auto key, read_file(directory_ + kSealingKeyFile));
   if (!key || nodes.empty()) return {};
   ASSIGN_OR_RETURN(auto state, export_state(directory_, view.cluster, ledger_, now, 0));
-  const std::string digest = durable_digest(state);
+  const std::string digest = daily_digest(state);
   if (const auto saved = read_file(directory_ + kSavedDigestFile); saved && *saved == digest) {
     return {};
   }

@@ -7,7 +7,10 @@
 
 #include "common/files.h"
 #include "common/reasons/commands.h"
+#include "common/sha256.h"
 #include "coordinator/model/ledger/ledger.h"
+#include "coordinator/policy/standby/revision.h"
+#include "coordinator/policy/standby/takeover.h"
 #include "coordinator/runtime/state/state_file.h"
 
 namespace skep::coordinator {
@@ -59,7 +62,30 @@ Result<StateFile> export_state(const std::string& directory, const std::string& 
   return state;
 }
 
-Result<Term> import_state(const std::string& directory, const StateFile& state, Random& random) {
+Result<void> write_state_files(const std::string& directory, const StateFile& state) {
+  for (const auto& [path, text] : state.files) {
+    if (const auto old = read_file(directory + "/" + path); old && *old == text) continue;
+    RETURN_IF_ERROR(make_directory(fs::path(directory + "/" + path).parent_path().string(), 0700));
+    // The service's group compares skep.yaml with applied.yaml. All other files are secret.
+    const std::uint32_t mode = path == "applied.yaml" ? 0640 : 0600;
+    RETURN_IF_ERROR(replace_file(directory + "/" + path, text, mode));
+  }
+  return {};
+}
+
+std::string lasting_digest(StateFile state) {
+  FactUpdates transient;
+  for (const FactUpdate& fact : state.facts.to_updates()) {
+    if (!is_lasting(fact.id)) transient.add({fact.id, fact.subject, kUnset});
+  }
+  state.facts.apply(transient);
+  state.events.clear();
+  state.at = {};
+  return sha256(encode(state));
+}
+
+Result<Term> import_state(const std::string& directory, const StateFile& state, Random& random,
+                          const FactUpdates& changes) {
   const std::string ledger_path = directory + "/ledger.db";
   std::error_code error;
   if (fs::exists(ledger_path, error)) {
@@ -73,12 +99,7 @@ Result<Term> import_state(const std::string& directory, const StateFile& state, 
   if (term == 0)
     return Error{Code::Invalid, "the export is incomplete: it has no term (ownership counter)"};
   ++term;
-  for (const auto& [path, text] : state.files) {
-    RETURN_IF_ERROR(make_directory(fs::path(directory + "/" + path).parent_path().string(), 0700));
-    // The service's group compares skep.yaml with applied.yaml. All other files are secret.
-    const std::uint32_t mode = path == "applied.yaml" ? 0640 : 0600;
-    RETURN_IF_ERROR(replace_file(directory + "/" + path, text, mode));
-  }
+  RETURN_IF_ERROR(write_state_files(directory, state));
   const std::string temporary = ledger_path + ".new";
   for (const char* suffix : {"", "-wal", "-shm"}) fs::remove(temporary + suffix, error);
   {
@@ -92,6 +113,10 @@ Result<Term> import_state(const std::string& directory, const StateFile& state, 
     for (const auto& [key, alert] : state.facts.all(fact::kActiveAlert)) {
       imported.facts.apply({{fact::kActiveAlert.of(key), kUnset}});
     }
+    // Whoever imports a standby's state by hand means to manage the cluster.
+    imported.facts.apply(promotion_facts(imported.facts, term));
+    imported.facts.apply(changes);
+    term = imported.facts.get(fact::kTerm);
     RETURN_IF_ERROR(write_ledger(*ledger, imported));
   }
   // SQLite would apply the WAL of a lost ledger to the new one.

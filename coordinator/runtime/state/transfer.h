@@ -20,6 +20,14 @@ Result<StateFile> export_state(const std::string& directory, const std::string& 
 /// interrupted import can be repeated. The copy gets a new instance ID and a higher term, which is
 /// returned. Agents obey only the highest term that they have seen, so they then reject the
 /// original ledger. Fails with Reason::LedgerExists if `directory` already has a ledger.
-Result<Term> import_state(const std::string& directory, const StateFile& state, Random& random);
+/// `changes` are applied to the imported facts, and may raise the term further.
+Result<Term> import_state(const std::string& directory, const StateFile& state, Random& random,
+                          const FactUpdates& changes = {});
+
+/// Writes only the files of `state` into `directory`.
+Result<void> write_state_files(const std::string& directory, const StateFile& state);
+
+/// Returns a digest that ignores the time, the events, and the facts that are not is_lasting().
+std::string lasting_digest(StateFile state);
 
 }  // namespace skep::coordinator
