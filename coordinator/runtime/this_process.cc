@@ -1,10 +1,13 @@
 #include "coordinator/runtime/this_process.h"
 
+#include <ifaddrs.h>
+#include <netinet/in.h>
 #include <unistd.h>
 
 #include <csignal>
 
 #include "common/files.h"
+#include "common/ipv4.h"
 
 namespace skep::coordinator {
 namespace {
@@ -38,6 +41,19 @@ void clear_interrupt() {
 
 bool interrupted() {
   return interrupts != 0;
+}
+
+std::vector<std::string> own_addresses() {
+  std::vector<std::string> addresses;
+  ifaddrs* first = nullptr;
+  if (::getifaddrs(&first) != 0) return addresses;
+  for (const ifaddrs* entry = first; entry != nullptr; entry = entry->ifa_next) {
+    if (entry->ifa_addr == nullptr || entry->ifa_addr->sa_family != AF_INET) continue;
+    const in_addr address = reinterpret_cast<const sockaddr_in*>(entry->ifa_addr)->sin_addr;
+    addresses.push_back(format_ipv4(ntohl(address.s_addr)));
+  }
+  ::freeifaddrs(first);
+  return addresses;
 }
 
 }  // namespace skep::coordinator

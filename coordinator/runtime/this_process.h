@@ -1,8 +1,11 @@
-// The signals and the standard error of `skep`, which commands and the service share.
+// The signals, the standard error and the addresses of `skep`, which commands and the service
+// share.
 
 #pragma once
 
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace skep::coordinator {
 
@@ -15,5 +18,8 @@ bool interrupted();
 void clear_interrupt();
 /// Undoes catch_interrupts(), for work that has no progress to save.
 void restore_interrupts();
+
+/// Returns the IPv4 addresses of this machine's interfaces.
+std::vector<std::string> own_addresses();
 
 }  // namespace skep::coordinator

@@ -62,6 +62,7 @@ void fields(protocol::Is<RecordRequest> auto& m, auto&& f) {
   f("live_import", m.live_import);
   f("data_check", m.data_check);
   f("stop_data_check", m.stop_data_check);
+  f("promote_to", m.promote_to);
 }
 
 void fields(protocol::Is<CommandRequest> auto& m, auto&& f) {

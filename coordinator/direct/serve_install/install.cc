@@ -87,6 +87,24 @@ Result<void> run_tool(const std::vector<std::string>& argv) {
   return Error{Code::Unavailable, argv.front() + " " + argv.back() + ": " + result->err};
 }
 
+Result<void> write_unit_files(const ClusterContext& context, const fs::path& file) {
+  // No term can keep a standby from spending money, so it gets no credential until its promotion.
+  ASSIGN_OR_RETURN(const auto has_credential,
+                   is_standby(context) ? false : store_provider_credential(context));
+  ASSIGN_OR_RETURN(auto program, install_program());
+  ServiceLayout layout{.cluster = context.config.cluster, .program = program};
+  layout.local = context.config.capabilities.on_this_computer;
+  layout.directory = file.parent_path().string();
+  layout.config_file = file.filename().string();
+  layout.has_credential = has_credential;
+  layout.systemd_version = running_systemd_version();
+  for (const ServiceFile& unit_file : service_files(layout)) {
+    RETURN_IF_ERROR(unit_file.text.empty() ? remove_file(unit_file.path)
+                                           : replace_file(unit_file.path, unit_file.text));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<void> prepare_service_install(const ClusterContext& context) {
@@ -100,7 +118,7 @@ Result<void> prepare_service_install(const ClusterContext& context) {
     return refusal(Reason::RootRequired, "installing the service requires root",
                    {.fix = {"sudo skep serve --install"}});
   RETURN_IF_ERROR(undo_interrupted_move(context));
-  if (has_ledger(context)) return {};
+  if (has_ledger(context) || is_standby(context)) return {};
   return refusal(Reason::ClusterNotCreated, "the cluster has not been created yet",
                  {.fix = {"skep up"}});
 }
@@ -109,23 +127,23 @@ Result<void> install_service_files(const ClusterContext& context, const fs::path
   const std::string& cluster = context.config.cluster;
   // The credential and the drop-ins of another cluster with this name must not be overwritten.
   RETURN_IF_ERROR(check_home_is_unused(context, service_home(cluster)));
-  ASSIGN_OR_RETURN(const auto has_credential, store_provider_credential(context));
-  ASSIGN_OR_RETURN(auto program, install_program());
-  ServiceLayout layout{.cluster = cluster, .program = program};
-  layout.local = context.config.capabilities.on_this_computer;
-  layout.directory = file.parent_path().string();
-  layout.config_file = file.filename().string();
-  layout.has_credential = has_credential;
-  layout.systemd_version = running_systemd_version();
-  for (const ServiceFile& unit_file : service_files(layout)) {
-    RETURN_IF_ERROR(unit_file.text.empty() ? remove_file(unit_file.path)
-                                           : replace_file(unit_file.path, unit_file.text));
-  }
+  RETURN_IF_ERROR(write_unit_files(context, file));
   RETURN_IF_ERROR(run_tool({"systemd-sysusers", "skep.conf"}));
-  if (!layout.local) {
+  if (!context.config.capabilities.on_this_computer) {
     RETURN_IF_ERROR(move_cluster_directory(context, file, service_home(cluster)));
   }
   return run_tool({"systemctl", "daemon-reload"});
+}
+
+Result<void> restart_promoted_service(const ClusterContext& context) {
+  const std::string& cluster = context.config.cluster;
+  if (!belongs_to_service(cluster, context.state_dir)) return {};
+  Result<void> written;
+  if (context.config.capabilities.billed)
+    written = write_unit_files(context, service_home(cluster) + "/skep.yaml");
+  RETURN_IF_ERROR(run_tool({"systemctl", "daemon-reload"}));
+  RETURN_IF_ERROR(run_tool({"systemctl", "restart", service_unit_name(cluster)}));
+  return written;
 }
 
 Result<void> enable_service(const std::string& cluster) {

@@ -17,6 +17,10 @@ Result<void> prepare_service_install(const ClusterContext& context);
 Result<void> install_service_files(const ClusterContext& context,
                                    const std::filesystem::path& file);
 
+/// Gives an installed service the provider's credential, and restarts it, which also makes it the
+/// owner of a ledger that root has created. Does nothing if it is not installed.
+Result<void> restart_promoted_service(const ClusterContext& context);
+
 Result<void> enable_service(const std::string& cluster);
 
 }  // namespace skep::coordinator

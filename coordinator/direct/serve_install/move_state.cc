@@ -9,6 +9,7 @@
 #include "coordinator/direct/serve_install/filesystem.h"
 #include "coordinator/providers/ssh_keys.h"
 #include "coordinator/runtime/systemd/installation.h"
+#include "protocol/encoding/state_file.h"
 
 namespace skep::coordinator {
 namespace {
@@ -77,6 +78,15 @@ Result<void> remove_old_state(const ClusterContext& context, const fs::path& hom
 
 Result<void> check_home_is_unused(const ClusterContext& context, const fs::path& home) {
   std::error_code ec;
+  // On a node, the agent has its files beside `home`.
+  const bool is_agents = fs::exists(protocol::kStatePath, ec) && fs::exists(home, ec) &&
+                         !fs::exists(home / ".skep", ec) && !fs::exists(home / ".skep.new", ec);
+  if (is_agents) {
+    return Error{Code::Refused,
+                 home.string() + " exists, and may belong to the agent of this node",
+                 Reason::FileExists,
+                 {.fix = {"Install the service on another machine."}}};
+  }
   if (fs::is_symlink(context.state_dir, ec) || !fs::exists(home / ".skep", ec)) return {};
   return Error{Code::Refused,
                "both " + home.string() + " and " + context.state_dir + " contain a ledger",

@@ -7,6 +7,7 @@
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
 #include "common/reasons/preconditions.h"
+#include "common/reasons/state.h"
 #include "coordinator/model/view/availability.h"
 #include "coordinator/model/view/status_summary.h"
 
@@ -20,6 +21,13 @@ bool is_raft_condition(ReasonCode reason) {
          reason == Reason::SwarmNoLeader;
 }
 
+/// These say what Skep has done about a node, or cannot do.
+bool is_about_coordinator(ReasonCode reason) {
+  return reason == Reason::OperationBlocked || reason == Reason::MemberEjected ||
+         reason == Reason::ReplacementHeld || reason == Reason::MachineKept ||
+         reason == Reason::StandbyTookOver;
+}
+
 /// Returns true if `condition` is explained by `nodes`, which are paused or already have an alert.
 bool is_redundant(const ActiveCondition& condition, const View& view,
                   const std::set<NodeId>& nodes) {
@@ -27,8 +35,7 @@ bool is_redundant(const ActiveCondition& condition, const View& view,
   if (condition.reason == Reason::VolumeUnresponsive || condition.reason == Reason::VolumeExhausted)
     return false;
   if (!condition.node.empty()) return nodes.contains(condition.node);
-  if (condition.reason == Reason::OperationBlocked || condition.reason == Reason::MemberEjected)
-    return false;
+  if (is_about_coordinator(condition.reason)) return false;
   const bool about_raft = is_raft_condition(condition.reason);
   return condition.severity == Severity::Critical ? about_raft && !view.serving : !nodes.empty();
 }
@@ -73,7 +80,9 @@ bool needs_health_history(const Problem& problem) {
   return reason != Reason::NotMonitored && reason != Reason::ClusterNotServing &&
          reason != Reason::NodeLost && reason != Reason::NodeRefused &&
          reason != Reason::NodeNotServing && reason != Reason::OperationBlocked &&
-         reason != Reason::DataDiffers && reason != Reason::CommitsStalled;
+         reason != Reason::DataDiffers && reason != Reason::CommitsStalled &&
+         reason != Reason::MachineKept && reason != Reason::StandbyTookOver &&
+         reason != Reason::StandbyMissing && reason != Reason::StandbyNotReady;
 }
 
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix) {

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "common/log.h"
 #include "common/reasons/health.h"
 #include "coordinator/runtime/alerts/alertmanager.h"
 #include "coordinator/runtime/alerts/slack.h"
@@ -25,6 +26,21 @@ std::vector<std::unique_ptr<Notifier>> make_notifiers(const WatchConfig& config)
 
 std::unique_ptr<AlertDispatcher> make_dispatcher(const WatchConfig& config) {
   return std::make_unique<AlertDispatcher>(make_notifiers(config));
+}
+
+void send_alerts(AlertDispatcher& dispatcher, const std::string& cluster,
+                 const std::vector<Alert>& alerts, Utc now) {
+  for (const Alert& alert : alerts) {
+    dispatcher.send(dump_json(render_json(alert_fields, cluster, alert, now)));
+    log::warn(alert.firing ? "alert_firing" : "alert_resolved",
+              {{"node", alert.problem.node.value}, {"message", alert.problem.message}});
+  }
+}
+
+void replace_dispatcher(std::unique_ptr<AlertDispatcher>& dispatcher, const WatchConfig& config) {
+  const std::vector<std::string> waiting = dispatcher->stop();
+  dispatcher = make_dispatcher(config);
+  for (const std::string& json : waiting) dispatcher->send(json);
 }
 
 std::map<std::string, Result<void>> send_test_alert(const std::string& cluster,

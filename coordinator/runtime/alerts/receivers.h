@@ -5,16 +5,25 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "common/result.h"
 #include "common/time.h"
 #include "coordinator/config/config.h"
 #include "coordinator/runtime/alerts/alert_dispatcher.h"
+#include "coordinator/runtime/alerts/alerts.h"
 
 namespace skep::coordinator {
 
 /// Returns a dispatcher for the webhook, Slack and the command. Never returns null.
 std::unique_ptr<AlertDispatcher> make_dispatcher(const WatchConfig& config);
+
+/// Queues the alerts, and logs them.
+void send_alerts(AlertDispatcher& dispatcher, const std::string& cluster,
+                 const std::vector<Alert>& alerts, Utc now);
+
+/// Replaces `dispatcher` with one for `config`, which takes over the alerts that are waiting.
+void replace_dispatcher(std::unique_ptr<AlertDispatcher>& dispatcher, const WatchConfig& config);
 
 /// Sends a warning with Reason::TestAlert and its resolution to every receiver, and one heartbeat.
 /// Blocks, and does not retry. Returns the outcomes by key, such as "slack".

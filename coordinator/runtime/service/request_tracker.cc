@@ -31,6 +31,7 @@ struct CommandName {
   }
   std::string operator()(const RecordRequest& record) const {
     if (record.live_import) return "import";
+    if (record.promote_to != 0) return "promote";
     return record.data_check.empty() ? "acknowledge" : "verify --data";
   }
   std::string operator()(const CommandRequest&) const { return "operation"; }

@@ -15,6 +15,7 @@
 #include "common/log.h"
 #include "common/reasons/commands.h"
 #include "common/reasons/health.h"
+#include "common/reasons/state.h"
 #include "common/sha256.h"
 #include "coordinator/api/http/metrics.h"
 #include "coordinator/config/limits.h"
@@ -35,6 +36,16 @@ constexpr Duration kWatchRetryInterval{5'000};
 constexpr Duration kWatchStableAfter{20'000};
 /// How long a new run needs to rediscover trends, such as how fast a volume is filling.
 constexpr Duration kHealthWarmUp{600'000};
+
+/// Leaves time to restart the standby's machine.
+constexpr Duration kStandbyMissingAfter{300'000};
+
+Problem standby_missing_problem() {
+  return {.reason = Reason::StandbyMissing,
+          .message = "no standby is watching the cluster",
+          .explanation = {.fix = {"Start `skep serve --standby` on another machine, or remove "
+                                  "watch.standby from skep.yaml."}}};
+}
 
 std::string user_name(std::uint32_t user) {
   const passwd* entry = ::getpwuid(user);
@@ -86,13 +97,14 @@ Service::Service(std::string config, const ClusterContext& context, CoordinatorL
 }
 
 Result<void> Service::serve() {
-  while (!interrupted()) {
+  while (!must_stop()) {
     if (tracker_.current() == nullptr) {
       watch();
     } else if (auto result = run_request(*tracker_.current()); !result) {
       return result;
     }
   }
+  if (is_superseded_) return {};
   notify_.stopping();
   return save_alerts_on_exit();
 }
@@ -148,9 +160,9 @@ std::string Service::describe_config_mismatch(const ChangeRequest& submitted) co
 void Service::configure_outputs(const WatchConfig& config) {
   if (output_config_ && *output_config_ == config) return;
   output_config_ = config;
-  const std::vector<std::string> waiting = dispatcher_->stop();
-  dispatcher_ = make_dispatcher(config);
-  for (const std::string& json : waiting) dispatcher_->send(json);
+  replace_dispatcher(dispatcher_, config);
+  if (!config.standby) feed_.reset();
+  if (config.standby && !feed_) feed_.emplace(context_, /*for_standby=*/false);
   periodic_ = std::make_unique<PeriodicOutputs>(context_.config.cluster, config);
   http_.reset();
   if (config.metrics.empty()) return;
@@ -205,7 +217,7 @@ bool Service::is_disrupting() const {
 
 /// While is_disrupting(), only a cluster outage raises an alert, and during `down` or `rebuild`
 /// nothing does. The outage matters because the request may run unattended.
-void Service::send_alerts() {
+void Service::update_alerts() {
   save_delivered_alerts();
   const Now now = SystemClock().now();
   periodic_->report_alerts(alerts_.firing(), now);
@@ -230,6 +242,9 @@ void Service::send_alerts() {
     problems.push_back(
         not_monitored_problem(watch_error_, {"skep status", "journalctl -u 'skep-coordinator@*'"}));
   }
+  if (feed_ && witnesses_polled_at_ - standby_seen_at_ >= kStandbyMissingAfter)
+    problems.push_back(standby_missing_problem());
+
   using Unknown = AlertTracker::Unknown;
   const bool warming_up = has_view && view_->elapsed < kHealthWarmUp;
   const auto update = alerts_.update(problems, now,
@@ -237,17 +252,29 @@ void Service::send_alerts() {
                                      : disrupting ? Unknown::AllButAvailability
                                      : warming_up ? Unknown::Health
                                                   : Unknown::Nothing);
-  for (const Alert& alert : update.alerts) {
-    dispatcher_->send(
-        dump_json(render_json(alert_fields, context_.config.cluster, alert, now.utc)));
-    log::warn(alert.firing ? "alert_firing" : "alert_resolved",
-              {{"node", alert.problem.node.value}, {"message", alert.problem.message}});
-  }
+  send_alerts(*dispatcher_, context_.config.cluster, update.alerts, now.utc);
   unsaved_alerts_.append(update.facts);
+}
+
+bool Service::must_stop() const {
+  return interrupted() || is_superseded_;
+}
+
+void Service::poll_witnesses(Tick now) {
+  if (!feed_ || now - witnesses_polled_at_ < protocol::kWitnessInterval / 2) return;
+  witnesses_polled_at_ = now;
+  const ClusterState state{ledger_.facts(), {}};
+  if (auto copy = feed_->poll(state.facts);
+      copy && coordinator::is_superseded(state.facts, copy->facts))
+    newer_state_ = std::move(copy);
+  is_superseded_ = newer_state_ || feed_->witnesses().is_outvoted(state, now);
+  if (state.has(fact::kStandby) || !feed_->witnesses().is_standby_missing(state, now))
+    standby_seen_at_ = now;
 }
 
 void Service::poll() {
   const Tick now = SystemClock().now().tick;
+  poll_witnesses(now);
   lock_.pump(now);
   if (http_) http_->pump([this](const HttpRequest& request) { return handle_http(request); });
 }
@@ -267,13 +294,13 @@ Result<View> Service::run_once(const ClusterContext& context, const Request& req
       console_.update(context, view, [this](std::size_t last) { return ledger_.events({}, last); });
     }
     if (request.kind() != RunKind::Watch) tracker_.set_view(view);
-    send_alerts();
+    update_alerts();
     if (!is_watch_failing()) periodic_->report_alive(SystemClock().now().tick);
     notify_.ready(view.cluster + " " + describe_cluster(view));
   };
   const auto poll_and_check = [&] {
     poll();
-    return interrupted() || should_stop();
+    return must_stop() || should_stop();
   };
   return execute_request(context, lock_, ledger_, request, {on_view, poll_and_check});
 }
@@ -284,7 +311,7 @@ void Service::watch() {
   console_.configure(applied_config(context_).console);
   watch_started_ = SystemClock().now().tick;
   const auto view = run_once(context_, WatchRequest{}, has_request);
-  if (interrupted() || has_request()) {
+  if (must_stop() || has_request()) {
     watch_error_.clear();
     return;
   }
@@ -297,11 +324,11 @@ void Service::watch() {
   watch_error_ = message;
   notify_.ready("not monitoring: " + message);
   watch_started_ = SystemClock().now().tick;
-  for (Duration waited{0}; waited < kWatchRetryInterval && !interrupted() && !has_request();
+  for (Duration waited{0}; waited < kWatchRetryInterval && !must_stop() && !has_request();
        waited += kLoopInterval) {
     show_last_view();
     poll();
-    send_alerts();
+    update_alerts();
     std::this_thread::sleep_for(kLoopInterval);
   }
 }
@@ -309,7 +336,7 @@ void Service::watch() {
 /// If the service is stopped meanwhile, the request stays in the ledger and resumes later.
 Result<void> Service::run_request(const SubmittedRequest& submitted) {
   auto view = load_and_run(submitted);
-  if (interrupted()) return {};
+  if (must_stop()) return {};
   log::info("request_finished",
             {{"number", submitted.number}, {"command", submitted.holder.command}});
   if (!view) return ledger_.put(tracker_.finish({.error = std::move(view).error()}));

@@ -16,6 +16,7 @@
 #include "coordinator/runtime/alerts/periodic_outputs.h"
 #include "coordinator/runtime/service/console/console.h"
 #include "coordinator/runtime/service/request_tracker.h"
+#include "coordinator/runtime/service/standby/witness_feed.h"
 
 namespace skep::coordinator {
 
@@ -30,8 +31,12 @@ class Service {
           std::unique_ptr<AlertDispatcher> dispatcher);
 
   /// Runs the submitted request if there is one, and otherwise monitors, until SIGTERM or SIGINT.
-  /// Fails if the ledger cannot be written.
+  /// Also returns once is_superseded(). Fails if the ledger cannot be written.
   Result<void> serve();
+
+  /// Returns whether another coordinator has taken over, and its state if a node had a copy.
+  bool is_superseded() const { return is_superseded_; }
+  const std::optional<StateFile>& newer_state() const { return newer_state_; }
 
  private:
   // Clients.
@@ -45,11 +50,13 @@ class Service {
   void configure_outputs(const WatchConfig& config);
   bool is_watch_failing() const;
   bool is_disrupting() const;
-  void send_alerts();
+  void update_alerts();
   void save_delivered_alerts();
   Result<void> save_alerts_on_exit();
 
   // Runs of the coordinator.
+  bool must_stop() const;
+  void poll_witnesses(Tick now);
   Result<View> run_once(const ClusterContext& context, const Request& request,
                         const std::function<bool()>& should_stop);
   void watch();
@@ -75,6 +82,12 @@ class Service {
   std::unique_ptr<PeriodicOutputs> periodic_;    // Never null.
   std::unique_ptr<HttpServer> http_;
   Console console_{context_.state_dir};
+
+  std::optional<WitnessFeed> feed_;  // Set with watch.standby.
+  Tick witnesses_polled_at_;
+  Tick standby_seen_at_;
+  bool is_superseded_ = false;
+  std::optional<StateFile> newer_state_;
 };
 
 }  // namespace skep::coordinator

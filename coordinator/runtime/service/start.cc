@@ -22,6 +22,9 @@
 #include "coordinator/runtime/alerts/periodic_outputs.h"
 #include "coordinator/runtime/alerts/receivers.h"
 #include "coordinator/runtime/service/service.h"
+#include "coordinator/runtime/service/standby/standby.h"
+#include "coordinator/runtime/state/standby_copy.h"
+#include "coordinator/runtime/state/transfer.h"
 #include "coordinator/runtime/systemd/installation.h"
 #include "coordinator/runtime/this_process.h"
 
@@ -32,6 +35,7 @@ constexpr const char* kGroup = "skep";
 
 struct ServiceEnd {
   std::optional<Error> error;
+  bool stepped_down = false;
 };
 
 /// Opens the socket to the group skep, if it exists and this process may assign it.
@@ -59,10 +63,26 @@ std::vector<std::string> ledger_repair_steps(const ClusterContext& context) {
           "export), and start the service."};
 }
 
+/// Without a newer copy, the standby starts from this coordinator's own state, which it then finds
+/// to be outdated. A takeover that has failed goes back to the copy that it began with.
+ServiceEnd become_standby(const ClusterContext& context, std::unique_ptr<Ledger> ledger,
+                          std::optional<StateFile> state) {
+  if (!state && !ledger->has(fact::kTakeoverFrom)) {
+    auto own =
+        export_state(context.state_dir, context.config.cluster, *ledger, SystemClock().now().utc);
+    if (!own) return ServiceEnd{own.error()};
+    state = *std::move(own);
+  }
+  ledger.reset();
+  if (auto done = step_down(context.state_dir, state); !done) return ServiceEnd{done.error()};
+  log::warn("service_stepped_down", {{"message", "another coordinator manages the cluster"}});
+  return ServiceEnd{.stepped_down = true};
+}
+
 /// Returns how the service has ended, or an error if it failed to start and should retry. The lock
 /// is free between attempts, so the operator can inspect and repair the state.
 Result<ServiceEnd> serve_once(const std::string& config, const ClusterContext& context,
-                              LedgerFailureAlert& startup_alerts,
+                              LedgerFailureAlert& startup_alerts, const FactUpdates& standby_alerts,
                               std::unique_ptr<AlertDispatcher>& dispatcher) {
   const std::string& cluster = context.config.cluster;
   RETURN_IF_ERROR(create_state_directory(context));
@@ -79,29 +99,31 @@ Result<ServiceEnd> serve_once(const std::string& config, const ClusterContext& c
   }
   if (!ledger) return std::move(ledger).error();
   RETURN_IF_ERROR(startup_alerts.move_to_ledger(**ledger));
+  if (!standby_alerts.empty()) {
+    RETURN_IF_ERROR((*ledger)->put(standby_alerts));
+  }
   log::info("service_started", {{"cluster", cluster}});
-  const auto result = Service(config, context, *lock, **ledger, std::move(dispatcher)).serve();
-  if (!result) return ServiceEnd{result.error()};
+  Service service(config, context, *lock, **ledger, std::move(dispatcher));
+  if (const auto result = service.serve(); !result) return ServiceEnd{result.error()};
+  if (service.is_superseded())
+    return become_standby(context, *std::move(ledger), service.newer_state());
   log::info("service_stopped", {{"cluster", cluster}});
   return ServiceEnd{};
 }
 
-}  // namespace
-
-Result<void> run_service(const std::string& config, const ClusterContext& context) {
-  log::to_stderr();
-  catch_interrupts();
+/// Retries until the ledger opens, and then runs the service. It takes over the standby's alerts.
+ServiceEnd serve_ledger(const std::string& config, const ClusterContext& context,
+                        std::unique_ptr<AlertDispatcher> dispatcher,
+                        const FactUpdates& standby_alerts) {
   const WatchConfig watch = applied_config(context).watch;
-  auto dispatcher = make_dispatcher(watch);
   PeriodicOutputs periodic(context.config.cluster, watch);
   LedgerFailureAlert startup_alerts(context.config.cluster,
                                     context.state_dir + "/ledger-alert.json", *dispatcher);
   SystemdNotifier notify(notify_socket());
   SystemRandom random;
   for (Backoff backoff; !interrupted();) {
-    const auto result = serve_once(config, context, startup_alerts, dispatcher);
-    if (result && result->error) return *result->error;
-    if (result) return {};
+    const auto result = serve_once(config, context, startup_alerts, standby_alerts, dispatcher);
+    if (result) return *result;
     const std::string cause = one_line(result.error());
     const Problem problem = not_monitored_problem(cause, ledger_repair_steps(context));
     log::error("service_start_failed",
@@ -114,8 +136,25 @@ Result<void> run_service(const std::string& config, const ClusterContext& contex
       std::this_thread::sleep_for(kLoopInterval);
     }
   }
-  RETURN_IF_ERROR(startup_alerts.stop());
-  return {};
+  const auto stopped = startup_alerts.stop();
+  return stopped ? ServiceEnd{} : ServiceEnd{stopped.error()};
+}
+
+}  // namespace
+
+Result<void> run_service(const std::string& config, const ClusterContext& context) {
+  log::to_stderr();
+  catch_interrupts();
+  for (;;) {
+    auto dispatcher = make_dispatcher(applied_config(context).watch);
+    FactUpdates standby_alerts;
+    if (is_waiting_standby(context.state_dir)) {
+      ASSIGN_OR_RETURN(standby_alerts, run_standby(context, dispatcher));
+    }
+    const ServiceEnd end = serve_ledger(config, context, std::move(dispatcher), standby_alerts);
+    if (end.error) return *end.error;
+    if (!end.stepped_down) return {};
+  }
 }
 
 }  // namespace skep::coordinator

@@ -1,4 +1,5 @@
-// Starts `skep serve`, and keeps trying while its ledger cannot be opened.
+// Starts `skep serve`, and keeps trying while its ledger cannot be opened. The same process is a
+// standby whenever its directory has a copy of the state instead of a ledger.
 
 #pragma once
 
