@@ -1,4 +1,5 @@
 // skep machine cancel: takes billed virtual servers out of the cluster and cancels them.
+// skep machine discard: gives up a machine that the service has replaced.
 
 #include <algorithm>
 
@@ -10,6 +11,7 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/cluster_reader.h"
 #include "coordinator/context/provider_factory.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/policy/maintenance/removal.h"
 #include "coordinator/policy/recovery/resync.h"
@@ -25,6 +27,11 @@ Result<std::vector<NodeId>> nodes_to_cancel(const CancelOptions& options,
   std::vector<NodeId> nodes;
   for (const std::string& name : options.nodes) {
     ASSIGN_OR_RETURN(const auto node, context.node(name));
+    if (is_kept_machine(context, name)) {
+      return with_fix({Code::Invalid, name + " is both a node and its replaced machine"},
+                      {"skep machine discard " + name + "  # cancels the replaced guest",
+                       "skep machine cancel " + node.name.value + "  # cancels the one in use"});
+    }
     if (std::ranges::count(nodes, node.name) == 0) nodes.push_back(node.name);
   }
   return nodes;
@@ -117,6 +124,26 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const std::string subject = options.nodes.empty() ? cluster : join_names(nodes);
   return print_guests_result(invocation, cluster, {},
                              "Nothing to cancel: no " + kind + " for " + subject + ".");
+}
+
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const DiscardOptions& options) {
+  const std::string& cluster = context.config.cluster;
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
+  if (!ledger->has(fact::kKeptMachine.of(options.machine))) {
+    return with_fix(
+        {Code::Invalid, options.machine + " is not a machine that the service has replaced"},
+        {"skep status  # lists those that are kept"});
+  }
+  const std::string question =
+      context.config.capabilities.manages_machines
+          ? "This destroys the old machine " + options.machine + " with its disk."
+          : "The nodes stop blocking the old host of " + options.machine +
+                ". It must be off or erased.";
+  const std::string phrase = "discard " + options.machine + " of " + cluster;
+  if (!confirm_phrase(options.confirm, question, phrase))
+    return not_confirmed(cluster, "--confirm \"" + phrase + "\"", options.confirm);
+  return run_operation(invocation, context, {.operation = RemoveParams{{NodeId(options.machine)}}});
 }
 
 }  // namespace skep::coordinator

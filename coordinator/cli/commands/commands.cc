@@ -13,10 +13,11 @@ bool is_any_of(const CommandOptions& options) {
 
 /// These commands must work while skep.yaml is half edited, and must not apply its edits.
 bool uses_applied_config(const CommandOptions& options) {
-  if (const auto* serve = std::get_if<ServeOptions>(&options)) return !serve->install;
+  if (const auto* serve = std::get_if<ServeOptions>(&options))
+    return !serve->install && serve->export_file.empty();
   // Only --listen can need a certificate that has not been applied.
   if (const auto* ui = std::get_if<UiOptions>(&options)) return !ui->listen;
-  return is_any_of<CredentialsOptions, OperationAbortOptions, OperationListOptions,
+  return is_any_of<CredentialsOptions, DiscardOptions, OperationAbortOptions, OperationListOptions,
                    OperationResumeOptions, OperationShowOptions, RepairOptions, ResyncOptions,
                    RotateOptions, SchedulerOptions, StartOperationOptions>(options);
 }

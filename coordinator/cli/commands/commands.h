@@ -93,6 +93,12 @@ Result<int> execute(const Invocation&, const ClusterContext&, const CredentialsO
 struct DiagnoseOptions {};
 Result<int> execute(const Invocation&, const ClusterContext&, const DiagnoseOptions&);
 
+struct DiscardOptions {
+  std::string machine;
+  Confirmation confirm;
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const DiscardOptions&);
+
 struct DiskGiveOptions {
   std::string node;
   std::string disk;    // A device path on the node, such as "/dev/vdb".
@@ -200,6 +206,12 @@ struct PlanOptions {
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const PlanOptions&);
 
+struct PromoteOptions {
+  bool dry_run = false;
+  bool force = false;  // Accepts a state that may be outdated.
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const PromoteOptions&);
+
 struct RebuildOptions {
   bool dry_run = false;
   Confirmation confirm;
@@ -271,6 +283,9 @@ struct SchedulerOptions {
 Result<int> execute(const Invocation&, const ClusterContext&, const SchedulerOptions&);
 
 struct ServeOptions {
+  bool standby = false;
+  std::string export_file{};  // For `standby`: the state to start from.
+  std::string passphrase_file{};
   bool install = false;
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const ServeOptions&);
@@ -394,16 +409,16 @@ Result<int> execute(const Invocation&, const ClusterContext&, const WhyOptions&)
 using CommandOptions = std::variant<
     AcknowledgeOptions, AdoptOptions, AlertsTestOptions, AlterOptions, BackupCreateOptions,
     BackupEventsOptions, BackupListOptions, BackupPruneOptions, BackupVerifyOptions, CancelOptions,
-    CheckOptions, CredentialsOptions, DiagnoseOptions, DiskGiveOptions, DownOptions, EnvOptions,
-    EventsOptions, ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions,
+    CheckOptions, CredentialsOptions, DiagnoseOptions, DiscardOptions, DiskGiveOptions, DownOptions,
+    EnvOptions, EventsOptions, ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions,
     LocalDestroyOptions, LocalListOptions, LocalStartOptions, LogsOptions, OperationAbortOptions,
     OperationListOptions, OperationResumeOptions, OperationShowOptions, OrphansOptions,
-    PauseOptions, PlanOptions, QueriesOptions, RebuildOptions, RecoverOptions, RepairOptions,
-    ReplaceOptions, RestoreOptions, ResumeOptions, ResyncOptions, RotateOptions, SchedulerOptions,
-    ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions,
-    SqlOptions, SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions,
-    StateRestoreOptions, StatusOptions, TopOptions, UiOptions, UninstallOptions, UpOptions,
-    VerifyOptions, WhyOptions>;
+    PauseOptions, PlanOptions, PromoteOptions, QueriesOptions, RebuildOptions, RecoverOptions,
+    RepairOptions, ReplaceOptions, RestoreOptions, ResumeOptions, ResyncOptions, RotateOptions,
+    SchedulerOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions,
+    SetAsideListOptions, SettleOptions, SqlOptions, SshOptions, StartOperationOptions,
+    StateExportOptions, StateImportOptions, StateRestoreOptions, StatusOptions, TopOptions,
+    UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 /// Loads skep.yaml, executes the command and prints any error. Returns the exit status.
 int run_command(const Invocation& invocation, const CommandOptions& options);

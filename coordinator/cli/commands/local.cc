@@ -25,6 +25,12 @@ Result<std::unique_ptr<Provider>> make_local_provider(const ClusterContext& cont
                                   " uses " + context.config.provider};
 }
 
+/// A replaced machine that is kept goes by its own name, even if that is also its node's.
+Result<NodeConfig> find_local_machine(const ClusterContext& context, const std::string& name) {
+  if (is_kept_machine(context, name)) return NodeConfig{.name = NodeId(name)};
+  return context.node(name);
+}
+
 int print_local_result(const Invocation& invocation, const ClusterContext& context,
                        const std::string& node, const std::string& message) {
   return print_result(
@@ -48,7 +54,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
 Result<int> execute(const Invocation&, const ClusterContext& context,
                     const LocalConsoleOptions& options) {
   ASSIGN_OR_RETURN(const auto local, make_local_provider(context));
-  ASSIGN_OR_RETURN(const auto node, context.node(options.node));
+  ASSIGN_OR_RETURN(const auto node, find_local_machine(context, options.node));
   RETURN_IF_ERROR(local->machine_control()->console(node.name));
   return 0;
 }
@@ -56,8 +62,8 @@ Result<int> execute(const Invocation&, const ClusterContext& context,
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const LocalCutOptions& options) {
   ASSIGN_OR_RETURN(const auto local, make_local_provider(context));
-  ASSIGN_OR_RETURN(const auto node, context.node(options.node));
-  RETURN_IF_ERROR(local->machine_control()->power_off(node.name));
+  ASSIGN_OR_RETURN(const auto node, find_local_machine(context, options.node));
+  RETURN_IF_ERROR(local->power_off(node.name));
   return print_local_result(invocation, context, options.node,
                             "Cut the power to " + options.node + ". Run `skep local start " +
                                 options.node + "` to power it on.");
@@ -66,7 +72,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const LocalStartOptions& options) {
   ASSIGN_OR_RETURN(const auto local, make_local_provider(context));
-  ASSIGN_OR_RETURN(const auto node, context.node(options.node));
+  ASSIGN_OR_RETURN(const auto node, find_local_machine(context, options.node));
   ASSIGN_OR_RETURN(const auto cluster, ensure_cluster_id(context));
   ASSIGN_OR_RETURN(const auto provider, make_provider(context, cluster));
   RETURN_IF_ERROR(provider->prepare());

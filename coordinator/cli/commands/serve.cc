@@ -2,15 +2,34 @@
 
 #include <filesystem>
 
+#include "common/reasons/state.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/export_file.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/direct/serve_install/install.h"
+#include "coordinator/runtime/service/standby/standby.h"
 #include "coordinator/runtime/service/start.h"
+#include "coordinator/runtime/state/standby_copy.h"
 #include "coordinator/runtime/systemd/installation.h"
 
 namespace skep::coordinator {
 namespace {
+
+Result<void> prepare_standby(const ClusterContext& context, const ServeOptions& options) {
+  RETURN_IF_ERROR(check_state_access(context));
+  if (!options.export_file.empty()) {
+    ASSIGN_OR_RETURN(const auto state, read_export(options.export_file, options.passphrase_file));
+    RETURN_IF_ERROR(check_same_cluster(context, state));
+    return set_up_standby(context, state);
+  }
+  // A standby that was promoted since must still start with the same command.
+  if (has_been_standby(context.state_dir)) return {};
+  return refusal(Reason::StandbyNotSetUp, "this directory has no copy of the service's state yet",
+                 {.fix = {"skep state export FILE  # on the service's machine",
+                          "skep serve --standby --from FILE  # on a second machine"}});
+}
 
 Result<void> install_service(const Invocation& invocation, const ClusterContext& context) {
   RETURN_IF_ERROR(prepare_service_install(context));
@@ -24,6 +43,12 @@ Result<void> install_service(const Invocation& invocation, const ClusterContext&
   }
   const std::string unit = service_unit_name(context.config.cluster);
   RETURN_IF_ERROR(with_fix(enable_service(context.config.cluster), {"journalctl -u " + unit}));
+  if (is_standby(context)) {
+    print("Installed and started " + unit + " as a standby.\n" +
+          next_steps({"skep promote --dry-run  # check that it has the current state",
+                      "journalctl -u " + unit + "  # show its log"}));
+    return {};
+  }
   print("Installed and started " + unit +
         ".\nRoot and members of the group skep can run status, up and down.\n" +
         next_steps({"skep status", "skep ui  # print the link to its web console",
@@ -36,6 +61,9 @@ Result<void> install_service(const Invocation& invocation, const ClusterContext&
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const ServeOptions& options) {
+  if (options.standby) {
+    RETURN_IF_ERROR(prepare_standby(context, options));
+  }
   RETURN_IF_ERROR(options.install ? install_service(invocation, context)
                                   : run_service(invocation.config, context));
   return 0;

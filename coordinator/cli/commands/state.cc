@@ -1,4 +1,5 @@
-// skep state export, import and restore: move the ledger, secrets and CA to another machine.
+// skep state export, import and restore, and skep promote: move the ledger, secrets and CA to
+// another machine.
 
 #include "common/reasons/state.h"
 
@@ -10,12 +11,16 @@
 #include "common/reasons/commands.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/export_file.h"
 #include "coordinator/cli/passphrase.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/context/applied_config.h"
 #include "coordinator/context/inputs/recovery_key.h"
 #include "coordinator/context/state_directory.h"
+#include "coordinator/direct/serve_install/install.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/render/results.h"
+#include "coordinator/runtime/service/standby/standby.h"
 #include "coordinator/runtime/state/encryption.h"
 #include "coordinator/runtime/state/state_file.h"
 #include "coordinator/runtime/state/transfer.h"
@@ -36,25 +41,23 @@ bool path_exists(const std::string& path) {
   return std::filesystem::exists(path, ec);
 }
 
-Result<StateFile> read_state(const StateImportOptions& options) {
-  const std::string& file = options.file;
-  ASSIGN_OR_RETURN(auto text, read_file(file, kMaxStateExportSize));
-  if (!text) return Error{Code::NotFound, file + ": no such file"};
-  if (is_encrypted_export(*text)) {
-    ASSIGN_OR_RETURN(const auto passphrase, read_passphrase(options.passphrase_file));
-    auto plain = decrypt_export(*text, passphrase);
-    if (!plain) return std::move(plain).error().within(file);
-    *text = std::move(*plain);
-  } else if (!options.passphrase_file.empty()) {
-    // Anyone can forge a plain export, and the operator expects an authenticated one.
-    return Error{Code::Refused,
-                 file + " is not an encrypted export; nothing was changed",
-                 Reason::DecryptionFailed,
-                 {.fix = {"If it was never encrypted, import it without --passphrase-file."}}};
+std::string describe_standby(const PromotionPlan& plan) {
+  const std::string service = plan.is_ledger    ? "This machine has a ledger of its own."
+                              : plan.is_managed ? "The service is running."
+                                                : "No service is connected to the nodes.";
+  if (plan.doubt.empty()) return service + " This standby has the current state.";
+  return service + " This standby may be outdated: " + plan.doubt + ".";
+}
+
+Result<void> promote(const Invocation& invocation, const ClusterContext& context,
+                     const PromotionPlan& plan) {
+  if (!plan.is_ledger) {
+    ASSIGN_OR_RETURN(const auto lock, acquire_lock(invocation, context));
+    return promote_copy(context, plan);
   }
-  auto state = decode_state(*text);
-  if (!state) return std::move(state).error().within(file);
-  return state;
+  ASSIGN_OR_RETURN(const auto result,
+                   run_change(invocation, context, RecordRequest{.promote_to = plan.term}));
+  return result.view.error ? *result.view.error : Result<void>{};
 }
 
 /// Imports the state that `obtain` returns. `file` is the export or the recovery key.
@@ -70,11 +73,7 @@ Result<int> take_over_state(const Invocation& invocation, const ClusterContext& 
                  retry_command(invocation)}});
   }
   ASSIGN_OR_RETURN(const auto state, obtain());
-  if (state.cluster != cluster) {
-    return refusal(Reason::ClusterMismatch, "the state was exported from cluster " + state.cluster +
-                                                ", but " + context.file + " describes " + cluster +
-                                                "; nothing was changed");
-  }
+  RETURN_IF_ERROR(check_same_cluster(context, state));
   ASSIGN_OR_RETURN(const auto lock, acquire_lock_for_change(invocation, context));
   SystemRandom random;
   ASSIGN_OR_RETURN(const auto term, import_state(context.state_dir, state, random));
@@ -119,13 +118,42 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const StateImportOptions& options) {
-  return take_over_state(invocation, context, options.file, [&] { return read_state(options); });
+  return take_over_state(invocation, context, options.file,
+                         [&] { return read_export(options.file, options.passphrase_file); });
 }
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const StateRestoreOptions& options) {
   return take_over_state(invocation, context, options.recovery_key,
                          [&] { return fetch_saved_state(context, options.recovery_key); });
+}
+
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const PromoteOptions& options) {
+  const std::string& cluster = context.config.cluster;
+  ASSIGN_OR_RETURN(const auto plan, plan_promotion(context));
+  if (plan.is_ledger && !is_standby(context) && plan.doubt.empty()) {
+    return print_state_result(invocation, "", cluster,
+                              "This machine already manages " + cluster + ".", "skep status");
+  }
+  if (options.dry_run)
+    return print_state_result(invocation, "", cluster, describe_standby(plan), "skep promote");
+  if (!plan.doubt.empty() && !options.force) {
+    return refusal(
+        Reason::StandbyNotReady, "cannot promote this machine safely: " + plan.doubt,
+        {.cause = "Its state may lack a change of settings, users or machines.",
+         .fix = {"If the service's machine still exists, use that one.",
+                 "skep promote --force  # or accept the risk, and then run `skep plan`"}});
+  }
+  RETURN_IF_ERROR(promote(invocation, context, plan));
+  RETURN_IF_ERROR(with_fix(restart_promoted_service(context), {"sudo skep serve --install"}));
+  return print_state_result(
+      invocation, "", cluster,
+      "This machine now manages " + cluster + " (coordinator term " + std::to_string(plan.term) +
+          "). Any other service becomes its standby.",
+      is_applied(context) ? "skep status"
+                          : "diff " + context.file +
+                                " .skep/applied.yaml  # the cluster has the latter's settings");
 }
 
 }  // namespace skep::coordinator

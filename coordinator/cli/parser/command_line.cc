@@ -124,6 +124,7 @@ struct RetryArguments {
     add(options.nodes);
     if (options.surplus) add({"--surplus"});
   }
+  void operator()(const DiscardOptions& options) { add({options.machine}); }
   void operator()(const RestoreOptions& options) {
     if (!options.backup.empty()) add({shell_word(options.backup)});
     if (!options.to_time.empty()) add({"--to-time", shell_word(options.to_time)});

@@ -89,9 +89,22 @@ void add_lifecycle_commands(const CommandGroup& group) {
        .details = "Runs the coordinator until it is stopped, with the alerts and metrics configured"
                   " in skep.yaml. Meanwhile commands that change the cluster send their requests"
                   " to it. Edits to skep.yaml take effect with the next `skep up`.",
-       .examples = {"serve", "serve --install"}});
+       .examples = {"serve", "serve --install", "serve --standby --from vega.state --install"}});
   serve.app.add_flag("--install", serve.options.install,
                      "Install and start it as a systemd service (requires root)");
+  CLI::Option* standby =
+      serve.app.add_flag("--standby", serve.options.standby,
+                         "Watch the service on another machine, and take over if it is gone");
+  CLI::Option* from = serve.app
+                          .add_option("--from", serve.options.export_file,
+                                      "Set up the standby from a file of `skep state export`")
+                          ->option_text("FILE")
+                          ->needs(standby);
+  serve.app
+      .add_option("--passphrase-file", serve.options.passphrase_file,
+                  "Read the passphrase of an encrypted export from this file, not the prompt")
+      ->option_text("FILE")
+      ->needs(from);
 }
 
 void add_rebuild_command(const CommandGroup& group) {

@@ -71,12 +71,28 @@ void add_billing_commands(const CommandGroup& group) {
   add_confirm(orphans.app, orphans.options.confirm);
 }
 
+void add_discard_command(const CommandGroup& group) {
+  auto discard = group.add<DiscardOptions>(
+      {.name = "discard",
+       .summary = "Give up a machine that the service has replaced",
+       .details =
+           "Destroys the machine with its disk, and stops its billing. An existing host is only "
+           "forgotten, so shut it down or erase it first.",
+       .examples = {"machine discard sw2",
+                    "machine discard sw2 --confirm \"discard sw2 of vega\""}});
+  discard.app.add_option("MACHINE", discard.options.machine, "Its name, as `skep status` shows it")
+      ->required();
+  add_confirm(discard.app, discard.options.confirm);
+}
+
 }  // namespace
 
 void add_machine_commands(const CommandGroup& group) {
   add_local_commands(group);
-  add_billing_commands(group.add_parent(
-      "machine", "Cancel billed servers, or find those that Skep has lost track of"));
+  const CommandGroup machine =
+      group.add_parent("machine", "Discard replaced machines, and cancel or find billed servers");
+  add_billing_commands(machine);
+  add_discard_command(machine);
   add_billing_commands(group.hidden());
 }
 

@@ -165,6 +165,19 @@ void add_adopt_command(const CommandGroup& group) {
       ->option_text("NODE");
 }
 
+void add_promote_command(const CommandGroup& group) {
+  auto promote = group.add<PromoteOptions>(
+      {.name = "promote",
+       .summary = "Make this standby the machine that manages the cluster",
+       .details = "By itself, a standby only monitors the cluster and recovers it from outages. If "
+                  "the service on the other machine is running, it becomes the standby.",
+       .examples = {"promote --dry-run", "promote"}});
+  promote.app.add_flag("--dry-run", promote.options.dry_run,
+                       "Only show whether the service is running and the copy is current");
+  promote.app.add_flag("--force", promote.options.force,
+                       "Accept a copy of the state that may be outdated");
+}
+
 void add_lost_state_commands(const CommandGroup& group) {
   const CommandGroup state =
       group.add_parent("state", "Back up or restore Skep's records and secrets (not table data)");
@@ -218,6 +231,7 @@ void add_recover_commands(const CommandGroup& group) {
   add_set_aside_commands(group);
   add_restore_command(group);
   add_outage_commands(group);
+  add_promote_command(group);
   add_lost_state_commands(group);
 }
 

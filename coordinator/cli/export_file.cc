@@ -1,0 +1,42 @@
+#include "coordinator/cli/export_file.h"
+
+#include <utility>
+
+#include "common/files.h"
+#include "common/reasons/commands.h"
+#include "common/reasons/policy.h"
+#include "common/reasons/state.h"
+#include "coordinator/cli/passphrase.h"
+#include "coordinator/model/errors.h"
+#include "coordinator/runtime/state/encryption.h"
+
+namespace skep::coordinator {
+
+Result<StateFile> read_export(const std::string& file, const std::string& passphrase_file) {
+  ASSIGN_OR_RETURN(auto text, read_file(file, kMaxStateExportSize));
+  if (!text) return Error{Code::NotFound, file + ": no such file"};
+  if (is_encrypted_export(*text)) {
+    ASSIGN_OR_RETURN(const auto passphrase, read_passphrase(passphrase_file));
+    auto plain = decrypt_export(*text, passphrase);
+    if (!plain) return std::move(plain).error().within(file);
+    *text = std::move(*plain);
+  } else if (!passphrase_file.empty()) {
+    // Anyone can forge a plain export, and the operator expects an authenticated one.
+    return Error{Code::Refused,
+                 file + " is not an encrypted export; nothing was changed",
+                 Reason::DecryptionFailed,
+                 {.fix = {"If it was never encrypted, import it without --passphrase-file."}}};
+  }
+  auto state = decode_state(*text);
+  if (!state) return std::move(state).error().within(file);
+  return state;
+}
+
+Result<void> check_same_cluster(const ClusterContext& context, const StateFile& state) {
+  if (state.cluster == context.config.cluster) return {};
+  return refusal(Reason::ClusterMismatch, "the state was exported from cluster " + state.cluster +
+                                              ", but " + context.file + " describes " +
+                                              context.config.cluster + "; nothing was changed");
+}
+
+}  // namespace skep::coordinator
