@@ -44,6 +44,7 @@ bool* find_flag(const std::string& name, CommandLine& command) {
   if (name == "--trace") return &command.trace;
   if (name == "--expect-failure") return &command.expect_failure;
   if (name == "--no-checks") return &command.options.no_checks;
+  if (name == "--standby") return &command.options.standby;
   if (name == "--slow-work") return &command.options.faults.slow_work;
   if (name == "--bring-up") return &command.options.faults.bring_up;
   return nullptr;
@@ -112,6 +113,7 @@ Fault profile:
   --only FAULT,...     Boost these faults and disable all others
   --fault-minutes N    Inject faults for N simulated minutes
   --bring-up           Simulate one bring-up and no other command
+  --standby            Run two coordinators, with the faults of tests/sim/standby_test.cc
 
 Testing operations without random faults:
   --operation NAME     Run one of the changes in tests/sim/changes.cc. With --runs, repeat it with
@@ -155,6 +157,7 @@ std::string to_arguments(const Options& options) {
     text += " --fault-minutes " + std::to_string(profile.fault_minutes);
   if (profile.slow_work) text += " --slow-work";
   if (profile.bring_up) text += " --bring-up";
+  if (options.standby) text += " --standby";
   if (options.no_checks) text += " --no-checks";
   if (!options.operation.empty()) text += " --operation " + options.operation;
   if (options.interruption == Interruption::Each) text += " --runs 1";

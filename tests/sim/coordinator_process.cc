@@ -26,7 +26,6 @@ namespace {
 using namespace std::chrono_literals;
 using namespace coordinator;
 
-constexpr const char* kTraceSource = "skep";
 constexpr const char* kSimulatedCluster = "00000000000c1a57";
 // Allows for a spec, a provider call, and a few ledger writes for each of nine nodes.
 constexpr std::size_t kMaxActionsPerStep = 256;
@@ -50,11 +49,11 @@ void initialize_ledger(LedgerStorage& storage, const std::string& cluster,
         "cannot initialize the ledger");
 }
 
-std::unique_ptr<LedgerStorage> copy_ledger(const Ledger& ledger, Random& random) {
+std::unique_ptr<LedgerStorage> copy_ledger(const ClusterState& state, Random& random) {
   auto storage = make_memory_storage(random);
   const auto copy = storage->open();
-  CHECK(copy && (*copy)->put(ledger.facts().to_updates()), "cannot copy the ledger");
-  for (const Intent& intent : ledger.intents()) {
+  CHECK(copy && (*copy)->put(state.facts.to_updates()), "cannot copy the ledger");
+  for (const Intent& intent : state.intents) {
     const auto id = (*copy)->begin(intent);
     CHECK(id.has_value(), "cannot copy the ledger");
     if (intent.state == IntentState::Open) continue;
@@ -92,14 +91,17 @@ bool suggests_wrong_ledger(const View& view) {
 }  // namespace
 
 CoordinatorProcess::CoordinatorProcess(Environment& env, Network& network, SimProvider& provider,
-                                       const ConfigFile& config)
+                                       const ConfigFile& config, Site site)
     : env_(env),
       network_(network),
       provider_(provider),
       config_(config),
+      site_(site),
       loaded_config_(config.read()),
       applied_config_(loaded_config_),
-      storage_(env.rng.percent(10) ? make_sqlite_storage(env.rng) : make_memory_storage(env.rng)) {
+      // SQLite's simulated disk is global, so only one coordinator can have it.
+      storage_(site == Site::First && env.rng.percent(10) ? make_sqlite_storage(env.rng)
+                                                          : make_memory_storage(env.rng)) {
   initialize_ledger(*storage_, kSimulatedCluster, "0000000000000001");
 }
 
@@ -113,12 +115,12 @@ void CoordinatorProcess::run(Request request) {
   lose_after_ = request.lose_after();
   started_at_ = env_.queue.now();
   if (env_.trace.enabled()) {
-    env_.trace.log(kTraceSource, std::string(command_name(request)) + " starts, run " +
-                                     std::to_string(++command_count_));
+    env_.trace.log(trace_source(), std::string(command_name(request)) + " starts, run " +
+                                       std::to_string(++command_count_));
   }
   auto opened = storage_->open();
   if (!opened) {
-    if (env_.trace.enabled()) env_.trace.log(kTraceSource, "failed: " + opened.error().message);
+    if (env_.trace.enabled()) env_.trace.log(trace_source(), "failed: " + opened.error().message);
     return;
   }
   ledger_ = std::move(*opened);
@@ -181,7 +183,7 @@ void CoordinatorProcess::run_opposite_command() {
 
 void CoordinatorProcess::restore_backup() {
   if (is_running() || other_storage_ != nullptr) return;
-  auto old = std::exchange(backup_, copy_ledger(storage_->acknowledged(), env_.rng));
+  auto old = std::exchange(backup_, copy_ledger(read_cluster_state(ledger()), env_.rng));
   if (old == nullptr || old->acknowledged().has(fact::kOperations)) return;
   // As after an operation, a backup from before the end of an erasure describes other nodes.
   if (old->acknowledged().has(fact::kErasure) ||
@@ -200,8 +202,17 @@ void CoordinatorProcess::lose_ledger() {
   switch_ledger(std::move(other));
 }
 
+void CoordinatorProcess::import_state(const ClusterState& copy, const FactUpdates& changes) {
+  kill();
+  ClusterState state = copy;
+  state.facts.apply({{fact::kInstanceId, InstanceId(std::to_string(env_.rng.next()))}});
+  state.facts.apply(changes);
+  former_.push_back(std::exchange(storage_, copy_ledger(state, env_.rng)));
+  ++switches_;
+}
+
 void CoordinatorProcess::switch_ledger(std::unique_ptr<LedgerStorage> other) {
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "switched to another ledger");
+  if (env_.trace.enabled()) env_.trace.log(trace_source(), "switched to another ledger");
   other_storage_ = std::exchange(storage_, std::move(other));
   ++switches_;
 }
@@ -235,13 +246,13 @@ void CoordinatorProcess::interrupt() {
 
 void CoordinatorProcess::kill() {
   if (!is_running()) return;
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "killed");
+  if (env_.trace.enabled()) env_.trace.log(trace_source(), "killed");
   storage_->kill();
   terminate();
 }
 
 void CoordinatorProcess::cut_power() {
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "lost power");
+  if (env_.trace.enabled()) env_.trace.log(trace_source(), "lost power");
   storage_->lose_power();
   terminate();
 }
@@ -250,7 +261,7 @@ void CoordinatorProcess::terminate() {
   ++run_id_;
   core_.reset();
   ledger_.reset();
-  network_.stop_listening();
+  network_.stop_listening(site_);
 }
 
 View CoordinatorProcess::view() const {
@@ -283,6 +294,14 @@ void CoordinatorProcess::enqueue(coordinator::MessageReceived&& received) {
   });
 }
 
+template <typename Done, typename Work>
+void CoordinatorProcess::run_over_ssh(Duration min, Duration max, const NodeId& node, Work work) {
+  run_async(min, max, [this, node, work] {
+    if (network_.reaches(site_, node)) return Done{node, work()};
+    return Done{node, Error{Code::Unavailable, "no route to host"}};
+  });
+}
+
 /// Carries out one action of the core. The process may exit as a result.
 struct CoordinatorProcess::Executor {
   CoordinatorProcess& process;
@@ -297,9 +316,10 @@ struct CoordinatorProcess::Executor {
                              const NodeId& from, std::uint64_t, protocol::Message&& message) {
       if (run_id == self.run_id_) self.enqueue({from, std::move(message)});
     };
-    process.network_.listen({.build = process.build_,
-                             .coordinator_key = fake_material(item.key).public_part,
-                             .on_message = receive});
+    process.network_.listen(process.site_, {.build = process.build_,
+                                            .coordinator_key = fake_material(item.key).public_part,
+                                            .term = process.ledger().get(fact::kTerm),
+                                            .on_message = receive});
     process.run_async(0ms, 0ms, [] { return Listening{"tcp://10.77.0.1:7411"}; });
   }
   void operator()(const DescribeMachines& item) const {
@@ -317,14 +337,26 @@ struct CoordinatorProcess::Executor {
       return MachineDestroyed{item.node, api->destroy(item.node, item.machine_id)};
     });
   }
+  void operator()(const PowerOffMachine& item) const {
+    process.run_async(500ms, 4s, [api = provider, item] {
+      return MachinePoweredOff{item.node, api->power_off(item.node)};
+    });
+  }
+
+  void operator()(const CheckPrice& item) const {
+    process.run_async(100ms, 2s, [item] {
+      return PriceChecked{item.node, std::string(kApprovedPrice)};
+    });
+  }
+
   void operator()(const CheckSsh& item) const {
-    process.run_async(50ms, 1s, [api = provider, item] {
-      return SshChecked{item.machine.node, api->reachable(item.machine)};
+    process.run_over_ssh<SshChecked>(50ms, 1s, item.machine.node, [api = provider, item] {
+      return api->reachable(item.machine);
     });
   }
   void operator()(const InstallAgent& item) const {
-    process.run_async(1s, 5s, [api = provider, item] {
-      return AgentInstalled{item.machine.node, api->install(item.machine, item.enrollment)};
+    process.run_over_ssh<AgentInstalled>(1s, 5s, item.machine.node, [api = provider, item] {
+      return api->install(item.machine, item.enrollment);
     });
   }
   void operator()(const DeliverImages& item) const {
@@ -333,8 +365,12 @@ struct CoordinatorProcess::Executor {
       return ImagesDelivered{node, api->deliver_images(node, item.archives, build)};
     });
   }
-  void operator()(const AuthorizeAgent& item) const { process.network_.admit(item.node, item.key); }
-  void operator()(const ForgetMachine& item) const { process.network_.revoke(item.node); }
+  void operator()(const AuthorizeAgent& item) const {
+    process.network_.admit(process.site_, item.node, item.key);
+  }
+  void operator()(const ForgetMachine& item) const {
+    process.network_.revoke(process.site_, item.node);
+  }
   // Simulated agents never need an SSH tunnel.
   void operator()(const OpenRelay&) const {}
   void operator()(const SignCertificates& item) const {
@@ -348,7 +384,7 @@ struct CoordinatorProcess::Executor {
   void operator()(const DeleteMaterial&) const {}
   void operator()(const coordinator::Send& item) const {
     process.record(item.message);
-    process.network_.to_agent(item.node, item.message);
+    process.network_.to_agent(process.site_, item.node, item.message);
   }
   void operator()(const Save& item) const {
     if (process.crashes_at_write && process.crashes_at_write(false)) return process.kill();
@@ -362,7 +398,7 @@ struct CoordinatorProcess::Executor {
     if (event.kind == EventKind::RecoveryStarted) process.applied_config_ = process.loaded_config_;
     env.recorder.scan_for_secrets({}, "an event", event.message);
     if (env.trace.enabled())
-      env.trace.log(kTraceSource,
+      env.trace.log(process.trace_source(),
                     kind + " " + event.node.value + " " + event.reconciler + " " + event.message);
     process.write_ledger([&] { return process.ledger_->record(event); });
   }
@@ -371,10 +407,10 @@ struct CoordinatorProcess::Executor {
     // Like `skep plan`, include the changes to skep.yaml.
     if (process.run_kind_ == RunKind::Observe)
       add_setting_changes(process.applied_config_, process.loaded_config_, view.plan);
-    env.trace.log(kTraceSource, view.error
-                                    ? "failed (" + std::string(to_string(view.error->reason)) +
-                                          "): " + view.error->message
-                                    : "succeeded");
+    env.trace.log(process.trace_source(),
+                  view.error ? "failed (" + std::string(to_string(view.error->reason)) +
+                                   "): " + view.error->message
+                             : "succeeded");
     process.terminate();
     process.choose_ledger();
   }
@@ -436,7 +472,7 @@ void CoordinatorProcess::write_ledger(const std::function<Result<void>()>& write
   const auto done = write();
   if (!storage_->has_power()) return cut_power();
   if (done) return;
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "failed: " + done.error().message);
+  if (env_.trace.enabled()) env_.trace.log(trace_source(), "failed: " + done.error().message);
   terminate();
 }
 
@@ -468,7 +504,7 @@ void CoordinatorProcess::record(const Entry& entry) {
   } else if (const auto* begin = std::get_if<Begin>(&entry)) {
     if (env_.trace.enabled()) {
       const IntentRow row = encode_intent(begin->intent);
-      env_.trace.log(kTraceSource, "intent " + row.kind + " " + row.node + " " + row.params);
+      env_.trace.log(trace_source(), "intent " + row.kind + " " + row.node + " " + row.params);
     }
     if (begin->intent.kind() == IntentKind::Permit) {
       env_.recorder.permits.push_back(begin->intent.node);

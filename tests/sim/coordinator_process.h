@@ -30,7 +30,7 @@ inline constexpr const char* kApprovedPrice = "approved";
 class CoordinatorProcess {
  public:
   CoordinatorProcess(Environment& env, Network& network, SimProvider& provider,
-                     const ConfigFile& config);
+                     const ConfigFile& config, Site site = Site::First);
 
   /// Starts a command or the service. Does nothing if one is already running. The operator confirms
   /// the purchases, removals and upgrades that are meant to be in skep.yaml.
@@ -41,6 +41,10 @@ class CoordinatorProcess {
   void restore_backup();
   /// Switches to a new, empty ledger.
   void lose_ledger();
+  /// Switches to a ledger with the content of `copy` and a new instance ID, as an import does.
+  /// `changes` must raise the term. The previous ledger is then one of former_ledgers().
+  void import_state(const coordinator::ClusterState& copy, const coordinator::FactUpdates& changes);
+
   /// Ctrl-C.
   void interrupt();
   /// SIGKILL.
@@ -84,6 +88,8 @@ class CoordinatorProcess {
   bool has_current_ledger() const { return other_storage_ == nullptr; }
   /// Returns ledger(), followed by the other copy unless has_current_ledger().
   std::vector<const coordinator::Ledger*> ledgers() const;
+  const std::vector<std::unique_ptr<LedgerStorage>>& former_ledgers() const { return former_; }
+  Site site() const { return site_; }
   /// Counts how often the operator has changed from one copy to another.
   int ledger_switches() const { return switches_; }
   /// Whether both ledgers were rejected repeatedly. Only `skep state adopt` could fix that.
@@ -111,6 +117,10 @@ class CoordinatorProcess {
   void terminate();
   void record(const protocol::Message& message);
   void run_async(Duration min, Duration max, std::function<coordinator::Event()> work);
+  /// Like run_async(), for work over SSH. `Done` is the event that reports its result.
+  template <typename Done, typename Work>
+  void run_over_ssh(Duration min, Duration max, const NodeId& node, Work work);
+  const char* trace_source() const { return site_ == Site::First ? "skep" : "skep-2"; }
   void load_archives();
   void schedule_tick();
   Now now() const;
@@ -121,12 +131,14 @@ class CoordinatorProcess {
   Network& network_;
   SimProvider& provider_;
   const ConfigFile& config_;
+  const Site site_;
   coordinator::Config loaded_config_;
   coordinator::Config applied_config_;  ///< From the last `up` or recovery. The service uses it.
   std::unique_ptr<LedgerStorage> storage_;
   std::unique_ptr<coordinator::Ledger> ledger_;  ///< Open only while a command runs.
   std::unique_ptr<LedgerStorage> backup_;
   std::unique_ptr<LedgerStorage> other_storage_;  ///< Kept until one ledger is confirmed.
+  std::vector<std::unique_ptr<LedgerStorage>> former_;
   static constexpr int kMaxLedgerSwaps = 12;
   int switches_ = 0;
   int swaps_ = 0;  ///< Since the last successful `up`.

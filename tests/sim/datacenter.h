@@ -38,6 +38,7 @@ class Datacenter {
   void switch_on(const NodeId& node);
   void switch_all_on();
   void cut_power(const NodeId& node);
+  void reboot(const NodeId& node);
 
   const std::set<NodeId>& existing() const { return existing_; }
   const std::map<NodeId, std::unique_ptr<SimMachine>>& machines() const { return machines_; }
@@ -49,7 +50,6 @@ class Datacenter {
   Hardware hardware;
 
  private:
-  void reboot(const NodeId& node);
   void switch_on_later(const NodeId& node);
 
   Environment& env_;

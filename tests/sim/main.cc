@@ -40,7 +40,8 @@ int replay(const CommandLine& command) {
 
 void print_failure(const Options& options, const Violation& violation, bool may_shrink) {
   // Shrinking repeats the run dozens of times, which is too slow with --fault-minutes.
-  const bool shrinks = may_shrink && options.faults.fault_minutes == 0 && options.operation.empty();
+  const bool shrinks = may_shrink && options.faults.fault_minutes == 0 &&
+                       options.operation.empty() && !options.standby;
   Options shown = shrinks ? shrink(options, violation) : options;
   shown.tracing = Tracing::Tail;
   const RunResult result = simulate(shown);
@@ -59,7 +60,7 @@ Result<Batch> make_batch(const CommandLine& command) {
     batch.runs = list_operation_tests(command.options, command.runs);
     return batch;
   }
-  if (!command.regressions_file.empty() && !command.expect_failure) {
+  if (!command.regressions_file.empty() && !command.expect_failure && !command.options.standby) {
     auto regressions = read_regressions(command.regressions_file, command.options);
     if (!regressions) return std::move(regressions).error();
     batch.runs = std::move(*regressions);

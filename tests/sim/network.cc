@@ -24,7 +24,11 @@ constexpr std::size_t kKindOffset = 4;
 /// A peer of the previous minor version neither sends nor understands the fields added since.
 protocol::Message without_new_fields(protocol::Message message) {
   static_assert(protocol::kVersionMinor == 1, "list the fields of the new minor version instead");
-  if (auto* health = std::get_if<protocol::Health>(&message)) health->failing_probes.clear();
+  if (auto* health = std::get_if<protocol::Health>(&message)) {
+    health->failing_probes.clear();
+    health->ledger = {};
+    health->instance = {};
+  }
   if (auto* assign = std::get_if<protocol::Assign>(&message)) {
     assign->spec.galera.has_unique_rows = false;
     assign->spec.endpoint.differing.clear();
@@ -49,26 +53,56 @@ void add_unknown_field(std::string& bytes, std::uint64_t sequence) {
 
 }  // namespace
 
-void Network::listen(Peer peer) {
-  coordinator_ = std::move(peer);
-  listening_ = true;
-  for (const auto& [node, connection] : connections_) try_to_connect(node);
+void Network::listen(Site site, Peer peer) {
+  at(site).peer = std::move(peer);
+  at(site).listening = true;
+  for (const auto& [node, connection] : connections_) {
+    reconnect_if_displaced(node);
+    try_to_connect(node);
+  }
 }
 
-void Network::admit(const NodeId& node, const std::string& key) {
-  admitted_[node] = key;
+void Network::admit(Site site, const NodeId& node, const std::string& key) {
+  at(site).admitted[node] = key;
+  reconnect_if_displaced(node);
   try_to_connect(node);
 }
 
-void Network::revoke(const NodeId& node) {
-  admitted_.erase(node);
-  cut(node);
+void Network::revoke(Site site, const NodeId& node) {
+  at(site).admitted.erase(node);
+  if (connections_[node].site == site) cut(node);
 }
 
-void Network::stop_listening() {
-  listening_ = false;
-  admitted_.clear();
-  for (auto& [node, connection] : connections_) disconnect(connection);
+void Network::stop_listening(Site site) {
+  at(site).listening = false;
+  at(site).admitted.clear();
+  for (auto& [node, connection] : connections_) {
+    if (connection.site == site) cut(node);
+  }
+}
+
+void Network::separate(Site site, std::set<NodeId> nodes) {
+  at(site).separated = std::move(nodes);
+  for (const auto& [node, connection] : connections_) {
+    try_to_connect(node);
+    env_.queue.after(reaches(site, node) ? 1s : env_.rng.between(4s, 8s),
+                     [this, name = node] { reconnect_if_displaced(name); });
+  }
+}
+
+std::optional<Site> Network::preferred_site(const NodeId& node) const {
+  std::optional<Site> best;
+  for (const Site site : {Site::First, Site::Second}) {
+    if (!at(site).listening || !reaches(site, node) || !at(site).admitted.contains(node)) continue;
+    if (!best || at(site).peer.term > at(*best).peer.term) best = site;
+  }
+  return best;
+}
+
+void Network::reconnect_if_displaced(const NodeId& node) {
+  const Site site = connections_[node].site;
+  const auto best = preferred_site(node);
+  if (!reaches(site, node) || (best && at(*best).peer.term > at(site).peer.term)) cut(node);
 }
 
 void Network::dial(const NodeId& node, const std::string& key, Peer peer) {
@@ -107,15 +141,17 @@ void Network::disconnect(Connection& connection) {
 
 void Network::try_to_connect(const NodeId& node) {
   Connection& connection = connections_[node];
-  if (connection.up || !connection.dialing || !listening_) return;
+  if (connection.up || !connection.dialing || !is_anyone_listening()) return;
   // The agent retries within 1 s. The lower bound keeps this after its disconnect notification.
   env_.queue.after(env_.rng.between(801ms, 1800ms), [this, node, session = connection.session] {
     Connection& current = connections_[node];
-    const auto key = admitted_.find(node);
-    if (current.session != session || current.up || !current.dialing || !listening_) return;
+    if (current.session != session || current.up || !current.dialing || !is_anyone_listening())
+      return;
     if (is_blocked(current)) return try_to_connect(node);
-    if (key == admitted_.end() || key->second != current.key) return;
-    if (current.agent.coordinator_key != coordinator_.coordinator_key) return;
+    const auto site = preferred_site(node);
+    if (!site || at(*site).admitted.at(node) != current.key) return;
+    if (current.agent.coordinator_key != at(*site).peer.coordinator_key) return;
+    current.site = *site;
     current.up = true;
     if (env_.trace.enabled()) env_.trace.log(node.value, "connected");
     current.agent.on_connected();
@@ -139,8 +175,8 @@ std::string Network::serialize(const Connection& connection, Direction direction
                                const protocol::Message& message) {
   const std::uint64_t sequence = ++sequence_;
   const bool to_agent = direction == Direction::ToAgent;
-  const std::string& from = to_agent ? coordinator_.build : connection.agent.build;
-  const std::string& to = to_agent ? connection.agent.build : coordinator_.build;
+  const std::string& from = to_agent ? at(connection.site).peer.build : connection.agent.build;
+  const std::string& to = to_agent ? connection.agent.build : at(connection.site).peer.build;
   if (from == to) return protocol::encode(sequence, message);
   // Peers of different builds are one minor version apart.
   std::string bytes = protocol::encode(sequence, without_new_fields(message));
@@ -158,7 +194,7 @@ void Network::transmit(const NodeId& node, Direction direction, const protocol::
   std::string bytes = serialize(connection, direction, message);
   env_.recorder.check_size({}, "bytes of a message", bytes.size(), kMaxMessageSize);
   const auto index = static_cast<std::size_t>(direction);
-  if (env_.queue.now() < connection.blocked_until[index]) return;
+  if (env_.queue.now() < connection.blocked_until[index] || !reaches(connection.site, node)) return;
   if (env_.inject(Fault::MessageLost)) return;
   const bool late = env_.inject(Fault::MessageLate);
   // Messages sent at the same instant arrive together.
@@ -185,13 +221,13 @@ void Network::arrive(Connections::value_type& node, Direction direction, const s
   auto envelope = protocol::decode(bytes);
   CHECK(envelope.has_value(), "a peer cannot decode a message");
   const bool to_agent = direction == Direction::ToAgent;
-  if (to_agent ? !node.second.dialing : !listening_) return;
-  const Peer& peer = to_agent ? node.second.agent : coordinator_;
+  if (to_agent ? !node.second.dialing : !at(node.second.site).listening) return;
+  const Peer& peer = to_agent ? node.second.agent : at(node.second.site).peer;
   peer.on_message(node.first, envelope->sequence, std::move(envelope->message));
 }
 
-void Network::to_agent(const NodeId& node, const protocol::Message& message) {
-  transmit(node, Direction::ToAgent, message);
+void Network::to_agent(Site site, const NodeId& node, const protocol::Message& message) {
+  if (connections_[node].site == site) transmit(node, Direction::ToAgent, message);
 }
 
 void Network::to_coordinator(const NodeId& node, const protocol::Message& message) {

@@ -85,6 +85,13 @@ Result<void> SimProvider::destroy(const NodeId& node, const std::string& machine
   return {};
 }
 
+Result<void> SimProvider::power_off(const NodeId& node) {
+  if (fails()) return no_answer();
+  env_.confirmed_off.insert(node);
+  datacenter_.cut_power(node);
+  return {};
+}
+
 Result<void> SimProvider::reachable(const MachineDescription& target) {
   if (config_.uses_hosts_provider() && !exists(target.node) && can_create(target.node) &&
       target.host_key.empty()) {

@@ -28,6 +28,7 @@ class SimProvider {
   Result<coordinator::Machine> order(const coordinator::NodeConfig& node,
                                      const std::string& approval);
   Result<void> destroy(const NodeId& node, const std::string& machine_id);
+  Result<void> power_off(const NodeId& node);
   Result<void> reachable(const coordinator::Machine& target);
   Result<coordinator::EnrollmentResult> install(const coordinator::Machine& target,
                                                 const coordinator::AgentEnrollment& enrollment);

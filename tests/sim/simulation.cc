@@ -4,6 +4,7 @@
 #include "tests/sim/manual_repair.h"
 #include "tests/sim/operation_test.h"
 #include "tests/sim/operator.h"
+#include "tests/sim/standby_test.h"
 
 namespace skep::sim {
 namespace {
@@ -70,6 +71,7 @@ RunResult run_with_random_faults(const Options& options) {
 }  // namespace
 
 RunResult simulate(const Options& options) {
+  if (options.standby) return run_standby_test(options);
   return options.operation.empty() ? run_with_random_faults(options) : run_operation_test(options);
 }
 

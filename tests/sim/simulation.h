@@ -24,6 +24,7 @@ struct Options {
   InjectedBug injected_bug = InjectedBug::None;
   FaultOptions faults;
   bool no_checks = false;
+  bool standby = false;  ///< The run has two coordinators, and faults of its own (standby_test.h).
   /// The name of a Change. If set, the run is an operation test and has no random faults.
   std::string operation;
   Interruption interruption = Interruption::None;

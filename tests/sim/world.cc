@@ -57,6 +57,20 @@ void World::add_machines(const Hardware& hardware) {
   }
 }
 
+CoordinatorProcess& World::add_second_coordinator() {
+  second_ = std::make_unique<CoordinatorProcess>(env, network, provider, config, Site::Second);
+  return *second_;
+}
+
+const CoordinatorProcess& World::leader() const {
+  const auto established_term = [](const CoordinatorProcess& process) {
+    const coordinator::Ledger& ledger = process.ledger();
+    return ledger.has(coordinator::fact::kTakeoverFrom) ? 0 : ledger.get(coordinator::fact::kTerm);
+  };
+  return second_ && established_term(*second_) > established_term(coordinator) ? *second_
+                                                                               : coordinator;
+}
+
 bool World::run_until(const std::function<bool()>& done, Tick limit) {
   while (!violation_ && !done()) {
     if (!env.queue.step(limit)) return false;
@@ -79,24 +93,26 @@ void World::follow_restore() {
 
 bool World::has_changed() {
   const std::uint64_t changes = datacenter.cluster.galera.changes() + env.recorder.changes;
-  if (changes == checked_changes_ && coordinator.is_running() == was_running_) return false;
+  if (changes == checked_changes_ && leader().is_running() == was_running_) return false;
   checked_changes_ = changes;
-  was_running_ = coordinator.is_running();
+  was_running_ = leader().is_running();
   return true;
 }
 
 void World::check() {
-  const WorldState state{.now = env.queue.now(),
-                         .faults_end = env.profile.faults_end,
-                         .galera = datacenter.cluster.galera,
-                         .consul = datacenter.cluster.consul,
-                         .swarm = datacenter.cluster.swarm,
-                         .datacenter = datacenter,
-                         .machines = datacenter.machines(),
-                         .agents = datacenter.agents(),
-                         .config = config,
-                         .coordinator = coordinator,
-                         .recorder = env.recorder};
+  const WorldState state{
+      .now = env.queue.now(),
+      .faults_end = env.profile.faults_end,
+      .galera = datacenter.cluster.galera,
+      .consul = datacenter.cluster.consul,
+      .swarm = datacenter.cluster.swarm,
+      .datacenter = datacenter,
+      .machines = datacenter.machines(),
+      .agents = datacenter.agents(),
+      .config = config,
+      .coordinator = leader(),
+      .other_coordinator = &leader() == &coordinator ? second_.get() : &coordinator,
+      .recorder = env.recorder};
   for (const auto& checker : checkers_) {
     if (std::string message = checker->check(state); !message.empty())
       return fail(std::string(checker->name()), std::move(message));
@@ -124,7 +140,7 @@ RunResult World::finish(const std::string& outcome) {
     ++stats.outcomes[outcome];
     stats.max_convergence_time = env.queue.now() - env.profile.faults_end;
   }
-  for (const auto& operation : coordinator.ledger().get(coordinator::fact::kFinishedOperations))
+  for (const auto& operation : leader().ledger().get(coordinator::fact::kFinishedOperations))
     ++stats.operations[operation_result(operation_kind(operation.params), operation.state)];
   for (const auto& checker : checkers_)
     stats.checks[std::string(checker->name())] = checker->check_count();
@@ -135,7 +151,7 @@ bool World::is_serving() const {
   const GaleraModel& galera = datacenter.cluster.galera;
   const auto primaries = galera.primaries();
   if (primaries.size() != 1) return false;
-  const std::vector<NodeId> roster = coordinator.roster();
+  const std::vector<NodeId> roster = leader().roster();
   return primaries[0]->view == std::set(roster.begin(), roster.end()) &&
          std::ranges::all_of(roster, [&](const NodeId& node) {
            return galera.is_synced(node) || galera.is_arbitrating(node);
@@ -143,11 +159,12 @@ bool World::is_serving() const {
 }
 
 std::string World::describe_coordinator() const {
-  if (!coordinator.is_running() && !coordinator.final_view()) return "";
-  const auto view = coordinator.is_running() ? coordinator.view() : *coordinator.final_view();
+  const CoordinatorProcess& process = leader();
+  if (!process.is_running() && !process.final_view()) return "";
+  const auto view = process.is_running() ? process.view() : *process.final_view();
   std::string text = view.error ? ": " + view.failed_node + " " + view.error->message
                                 : "; Skep reports: " + view.verdict.message;
-  if (const auto* operation = coordinator.current_operation()) {
+  if (const auto* operation = process.current_operation()) {
     const auto& step = operation->steps[operation->current];
     text += "\n    " + operation->title + ": " + std::string(protocol::to_string(step.kind)) + " " +
             step.node.value;

@@ -32,6 +32,11 @@ class World {
   /// Returns the result. `outcome` is counted if there was no violation.
   RunResult finish(const std::string& outcome);
 
+  /// Creates the coordinator of the second site, with a ledger that no node knows.
+  CoordinatorProcess& add_second_coordinator();
+  /// Returns the coordinator with the highest term, unless its takeover is incomplete.
+  const CoordinatorProcess& leader() const;
+
   bool has_failed() const { return violation_.has_value(); }
   bool has_primary() const { return !datacenter.cluster.galera.primaries().empty(); }
   /// Whether exactly the coordinator's nodes form a Primary Component, and all are Synced.
@@ -55,6 +60,7 @@ class World {
   void check();
   void count_outage();
 
+  std::unique_ptr<CoordinatorProcess> second_;
   std::vector<std::unique_ptr<Checker>> checkers_;
   std::optional<Violation> violation_;
   std::uint64_t checked_changes_ = ~0ULL;

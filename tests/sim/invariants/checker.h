@@ -31,7 +31,8 @@ struct WorldState {
   const std::map<NodeId, std::unique_ptr<SimMachine>>& machines;
   const std::map<NodeId, std::unique_ptr<AgentProcess>>& agents;
   const ConfigFile& config;
-  const CoordinatorProcess& coordinator;
+  const CoordinatorProcess& coordinator;        ///< World::leader()
+  const CoordinatorProcess* other_coordinator;  ///< Null in a run without a standby.
   const Recorder& recorder;
 
   /// Whether the member has been out of service for so long that the coordinator must know it.
@@ -99,6 +100,7 @@ std::unique_ptr<Checker> check_one_member_out();
 std::unique_ptr<Checker> check_safe_ejection();
 std::unique_ptr<Checker> check_redundancy_preserved();
 std::unique_ptr<Checker> check_no_extra_machines();
+std::unique_ptr<Checker> check_safe_replacement();
 std::unique_ptr<Checker> check_same_series_sst();
 std::unique_ptr<Checker> check_safe_failover();
 std::unique_ptr<Checker> check_one_writer();

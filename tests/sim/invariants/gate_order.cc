@@ -29,6 +29,8 @@ bool may_run(const Ledger& ledger, const NodeId& node) {
   }
   // A node that is leaving has its container until its agent removes it.
   if (ledger.has(coordinator::fact::kHasLeft.of(node))) return true;
+  // So does a lost machine that the service has replaced, until it is discarded.
+  if (ledger.has(coordinator::fact::kKeptMachine.of(node.value))) return true;
   for (const auto& intent : ledger.intents(coordinator::IntentKind::Bootstrap)) {
     if (intent.node == node) return true;
   }

@@ -1,5 +1,6 @@
 // An operation creates at most one machine for each node. Once no operation is in progress, every
-// machine at the provider belongs to a node, so that none is billed unnoticed.
+// machine at the provider belongs to a node, so that none is billed unnoticed. A machine that
+// the service has replaced belongs to its node for as long as the ledger keeps it.
 
 #include <algorithm>
 #include <set>
@@ -40,7 +41,8 @@ class NoExtraMachines : public Checker {
     for (const NodeId& machine : world.datacenter.existing()) {
       const auto knows_machine = [&](const coordinator::Ledger& ledger) {
         const auto roster = resolve_roster(world.config.intended, ledger.facts()).nodes;
-        return std::ranges::count(roster, machine, &coordinator::NodeConfig::name) > 0;
+        return std::ranges::count(roster, machine, &coordinator::NodeConfig::name) > 0 ||
+               ledger.has(coordinator::fact::kKeptMachine.of(machine.value));
       };
       if (!world.in_some_ledger(knows_machine))
         return machine.value + " still exists, but belongs to no node";

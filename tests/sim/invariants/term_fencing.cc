@@ -25,6 +25,17 @@ std::string describe(const Authority& authority) {
          " in cluster " + authority.cluster.value;
 }
 
+/// With a standby, each takeover creates a ledger, and a node may follow any of them for a while.
+bool is_of_either_coordinator(const WorldState& world, const Authority& authority) {
+  if (world.other_coordinator == nullptr) return false;
+  const auto matches = [&](const auto& storage) {
+    return authority_of(storage->acknowledged()) == authority;
+  };
+  return authority_of(world.other_coordinator->ledger()) == authority ||
+         std::ranges::any_of(world.coordinator.former_ledgers(), matches) ||
+         std::ranges::any_of(world.other_coordinator->former_ledgers(), matches);
+}
+
 class TermFencing : public Checker {
  public:
   std::string_view name() const override { return "term-fencing"; }
@@ -37,10 +48,11 @@ class TermFencing : public Checker {
       const Authority now{state->cluster, state->term, state->instance};
       const Authority before = std::exchange(followed_[world.machines.at(node)->id()], now);
       if (now.cluster.empty()) continue;
-      check_count_ += agent->foreign_spec_count() > 0 ? 1U : 0U;
+      if (agent->foreign_spec_count() > 0 || (before.term != 0 && now != before)) ++check_count_;
       const bool is_known = world.in_some_ledger(
           [&](const coordinator::Ledger& ledger) { return authority_of(ledger) == now; });
-      if (!is_known) return node.value + " accepted " + describe(now);
+      if (!is_known && !is_of_either_coordinator(world, now))
+        return node.value + " accepted " + describe(now);
       const bool is_newer = now.cluster == before.cluster && now.term > before.term;
       if (!before.cluster.empty() && now != before && !is_newer)
         return node.value + " changed from " + describe(before) + " to " + describe(now);
