@@ -47,7 +47,8 @@ bool ServiceMachine::promote(bool force) {
   ClusterState state = copy_ ? *copy_ : read_cluster_state(process_.ledger());
   if (fetched_ && ledger_version(fetched_->facts) > ledger_version(state.facts)) state = *fetched_;
   if (!force && !witnesses_.describe_doubt(state, now()).empty()) return false;
-  process_.import_state(state, promotion_facts(state.facts, witnesses_.next_term(state, now())));
+  process_.import_state(state,
+                        promotion_facts(state.facts, witnesses_.promotion_term(state, now())));
   copy_.reset();
   note(force ? "standby_promoted_by_force" : "standby_promoted");
   return true;

@@ -51,6 +51,14 @@ std::vector<std::string> coverage_gaps(const Statistics& stats, const CommandLin
     const std::string key(name);
     if (!reached(counts, key)) gaps.push_back(kind + " was never exercised: " + key);
   };
+  if (options.standby) {
+    for (const char* event : {"standby_took_over", "service_stepped_down", "machine_powered_off"})
+      require(stats.ledger_events, "event", event);
+    for (const char* name :
+         {"single-bootstrap", "term-fencing", "no-lost-commits", "no-extra-machines"})
+      require(stats.checks, "invariant", name);
+    return gaps;
+  }
   const bool many = command.runs >= kLargeBatch;
   for (const auto& checker : all_checkers()) {
     // Some invariants have nothing to check without a particular fault.

@@ -98,14 +98,14 @@ bool Witnesses::is_outvoted(const ClusterState& state, Tick now) const {
          (refusing > 0 && !is_majority(state, std::ssize(witness_nodes(state)) - refusing));
 }
 
-Term Witnesses::next_term(const ClusterState& state, Tick now) const {
+Term Witnesses::promotion_term(const ClusterState& state, Tick now) const {
   // A faulty node must not make the term overflow.
   constexpr Term kMaxMissedTerms = 1'000;
   const Term own = state.get(fact::kTerm);
   Term highest = own;
   for (const auto& [node, witness] : current(state, now))
     highest = std::clamp(witness.report.version.term, highest, own + kMaxMissedTerms);
-  return highest + 1;
+  return highest + 2;
 }
 
 bool Witnesses::have_all_answered(const ClusterState& state, Tick now) const {

@@ -42,8 +42,9 @@ class Witnesses {
   /// its takeover can no longer get a majority.
   bool is_outvoted(const ClusterState& state, Tick now) const;
 
-  /// Returns the term after that of `state`, and after those that the nodes have seen.
-  Term next_term(const ClusterState& state, Tick now) const;
+  /// Returns a term after that of `state`, and after those that the nodes have seen. It skips the
+  /// next one, which a takeover may get at the same moment: neither of two equal terms yields.
+  Term promotion_term(const ClusterState& state, Tick now) const;
 
   bool have_all_answered(const ClusterState& state, Tick now) const;
   bool has_coordinator(const ClusterState& state, Tick now) const;

@@ -189,7 +189,7 @@ Result<PromotionPlan> plan_promotion(const ClusterContext& context) {
     const ClusterState state{plan.state.facts, plan.state.intents};
     const Tick now = SystemClock().now().tick;
     plan.doubt = witnesses.describe_doubt(state, now);
-    plan.term = witnesses.next_term(state, now);
+    plan.term = witnesses.promotion_term(state, now);
     plan.is_managed = witnesses.has_coordinator(state, now);
     if ((plan.doubt.empty() && witnesses.have_all_answered(state, now)) || now >= deadline)
       return plan;

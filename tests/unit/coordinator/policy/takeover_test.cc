@@ -64,6 +64,12 @@ TEST_F(TakeoverTest, TimeWithoutReportsDoesNotCount) {
   EXPECT_FALSE(after(20s).takes_over);
 }
 
+TEST_F(TakeoverTest, APromotionOutranksASimultaneousTakeover) {
+  reports[3].version.term = 5;
+  after(1s);
+  EXPECT_EQ(witnesses.promotion_term(copy, now), 7U);
+}
+
 TEST_F(TakeoverTest, OnlyAlertsWithAStaleCopy) {
   ++reports[3].version.revision;
   const StandbyAssessment found = after(2min);
