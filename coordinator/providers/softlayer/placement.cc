@@ -57,7 +57,7 @@ Result<std::int64_t> Placement::find_or_create_group(const NodeConfig& node, boo
     const auto group = std::ranges::find_if(
         groups, [&](const Json& entry) { return json_string(entry, "name") == name; });
     if (group == groups.end()) return create_group(name, router);
-    if (has_room(*group, node.name)) return json_int(*group, "id");
+    if (has_space(*group, node.name)) return json_int(*group, "id");
   }
 }
 
@@ -99,7 +99,7 @@ Result<std::int64_t> Placement::create_group(const std::string& name, const Rout
   return refusal(Reason::ProviderRejectedRequest, "SoftLayer has no placement rule SPREAD");
 }
 
-bool Placement::has_room(const Json& group, const NodeId& node) const {
+bool Placement::has_space(const Json& group, const NodeId& node) const {
   std::multiset<std::string> guests;
   for (const Json& guest : json_array(group, "guests"))
     guests.insert(json_string(guest, "hostname"));

@@ -28,7 +28,7 @@ class Placement {
   /// The referenced objects must outlive this one.
   Placement(const Config& config, ApiClient& api) : config_(config), api_(api) {}
 
-  /// Returns the ID of a group that has room for the node, and creates one if necessary. Returns 0
+  /// Returns the ID of a group that has space for the node, and creates one if necessary. Returns 0
   /// if softlayer.placement_group says so. A cluster that `has_guests` but no group gets none
   /// either, because a group could put the new guest behind another router than theirs.
   Result<std::int64_t> choose_group(const NodeConfig& node, bool has_guests);
@@ -42,7 +42,7 @@ class Placement {
   Result<std::int64_t> find_or_create_group(const NodeConfig& node, bool has_guests);
   Result<Router> choose_router(const NodeConfig& node, const std::vector<Json>& groups);
   Result<std::int64_t> create_group(const std::string& name, const Router& router);
-  bool has_room(const Json& group, const NodeId& node) const;
+  bool has_space(const Json& group, const NodeId& node) const;
 
   const Config& config_;
   ApiClient& api_;

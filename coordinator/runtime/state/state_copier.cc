@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "common/explanation.h"
 #include "common/log.h"
 #include "coordinator/policy/standby/revision.h"
 #include "coordinator/policy/standby/takeover.h"

@@ -6,6 +6,7 @@
 #include "common/files.h"
 #include "common/log.h"
 #include "common/random.h"
+#include "common/reasons/commands.h"
 #include "common/reasons/state.h"
 #include "common/systemd_notifier.h"
 #include "coordinator/api/control/coordinator_lock.h"

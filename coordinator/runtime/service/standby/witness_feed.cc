@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/json_codec.h"
+#include "common/explanation.h"
 #include "common/log.h"
 #include "common/processes.h"
 #include "common/strings.h"
