@@ -7,6 +7,7 @@
 #include "coordinator/core/call_scheduler.h"
 #include "coordinator/model/errors.h"
 #include "coordinator/model/nodes/roster.h"
+#include "coordinator/operations/roster_changes.h"
 #include "coordinator/policy/maintenance/auto_replace.h"
 #include "coordinator/policy/standby/revision.h"
 
@@ -43,35 +44,36 @@ void AutoReplacer::evaluate() {
   }
 }
 
-/// Also succeeds while the provider is being asked for the price.
+/// Also succeeds while the provider is being asked for its approval.
 Result<void> AutoReplacer::replace(NodeState& node) {
   ASSIGN_OR_RETURN(const auto params, plan_automatic_replacement(run_.policy_input(), node));
   if (!node.provisioning.machine_exists.has_value())
     return refusal(Reason::ReplacementHeld, "the provider does not answer");
-  if (!run_.config().capabilities.billed) return operations_.submit_unasked(params, {});
 
   ReplacementState& state = node.replacement;
   NodeConfig successor = *find_in_roster(run_.config().nodes, node.name);
   successor.name = successor_name(node.name);
+  if (!params.addresses.empty()) successor = operations::with_host(successor, params.addresses[0]);
   if (auto approval = std::exchange(state.approval, std::nullopt)) {
     auto submitted = operations_.submit_unasked(params, {{successor.name, *std::move(approval)}});
-    if (!submitted) finish_call(state.pricing, node.name, submitted, run_.now().tick);
+    if (!submitted) finish_call(state.approving, node.name, submitted, run_.now().tick);
     return submitted;
   }
-  if (try_start(state.pricing, run_.now().tick))
-    run_.emit(CheckPrice{node.name, std::move(successor), run_.config().auto_replace.max_price});
-  if (state.pricing.failures == 0) return {};
-  return refusal(Reason::ReplacementHeld, state.pricing.message);
+  if (try_start(state.approving, run_.now().tick))
+    run_.emit(
+        ApproveMachine{node.name, std::move(successor), run_.config().auto_replace.max_price});
+  if (state.approving.failures == 0) return {};
+  return refusal(Reason::ReplacementHeld, state.approving.message);
 }
 
-void AutoReplacer::on_price_checked(const PriceChecked& event) {
+void AutoReplacer::on_approved(const MachineApproved& event) {
   NodeState* node = run_.fleet().find(event.node);
-  if (node == nullptr || !node->replacement.pricing.busy) return;
-  node->replacement.pricing.busy = false;
+  if (node == nullptr || !node->replacement.approving.busy) return;
+  node->replacement.approving.busy = false;
   if (event.approval) {
     node->replacement.approval = *event.approval;
   } else {
-    finish_call(node->replacement.pricing, node->name, event.approval, run_.now().tick);
+    finish_call(node->replacement.approving, node->name, event.approval, run_.now().tick);
   }
 }
 

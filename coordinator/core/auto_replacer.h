@@ -21,7 +21,7 @@ class AutoReplacer {
   /// Emits the calls that are due for kept machines. `effect` is what the current operation needs.
   void start_due_calls(const std::optional<operations::MachineEffect>& effect);
 
-  void on_price_checked(const PriceChecked& event);
+  void on_approved(const MachineApproved& event);
   void on_powered_off(const MachinePoweredOff& event);
   void on_destroyed(const MachineDestroyed& event);
 

@@ -95,7 +95,7 @@ bool Core::dispatch(const Event& event) {
       core.replacer_.on_destroyed(e);
     }
     void operator()(const MachinePoweredOff& e) const { core.replacer_.on_powered_off(e); }
-    void operator()(const PriceChecked& e) const { core.replacer_.on_price_checked(e); }
+    void operator()(const MachineApproved& e) const { core.replacer_.on_approved(e); }
     void operator()(const SshChecked& e) const { machines.on_ssh_checked(e); }
     void operator()(const AgentInstalled& e) const { machines.on_installed(e); }
     void operator()(const ImagesDelivered& e) const { on_images_delivered(core.run_, e); }

@@ -43,7 +43,7 @@ struct MachinePoweredOff {
   Result<void> result;
 };
 
-struct PriceChecked {
+struct MachineApproved {
   NodeId node;  // The lost machine.
   Result<std::string> approval;
 };
@@ -86,7 +86,7 @@ using Event =
     std::variant<Started, EnvironmentPrepared, Listening, MachinesDescribed, MachineOrdered,
                  MachineDestroyed, SshChecked, AgentInstalled, ImagesDelivered, MessageReceived,
                  CertificatesSigned, MaterialStored, CommandsObserved, TimerTick, Interrupted,
-                 MachinePoweredOff, PriceChecked>;
+                 MachinePoweredOff, MachineApproved>;
 
 // Effects: work that the core asks the event loop to do.
 
@@ -117,7 +117,7 @@ struct PowerOffMachine {
 };
 
 /// Asks for Provider::approve() of the machine that would replace `node`.
-struct CheckPrice {
+struct ApproveMachine {
   NodeId node;
   NodeConfig successor;
   PriceLimit limit;
@@ -182,6 +182,6 @@ using Action =
     std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine, DestroyMachine,
                  ForgetMachine, CheckSsh, InstallAgent, DeliverImages, AuthorizeAgent, OpenRelay,
                  SignCertificates, CreateMaterial, RenewAuthority, DeleteMaterial, Send, Save,
-                 LogEvent, Finish, PowerOffMachine, CheckPrice>;
+                 LogEvent, Finish, PowerOffMachine, ApproveMachine>;
 
 }  // namespace skep::coordinator

@@ -55,8 +55,8 @@ struct BlockingCall {
   Event operator()(const PowerOffMachine& effect) const {
     return MachinePoweredOff{effect.node, provider.power_off(effect.node)};
   }
-  Event operator()(const CheckPrice& effect) const {
-    return PriceChecked{effect.node, provider.approve(effect.successor, effect.limit)};
+  Event operator()(const ApproveMachine& effect) const {
+    return MachineApproved{effect.node, provider.approve(effect.successor, effect.limit)};
   }
   Event operator()(const CheckSsh& effect) const {
     return SshChecked{effect.machine.node, installer.check_reachable(effect.machine)};

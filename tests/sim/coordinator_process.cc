@@ -343,9 +343,9 @@ struct CoordinatorProcess::Executor {
     });
   }
 
-  void operator()(const CheckPrice& item) const {
+  void operator()(const ApproveMachine& item) const {
     process.run_async(100ms, 2s, [item] {
-      return PriceChecked{item.node, std::string(kApprovedPrice)};
+      return MachineApproved{item.node, std::string(kApprovedPrice)};
     });
   }
 

@@ -184,7 +184,7 @@ struct DonorLog {
 /// The wait for an automatic replacement (core/auto_replacer.h).
 struct ReplacementState {
   std::optional<Tick> gone_since;  // Since when the other nodes have agreed that it is gone.
-  CallState pricing;
+  CallState approving;
   std::optional<std::string> approval;  // The new machine's entry for an OrderApproval.
   std::optional<Error> obstacle;        // Why it is overdue.
 };

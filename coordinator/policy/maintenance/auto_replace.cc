@@ -23,17 +23,19 @@ bool is_in_use(const PolicyInput& input, const SpareHost& spare) {
                              [&](const auto& kept) { return has_address(kept.second); });
 }
 
-/// A host that has been a node before comes last: it may be broken, or still have its old data.
-const SpareHost* choose_spare(const PolicyInput& input, const std::string& zone) {
-  const SpareHost* former_node = nullptr;
+/// Each failed attempt moves on to the next spare. A host that has been a node before comes last:
+/// it may be broken, or still have its old data.
+const SpareHost* choose_spare(const PolicyInput& input, const std::string& zone,
+                              std::size_t attempt) {
+  std::vector<const SpareHost*> spares;
   for (const SpareHost& spare : input.config.auto_replace.spares) {
-    if (spare.zone != zone || is_in_use(input, spare)) continue;
-    if (std::ranges::count(input.state.get(fact::kRemovedPeers), spare.private_address,
-                           &protocol::Peer::private_address) == 0)
-      return &spare;
-    former_node = &spare;
+    if (spare.zone == zone && !is_in_use(input, spare)) spares.push_back(&spare);
   }
-  return former_node;
+  std::ranges::stable_partition(spares, [&](const SpareHost* spare) {
+    return std::ranges::count(input.state.get(fact::kRemovedPeers), spare->private_address,
+                              &protocol::Peer::private_address) == 0;
+  });
+  return spares.empty() ? nullptr : spares[attempt % spares.size()];
 }
 
 }  // namespace
@@ -70,7 +72,7 @@ Result<ReplaceParams> plan_automatic_replacement(const PolicyInput& input, const
   if (input.config.capabilities.manages_machines) return params;
 
   const std::string& zone = find_in_roster(input.config.nodes, node.name)->zone;
-  const SpareHost* spare = choose_spare(input, zone);
+  const SpareHost* spare = choose_spare(input, zone, node.replacement.approving.failures);
   if (spare == nullptr) {
     return refusal(Reason::ReplacementHeld, "auto_replace.spares has no unused host" +
                                                 (zone.empty() ? "" : " in the zone " + zone));

@@ -1,6 +1,8 @@
 #include "coordinator/providers/hosts/hosts.h"
 
+#include "common/ipv4.h"
 #include "coordinator/providers/ssh_keys.h"
+#include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {
 namespace {
@@ -23,6 +25,13 @@ Machine to_machine(const NodeConfig& node, const Config& config) {
 
 Result<ProviderEnvironment> HostsProvider::prepare() {
   return ProviderEnvironment{.private_subnet = config_.private_subnet};
+}
+
+Result<std::string> HostsProvider::approve(const NodeConfig& node, const PriceLimit& /*limit*/) {
+  if (!parse_ipv4(node.address)) return std::string();
+  auto reached = install::check_route(state_directory_, to_machine(node, config_));
+  if (!reached) return std::move(reached).error().within("the spare does not answer");
+  return std::string();
 }
 
 Result<Machine> HostsProvider::order(const NodeConfig& node, const std::string& /*approval*/) {

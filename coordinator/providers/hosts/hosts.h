@@ -15,6 +15,8 @@ class HostsProvider : public Provider {
   /// Returns no address to listen on: hosts may be unable to reach the coordinator, so their agents
   /// connect through an SSH tunnel (ssh/relay.h).
   Result<ProviderEnvironment> prepare() override;
+  /// Succeeds if the host accepts a connection to its SSH port, or has only a DNS name.
+  Result<std::string> approve(const NodeConfig& node, const PriceLimit& limit) override;
   /// Returns the configured machine. Fails with Code::NotFound if the node has no address.
   Result<Machine> order(const NodeConfig& node, const std::string& approval) override;
   /// Reports every machine as running. Only an SSH connection can show otherwise.

@@ -183,9 +183,9 @@ bool BringUp::execute(const Action& action) {
     power_off(call->node);
     after(kProviderCallDuration, MachinePoweredOff{call->node, {}});
   }
-  if (const auto* call = std::get_if<CheckPrice>(&action))
+  if (const auto* call = std::get_if<ApproveMachine>(&action))
     after(kProviderCallDuration,
-          PriceChecked{call->node, provider.approve(call->successor, call->limit)});
+          MachineApproved{call->node, provider.approve(call->successor, call->limit)});
   if (const auto* call = std::get_if<ForgetMachine>(&action)) admitted_.erase(call->node);
   if (const auto* call = std::get_if<CheckSsh>(&action)) {
     after(kSshProbeDuration,

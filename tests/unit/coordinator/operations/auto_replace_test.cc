@@ -137,12 +137,15 @@ TEST(SpareHostsTest, AreTakenByZoneAndOnlyOnce) {
                                 {"10.0.0.3", "10.0.0.3", "b"},
                                 {"db4", "10.0.0.4", "b"}};
   const Request request = WatchRequest{};
-  const Fleet fleet = make_fleet(config, {});
+  Fleet fleet = make_fleet(config, {});
   ClusterState state;
   const auto plan = [&] {
     return plan_automatic_replacement({config, request, state, fleet, {}}, fleet.nodes[1]);
   };
   EXPECT_THAT(plan()->addresses, ElementsAre("10.0.0.3"));
+  fleet.nodes[1].replacement.approving.failures = 1;
+  EXPECT_THAT(plan()->addresses, ElementsAre("db4=10.0.0.4"));
+  fleet.nodes[1].replacement = {};
   state.facts.apply({{fact::kKeptMachine.of("sw3"), KeptMachine{"", "10.0.0.3"}}});
   EXPECT_THAT(plan()->addresses, ElementsAre("db4=10.0.0.4"));
   config.auto_replace.spares.pop_back();
