@@ -131,7 +131,7 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   config::read_registries(top, config);
   config::read_classic(top.section("classic"), config);
   config::read_watch(top.section("watch"), config);
-  config::read_auto_replace(top, config);
+  config::read_auto_replace(top, warnings, config);
   config::read_console(top.section("console"), config);
   top.report_unknown_keys();
   config::check_nodes(errors, warnings, nodes, config);

@@ -78,6 +78,9 @@ std::string describe_unusable_spare(const SpareHost& spare, const Config& config
   const auto subnet = parse_cidr(config.private_subnet);
   if (!address || (subnet && !subnet->contains(*address)))
     return spare.private_address + " is not an IP address in network.private; set private_address";
+  if (std::ranges::count(config.auto_replace.spares, spare.private_address,
+                         &SpareHost::private_address) > 0)
+    return spare.private_address + " is listed twice";
   const auto may_replace = [&](const NodeConfig& node) { return node.zone == spare.zone; };
   if (std::ranges::none_of(config.nodes, may_replace))
     return "a spare replaces only a node of its own zone, and its `zone` matches none";
@@ -109,9 +112,27 @@ void read_spares(Section& section, const Tree& owner, Config& config) {
   }
 }
 
+/// A spare that has become a node is no mistake, but no longer counts.
+void warn_about_missing_spares(Diagnostics& warnings, const Tree& owner, const Config& config) {
+  if (!config.auto_replace.enabled() || config.capabilities.manages_machines) return;
+  std::vector<std::string> without;
+  for (const NodeConfig& node : config.nodes) {
+    const auto is_usable = [&](const SpareHost& spare) {
+      return spare.zone == node.zone && std::ranges::count(config.nodes, spare.private_address,
+                                                           &NodeConfig::private_address) == 0;
+    };
+    if (std::ranges::none_of(config.auto_replace.spares, is_usable))
+      without.push_back(node.name.value);
+  }
+  if (without.empty()) return;
+  warnings.add(owner.location, "auto_replace.spares",
+               "no unused spare could replace " + join(without, ", ") +
+                   "; a spare must be in the node's zone");
+}
+
 }  // namespace
 
-void read_auto_replace(Section& top, Config& config) {
+void read_auto_replace(Section& top, Diagnostics& warnings, Config& config) {
   const Tree* tree = top.find("auto_replace");
   if (tree == nullptr) return;
   if (tree->kind != Tree::Kind::Map)
@@ -122,6 +143,7 @@ void read_auto_replace(Section& top, Config& config) {
                       [&](std::uint64_t n) { config.auto_replace.per_day = n; });
   read_price_limit(section, *tree, config);
   read_spares(section, *tree, config);
+  warn_about_missing_spares(warnings, *tree, config);
   section.report_unknown_keys();
   if (config.auto_replace.enabled() && !config.firewall) {
     top.add_error(*tree, "auto_replace",

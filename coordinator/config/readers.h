@@ -82,7 +82,7 @@ void read_nodes(Diagnostics& errors, const Tree* nodes, const ProviderSchema& pr
 /// Reads the key `zone`.
 void read_zone(Section& section, std::string& zone);
 /// Requires the nodes, their host keys and the section `network` to have been read.
-void read_auto_replace(Section& top, Config& config);
+void read_auto_replace(Section& top, Diagnostics& warnings, Config& config);
 /// Checks the number of nodes, their roles and their zones.
 void check_nodes(Diagnostics& errors, Diagnostics& warnings, const Tree* nodes,
                  const Config& config);

@@ -58,11 +58,22 @@ TEST(AutoReplaceConfigTest, RejectsWhatWouldFailWhenItIsNeeded) {
            {kSoftLayer + "auto_replace: {after: 1h, max_price: -1/hour}", "max_price: expected"},
            {kSoftLayer + "auto_replace: {after: 1h, max_price: 99/month}", "billed by the hour"},
            {kHosts + "auto_replace: {after: 1h}", "spares: expected a list"},
+           {kHosts + "auto_replace: {after: 1h, spares: [10.0.8.9, 10.0.8.9]}", "listed twice"},
            {kHosts + "auto_replace: {after: 1h, spares: [10.0.9.1]}", "network.private"},
            {kHosts + "auto_replace: {after: 1h, spares: [{address: 10.0.8.9, zone: a}]}",
             "zone"}}) {
     EXPECT_THAT(errors(text), HasSubstr(error)) << text;
   }
+}
+
+TEST(SparesConfigTest, WarnsIfAllSparesAreNodes) {
+  const ParsedConfig parsed = parse_config(
+      "skep.yaml",
+      "cluster: vega\nprovider: hosts\nnodes: [{name: sw1, address: 10.0.8.1}]\n"
+      "network: {private: 10.0.8.0/24}\nauto_replace: {after: 1h, spares: [10.0.8.1]}");
+  EXPECT_TRUE(std::ranges::any_of(parsed.warnings, [](const auto& warning) {
+    return warning.message.starts_with("no unused spare could replace sw1");
+  }));
 }
 
 TEST(ZonesConfigTest, WarnsIfOneZoneHasHalfOfTheVotes) {
