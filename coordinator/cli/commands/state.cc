@@ -42,7 +42,7 @@ bool path_exists(const std::string& path) {
 }
 
 std::string describe_standby(const PromotionPlan& plan) {
-  const std::string service = plan.is_ledger    ? "This machine has a ledger of its own."
+  const std::string service = plan.is_ledger    ? "This machine has been monitoring the cluster."
                               : plan.is_managed ? "The service is running."
                                                 : "No service is connected to the nodes.";
   if (plan.doubt.empty()) return service + " This standby has the current state.";
@@ -147,13 +147,15 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   }
   RETURN_IF_ERROR(promote(invocation, context, plan));
   RETURN_IF_ERROR(with_fix(restart_promoted_service(context), {"sudo skep serve --install"}));
-  return print_state_result(
-      invocation, "", cluster,
-      "This machine now manages " + cluster + " (coordinator term " + std::to_string(plan.term) +
-          "). Any other service becomes its standby.",
-      is_applied(context) ? "skep status"
-                          : "diff " + context.file +
-                                " .skep/applied.yaml  # the cluster has the latter's settings");
+  std::string message = "This machine now manages " + cluster + " (coordinator term " +
+                        std::to_string(plan.term) + "). Any other service becomes its standby.";
+  if (is_applied(context))
+    return print_state_result(invocation, "", cluster, message, "skep status");
+  message += "\nWarning: " + context.file +
+             " differs from the cluster's settings. Bring it up to date before you run `skep up` "
+             "or `skep resume`, which would apply it.";
+  return print_state_result(invocation, "", cluster, message,
+                            "diff " + context.file + " " + applied_config_path(context));
 }
 
 }  // namespace skep::coordinator

@@ -52,6 +52,7 @@ Problem not_ready_problem(const std::string& obstacle) {
   return {.reason = Reason::StandbyNotReady,
           .message = "the standby could not take over, because " + obstacle,
           .explanation = {.fix = {"Check that it can reach the nodes over SSH.",
+                                  "Check that the service still has `watch.standby: true`.",
                                   "After `skep rotate`, give it a new export with `skep serve "
                                   "--standby --from FILE`."}}};
 }
