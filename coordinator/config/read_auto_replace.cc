@@ -118,8 +118,8 @@ void warn_about_missing_spares(Diagnostics& warnings, const Tree& owner, const C
   std::vector<std::string> without;
   for (const NodeConfig& node : config.nodes) {
     const auto is_usable = [&](const SpareHost& spare) {
-      return spare.zone == node.zone && std::ranges::count(config.nodes, spare.private_address,
-                                                           &NodeConfig::private_address) == 0;
+      return spare.zone == node.zone &&
+             std::ranges::count(config.nodes, spare.address, &NodeConfig::address) == 0;
     };
     if (std::ranges::none_of(config.auto_replace.spares, is_usable))
       without.push_back(node.name.value);

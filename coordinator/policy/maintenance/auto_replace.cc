@@ -19,6 +19,7 @@ bool is_in_use(const PolicyInput& input, const SpareHost& spare) {
     return machine.private_address == spare.private_address;
   };
   return std::ranges::any_of(input.config.nodes, has_address) ||
+         std::ranges::count(input.config.nodes, spare.address, &NodeConfig::address) > 0 ||
          std::ranges::any_of(input.state.facts.all(fact::kKeptMachine),
                              [&](const auto& kept) { return has_address(kept.second); });
 }
