@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "common/json_codec.h"
 #include "common/explanation.h"
+#include "common/json_codec.h"
 #include "common/log.h"
 #include "common/processes.h"
 #include "common/strings.h"
