@@ -17,6 +17,7 @@
 #include "coordinator/policy/security/security_settings.h"
 #include "coordinator/policy/swarm/swarm.h"
 #include "coordinator/providers/registry.h"
+#include "coordinator/version.h"
 
 namespace skep::coordinator {
 namespace {
@@ -28,6 +29,19 @@ constexpr std::uint32_t kAppliedConfigMode = 0640;
 
 std::string machine_settings_path(const ClusterContext& context) {
   return context.state_dir + "/machines.yaml";
+}
+
+std::string applied_version_path(const ClusterContext& context) {
+  return context.state_dir + "/applied.version";
+}
+
+/// Skep 1.0 did not record its version, and lacked these settings. Until `skep up` applies their
+/// defaults, they have the values that describe what it did, and `skep plan` shows the difference.
+void keep_behavior_of_applied_version(const ClusterContext& context, Config& applied) {
+  if (const auto version = read_file(applied_version_path(context)); !version || *version) return;
+  applied.slow_member = SlowMemberPolicy::Report;
+  applied.watch.verify_data = Duration{0};
+  applied.client.transaction_timeout = Duration{0};
 }
 
 /// Returns nullopt if the copy of skep.yaml at `path` is missing, unreadable or invalid.
@@ -72,6 +86,7 @@ Result<ClusterContext> load_applied_context(const std::string& config, ConfigFin
   context.config = std::move(parsed.config);
   context.text = **text;
   resolve_paths(context.config, directory);
+  keep_behavior_of_applied_version(context, context.config);
   context.roster = read_roster(context);
   return context;
 }
@@ -80,6 +95,7 @@ Result<void> save_applied_config(const ClusterContext& context) {
   if (!is_applied(context)) {
     RETURN_IF_ERROR(replace_file(applied_config_path(context), context.text, kAppliedConfigMode));
   }
+  RETURN_IF_ERROR(replace_file(applied_version_path(context), kVersion, kAppliedConfigMode));
   return remove_file(machine_settings_path(context));
 }
 
@@ -93,7 +109,10 @@ bool can_read_applied_config(const ClusterContext& context) {
 }
 
 Config applied_config(const ClusterContext& context) {
-  return read_config_copy(context, applied_config_path(context)).value_or(context.config);
+  auto applied = read_config_copy(context, applied_config_path(context));
+  if (!applied) return context.config;
+  keep_behavior_of_applied_version(context, *applied);
+  return *std::move(applied);
 }
 
 Result<void> save_machine_settings(const ClusterContext& context) {

@@ -1,6 +1,7 @@
 // The applied configuration: a copy of skep.yaml as the last `up` or `recover` used it.
 //
 // The service (`skep serve`) uses this copy, so edits have no effect until the next `up`.
+// The same goes for the defaults of a newer Skep, so the copy has the version that saved it.
 // It lacks the options of galera.config_file. The ledger has the options that the members use.
 
 #pragma once

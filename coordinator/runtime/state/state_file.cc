@@ -110,7 +110,7 @@ std::optional<std::int64_t> consume_number(std::string_view& text, char delimite
 }  // namespace
 
 bool is_exportable_path(std::string_view path) {
-  if (path == "applied.yaml") return true;
+  if (path == "applied.yaml" || path == "applied.version") return true;
   std::string_view name = path;
   if (path.starts_with("known_hosts.")) {
     name.remove_prefix(std::string_view("known_hosts.").size());

@@ -67,7 +67,7 @@ Result<void> write_state_files(const std::string& directory, const StateFile& st
     if (const auto old = read_file(directory + "/" + path); old && *old == text) continue;
     RETURN_IF_ERROR(make_directory(fs::path(directory + "/" + path).parent_path().string(), 0700));
     // The service's group compares skep.yaml with applied.yaml. All other files are secret.
-    const std::uint32_t mode = path == "applied.yaml" ? 0640 : 0600;
+    const std::uint32_t mode = path.starts_with("applied.") ? 0640 : 0600;
     RETURN_IF_ERROR(replace_file(directory + "/" + path, text, mode));
   }
   return {};

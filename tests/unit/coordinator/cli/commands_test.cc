@@ -208,6 +208,25 @@ TEST(ClusterContextTest, LoadsTheAppliedConfigIfTheCurrentOneIsInvalid) {
   EXPECT_FALSE(load_applied_context(invocation.config));
 }
 
+// Installing a package restarts the service, before anyone has seen a plan.
+TEST(ClusterContextTest, NewDefaultsWaitUntilThisVersionAppliesTheConfig) {
+  const test::TempDirectory directory;
+  const std::string file = directory / "skep.yaml";
+  ASSERT_TRUE(replace_file(file, "cluster: vega\nnodes: [sw1, sw2, sw3]\n"));
+  const auto context = load_context(file);
+  ASSERT_TRUE(save_applied_config(*context));
+  ASSERT_TRUE(remove_file(directory / ".skep/applied.version"));  // As Skep 1.0 left it.
+  for (const Config& config : {operating_config(*context), load_applied_context(file)->config}) {
+    EXPECT_EQ(config.slow_member, SlowMemberPolicy::Report);
+    EXPECT_EQ(config.watch.verify_data, Duration{0});
+    EXPECT_EQ(config.client.transaction_timeout, Duration{0});
+  }
+
+  ASSERT_TRUE(save_applied_config(*context));
+  EXPECT_EQ(operating_config(*context).slow_member, SlowMemberPolicy::Auto);
+  EXPECT_EQ(load_applied_context(file)->config.watch, context->config.watch);
+}
+
 // Otherwise the service would revert each recovered member to the previous settings.
 TEST(ClusterContextTest, SavesTheConfigOnlyOnceRecoveryHasStarted) {
   const Request request = RecoverRequest{};
