@@ -253,7 +253,7 @@ View sanitize_view(View view) {
   for (NodeView& node : view.nodes) {
     for (std::string* text :
          {&node.condition_message, &node.activity, &node.address, &node.machine_kind,
-          &node.reconciler, &node.why.summary, &node.why.impact}) {
+          &node.reconciler, &node.why.summary, &node.why.impact, &node.agent_version}) {
       scrub(*text);
     }
     scrub_explanation(node.why.explanation);

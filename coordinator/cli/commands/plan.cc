@@ -9,6 +9,7 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/cluster_reader.h"
+#include "coordinator/context/embedded_coordinator.h"
 #include "coordinator/context/inputs/account_inputs.h"
 #include "coordinator/context/inputs/backup_setup.h"
 #include "coordinator/context/inputs/certificate_inputs.h"
@@ -41,6 +42,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     protocol::set_server_settings(applied.galera, *priced.server_settings);
   applied.swarm = priced.swarm_kind;
   add_node_changes(context.config, priced);
+  add_agent_upgrades(agent_version(), priced);
   add_setting_changes(applied, context.config, priced.plan, priced.writer,
                       !priced.state_uuid.empty());
   add_account_changes(priced.accounts.applied, context.config.accounts, priced.plan);

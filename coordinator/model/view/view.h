@@ -137,6 +137,7 @@ struct NodeView {
   std::optional<TransferView> transfer{};
   /// Unset for an arbitrator, and unless MariaDB has recently answered its agent.
   std::optional<DatabaseView> database{};
+  std::string agent_version{};  // Such as "1.1.0+4b549beaae1b". Empty until the agent connects.
 };
 
 enum class PlanAction : std::uint8_t {

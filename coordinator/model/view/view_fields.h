@@ -142,6 +142,7 @@ void fields(M& m, F&& f) {
   f("why", m.why);
   f("in_maintenance", m.in_maintenance);
   f("data_differs", m.data_differs);
+  f("agent_version", m.agent_version);
   f("transfer", m.transfer);
   f("database", m.database);
 }

@@ -1,6 +1,7 @@
 #include "coordinator/policy/explain/pending_changes.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <string>
 #include <utility>
@@ -15,6 +16,19 @@
 
 namespace skep::coordinator {
 namespace {
+
+/// What an agent does that those of Skep 1.0 did not. New settings are in setting_changes.cc.
+constexpr std::array kChangesSince1_0{
+    "run scheduled events only on the writer",
+    "keep unarchived binlogs beyond backup.binlog.max_local_size",
+    "keep MariaDB's temporary files on the data volume, from its next start",
+    "raise the limits on open files and connections",
+    "make the host wait for MariaDB when it shuts down"};
+
+/// Returns "1.1.0" for "1.1.0+4b549beaae1b".
+std::string without_build_id(const std::string& version) {
+  return version.substr(0, version.find('+'));
+}
 
 std::string describe_removal(const Config& config) {
   return config.capabilities.manages_machines ? "drain, leave the cluster and destroy the machine"
@@ -117,6 +131,25 @@ void add_node_changes(const Config& desired, View& view) {
   }
   std::erase_if(view.plan, [](const PlanLine& line) { return line.target.empty(); });
   view.plan.push_back({PlanAction::Remove, join_names(deleted), describe_removal(desired)});
+}
+
+void add_agent_upgrades(const std::string& version, View& view) {
+  if (version.empty()) return;
+  std::map<std::string, std::vector<NodeId>> outdated;  // By release.
+  for (const NodeView& node : view.nodes) {
+    const bool differs = !node.agent_version.empty() && node.agent_version != version;
+    if (differs && node.condition != NodeCondition::Paused)
+      outdated[without_build_id(node.agent_version)].push_back(node.name);
+  }
+  const std::string to = without_build_id(version);
+  for (const auto& [from, nodes] : outdated) {
+    const auto add = [&, names = join_names(nodes)](std::string detail) {
+      view.plan.push_back({PlanAction::Prepare, names, std::move(detail)});
+    };
+    add(from == to ? "install another build of the agent"
+                   : "upgrade the agent from " + from + " to " + to);
+    if (from.starts_with("1.0.")) std::ranges::for_each(kChangesSince1_0, add);
+  }
 }
 
 }  // namespace skep::coordinator

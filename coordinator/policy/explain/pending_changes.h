@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "coordinator/model/policy_input.h"
@@ -16,5 +17,9 @@ std::vector<PlanLine> pending_changes(const PolicyInput& input);
 /// Adds to `view.plan` the nodes that `desired` adds or deletes. The service's view lacks them,
 /// because it follows the skep.yaml of the last `skep up`.
 void add_node_changes(const Config& desired, View& view);
+
+/// Adds to `view.plan` the agents that `skep up` would replace with `version`, and what the new
+/// ones do differently without being told by a setting. Does nothing if `version` is empty.
+void add_agent_upgrades(const std::string& version, View& view);
 
 }  // namespace skep::coordinator

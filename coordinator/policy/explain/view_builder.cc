@@ -207,6 +207,7 @@ NodeView node_view(const PolicyInput& input, const NodeState& node) {
   set_condition(input, node, view);
   if (view.condition == NodeCondition::Lost) view.stage = last_known_stage(input, node);
   view.data_differs = has_odd_data(input.state, node.name);
+  if (node.hello) view.agent_version = node.hello->agent_version;
   view.in_maintenance = planned_maintenance(input.state, node).has_value();
   view.transfer = transfer_progress(input.fleet, node);
   set_activity(input, node, view);

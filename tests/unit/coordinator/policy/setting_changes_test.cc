@@ -70,6 +70,28 @@ TEST_F(SettingChangesTest, ListsNodeChangesThatTheServiceDoesNotKnowOf) {
   EXPECT_EQ(summary, "keep sw1 sw2-gen2; create sw3; prepare sw3; remove sw4; ");
 }
 
+TEST_F(SettingChangesTest, ListsOutdatedAgentsThatAreNotPaused) {
+  view.nodes = {{.name = node(1), .agent_version = "1.1.0+aaaa"},
+                {.name = node(2), .agent_version = "1.1.0+bbbb"},
+                {.name = node(3), .condition = NodeCondition::Paused, .agent_version = "1.0.0"},
+                {.name = node(4)}};
+  add_agent_upgrades("", view);
+  EXPECT_THAT(view.plan, testing::IsEmpty()) << "this computer has no agent to install";
+  add_agent_upgrades("1.1.0+aaaa", view);
+  EXPECT_EQ(plan_text(view, Style{}),
+            "~ sw2   install another build of the agent\n"
+            "\n1 change. Run `skep up` to apply it.\n");
+}
+
+TEST_F(SettingChangesTest, SaysWhatAgentsOf1_0DidNotDo) {
+  view.nodes = {{.name = node(1), .agent_version = "1.0.0+aaaa"},
+                {.name = node(2), .agent_version = "1.0.0+aaaa"}};
+  add_agent_upgrades("1.1.0+bbbb", view);
+  EXPECT_THAT(plan_text(view, Style{}),
+              testing::StartsWith("~ sw1 sw2   upgrade the agent from 1.0.0 to 1.1.0\n"
+                                  "~ sw1 sw2   run scheduled events only on the writer\n"));
+}
+
 TEST_F(SettingChangesTest, ListsEachKeyWithItsValuesAndConsequence) {
   applied.galera.settings = {"max_connections=500", "key_buffer_size=8M"};
   desired.galera.settings = {"max_connections=400"};
