@@ -132,19 +132,13 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const PromoteOptions& options) {
   const std::string& cluster = context.config.cluster;
   ASSIGN_OR_RETURN(const auto plan, plan_promotion(context));
-  if (plan.is_ledger && !is_standby(context) && plan.doubt.empty()) {
+  if (!needs_promotion(context, plan)) {
     return print_state_result(invocation, "", cluster,
                               "This machine already manages " + cluster + ".", "skep status");
   }
   if (options.dry_run)
     return print_state_result(invocation, "", cluster, describe_standby(plan), "skep promote");
-  if (!plan.doubt.empty() && !options.force) {
-    return refusal(
-        Reason::StandbyNotReady, "cannot promote this machine safely: " + plan.doubt,
-        {.cause = "Its state may lack a change of settings, users or machines.",
-         .fix = {"If the service's machine still exists, use that one.",
-                 "skep promote --force  # or accept the risk, and then run `skep plan`"}});
-  }
+  if (!options.force) RETURN_IF_ERROR(check_promotion(plan));
   RETURN_IF_ERROR(promote(invocation, context, plan));
   RETURN_IF_ERROR(with_fix(restart_promoted_service(context), {"sudo skep serve --install"}));
   std::string message = "This machine now manages " + cluster + " (coordinator term " +

@@ -199,6 +199,18 @@ Result<PromotionPlan> plan_promotion(const ClusterContext& context) {
   }
 }
 
+bool needs_promotion(const ClusterContext& context, const PromotionPlan& plan) {
+  return !plan.is_ledger || is_standby(context) || !plan.doubt.empty();
+}
+
+Result<void> check_promotion(const PromotionPlan& plan) {
+  if (plan.doubt.empty()) return {};
+  return refusal(Reason::StandbyNotReady, "cannot promote this machine safely: " + plan.doubt,
+                 {.cause = "Its state may lack a change of settings, users or machines.",
+                  .fix = {"If the service's machine still exists, use that one.",
+                          "skep promote --force  # or accept the risk, and then run `skep plan`"}});
+}
+
 Result<void> promote_copy(const ClusterContext& context, const PromotionPlan& plan) {
   if (has_ledger(context)) {
     RETURN_IF_ERROR(step_down(context.state_dir, plan.state));

@@ -34,6 +34,12 @@ struct PromotionPlan {
 /// Takes a few seconds, or longer if a node does not answer.
 Result<PromotionPlan> plan_promotion(const ClusterContext& context);
 
+/// Returns false if this machine is known to manage the cluster already.
+bool needs_promotion(const ClusterContext& context, const PromotionPlan& plan);
+
+/// Fails with Reason::StandbyNotReady if the plan's state may be outdated.
+Result<void> check_promotion(const PromotionPlan& plan);
+
 /// Creates the ledger for a plan that is not `is_ledger`. The caller holds the coordinator lock.
 Result<void> promote_copy(const ClusterContext& context, const PromotionPlan& plan);
 
