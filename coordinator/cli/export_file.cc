@@ -3,8 +3,6 @@
 #include <utility>
 
 #include "common/files.h"
-#include "common/reasons/commands.h"
-#include "common/reasons/policy.h"
 #include "common/reasons/state.h"
 #include "coordinator/cli/passphrase.h"
 #include "coordinator/model/errors.h"
@@ -30,13 +28,6 @@ Result<StateFile> read_export(const std::string& file, const std::string& passph
   auto state = decode_state(*text);
   if (!state) return std::move(state).error().within(file);
   return state;
-}
-
-Result<void> check_same_cluster(const ClusterContext& context, const StateFile& state) {
-  if (state.cluster == context.config.cluster) return {};
-  return refusal(Reason::ClusterMismatch, "the state was exported from cluster " + state.cluster +
-                                              ", but " + context.file + " describes " +
-                                              context.config.cluster + "; nothing was changed");
 }
 
 }  // namespace skep::coordinator

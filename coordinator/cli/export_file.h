@@ -4,15 +4,11 @@
 
 #include <string>
 
-#include "coordinator/context/cluster_context.h"
 #include "coordinator/runtime/state/state_file.h"
 
 namespace skep::coordinator {
 
 /// Prompts for the passphrase of an encrypted export, unless `passphrase_file` is set.
 Result<StateFile> read_export(const std::string& file, const std::string& passphrase_file);
-
-/// Fails with Reason::ClusterMismatch if skep.yaml describes another cluster.
-Result<void> check_same_cluster(const ClusterContext& context, const StateFile& state);
 
 }  // namespace skep::coordinator

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <filesystem>
 
+#include "common/explanation.h"
 #include "common/files.h"
 #include "common/random.h"
 #include "common/reasons/commands.h"
@@ -87,6 +88,13 @@ Result<void> check_cluster_name(const Ledger& ledger, const std::string& name) {
       "the ledger in this directory belongs to cluster " + known + ", not " + name,
       Reason::ClusterMismatch,
       {.fix = {"Restore the name in skep.yaml, or use a separate directory for each cluster."}}};
+}
+
+Result<void> check_same_cluster(const ClusterContext& context, const StateFile& state) {
+  if (state.cluster == context.config.cluster) return {};
+  return refusal(Reason::ClusterMismatch, "the state was exported from cluster " + state.cluster +
+                                              ", but " + context.file + " describes " +
+                                              context.config.cluster + "; nothing was changed");
 }
 
 Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {

@@ -12,6 +12,8 @@
 
 namespace skep::coordinator {
 
+struct StateFile;
+
 /// Returns the absolute path of the copy of skep.yaml that the last `up` or `recover` saved.
 std::string applied_config_path(const ClusterContext& context);
 
@@ -36,6 +38,9 @@ bool has_ledger(const ClusterContext& context);
 
 /// Fails with Reason::ClusterMismatch if `ledger` belongs to a cluster that is not called `name`.
 Result<void> check_cluster_name(const Ledger& ledger, const std::string& name);
+
+/// Fails with Reason::ClusterMismatch if skep.yaml describes another cluster than `state`.
+Result<void> check_same_cluster(const ClusterContext& context, const StateFile& state);
 
 /// Opens the ledger, and creates it for a new cluster. Fails with Reason::LedgerLost if a ledger
 /// once existed but is now missing, with Reason::NotPromoted on a standby that has none, and with

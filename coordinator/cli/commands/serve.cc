@@ -2,7 +2,6 @@
 
 #include <filesystem>
 
-#include "common/reasons/state.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/export_file.h"
@@ -11,25 +10,10 @@
 #include "coordinator/direct/serve_install/install.h"
 #include "coordinator/runtime/service/standby/standby.h"
 #include "coordinator/runtime/service/start.h"
-#include "coordinator/runtime/state/standby_copy.h"
 #include "coordinator/runtime/systemd/installation.h"
 
 namespace skep::coordinator {
 namespace {
-
-Result<void> prepare_standby(const ClusterContext& context, const ServeOptions& options) {
-  RETURN_IF_ERROR(check_state_access(context));
-  if (!options.export_file.empty()) {
-    ASSIGN_OR_RETURN(const auto state, read_export(options.export_file, options.passphrase_file));
-    RETURN_IF_ERROR(check_same_cluster(context, state));
-    return set_up_standby(context, state);
-  }
-  // A standby that was promoted since must still start with the same command.
-  if (has_been_standby(context.state_dir)) return {};
-  return refusal(Reason::StandbyNotSetUp, "this directory has no copy of the service's state yet",
-                 {.fix = {"skep state export FILE  # on the service's machine",
-                          "skep serve --standby --from FILE  # on a second machine"}});
-}
 
 Result<void> install_service(const Invocation& invocation, const ClusterContext& context) {
   RETURN_IF_ERROR(prepare_service_install(context));
@@ -62,7 +46,10 @@ Result<void> install_service(const Invocation& invocation, const ClusterContext&
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const ServeOptions& options) {
   if (options.standby) {
-    RETURN_IF_ERROR(prepare_standby(context, options));
+    ExportReader read_state;
+    if (!options.export_file.empty())
+      read_state = [&] { return read_export(options.export_file, options.passphrase_file); };
+    RETURN_IF_ERROR(prepare_standby(context, read_state));
   }
   RETURN_IF_ERROR(options.install ? install_service(invocation, context)
                                   : run_service(invocation.config, context));

@@ -146,8 +146,6 @@ Result<StateFile> read_own_state(const ClusterContext& context) {
   return export_state(context.state_dir, context.config.cluster, *ledger, SystemClock().now().utc);
 }
 
-}  // namespace
-
 Result<void> set_up_standby(const ClusterContext& context, const StateFile& state) {
   if (!state.facts.has(fact::kRevision)) {
     return refusal(Reason::StandbyNotSetUp, "the cluster does not expect a standby",
@@ -164,6 +162,22 @@ Result<void> set_up_standby(const ClusterContext& context, const StateFile& stat
   }
   ASSIGN_OR_RETURN(const auto lock, lock_standby(context));
   return save_standby_copy(context.state_dir, state);
+}
+
+}  // namespace
+
+Result<void> prepare_standby(const ClusterContext& context, const ExportReader& read_state) {
+  RETURN_IF_ERROR(check_state_access(context));
+  if (read_state) {
+    ASSIGN_OR_RETURN(const auto state, read_state());
+    RETURN_IF_ERROR(check_same_cluster(context, state));
+    return set_up_standby(context, state);
+  }
+  // A standby that was promoted since must still start with the same command.
+  if (has_been_standby(context.state_dir)) return {};
+  return refusal(Reason::StandbyNotSetUp, "this directory has no copy of the service's state yet",
+                 {.fix = {"skep state export FILE  # on the service's machine",
+                          "skep serve --standby --from FILE  # on a second machine"}});
 }
 
 Result<FactUpdates> run_standby(const ClusterContext& context,

@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -13,9 +14,12 @@
 
 namespace skep::coordinator {
 
-/// Makes the directory a standby's, or gives it a new copy. `state` is an export of the service.
-/// Fails with Code::Refused if it is not for a standby, or if the directory has a ledger.
-Result<void> set_up_standby(const ClusterContext& context, const StateFile& state);
+using ExportReader = std::function<Result<StateFile>()>;
+
+/// Makes the directory a standby's, or gives it a new copy. `read_state` returns an export of the
+/// service. Fails with Code::Refused if that is not for a standby, or if the directory has a
+/// ledger. Without `read_state`, only checks that the directory has been set up before.
+Result<void> prepare_standby(const ClusterContext& context, const ExportReader& read_state);
 
 /// Runs until the directory has a ledger, by a takeover or a promotion, or until SIGTERM or SIGINT.
 /// Returns the alerts that are firing, for that ledger. May replace `dispatcher`.
