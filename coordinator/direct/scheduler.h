@@ -19,4 +19,10 @@ Result<std::vector<ListedEvent>> list_events(const InContainer& member);
 Result<void> release_events(const InContainer& member, const std::vector<std::string>& keys,
                             bool enabled);
 
+/// Enables those of `events` that are held and have one of `names` (DATABASE or DATABASE.EVENT), or
+/// any name if there is none. Returns their number. Fails with Code::Invalid for an unknown name.
+Result<std::size_t> enable_held_events(const InContainer& member,
+                                       const std::vector<ListedEvent>& events,
+                                       const std::vector<std::string>& names);
+
 }  // namespace skep::coordinator

@@ -2,8 +2,6 @@
 
 #include "coordinator/cli/commands/scheduler.h"
 
-#include <algorithm>
-
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/remote.h"
@@ -19,26 +17,6 @@ Result<InContainer> find_writer(const ClusterContext& context, const View& view)
     return with_fix({Code::Unavailable, "no member accepts writes"}, {"skep status"});
   ASSIGN_OR_RETURN(auto machine, find_machine(context, view.writer.value));
   return in_member_container(context, std::move(machine));
-}
-
-bool has_name(const ListedEvent& event, const std::string& name) {
-  return name == event.database || name == event.full_name();
-}
-
-/// Returns the keys of the held events that `names` select.
-Result<std::vector<std::string>> select_held(const std::vector<ListedEvent>& events,
-                                             const std::vector<std::string>& names) {
-  for (const std::string& name : names) {
-    if (std::ranges::none_of(events, [&](const auto& event) { return has_name(event, name); }))
-      return with_fix({Code::Invalid, "there is no event " + name}, {"skep scheduler status"});
-  }
-  std::vector<std::string> keys;
-  for (const ListedEvent& event : events) {
-    const auto selects = [&](const std::string& name) { return has_name(event, name); };
-    if (event.is_held() && (names.empty() || std::ranges::any_of(names, selects)))
-      keys.push_back(event.key);
-  }
-  return keys;
 }
 
 }  // namespace
@@ -57,9 +35,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(const auto writer, find_writer(context, view));
   ASSIGN_OR_RETURN(auto events, list_events(writer));
   if (options.enable) {
-    ASSIGN_OR_RETURN(const auto keys, select_held(events, options.names));
-    RETURN_IF_ERROR(release_events(writer, keys, true));
-    print_stderr("Enabled " + plural(keys.size(), "held event") + ".\n");
+    ASSIGN_OR_RETURN(const auto enabled, enable_held_events(writer, events, options.names));
+    print_stderr("Enabled " + plural(enabled, "held event") + ".\n");
     ASSIGN_OR_RETURN(events, list_events(writer));
   }
   if (invocation.json) {
