@@ -7,6 +7,7 @@
 #include "common/strings.h"
 #include "coordinator/context/provider_factory.h"
 #include "coordinator/context/state_directory.h"
+#include "coordinator/model/errors.h"
 #include "coordinator/render/errors.h"
 #include "coordinator/ssh/argv.h"
 #include "coordinator/ssh/host_output.h"
@@ -100,6 +101,12 @@ Result<Machine> find_machine(const ClusterContext& context, const std::string& n
                                              : "")};
   }
   return *found;
+}
+
+Result<Machine> find_writer(const ClusterContext& context, const View& view) {
+  if (view.writer.empty())
+    return with_fix({Code::Unavailable, "no member accepts writes"}, {"skep status"});
+  return find_machine(context, view.writer.value);
 }
 
 Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context,

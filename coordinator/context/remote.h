@@ -11,6 +11,7 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "coordinator/context/cluster_context.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/providers/provider.h"
 
 namespace skep::coordinator {
@@ -46,6 +47,9 @@ Result<std::vector<Machine>> find_machines(const ClusterContext& context);
 /// Fails with Code::Invalid for an unknown node, and Code::Unavailable if it has no running
 /// machine.
 Result<Machine> find_machine(const ClusterContext& context, const std::string& node);
+
+/// Like find_machine(), for the writer. Fails with Code::Unavailable if `view` has none.
+Result<Machine> find_writer(const ClusterContext& context, const View& view);
 
 /// Returns the ssh command that runs `line`, or a shell if it is empty. `terminal` allocates a TTY.
 Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context,

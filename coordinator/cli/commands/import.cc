@@ -229,9 +229,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
       !options.is_live() && !std::filesystem::exists(options.file, ignored))
     return with_fix({Code::Invalid, options.file + ": no such file"}, {"skep import --help"});
   ASSIGN_OR_RETURN(const auto view, read_view(context));
-  if (view.writer.empty())
-    return with_fix({Code::Unavailable, "no member accepts writes"}, {"skep status"});
-  ASSIGN_OR_RETURN(const auto machine, find_machine(context, view.writer.value));
+  ASSIGN_OR_RETURN(const auto machine, find_writer(context, view));
   if (options.is_live()) return import_server(invocation, options, context, view, machine.node);
   return DumpImport{invocation, options, context, view, machine}.run();
 }

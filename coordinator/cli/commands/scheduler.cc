@@ -6,33 +6,24 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/direct/scheduler.h"
-#include "coordinator/model/errors.h"
 #include "protocol/mariadb/events.h"
 
 namespace skep::coordinator {
-namespace {
-
-Result<InContainer> find_writer(const ClusterContext& context, const View& view) {
-  if (view.writer.empty())
-    return with_fix({Code::Unavailable, "no member accepts writes"}, {"skep status"});
-  ASSIGN_OR_RETURN(auto machine, find_machine(context, view.writer.value));
-  return in_member_container(context, std::move(machine));
-}
-
-}  // namespace
 
 void print_held_events(const ClusterContext& context) {
   const auto view = read_view(context);
   if (!view) return;
   const auto writer = find_writer(context, *view);
   if (!writer) return;
-  if (const auto events = list_events(*writer)) print_stderr(held_events_text(*events));
+  if (const auto events = list_events(in_member_container(context, *writer)))
+    print_stderr(held_events_text(*events));
 }
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const SchedulerOptions& options) {
   ASSIGN_OR_RETURN(const auto view, read_view(context));
-  ASSIGN_OR_RETURN(const auto writer, find_writer(context, view));
+  ASSIGN_OR_RETURN(const auto machine, find_writer(context, view));
+  const InContainer writer = in_member_container(context, machine);
   ASSIGN_OR_RETURN(auto events, list_events(writer));
   if (options.enable) {
     ASSIGN_OR_RETURN(const auto enabled, enable_held_events(writer, events, options.names));
