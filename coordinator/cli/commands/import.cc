@@ -2,7 +2,6 @@
 
 #include "coordinator/render/changes/import.h"
 
-#include <algorithm>
 #include <filesystem>
 
 #include "common/reasons/commands.h"
@@ -196,31 +195,6 @@ struct DumpImport {
   }
 };
 
-live_import::Member import_member(const ClusterContext& context,
-                                  const std::vector<Machine>& machines, const NodeId& node) {
-  const auto machine = std::ranges::find(machines, node, &Machine::node);
-  return {node, in_member_container(context, machine == machines.end() ? Machine{} : *machine)};
-}
-
-Result<int> import_server(const Invocation& invocation, const ImportOptions& options,
-                          const ClusterContext& context, const View& view, const NodeId& writer) {
-  ASSIGN_OR_RETURN(const auto machines, find_machines(context));
-  live_import::Destination destination;
-  destination.members.push_back(import_member(context, machines, writer));
-  for (const NodeConfig& node : context.roster) {
-    if (node.role != NodeRole::Arbitrator && node.name != writer)
-      destination.members.push_back(import_member(context, machines, node.name));
-  }
-  for (const auto& user : context.config.accounts.spec.users)
-    destination.declared_users.insert(user.name);
-  for (const NodeView& node : view.nodes) {
-    if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
-    const protocol::Volume& volume = node.health->volumes.at("mysql");
-    destination.free_space[node.name] = {volume.size.count - volume.used.count};
-  }
-  return live_import::run_live_import(invocation, context, options, destination);
-}
-
 }  // namespace
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
@@ -230,8 +204,10 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     return with_fix({Code::Invalid, options.file + ": no such file"}, {"skep import --help"});
   ASSIGN_OR_RETURN(const auto view, read_view(context));
   ASSIGN_OR_RETURN(const auto machine, find_writer(context, view));
-  if (options.is_live()) return import_server(invocation, options, context, view, machine.node);
-  return DumpImport{invocation, options, context, view, machine}.run();
+  if (!options.is_live()) return DumpImport{invocation, options, context, view, machine}.run();
+  ASSIGN_OR_RETURN(const auto destination,
+                   live_import::find_destination(context, view, machine.node));
+  return live_import::run_live_import(invocation, context, options, destination);
 }
 
 }  // namespace skep::coordinator

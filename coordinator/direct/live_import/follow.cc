@@ -191,6 +191,11 @@ Result<void> stop_following(const Members& members, const Agents& agents) {
   return {};
 }
 
+Result<void> detach_source(const Members& members, const Agents& agents) {
+  RETURN_IF_ERROR(stop_following(members, agents));
+  return remove_record(members.front());
+}
+
 Result<GtidPosition> read_binlog_position(SqlSession& source) {
   ASSIGN_OR_RETURN(const auto gtids, source.query_value("SELECT @@gtid_binlog_pos"));
   return GtidPosition::parse(gtids);

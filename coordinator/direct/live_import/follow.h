@@ -47,6 +47,10 @@ Result<void> start_following(const Members& members, Record& record, const Agent
 /// Removes the connection and its password. A member that is away does so when it returns.
 Result<void> stop_following(const Members& members, const Agents& agents);
 
+/// Like stop_following(), and then removes the record. That goes last, so that an interrupted
+/// command can be repeated.
+Result<void> detach_source(const Members& members, const Agents& agents);
+
 Result<GtidPosition> read_binlog_position(SqlSession& source);
 
 /// Waits until the follower has applied `target`. Fails with Reason::ImportStopped.

@@ -64,6 +64,18 @@ Result<Session> lock_import(const Members& members) {
                  {.fix = {"skep status"}});
 }
 
+Result<void> check_can_continue(const std::optional<Record>& record, bool cutover) {
+  if (record && record->restored) {
+    return refusal(Reason::ImportStopped, "the import cannot continue after a restore",
+                   {.fix = {"skep import abort"}});
+  }
+  if (cutover && (!record || !record->copied)) {
+    return refusal(Reason::ImportNotStarted, "no server has been copied completely",
+                   {.fix = {"skep import --from " + (record ? record->source.url() : "URL")}});
+  }
+  return {};
+}
+
 Result<Record> parse_record(const std::string& text) {
   const Json document = parse_json(text).value_or(Json());
   auto source = parse_source_url(json_string(document, "url"));

@@ -30,6 +30,10 @@ struct Record {
 /// Reason::ImportInProgress.
 Result<Session> lock_import(const Members& members);
 
+/// Fails with Reason::ImportStopped after a restore, and with Reason::ImportNotStarted if a
+/// `cutover` has no complete copy.
+Result<void> check_can_continue(const std::optional<Record>& record, bool cutover);
+
 /// Reads the JSON of a row. Fails with Code::Corrupt unless Skep could have written it.
 Result<Record> parse_record(const std::string& text);
 

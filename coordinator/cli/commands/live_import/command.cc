@@ -13,6 +13,7 @@
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/cluster_reader.h"
+#include "coordinator/direct/live_import/saved_password.h"
 #include "coordinator/direct/live_import/start.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/pki/import_login.h"
@@ -78,19 +79,6 @@ struct LiveImport {
                             });
   }
 
-  Result<void> check_record() const {
-    if (options.abort) return {};
-    if (record && record->restored) {
-      return refusal(Reason::ImportStopped, "the import cannot continue after a restore",
-                     {.fix = {"skep import abort"}});
-    }
-    if (options.cutover && (!record || !record->copied)) {
-      return refusal(Reason::ImportNotStarted, "no server has been copied completely",
-                     {.fix = {"skep import --from " + (record ? record->source.url() : "URL")}});
-    }
-    return {};
-  }
-
   Result<void> find_source() {
     if (options.status || options.abort) return {};
     ASSIGN_OR_RETURN(auto named, options.cutover ? record->source : parse_source_url(options.from));
@@ -148,28 +136,22 @@ struct LiveImport {
     const auto work = [&](const OnProgress& report) -> Result<void> {
       ASSIGN_OR_RETURN(state, verify_final_state(destination.members, *record, agents, report));
       RETURN_IF_ERROR(report("Detaching"));
-      return detach();
+      return detach_source(destination.members, agents);
     };
     RETURN_IF_ERROR(as_operation("Cut over from " + source.address(), work));
     return cutover_report(source, state);
-  }
-
-  /// The record goes last, so that an interrupted command can be repeated.
-  Result<void> detach() const {
-    RETURN_IF_ERROR(stop_following(destination.members, agents));
-    return remove_record(destination.members.front());
   }
 
   Result<Report> perform() {
     if (options.status) return status();
     if (!options.abort) return options.cutover ? cutover() : start();
     progress.callback()("Removing any connection to a source");
-    RETURN_IF_ERROR(detach());
+    RETURN_IF_ERROR(detach_source(destination.members, agents));
     return record ? abort_report(*record) : no_import_report();
   }
 
   Result<Report> run() {
-    RETURN_IF_ERROR(check_record());
+    if (!options.abort) RETURN_IF_ERROR(check_can_continue(record, options.cutover));
     RETURN_IF_ERROR(find_source());
     auto report = perform();
     progress.clear();

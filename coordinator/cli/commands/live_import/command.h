@@ -2,21 +2,10 @@
 
 #pragma once
 
-#include <set>
-#include <string>
-
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/direct/live_import/compatibility.h"
-#include "coordinator/direct/live_import/member.h"
+#include "coordinator/direct/live_import/destination.h"
 
 namespace skep::coordinator::live_import {
-
-/// The cluster that receives the import.
-struct Destination {
-  Members members{};
-  std::set<std::string> declared_users{};
-  FreeSpace free_space{};
-};
 
 /// Prints the result, and returns the exit status.
 Result<int> run_live_import(const Invocation& invocation, const ClusterContext& context,

@@ -1,4 +1,4 @@
-// Obtains the source's password and CA. The password is kept in the state directory until the end.
+// Obtains the source's password and CA.
 
 #pragma once
 
@@ -13,10 +13,5 @@ namespace skep::coordinator::live_import {
 /// save_password() or a prompt, in that order. Fails with Code::Invalid.
 Result<Source> complete_login(Source source, const ImportOptions& options,
                               const std::string& state_dir);
-
-/// Lets the operator repeat an interrupted copy without giving the password again.
-Result<void> save_password(const Source& source, const std::string& state_dir);
-/// Removes all passwords but that of the spec with this `id`.
-Result<void> forget_other_passwords(const std::string& state_dir, std::uint64_t id);
 
 }  // namespace skep::coordinator::live_import
