@@ -4,26 +4,19 @@
 
 #include <filesystem>
 
-#include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/live_import/command.h"
 #include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/applied_config.h"
 #include "coordinator/context/cluster_reader.h"
 #include "coordinator/context/remote.h"
-#include "coordinator/direct/import/loader.h"
-#include "coordinator/direct/import/rehearsal.h"
-#include "coordinator/dump/dump_file.h"
+#include "coordinator/direct/import/dump_import.h"
 #include "coordinator/model/view/json_output.h"
-#include "protocol/mariadb/events.h"
 
 namespace skep::coordinator {
 namespace {
-
-using ImportProgress = std::function<void(const dump::ReadProgress&)>;
 
 /// Shows one pass over the file: a bar on a terminal, and otherwise an occasional line.
 class ImportDisplay {
@@ -61,33 +54,6 @@ class ImportDisplay {
   Canvas canvas_;
 };
 
-/// Returns why the dump cannot be loaded. Its size is a low estimate of the space that it needs.
-std::vector<std::string> import_obstacles(const dump::Findings& findings, const View& view) {
-  std::vector<std::string> obstacles = findings.refusals;
-  for (const NodeView& node : view.nodes) {
-    if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
-    const protocol::Volume& volume = node.health->volumes.at("mysql");
-    // Tables that are dropped first free an unknown amount.
-    const std::uint64_t used = findings.overwritten.empty() ? volume.used.count : 0;
-    if (used + findings.size.count > volume.size.count)
-      obstacles.push_back(node.name.value + " lacks space for " + format_bytes(findings.size));
-  }
-  return obstacles;
-}
-
-/// Makes one pass over the file, and calls `run` for each step. Fails like dump::read_dump().
-Result<dump::Scan> convert_dump(const std::string& path, const dump::Target& target,
-                                const ImportProgress& progress, const ImportWork::Run& run) {
-  dump::Converter converter(target);
-  RETURN_IF_ERROR(
-      dump::read_dump(path, target.server, [&](dump::Statement statement, const auto& position) {
-        progress(position);
-        const auto step = converter.convert(std::move(statement));
-        return step && run ? run(*step) : Result<void>{};
-      }));
-  return std::move(converter).finish();
-}
-
 struct DumpImport {
   const Invocation& invocation;
   const ImportOptions& options;
@@ -98,15 +64,7 @@ struct DumpImport {
 
   Result<int> run() const {
     const std::string& cluster = context.config.cluster;
-    ASSIGN_OR_RETURN(auto target, with_fix(read_import_target(member), {"skep status"}));
-    target.database = options.database;
-    for (const auto& user : context.config.accounts.spec.users)
-      target.declared_users.insert(user.name);
-
-    // The scheduler is off for a moment after the writer has moved.
-    if (protocol::wants_event_scheduler(applied_config(context).galera.settings))
-      target.runs_events = true;
-
+    ASSIGN_OR_RETURN(const auto target, read_dump_target(context, member, options.database));
     ASSIGN_OR_RETURN(const auto scan, check(target));
     const dump::Findings& findings = scan.findings;
     if (!invocation.json)
@@ -124,25 +82,15 @@ struct DumpImport {
     return report(findings);
   }
 
-  /// Scans the dump, and tries its definitions on a scratch server. Changes nothing.
   Result<dump::Scan> check(const dump::Target& target) const {
-    ASSIGN_OR_RETURN(auto rehearsal, Rehearsal::start(context, writer, target));
-    auto scan = convert_dump(options.file, target, ImportDisplay("Scanning").callback(),
-                             [&](const dump::Step& step) { return rehearsal.run(step); });
-    if (!scan) return std::move(scan).error().within(options.file);
-    ASSIGN_OR_RETURN(const auto trial, rehearsal.finish(*scan));
-    std::vector<std::string> obstacles = import_obstacles(scan->findings, view);
-    obstacles.insert(obstacles.end(), trial.failures.begin(), trial.failures.end());
-    if (trial.untried > 0) {
-      print_stderr("Could not try " + plural(trial.untried, "statement") +
+    const auto pass = [&](const ImportWork::Run& run_step) {
+      return convert_dump(options.file, target, ImportDisplay("Scanning").callback(), run_step);
+    };
+    const auto on_untried = [](std::uint64_t count) {
+      print_stderr("Could not try " + plural(count, "statement") +
                    ", for lack of the tables or routines that they need.\n");
-    }
-    if (obstacles.empty()) return scan;
-    return Error{Code::Refused,
-                 "cannot import " + options.file + "; nothing was changed",
-                 Reason::DumpNotImportable,
-                 {.evidence = std::move(obstacles),
-                  .fix = {trial.suggestions.begin(), trial.suggestions.end()}}};
+    };
+    return check_dump(context, view, writer, target, {options.file, pass}, on_untried);
   }
 
   bool confirmed(const dump::Findings& findings) const {
@@ -154,29 +102,20 @@ struct DumpImport {
 
   Result<void> load(const dump::Target& target, const dump::Scan& scan,
                     CommandOperation& operation) const {
-    const auto steps = [&](const ImportWork::Run& run_step) -> Result<void> {
+    const auto pass = [&](const ImportWork::Run& run_step) {
       ImportDisplay display("Loading");
       const auto run_unless_aborted = [&](const dump::Step& step) -> Result<void> {
         RETURN_IF_ERROR(operation.report(display.last_line()));
         return run_step(step);
       };
-      ASSIGN_OR_RETURN(const auto again,
-                       convert_dump(options.file, target, display.callback(), run_unless_aborted));
-      if (again.findings.size == scan.findings.size) return {};
-      return Error{Code::Unavailable, "the file has changed since it was scanned"};
+      return convert_dump(options.file, target, display.callback(), run_unless_aborted);
     };
     const auto before_accounts = [&] {
       return operation.report("Creating accounts and stored programs");
     };
-    auto skipped = load_import(member, target, scan, {steps, before_accounts});
-    if (!skipped) {
-      Error error = std::move(skipped).error().within(options.file);
-      error.explanation.cause =
-          "The import stopped. Earlier statements remain applied, but the dump's views and stored "
-          "programs may not work.";
-      return with_fix(std::move(error), {"Correct the problem, and import again."});
-    }
-    for (const std::string& grant : *skipped)
+    ASSIGN_OR_RETURN(const auto skipped,
+                     load_dump(member, target, scan, {options.file, pass}, before_accounts));
+    for (const std::string& grant : skipped)
       print_stderr("Skipped, because the object does not exist: " + sanitize(grant) + "\n");
     return {};
   }
