@@ -67,6 +67,20 @@ std::vector<std::string> unfinished_commands(const Ledger& ledger, bool aborted_
   return tokens;
 }
 
+/// Discards the request that a stopped service left unfinished. Otherwise the service could
+/// resume it days later and undo the changes made in the meantime.
+Result<void> discard_pending_request(const Invocation& invocation, const ClusterContext& context) {
+  if (!has_ledger(context)) return {};
+  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
+  ASSIGN_OR_RETURN(auto dropped, abandon_request(*ledger));
+  if (!dropped.empty()) {
+    print_stderr("skep: the service was stopped during `" + dropped +
+                 "`. It will not resume that request after this `skep " + invocation.command +
+                 "`.\n");
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<CoordinatorLock> acquire_lock(const Invocation& invocation, const ClusterContext& context) {
@@ -81,18 +95,6 @@ Result<CoordinatorLock> acquire_lock(const Invocation& invocation, const Cluster
   const LockHolder holder =
       read_holder(context.state_dir).value_or(LockHolder{.command = "another command"});
   return locked_error(cluster, holder);
-}
-
-Result<void> discard_pending_request(const Invocation& invocation, const ClusterContext& context) {
-  if (!has_ledger(context)) return {};
-  ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
-  ASSIGN_OR_RETURN(auto dropped, abandon_request(*ledger));
-  if (!dropped.empty()) {
-    print_stderr("skep: the service was stopped during `" + dropped +
-                 "`. It will not resume that request after this `skep " + invocation.command +
-                 "`.\n");
-  }
-  return {};
 }
 
 Result<CoordinatorLock> acquire_lock_for_change(const Invocation& invocation,

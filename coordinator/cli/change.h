@@ -23,11 +23,7 @@ namespace skep::coordinator {
 /// Takes the coordinator lock. If another process has it, fails with Reason::ClusterLocked.
 Result<CoordinatorLock> acquire_lock(const Invocation& invocation, const ClusterContext& context);
 
-/// Discards the request that a stopped service left unfinished. Otherwise the service could
-/// resume it days later and undo the changes made in the meantime.
-Result<void> discard_pending_request(const Invocation& invocation, const ClusterContext& context);
-
-/// Calls acquire_lock(), then discard_pending_request().
+/// Like acquire_lock(), and discards the request that a stopped service left unfinished.
 Result<CoordinatorLock> acquire_lock_for_change(const Invocation& invocation,
                                                 const ClusterContext& context);
 

@@ -18,6 +18,16 @@ bool is_unreserved(char c) {
   return is_letter_digit_or("._-", c);
 }
 
+/// Quotes `text` for a part of a URL.
+std::string percent_encoded(const std::string& text) {
+  std::string encoded;
+  for (const char c : text) {
+    encoded += is_unreserved(c) ? std::string(1, c)
+                                : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  }
+  return encoded;
+}
+
 std::string login_url(const ClientLogin& login, const Secret& password) {
   if (login.hosts.empty()) return "";
   return fmt::format("mysql://{}:{}@{}:{}/{}", percent_encoded(login.user),
@@ -136,15 +146,6 @@ std::string connect_hint_text(const Config& config, const View& view, const std:
   // sudo logs its arguments, so the password must be fetched inside it.
   return "\nConnect with:\n  " + (needs_sudo ? "sudo sh -c " + shell_word(command) : command) +
          "\n";
-}
-
-std::string percent_encoded(const std::string& text) {
-  std::string encoded;
-  for (const char c : text) {
-    encoded += is_unreserved(c) ? std::string(1, c)
-                                : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return encoded;
 }
 
 std::string shell_word(const std::string& text) {

@@ -42,9 +42,6 @@ void credentials_fields(Fields& f, const View& view, const ClientLogin& login,
 std::string connect_hint_text(const Config& config, const View& view, const std::string& ca_file,
                               const std::string& skep, bool needs_sudo);
 
-/// Quotes `text` for a part of a URL.
-std::string percent_encoded(const std::string& text);
-
 /// Quotes `text` for a POSIX shell if it contains special characters.
 std::string shell_word(const std::string& text);
 

@@ -43,8 +43,6 @@ std::optional<RemovalRefusal> check_cancellation(const View& view, const RemoveP
   for (const NodeView& node : view.nodes) {
     // A node that has not reported may never have been used, which the view does not show.
     if (!node.health || std::ranges::count(removal.nodes, node.name) == 0) continue;
-    const bool enrolled = node.health || node.condition == NodeCondition::Lost;
-    if (!enrolled || view.state_uuid.empty()) continue;  // It has no data.
     if (auto refusal = check_retirement(view, node)) return refusal;
   }
   return std::nullopt;

@@ -39,11 +39,10 @@ bool confirm_recovery(const Invocation& invocation, const RecoverOptions& option
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const RecoverOptions& options) {
   const std::string& cluster = context.config.cluster;
-  ASSIGN_OR_RETURN(const auto excluded, context.machines(options.missing));
+  ASSIGN_OR_RETURN(const auto missing, context.machines(options.missing));
   ASSIGN_OR_RETURN(const auto assume_off, context.machines(options.assume_off));
   ASSIGN_OR_RETURN(const auto observed, read_view(context));
   const View before = sanitize_view(observed);
-  const std::vector<NodeId>& missing = excluded;
   if (options.dry_run) {
     return print_result(
         invocation, render_json(recover_fields, before, missing, false, 0),
