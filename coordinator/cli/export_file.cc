@@ -10,12 +10,15 @@
 
 namespace skep::coordinator {
 
-Result<StateFile> read_export(const std::string& file, const std::string& passphrase_file) {
+Result<StateFile> read_export(const std::string& file, const std::string& passphrase_file,
+                              const std::vector<std::string>& alternatives) {
   ASSIGN_OR_RETURN(auto text, read_file(file, kMaxStateExportSize));
   if (!text) return Error{Code::NotFound, file + ": no such file"};
   if (is_encrypted_export(*text)) {
     ASSIGN_OR_RETURN(const auto passphrase, read_passphrase(passphrase_file));
     auto plain = decrypt_export(*text, passphrase);
+    if (!plain && plain.error().reason == Reason::DecryptionFailed)
+      plain = with_fix(std::move(plain), alternatives);
     if (!plain) return std::move(plain).error().within(file);
     *text = std::move(*plain);
   } else if (!passphrase_file.empty()) {

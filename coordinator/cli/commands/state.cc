@@ -118,8 +118,10 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const StateImportOptions& options) {
-  return take_over_state(invocation, context, options.file,
-                         [&] { return read_export(options.file, options.passphrase_file); });
+  return take_over_state(invocation, context, options.file, [&] {
+    return read_export(options.file, options.passphrase_file,
+                       {"skep state adopt  # rebuilds the state from the nodes instead"});
+  });
 }
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,

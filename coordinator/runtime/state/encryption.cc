@@ -71,10 +71,10 @@ std::optional<std::string> unseal(std::string_view bytes, const ExportKey& key) 
 }
 
 Error decryption_error() {
-  return refusal(Reason::DecryptionFailed, "cannot decrypt the export; nothing was changed",
-                 {.cause = "The passphrase is wrong, or the file was modified or truncated.",
-                  .fix = {"Try again with the right passphrase, or with another copy of the file.",
-                          "skep state adopt  # rebuilds the state from the nodes instead"}});
+  return refusal(
+      Reason::DecryptionFailed, "cannot decrypt the export; nothing was changed",
+      {.cause = "The passphrase is wrong, or the file was modified or truncated.",
+       .fix = {"Try again with the right passphrase, or with another copy of the file."}});
 }
 
 }  // namespace

@@ -507,6 +507,28 @@ TEST(AdoptCommandTest, ExplainsHowToContinueWithoutALostNode) {
               AllOf(HasSubstr("not running: sw1"), HasSubstr("permanently off, remove it")));
 }
 
+TEST(ServeCommandTest, DoesNotSuggestAdoptIfItCannotDecryptTheExport) {
+  const test::TempDirectory directory;
+  const std::string file = directory / "vega.state";
+  const std::string passphrase = directory / "passphrase";
+  ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  ASSERT_TRUE(replace_file(file, "skep encrypted state 1\n"));
+  ASSERT_TRUE(replace_file(passphrase, "correct horse\n"));
+  const auto output = [&](const std::string& command, const auto& options) {
+    const Invocation invocation{.command = command, .config = directory / "skep.yaml"};
+    testing::internal::CaptureStderr();
+    EXPECT_EQ(run_command(invocation, options), 3);
+    return testing::internal::GetCapturedStderr();
+  };
+  EXPECT_THAT(
+      output("serve",
+             ServeOptions{.standby = true, .export_file = file, .passphrase_file = passphrase}),
+      AllOf(HasSubstr("cannot decrypt"), testing::Not(HasSubstr("skep state adopt"))));
+  EXPECT_THAT(
+      output("state import", StateImportOptions{.file = file, .passphrase_file = passphrase}),
+      AllOf(HasSubstr("cannot decrypt"), HasSubstr("skep state adopt")));
+}
+
 TEST(VerifyCommandTest, SuggestsUpIfThereIsNothingToVerify) {
   test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
