@@ -1,5 +1,7 @@
 #include "coordinator/cli/change.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <csignal>
 #include <cstdlib>
