@@ -11,7 +11,6 @@
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/permit.h"
-#include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::operations {
 namespace {

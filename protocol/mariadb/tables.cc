@@ -205,4 +205,11 @@ Result<TableName> parse_table_name(const std::string& text) {
   return TableName{text.substr(0, dot), text.substr(dot + 1)};
 }
 
+std::string printable_name(const TableName& table) {
+  std::string name = to_string(table);
+  std::ranges::replace_if(
+      name, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
+  return name;
+}
+
 }  // namespace skep::protocol

@@ -22,13 +22,16 @@ struct TableName {
   auto operator<=>(const TableName&) const = default;
 };
 
-/// Returns "shop.orders", for display.
 /// Parses DATABASE.TABLE without quotes. The first dot separates them.
 Result<TableName> parse_table_name(const std::string& text);
 
+/// Returns "shop.orders", for display.
 inline std::string to_string(const TableName& name) {
   return name.database + "." + name.table;
 }
+
+/// Like to_string(), but with "?" for control characters, because an application has chosen it.
+std::string printable_name(const TableName& table);
 
 /// Returns "`shop`.`orders`", for SQL.
 std::string qualified_name(const TableName& name);

@@ -113,13 +113,6 @@ FactUpdates record_differences(const ClusterState& state, TableDifferences diffe
   return updates;
 }
 
-std::string printable_name(const protocol::TableName& table) {
-  std::string name = to_string(table);
-  std::ranges::replace_if(
-      name, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
-  return name;
-}
-
 FactUpdates record_resync(const ClusterState& state, const NodeId& node, const NodeId& donor) {
   TableDifferences differences = recorded_differences(state);
   for (auto& [table, groups] : differences) {

@@ -37,9 +37,6 @@ void add_difference(TableDifference difference, TableDifferences& differences);
 FactUpdates record_differences(const ClusterState& state, TableDifferences differences,
                                bool raise = false);
 
-/// Returns the table's name for a message. An application has chosen it.
-std::string printable_name(const protocol::TableName& table);
-
 /// Returns the changes that record that `node` now has the data of `donor`.
 FactUpdates record_resync(const ClusterState& state, const NodeId& node, const NodeId& donor);
 
