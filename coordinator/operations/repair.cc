@@ -16,6 +16,7 @@
 namespace skep::coordinator::operations {
 namespace {
 
+using protocol::repair_refusal;
 using protocol::RepairPhase;
 
 /// The task copies a table of any size. It fails by itself if a statement hangs.
@@ -23,14 +24,6 @@ constexpr Duration kRepairTaskTimeout = std::chrono::days(30);
 constexpr Duration kRepairRetryDelay{30'000};
 /// Members read their catalogs at different times, and a large one only every few minutes.
 constexpr Duration kCatalogAgreementTimeout = std::chrono::minutes(15);
-
-Error repair_refusal(const RepairParams& params, const std::string& obstacle) {
-  return refusal(
-      Reason::TableNotRepairable,
-      "cannot repair " + printable_name(params.table) + ": " + obstacle + ". Nothing was changed",
-      {.fix = {"skep resync NODE --from " + configured_name(params.source).value +
-               "  # for each member that differs; it replaces all of its data"}});
-}
 
 /// The catalogs name only their first objects, so others are judged by the sum of all.
 bool has_other_definition(const NodeState& a, const NodeState& b,
@@ -96,10 +89,11 @@ Result<Plan> plan(const PolicyInput& input, const RepairParams& params) {
   const NodeState* source = input.fleet.find(params.source);
   if (source == nullptr || source->arbitrator) return unknown_node_error(params.source);
   if (contains({"mysql", "sys", "skep", "skep_verify"}, params.table.database))
-    return repair_refusal(params, "it is a system table");
+    return repair_refusal(params.table, params.source, "it is a system table");
   // A replica's writes fire no triggers.
   if (input.state.has(fact::kImportSource))
-    return repair_refusal(params, "the writes of a live import cannot be blocked");
+    return repair_refusal(params.table, params.source,
+                          "the writes of a live import cannot be blocked");
 
   Plan result{.title = "Repair " + printable_name(params.table) + " from " + params.source.value,
               .steps = {{StepKind::BlockWrites, params.source}}};
@@ -138,7 +132,8 @@ Outcome block_writes(const StepInput& input) {
       if (input.elapsed < kCatalogAgreementTimeout &&
           !share_a_seqno(node.health->catalog->schemas, input.node->health->catalog->schemas))
         return Wait{"waiting for " + node.name.value + " to report the same definition"};
-      return Failed{repair_refusal(params, "its definition differs on " + node.name.value)};
+      return Failed{repair_refusal(params.table, params.source,
+                                   "its definition differs on " + node.name.value)};
     }
   }
   Outcome outcome = run_on_own_node(input, RepairPhase::Block);

@@ -9,6 +9,7 @@
 
 #include "common/ids.h"
 #include "common/machine_name.h"
+#include "common/result.h"
 #include "common/units.h"
 #include "protocol/spec/checksums.h"
 
@@ -55,5 +56,8 @@ inline TableName saved_rows(std::uint64_t id, const NodeId& node) {
   const std::size_t excess = std::max(prefix.size() + name.size(), kMaxTableName) - kMaxTableName;
   return {kRepairDatabase, prefix + name.substr(excess)};
 }
+
+/// Returns a Reason::TableNotRepairable refusal that suggests a resync from `source` instead.
+Error repair_refusal(const TableName& table, const NodeId& source, const std::string& obstacle);
 
 }  // namespace skep::protocol

@@ -135,7 +135,10 @@ Result<Step> RepairTableTask::on_description(const TaskInput& input, const Resul
   const RepairRequest& request = repair_request(input);
   if (request.phase == RepairPhase::Block) {
     RETURN_IF_ERROR(repair::check_table(request, rows->rows, table_));
-    if (!ancestors_) return repair::repair_refusal(request, "its foreign keys lead into a cycle");
+    if (!ancestors_) {
+      return protocol::repair_refusal(request.table, request.source,
+                                      "its foreign keys lead into a cycle");
+    }
     return send(as_repairer(paused(input, repair::guard_table(request, request.table, "table") +
                                               repair::guard_parents(request, keys_))),
                 &RepairTableTask::finish);

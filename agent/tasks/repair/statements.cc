@@ -99,15 +99,8 @@ Result<void> check_table(const RepairRequest& request, const std::vector<SqlRow>
                    "cannot repair " + to_string(request.table) + ": there is no such table");
   }
   const std::string obstacle = describe_obstacle(request, description[0], table);
-  return obstacle.empty() ? Result<void>{} : repair_refusal(request, obstacle);
-}
-
-Error repair_refusal(const RepairRequest& request, const std::string& obstacle) {
-  return refusal(
-      Reason::TableNotRepairable,
-      "cannot repair " + to_string(request.table) + ": " + obstacle + ". Nothing was changed",
-      {.fix = {"skep resync NODE --from " + configured_name(request.source).value +
-               "  # for each member that differs; it replaces all of its data"}});
+  if (obstacle.empty()) return {};
+  return protocol::repair_refusal(request.table, request.source, obstacle);
 }
 
 std::string select_parent_keys(const TableName& child) {

@@ -26,8 +26,6 @@ std::string describe_table(const TableName& table);
 Result<void> check_table(const RepairRequest& request, const std::vector<SqlRow>& description,
                          const protocol::Table& table);
 
-Error repair_refusal(const RepairRequest& request, const std::string& obstacle);
-
 /// A foreign key, from the child's point of view.
 struct ParentKey {
   TableName parent;
