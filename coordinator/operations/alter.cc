@@ -58,8 +58,7 @@ Result<Plan> plan(const PolicyInput& input, const AlterParams& params) {
   const auto refuse = [&](const std::string& objection) {
     return refusal(Reason::AlterRefused, "cannot alter " + table + ": " + objection);
   };
-  if (contains({"mysql", "sys", "skep", "skep_verify"}, params.table.database))
-    return refuse("it is a system table");
+  if (is_system_table(params.table)) return refuse("it is a system table");
   // A replica's writes fire no triggers.
   if (input.state.has(fact::kImportSource)) return refuse("a live import is in progress");
   // Elsewhere, the copy would conflict with the applications' writes.

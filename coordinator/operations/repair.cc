@@ -88,7 +88,7 @@ Result<Plan> plan(const PolicyInput& input, const RepairParams& params) {
   RETURN_IF_ERROR(require_running_cluster(input));
   const NodeState* source = input.fleet.find(params.source);
   if (source == nullptr || source->arbitrator) return unknown_node_error(params.source);
-  if (contains({"mysql", "sys", "skep", "skep_verify"}, params.table.database))
+  if (is_system_table(params.table))
     return repair_refusal(params.table, params.source, "it is a system table");
   // A replica's writes fire no triggers.
   if (input.state.has(fact::kImportSource))

@@ -7,6 +7,7 @@
 #include "common/reasons/commands.h"
 #include "common/reasons/health.h"
 #include "common/reasons/policy.h"
+#include "common/strings.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/permit.h"
@@ -30,6 +31,10 @@ Result<void> require_running_cluster(const PolicyInput& input) {
 Error unknown_node_error(const NodeId& node) {
   return refusal(Reason::UnknownNode, node.value + " is not part of the cluster",
                  {.fix = {"skep status"}});
+}
+
+bool is_system_table(const protocol::TableName& table) {
+  return contains({"mysql", "sys", "skep", "skep_verify"}, table.database);
 }
 
 Result<std::vector<NodeId>> rolling_order(const PolicyInput& input,

@@ -14,6 +14,9 @@ Result<void> require_running_cluster(const PolicyInput& input);
 
 Error unknown_node_error(const NodeId& node);
 
+/// Returns whether MariaDB or Skep owns the table, so that no operation may rewrite it.
+bool is_system_table(const protocol::TableName& table);
+
 /// Returns `nodes`, or all nodes if it is empty, in the order in which to disrupt them. Nodes that
 /// are not serving come first, because the others cannot be spared until those are back. The writer
 /// comes last, so that it moves only once. Fails if a node is unknown or paused.
