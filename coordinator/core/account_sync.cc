@@ -14,10 +14,7 @@ namespace {
 constexpr Duration kAccountReportTimeout{60'000};
 
 const protocol::TaskStatus* account_task_status(const NodeState* node) {
-  const bool reported = node != nullptr && node->phase == Phase::Online && node->account_task &&
-                        node->health && node->health->task &&
-                        node->health->task->id == node->account_task->id;
-  return reported ? &*node->health->task : nullptr;
+  return node == nullptr ? nullptr : task_status(*node, node->account_task);
 }
 
 }  // namespace

@@ -39,10 +39,7 @@ std::string describe_unable_to_read(const PolicyInput& input, const NodeState* n
 }
 
 const protocol::TaskStatus* page_status(const NodeState* node, const DataCheck& check) {
-  const bool reported = node != nullptr && node->phase == Phase::Online && node->health &&
-                        node->health->task && check.task &&
-                        node->health->task->id == check.task->id;
-  return reported ? &*node->health->task : nullptr;
+  return node == nullptr ? nullptr : task_status(*node, check.task);
 }
 
 /// Returns the members that can read their tables. `left_out` gets a message for each other one.

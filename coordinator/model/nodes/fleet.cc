@@ -122,6 +122,13 @@ bool is_shutting_down(const NodeState& node) {
          galera->report.reason == Reason::MemberStopping;
 }
 
+const protocol::TaskStatus* task_status(const NodeState& node,
+                                        const std::optional<protocol::TaskSpec>& task) {
+  const bool reported = task && node.phase == Phase::Online && node.health && node.health->task &&
+                        node.health->task->id == task->id;
+  return reported ? &*node.health->task : nullptr;
+}
+
 Tick last_join_progress(const Fleet& fleet) {
   Tick latest{};
   for (const NodeState& node : fleet.nodes)

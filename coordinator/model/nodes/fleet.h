@@ -291,6 +291,10 @@ void update_node(NodeState& node, const protocol::Health& health, Tick now);
 /// Returns whether the member is in a long shutdown, which is making progress.
 bool is_shutting_down(const NodeState& node);
 
+/// Returns what the node reports about `task`, or null if its agent is offline or reports another.
+const protocol::TaskStatus* task_status(const NodeState& node,
+                                        const std::optional<protocol::TaskSpec>& task);
+
 /// Returns when any member last advanced in a join. A join can take hours, and meanwhile its donor
 /// and the nodes that wait for their turn show no progress of their own.
 Tick last_join_progress(const Fleet& fleet);
