@@ -175,7 +175,7 @@ void Core::evaluate_health() {
   if (const NodeState* slow = monitor_.find_slow_member(run_.fleet(), run_.now().tick))
     operations_.on_slow_member(*slow);
   if (const auto stall = monitor_.take_ended_stall(); stall && run_.request().maintains()) {
-    const std::string length = std::to_string(stall->duration.count() / 1'000) + " s";
+    const std::string length = whole_seconds(stall->duration);
     run_.log_event({}, "", EventKind::StallEnded, "no commit for " + length + ": " + stall->cause,
                    stall->duration);
   }

@@ -44,10 +44,6 @@ std::string percent(double fraction) {
   return fmt::format("{:.1f} %", fraction * 100);
 }
 
-std::string seconds(Duration duration) {
-  return fmt::format("{} s", duration.count() / 1'000);
-}
-
 /// A member that does not answer SQL is still alive if its state transfer makes progress.
 void check_unresponsive(const GaleraSample& sample, Conditions& conditions) {
   const protocol::GaleraTransfer& transfer = sample.transfer;
@@ -55,12 +51,12 @@ void check_unresponsive(const GaleraSample& sample, Conditions& conditions) {
     return conditions.info(
         Reason::TransferInProgress,
         fmt::format("receiving a state transfer: {} so far, last progress {} ago",
-                    format_mib(transfer.bytes), seconds(transfer.stalled)));
+                    format_mib(transfer.bytes), whole_seconds(transfer.stalled)));
   }
   if (transfer.in_progress) {
     conditions.critical(Reason::TransferStalled,
                         fmt::format("the state transfer has been stalled at {} for {}",
-                                    format_mib(transfer.bytes), seconds(transfer.stalled)),
+                                    format_mib(transfer.bytes), whole_seconds(transfer.stalled)),
                         kTransferStallTimeout, Duration{0});
     return;
   }
@@ -167,7 +163,7 @@ void check_gcache(const protocol::Workload& workload, Conditions& conditions) {
   conditions.warn(Reason::GcacheTooSmall,
                   fmt::format("the gcache holds only {} of writes, so a restarted member may need "
                               "a full state transfer (SST)",
-                              seconds(*window)),
+                              whole_seconds(*window)),
                   kTrendWindow);
 }
 

@@ -23,7 +23,7 @@ using protocol::BlockerKind;
 constexpr Duration kMinStall{8'000};
 constexpr Duration kMinLockWait{10'000};
 constexpr Duration kMinDiskWait{6'000};
-/// Leaves room for the rest of a condition's message.
+/// Short enough that the rest of a condition's message still fits.
 constexpr std::size_t kMaxQuotedBytes = 160;
 
 /// The weakest explanation first. A disk or a lock can be why a statement takes so long.
@@ -39,10 +39,6 @@ struct Cause {
       .cause = "Usually the network loses packets, or a member has stopped responding.",
       .fix = {"skep top  # see what the members are doing", "skep check  # test the network"}};
 };
-
-std::string whole_seconds(Duration duration) {
-  return fmt::format("{} s", duration.count() / 1'000);
-}
 
 /// The text comes from a node, and originally from a client.
 std::string quoted_text(const std::string& text) {

@@ -66,4 +66,9 @@ class Conditions {
   std::vector<Condition> conditions_;
 };
 
+/// Returns "12 s", rounded down, for the message of a condition.
+inline std::string whole_seconds(Duration duration) {
+  return std::to_string(duration.count() / 1'000) + " s";
+}
+
 }  // namespace skep::coordinator
