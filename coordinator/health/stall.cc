@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "common/explanation.h"
 #include "common/machine_name.h"
 #include "common/reasons/health.h"
 #include "common/reasons/preconditions.h"

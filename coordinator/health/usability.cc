@@ -7,6 +7,7 @@
 
 #include "common/reasons/clients.h"
 #include "common/reasons/galera.h"
+#include "common/strings.h"
 #include "coordinator/model/nodes/routing.h"
 
 namespace skep::coordinator {

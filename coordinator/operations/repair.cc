@@ -11,6 +11,7 @@
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/maintenance/pause.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::operations {

@@ -7,6 +7,7 @@
 #include "common/reasons/backup.h"
 #include "common/reasons/galera.h"
 #include "common/reasons/operations.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/steps/support.h"

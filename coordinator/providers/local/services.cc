@@ -4,6 +4,7 @@
 
 #include "common/processes.h"
 #include "common/reason.h"
+#include "common/reasons/commands.h"
 #include "coordinator/config/installed_files.h"
 #include "coordinator/providers/local/argv.h"
 #include "coordinator/providers/local/backup_server.h"
