@@ -75,7 +75,10 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(auto found, set_aside::list_copies(context, options.node));
   auto text = describe_recorded_conditions(context, options.node);
   if (!text) return text.error();
-  if (!text->empty()) RETURN_IF_ERROR(run_change(invocation, context, RecordRequest{}));
+  if (!text->empty()) {
+    ASSIGN_OR_RETURN(const auto result, run_change(invocation, context, RecordRequest{}));
+    if (result.view.error) return *result.view.error;
+  }
 
   std::erase_if(found.copies, [](const auto& copy) { return !copy.needs_acknowledgement; });
   for (set_aside::Copy& copy : found.copies) {
