@@ -26,7 +26,7 @@ enum class Credential : std::uint8_t {
   Passwords,       // Of skep_monitor. Skep's other accounts have none.
   CoordinatorKey,  // The CURVE key pair for connections from agents.
   /// The private keys of all certificates, which the nodes generate. The coordinator's material is
-  /// only the secret behind the tokens that change with them (policy/swarm/store_tokens.h).
+  /// only the secret behind the tokens that change with them (policy/swarm/classic.cc).
   NodeKeys,
   Swarm,  // Docker generates these, so the coordinator has only their version.
 };
