@@ -4,8 +4,8 @@
 #include "agent/backup/commands/commands.h"
 #include "agent/backup/jobs/run_job.h"
 #include "agent/backup/plan/restic_setup.h"
-#include "agent/backup/repository/patient_repository.h"
 #include "agent/backup/repository/restic_repository.h"
+#include "agent/backup/repository/retrying_repository.h"
 #include "agent/backup/service/job_spool.h"
 #include "agent/backup/service/json_file.h"
 #include "agent/backup/service/service.h"
@@ -108,13 +108,13 @@ Result<void> run_job_command(const Invocation& invocation) {
   ASSIGN_OR_RETURN(const auto repository,
                    open_repository(invocation.settings, is_long ? kLongOutageLimit : Duration{}));
   const SystemClock clock;
-  PatientRepository patient(*repository, clock,
-                            [](Duration time) { std::this_thread::sleep_for(time); });
+  RetryingRepository retrying(*repository, clock,
+                              [](Duration time) { std::this_thread::sleep_for(time); });
   ProgressPrinter progress;
   ASSIGN_OR_RETURN(auto result,
                    run_job({.settings = invocation.settings,
                             .request = request,
-                            .repository = is_long ? patient : *repository,
+                            .repository = is_long ? retrying : *repository,
                             .progress = std::bind_front(&ProgressPrinter::report, &progress)}));
   result.phases = progress.phases();
   return print_json(encode_json(BackupJobStatus{.result = result}));

@@ -1,4 +1,4 @@
-#include "agent/backup/repository/patient_repository.h"
+#include "agent/backup/repository/retrying_repository.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include "tests/fakes/fake_repository.h"
 
 namespace skep::backup {
-namespace patient_repository_test {
+namespace retrying_repository_test {
 
 using namespace std::chrono_literals;
 
@@ -27,7 +27,7 @@ class BreakingRepository : public FakeRepository {
   std::vector<std::size_t> lengths;
 };
 
-class PatientRepositoryTest : public testing::Test, public Clock {
+class RetryingRepositoryTest : public testing::Test, public Clock {
  protected:
   void SetUp() override {
     std::signal(SIGPIPE, SIG_IGN);
@@ -43,13 +43,13 @@ class PatientRepositoryTest : public testing::Test, public Clock {
   Duration outage_end{};
   StreamRecord stream;
   BreakingRepository inner;
-  PatientRepository repository{inner, *this, [this](Duration time) {
-                                 waited += time;
-                                 if (waited >= outage_end) inner.failure.reset();
-                               }};
+  RetryingRepository repository{inner, *this, [this](Duration time) {
+                                  waited += time;
+                                  if (waited >= outage_end) inner.failure.reset();
+                                }};
 };
 
-TEST_F(PatientRepositoryTest, WaitsOnlyOnceTheRepositoryHasAnswered) {
+TEST_F(RetryingRepositoryTest, WaitsOnlyOnceTheRepositoryHasAnswered) {
   fail_for(1min);
   EXPECT_FALSE(repository.catalog());
   inner.failure.reset();
@@ -60,28 +60,28 @@ TEST_F(PatientRepositoryTest, WaitsOnlyOnceTheRepositoryHasAnswered) {
   EXPECT_EQ(repository.read(stream, kib(1)), "0123456789");
 }
 
-TEST_F(PatientRepositoryTest, GivesUpOnOtherErrorsAndAfterHours) {
+TEST_F(RetryingRepositoryTest, GivesUpOnOtherErrorsAndAfterHours) {
   ASSERT_TRUE(repository.catalog());
   fail_for(1min, Reason::RepositoryFull);
   EXPECT_EQ(repository.add(stream).error().reason, Reason::RepositoryFull);
   fail_for(24h);
   EXPECT_EQ(repository.read(stream, kib(1)).error().reason, Reason::RepositoryUnreachable);
-  EXPECT_EQ(waited, PatientRepository::kPatience);
+  EXPECT_EQ(waited, RetryingRepository::kRetryTimeout);
 }
 
-TEST_F(PatientRepositoryTest, ADownloadContinuesWhereItBrokeOff) {
+TEST_F(RetryingRepositoryTest, ADownloadContinuesWhereItBrokeOff) {
   ASSERT_TRUE(repository.catalog());
   inner.lengths = {4, 2, 4, 9};
   EXPECT_EQ(repository.read(stream, kib(1)), "0123456789");
 }
 
-TEST_F(PatientRepositoryTest, AConsumerMayStopEarly) {
+TEST_F(RetryingRepositoryTest, AConsumerMayStopEarly) {
   inner.entries.begin()->second.content.resize(mib(8).count);
   EXPECT_TRUE(repository.download(stream, [](int) { return Result<void>{}; }));
   EXPECT_EQ(repository.read(stream, kib(1)).error().code, Code::Corrupt);
 }
 
-TEST_F(PatientRepositoryTest, NeverCallsAProducerTwice) {
+TEST_F(RetryingRepositoryTest, NeverCallsAProducerTwice) {
   ASSERT_TRUE(repository.catalog());
   int calls = 0;
   EXPECT_FALSE(repository.upload(stream, [&](int) -> Result<void> {
@@ -91,5 +91,5 @@ TEST_F(PatientRepositoryTest, NeverCallsAProducerTwice) {
   EXPECT_EQ(calls, 1);
 }
 
-}  // namespace patient_repository_test
+}  // namespace retrying_repository_test
 }  // namespace skep::backup

@@ -1,4 +1,4 @@
-#include "agent/backup/repository/patient_repository.h"
+#include "agent/backup/repository/retrying_repository.h"
 
 #include <unistd.h>
 
@@ -28,17 +28,18 @@ Result<void> skip_bytes(int pipe, std::uint64_t count) {
 
 }  // namespace
 
-bool PatientRepository::wait_after(const Error& error, Tick last_progress) const {
+bool RetryingRepository::wait_after(const Error& error, Tick last_progress) const {
   const bool may_pass = error.reason == Reason::RepositoryUnreachable ||
                         error.reason == Reason::RepositoryNotMounted ||
                         error.reason == Reason::RepositoryLocked;
-  if (!may_pass || !has_answered_ || clock_.now().tick - last_progress >= kPatience) return false;
+  if (!may_pass || !has_answered_ || clock_.now().tick - last_progress >= kRetryTimeout)
+    return false;
   log::warn("waiting_for_repository", {{"error", one_line(error)}});
   sleep_(kRepositoryRetryInterval);
   return true;
 }
 
-Result<Catalog> PatientRepository::catalog() {
+Result<Catalog> RetryingRepository::catalog() {
   for (const Tick start = clock_.now().tick;;) {
     auto catalog = inner_.catalog();
     if (catalog) has_answered_ = true;
@@ -46,7 +47,7 @@ Result<Catalog> PatientRepository::catalog() {
   }
 }
 
-Result<Snapshot> PatientRepository::upload(const Record& record, const Producer& produce) {
+Result<Snapshot> RetryingRepository::upload(const Record& record, const Producer& produce) {
   bool started = false;
   const Producer produce_once = [&](int pipe) {
     started = true;
@@ -58,7 +59,7 @@ Result<Snapshot> PatientRepository::upload(const Record& record, const Producer&
   }
 }
 
-Result<void> PatientRepository::copy_to(const Record& record, int output) {
+Result<void> RetryingRepository::copy_to(const Record& record, int output) {
   std::uint64_t delivered = 0;
   for (Tick last_progress = clock_.now().tick;;) {
     const std::uint64_t resumed_at = delivered;
@@ -77,7 +78,7 @@ Result<void> PatientRepository::copy_to(const Record& record, int output) {
   }
 }
 
-Result<void> PatientRepository::download(const Record& record, const Consumer& consume) {
+Result<void> RetryingRepository::download(const Record& record, const Consumer& consume) {
   ASSIGN_OR_RETURN(auto pipe, make_bulk_pipe());
   auto copying = std::async(std::launch::async, [&] {
     const Descriptor output = std::move(pipe.write);

@@ -1,4 +1,4 @@
-// Lets a job wait for a repository that is away, instead of discarding hours of work.
+// Lets a job wait for an unavailable repository, instead of discarding hours of work.
 
 #pragma once
 
@@ -14,13 +14,13 @@ namespace skep::backup {
 ///
 /// A download continues where it broke off, although restic has to fetch the start again. An upload
 /// is repeated only if its producer has not been called. Deleting is never repeated.
-class PatientRepository final : public Repository {
+class RetryingRepository final : public Repository {
  public:
   /// How long the repository may fail without any progress in between.
-  static constexpr Duration kPatience = std::chrono::hours(6);
+  static constexpr Duration kRetryTimeout = std::chrono::hours(6);
 
   /// `sleep` blocks between attempts. `inner` and `clock` must outlive the object.
-  PatientRepository(Repository& inner, const Clock& clock, std::function<void(Duration)> sleep)
+  RetryingRepository(Repository& inner, const Clock& clock, std::function<void(Duration)> sleep)
       : inner_(inner), clock_(clock), sleep_(std::move(sleep)) {}
 
   Result<Catalog> catalog() override;
