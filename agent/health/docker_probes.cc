@@ -25,7 +25,7 @@ bool DockerProbe::enabled(const HealthState& state) const {
 }
 
 Effect DockerProbe::request(const HealthState& /*state*/) const {
-  return CallDocker{.method = "GET", .path = "/info"};
+  return docker::get_info();
 }
 
 Duration DockerProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {

@@ -48,9 +48,7 @@ struct Thread {
   std::string locked{};  // The table on which it holds an explicit lock, or "." for a global lock.
   std::string written{};
 
-  bool is_in_state(std::string_view part) const {
-    return statement.state.find(part) != std::string::npos;
-  }
+  bool is_in_state(std::string_view part) const { return contains(statement.state, part); }
   bool awaits_lock() const { return is_in_state("Waiting for") && is_in_state("lock"); }
   bool is_working() const {
     return statement.duration >= kMinBlockerAge && !is_in_state("Waiting");
@@ -120,7 +118,7 @@ std::optional<protocol::Blocker> blame_lock_holder(const std::vector<Thread>& th
                                                    const Thread& waiter) {
   const Thread* holder = find_thread(threads, [&](const Thread& thread) {
     const std::string table = thread.locked.substr(thread.locked.find('.') + 1);
-    return thread.holds_lock() && waiter.statement.text.find(table) != std::string::npos;
+    return thread.holds_lock() && contains(waiter.statement.text, table);
   });
   if (holder == nullptr) holder = find_thread(threads, &Thread::holds_lock);
   return holder == nullptr ? std::nullopt : std::optional(blame(BlockerKind::Lock, *holder));
@@ -177,7 +175,7 @@ std::optional<protocol::Blocker> blame_global_lock(const std::vector<Thread>& th
 bool is_schema_change(std::string_view statement) {
   constexpr auto kVerbs = std::to_array<std::string_view>(
       {"alter", "analyze", "create", "drop", "optimize", "rename", "repair", "truncate"});
-  const std::vector<std::string> words = split_fields(to_lower(std::string(statement)));
+  const std::vector<std::string> words = split_fields(to_lower(statement));
   auto verb = words.begin();
   if (words.size() > 1 && words[0] == "set" && words[1] == "statement")
     verb = std::min(std::ranges::find(words, "for"), words.end() - 1) + 1;

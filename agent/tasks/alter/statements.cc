@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include "common/strings.h"
+#include "protocol/mariadb/tables.h"
 
 namespace skep::agent::tasks::alter {
 namespace {
+
+using protocol::qualified_name;
 
 constexpr const char* kTableRights =
     "SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, ALTER, INDEX, TRIGGER";
@@ -15,12 +18,8 @@ constexpr const char* kSession =
     " wsrep_OSU_method = TOI, wsrep_sync_wait = 1, max_statement_time = 0, wait_timeout = 31536000,"
     " sql_big_selects = 1, sql_select_limit = DEFAULT, group_concat_max_len = 65536;\n";
 
-std::string sql_name(const protocol::TableName& table) {
-  return quote_identifier(table.database) + "." + quote_identifier(table.table);
-}
-
-std::string sql_name(const AlterRequest& request, Role role) {
-  return sql_name(scratch_table(request, role));
+std::string scratch_name(const AlterRequest& request, Role role) {
+  return qualified_name(scratch_table(request, role));
 }
 
 /// Returns the columns whose values a copy takes over.
@@ -40,9 +39,9 @@ protocol::TableName scratch_table(const AlterRequest& request, Role role) {
 }
 
 Grants job_grants(const AlterRequest& request) {
-  Grants grants{kDescribeTables, kTableRights + (" ON " + sql_name(request.table))};
+  Grants grants{kDescribeTables, kTableRights + (" ON " + qualified_name(request.table))};
   for (const Role role : {Role::Trial, Role::Shadow, Role::Old})
-    grants.push_back(kTableRights + (" ON " + sql_name(request, role)));
+    grants.push_back(kTableRights + (" ON " + scratch_name(request, role)));
   return grants;
 }
 
@@ -52,13 +51,13 @@ std::string prepare_session() {
 
 std::string create_trial_table(const AlterRequest& request) {
   return fmt::format("USE {}; CREATE TABLE {} LIKE {};\n", quote_identifier(request.table.database),
-                     sql_name(request, Role::Trial), sql_name(request.table));
+                     scratch_name(request, Role::Trial), qualified_name(request.table));
 }
 
 /// The change may end with a comment, so it comes last.
 std::string alter_table(const protocol::TableName& table, const std::string& change, bool instant) {
-  return fmt::format("ALTER TABLE {} {}{}", sql_name(table), instant ? "ALGORITHM=INSTANT, " : "",
-                     change);
+  return fmt::format("ALTER TABLE {} {}{}", qualified_name(table),
+                     instant ? "ALGORITHM=INSTANT, " : "", change);
 }
 
 /// At this isolation level, reading the rows locks none of them.
@@ -70,7 +69,7 @@ std::string time_copy(const AlterRequest& request, const Definition& before,
       "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; BEGIN; SET @start = SYSDATE(3);\n"
       "SET STATEMENT max_statement_time = 1 FOR INSERT IGNORE INTO {0} ({2}) SELECT {2} FROM {1};\n"
       "SELECT TIMESTAMPDIFF(MICROSECOND, @start, SYSDATE(3)) DIV 1000; ROLLBACK;\n",
-      sql_name(request, Role::Trial), sql_name(request.table), join(columns, ", "));
+      scratch_name(request, Role::Trial), qualified_name(request.table), join(columns, ", "));
 }
 
 std::string copy_user(const AlterRequest& request) {
@@ -85,8 +84,8 @@ std::string create_copy_account(const AlterRequest& request) {
       "EXECUTE IMMEDIATE CONCAT('CREATE OR REPLACE USER {1}@localhost IDENTIFIED BY PASSWORD ',"
       " QUOTE(PASSWORD(@password)));\n"
       "GRANT {2} ON {3} TO {1}@localhost; GRANT {2} ON {4} TO {1}@localhost; SELECT @password;\n",
-      kSession, copy_user(request), kTableRights, sql_name(request.table),
-      sql_name(request, Role::Shadow));
+      kSession, copy_user(request), kTableRights, qualified_name(request.table),
+      scratch_name(request, Role::Shadow));
 }
 
 std::vector<std::string> copy_arguments(const AlterRequest& request,
@@ -117,13 +116,13 @@ std::string compare_copy(const AlterRequest& request, const Definition& before,
                          quote_identifier(name));
   }
   const std::string select = "SELECT COUNT(*), SUM(CRC32(CONCAT_WS(',', " + cells + "))) FROM ";
-  return select + sql_name(request.table) + " UNION ALL " + select +
-         sql_name(request, Role::Shadow) + ";\n";
+  return select + qualified_name(request.table) + " UNION ALL " + select +
+         scratch_name(request, Role::Shadow) + ";\n";
 }
 
 std::string swap_tables(const AlterRequest& request) {
-  return fmt::format("RENAME TABLE {0} TO {1}, {2} TO {0};\n", sql_name(request.table),
-                     sql_name(request, Role::Old), sql_name(request, Role::Shadow));
+  return fmt::format("RENAME TABLE {0} TO {1}, {2} TO {0};\n", qualified_name(request.table),
+                     scratch_name(request, Role::Old), scratch_name(request, Role::Shadow));
 }
 
 std::string prevent_swap(const AlterRequest& request) {
@@ -131,7 +130,7 @@ std::string prevent_swap(const AlterRequest& request) {
       "{}CREATE TABLE IF NOT EXISTS {} (id INT PRIMARY KEY) ENGINE=InnoDB;\n"
       "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = {}"
       " AND DEFINER = '{}@localhost';\n",
-      kSession, sql_name(request, Role::Old), quote_string(request.table.database),
+      kSession, scratch_name(request, Role::Old), quote_string(request.table.database),
       copy_user(request));
 }
 
@@ -139,9 +138,10 @@ std::string prevent_swap(const AlterRequest& request) {
 std::string drop_scratch_objects(const AlterRequest& request, const std::vector<SqlRow>& triggers) {
   std::string sql;
   for (const SqlRow& trigger : triggers)
-    sql += "DROP TRIGGER IF EXISTS " + sql_name({request.table.database, trigger.at(0)}) + ";\n";
+    sql +=
+        "DROP TRIGGER IF EXISTS " + qualified_name({request.table.database, trigger.at(0)}) + ";\n";
   for (const Role role : {Role::Shadow, Role::Trial, Role::Old})
-    sql += "DROP TABLE IF EXISTS " + sql_name(request, role) + ";\n";
+    sql += "DROP TABLE IF EXISTS " + scratch_name(request, role) + ";\n";
   return sql;
 }
 
