@@ -6,14 +6,23 @@
 #include <string>
 #include <utility>
 
+#include "agent/clients/database.h"
 #include "agent/effects/results.h"
 #include "agent/tasks/task.h"
+#include "common/job_account.h"
 
 namespace skep::agent::tasks {
 
 /// For a statement that reads or writes a whole table, and shows no progress. That is enough for a
 /// terabyte at 2 MB/s.
 inline constexpr Duration kWholeTableTimeout = std::chrono::weeks(1);
+
+/// Returns `sql` for a session on this node's member, with kWholeTableTimeout. The session belongs
+/// to a job account with `grants`, or to root if there are none.
+inline RunInSession in_long_session(std::string session, std::string sql, Grants grants = {}) {
+  return {std::move(session), std::string(database::kSocket), std::move(sql), kWholeTableTimeout,
+          std::move(grants)};
+}
 
 /// `Derived` is a chain of handlers that begins with its start(). Each sends statements and names
 /// the handler of their result.

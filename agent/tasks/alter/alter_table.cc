@@ -37,8 +37,7 @@ const AlterRequest& alter_request(const TaskInput& input) {
 }
 
 RunInSession as_changer(const TaskInput& input, std::string sql) {
-  return {"changer", std::string(database::kSocket), std::move(sql), kWholeTableTimeout,
-          alter::job_grants(alter_request(input))};
+  return in_long_session("changer", std::move(sql), alter::job_grants(alter_request(input)));
 }
 
 /// An application may have renamed the table, with the tool's triggers on it.
@@ -50,7 +49,7 @@ RunInSession as_cleaner(const TaskInput& input, std::string sql) {
 
 /// Root manages the account, and touches no table.
 RunInSession as_account_manager(std::string sql) {
-  return {"root", std::string(database::kSocket), std::move(sql), kWholeTableTimeout};
+  return in_long_session("root", std::move(sql));
 }
 
 Error alter_refusal(const TaskInput& input, const std::string& objection,

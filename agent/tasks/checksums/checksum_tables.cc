@@ -29,19 +29,11 @@ RunInSession as_root(const char* session, std::string sql) {
 
 /// A table without a key is a single chunk.
 RunInSession as_reader(std::string sql) {
-  return {"reader",
-          std::string(database::kSocket),
-          std::move(sql),
-          kWholeTableTimeout,
-          {barrier::kReaderGrant}};
+  return in_long_session("reader", std::move(sql), {barrier::kReaderGrant});
 }
 
 RunInSession as_lister(std::string sql) {
-  return {"lister",
-          std::string(database::kSocket),
-          std::move(sql),
-          kWholeTableTimeout,
-          {kDescribeTables}};
+  return in_long_session("lister", std::move(sql), {kDescribeTables});
 }
 
 RunInSession in_background(RunInSession statements) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/clients/database.h"
 #include "common/explanation.h"
 #include "common/job_account.h"
 #include "common/reasons/operations.h"
@@ -36,19 +35,12 @@ SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED
 
 /// It opens whatever has the table's name, which may be a view. So it can read no rows.
 RunInSession as_inspector(std::string sql) {
-  return {"inspector",
-          std::string(database::kSocket),
-          std::move(sql),
-          kWholeTableTimeout,
-          {kDescribeTables, "TRIGGER ON *.*"}};
+  return in_long_session("inspector", std::move(sql), {kDescribeTables, "TRIGGER ON *.*"});
 }
 
 RunInSession as_repairer(std::string sql) {
-  return {"repairer",
-          std::string(database::kSocket),
-          std::move(sql),
-          kWholeTableTimeout,
-          {"SELECT, INSERT, CREATE, DROP, ALTER, TRIGGER, SET USER ON *.*"}};
+  return in_long_session("repairer", std::move(sql),
+                         {"SELECT, INSERT, CREATE, DROP, ALTER, TRIGGER, SET USER ON *.*"});
 }
 
 const RepairRequest& repair_request(const TaskInput& input) {
