@@ -95,6 +95,10 @@ std::string before_restore_path(const protocol::NodeSpec& spec,
          std::to_string(spec.restore.epoch);
 }
 
+RunTool rename_directory(const std::string& from, const std::string& to) {
+  return {.argv = {"mv", "--no-target-directory", from, to}};
+}
+
 RunTool delete_tree(const std::string& path) {
   constexpr Duration kTimeout = std::chrono::minutes(30);
   return {.argv = {"rm", "-rf", "--one-file-system", path},

@@ -43,6 +43,9 @@ std::string before_restore_path(const protocol::NodeSpec& spec,
 /// The directory on the volume whose contents are being deleted.
 inline constexpr std::string_view kDiscardedName = "discarded";
 
+/// Returns the command that renames `from` to `to`. It never moves it into an existing `to`.
+RunTool rename_directory(const std::string& from, const std::string& to);
+
 /// Returns the command that deletes a directory of any size.
 RunTool delete_tree(const std::string& path);
 

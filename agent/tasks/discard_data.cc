@@ -19,10 +19,8 @@ std::vector<Effect> discard_effects(const protocol::NodeSpec& spec,
   const std::string name = copy.empty() ? "data" : copy;
   const std::string trash = spec.disk.mysql_path + "/" + std::string(datadir::kDiscardedName);
   std::vector<Effect> effects{datadir::delete_tree(trash)};
-  if (contains(volume, name)) {
-    effects.emplace_back(
-        RunTool{.argv = {"mv", "--no-target-directory", spec.disk.mysql_path + "/" + name, trash}});
-  }
+  if (contains(volume, name))
+    effects.emplace_back(datadir::rename_directory(spec.disk.mysql_path + "/" + name, trash));
   // This also syncs the volume's directory, and with it the rename.
   if (copy.empty())
     effects.emplace_back(MakeDirectory{.path = database::data_directory(spec), .mode = 0750});

@@ -139,8 +139,7 @@ std::optional<Decision> set_aside_interrupted(const Facts& facts, const Desired&
 
 Change move_data_aside(const protocol::NodeSpec& spec, const std::string& path) {
   return {.description = "set the data aside in " + path,
-          .effect = RunTool{
-              .argv = {"mv", "--no-target-directory", database::data_directory(spec), path}}};
+          .effect = datadir::rename_directory(database::data_directory(spec), path)};
 }
 
 }  // namespace skep::agent::galera

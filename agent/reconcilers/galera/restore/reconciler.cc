@@ -17,10 +17,6 @@ constexpr std::uint32_t kServingGraceSeconds = 60;
 /// A member that is still starting ignores SIGTERM.
 constexpr std::uint32_t kStartingGraceSeconds = 10;
 
-RunTool rename_directory(const std::string& from, const std::string& to) {
-  return {.argv = {"mv", "--no-target-directory", from, to}};
-}
-
 std::optional<Change> remove_containers(const PresentData& data, const NodeSpec& spec,
                                         bool serving) {
   const std::string name = database::container_name(spec);
@@ -43,11 +39,11 @@ std::optional<Change> replace_directory(const Facts& facts, const NodeSpec& spec
   if (!facts.present->empty) {
     const std::string path = datadir::before_restore_path(spec, facts.volume);
     return Change{.description = "set the old data aside in " + path,
-                  .effect = rename_directory(data, path)};
+                  .effect = datadir::rename_directory(data, path)};
   }
   if (facts.staged_uuid == spec.galera.state_uuid) {
     return Change{.description = "move the restored copy into place",
-                  .effect = rename_directory(staged_directory(spec), data)};
+                  .effect = datadir::rename_directory(staged_directory(spec), data)};
   }
   if (contains(facts.volume, "data")) return std::nullopt;
   return Change{.description = "create an empty data directory",
