@@ -137,7 +137,6 @@ Result<std::vector<Description>> describe(std::string_view pem) {
   std::vector<Description> all;
   for (const auto& certificate : read_certificates(pem)) {
     all.push_back({.subject = name_text(X509_get_subject_name(certificate.get())),
-                   .issuer = name_text(X509_get_issuer_name(certificate.get())),
                    .names = alternative_names(certificate.get()),
                    .not_before = to_utc(X509_get0_notBefore(certificate.get())),
                    .not_after = to_utc(X509_get0_notAfter(certificate.get()))});

@@ -16,8 +16,7 @@
 namespace skep::x509 {
 
 struct Description {
-  std::string subject;  // "CN=sw1", with control characters escaped.
-  std::string issuer;
+  std::string subject;             // "CN=sw1", with control characters escaped.
   std::vector<std::string> names;  // Subject alternative names: "DNS:sw1", "IP:10.77.0.11".
   Utc not_before;
   Utc not_after;
