@@ -1,7 +1,5 @@
 #include "protocol/transport/authenticator.h"
 
-#include <zmq.h>
-
 #include <array>
 
 namespace skep::protocol {
@@ -30,10 +28,10 @@ std::string metadata(std::string_view name, std::string_view value) {
 
 }  // namespace
 
-Authenticator::Authenticator(const ZmqContext& zmq) : socket_(zmq, ZMQ_REP) {}
+Authenticator::Authenticator(zmq::context_t& context) : socket_(context, zmq::socket_type::rep) {}
 
-Result<std::unique_ptr<Authenticator>> Authenticator::open(const ZmqContext& zmq) {
-  std::unique_ptr<Authenticator> authenticator(new Authenticator(zmq));
+Result<std::unique_ptr<Authenticator>> Authenticator::open(zmq::context_t& context) {
+  std::unique_ptr<Authenticator> authenticator(new Authenticator(context));
   RETURN_IF_ERROR(authenticator->socket_.set(ZMQ_LINGER, 0));
   if (auto bound = authenticator->socket_.bind("inproc://zeromq.zap.01"); !bound) {
     return std::move(bound).error();

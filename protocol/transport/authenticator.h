@@ -14,7 +14,7 @@ namespace skep::protocol {
 class Authenticator {
  public:
   /// Installs the handler in the context. Call this before binding any socket that it must protect.
-  static Result<std::unique_ptr<Authenticator>> open(const ZmqContext& zmq);
+  static Result<std::unique_ptr<Authenticator>> open(zmq::context_t& context);
 
   /// Accepts `public_key` (Z85) for `node`, in place of any previous key.
   void admit(const NodeId& node, std::string_view public_key);
@@ -30,7 +30,7 @@ class Authenticator {
   const Socket& socket() const { return socket_; }
 
  private:
-  explicit Authenticator(const ZmqContext& zmq);
+  explicit Authenticator(zmq::context_t& context);
 
   Socket socket_;
   std::unordered_map<std::string, NodeId> by_key_;  // Z85

@@ -1,5 +1,3 @@
-#include <zmq.h>
-
 #include <array>
 
 #include "protocol/limits.h"
@@ -21,12 +19,14 @@ class ZmqDealer : public Dealer {
   bool connected() const override { return connected_; }
 
  private:
-  ZmqDealer() : zmq_(std::make_unique<ZmqContext>()), socket_(*zmq_, ZMQ_DEALER) {}
+  ZmqDealer()
+      : context_(std::make_unique<zmq::context_t>()),
+        socket_(*context_, zmq::socket_type::dealer) {}
 
   Result<void> set_up(const CurveKeys& keys, const std::string& coordinator_key);
   void read_events();
 
-  std::unique_ptr<ZmqContext> zmq_;
+  std::unique_ptr<zmq::context_t> context_;
   Socket socket_;
   SocketPoller poller_;
   bool connected_ = false;
@@ -43,7 +43,7 @@ Result<std::unique_ptr<Dealer>> ZmqDealer::dial(const std::string& endpoint, con
 
 Result<void> ZmqDealer::set_up(const CurveKeys& keys, const std::string& coordinator_key) {
   RETURN_IF_ERROR(set_common_options(socket_));
-  // ZMQ_HEARTBEAT_TTL would make the router keep a timer for each peer (see transport_router.cc).
+  // ZMQ_HEARTBEAT_TTL would make the router keep a timer for each peer (see router.cc).
   const std::array<std::pair<int, Duration>, 4> timeouts{{
       {ZMQ_HEARTBEAT_IVL, kPeerHeartbeatInterval},
       {ZMQ_HEARTBEAT_TIMEOUT, kPeerTimeout},
@@ -57,7 +57,7 @@ Result<void> ZmqDealer::set_up(const CurveKeys& keys, const std::string& coordin
   RETURN_IF_ERROR(socket_.set(ZMQ_CURVE_PUBLICKEY, keys.public_key));
   RETURN_IF_ERROR(socket_.set(ZMQ_CURVE_SECRETKEY, keys.secret_key.reveal()));
   constexpr int kEvents = ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED;
-  RETURN_IF_ERROR(socket_.monitor(*zmq_, kEvents));
+  RETURN_IF_ERROR(socket_.monitor(*context_, kEvents));
   ASSIGN_OR_RETURN(poller_, SocketPoller::create({&socket_, &socket_.events()}));
   return {};
 }

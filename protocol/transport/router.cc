@@ -1,5 +1,4 @@
 #include <sys/socket.h>
-#include <zmq.h>
 
 #include <array>
 #include <unordered_map>
@@ -37,17 +36,18 @@ class ZmqRouter : public Router {
     std::string routing_id;
   };
 
-  explicit ZmqRouter(std::unique_ptr<Authenticator> authenticator, std::unique_ptr<ZmqContext> zmq)
-      : zmq_(std::move(zmq)),
+  explicit ZmqRouter(std::unique_ptr<Authenticator> authenticator,
+                     std::unique_ptr<zmq::context_t> context)
+      : context_(std::move(context)),
         authenticator_(std::move(authenticator)),
-        socket_(*zmq_, ZMQ_ROUTER) {}
+        socket_(*context_, zmq::socket_type::router) {}
 
   Result<void> set_up(const CurveKeys& keys);
   void forget_disconnected();
   void forget_connection(int descriptor);
   void drop(const Frame& frame);
 
-  std::unique_ptr<ZmqContext> zmq_;
+  std::unique_ptr<zmq::context_t> context_;
   std::unique_ptr<Authenticator> authenticator_;
   Socket socket_;
   SocketPoller poller_;
@@ -60,9 +60,9 @@ class ZmqRouter : public Router {
 
 Result<std::unique_ptr<Router>> ZmqRouter::bind(const std::string& endpoint,
                                                 const CurveKeys& keys) {
-  auto zmq = std::make_unique<ZmqContext>();
-  ASSIGN_OR_RETURN(auto authenticator, Authenticator::open(*zmq));
-  std::unique_ptr<ZmqRouter> router(new ZmqRouter(std::move(authenticator), std::move(zmq)));
+  auto context = std::make_unique<zmq::context_t>();
+  ASSIGN_OR_RETURN(auto authenticator, Authenticator::open(*context));
+  std::unique_ptr<ZmqRouter> router(new ZmqRouter(std::move(authenticator), std::move(context)));
   RETURN_IF_ERROR(router->set_up(keys));
   if (endpoint.starts_with("tcp://127.")) {
     RETURN_IF_ERROR(router->socket_.set(ZMQ_HANDSHAKE_IVL, kRelayedHandshakeTimeoutMs));
@@ -98,7 +98,7 @@ Result<void> ZmqRouter::set_up(const CurveKeys& keys) {
   if (!enforced || *enforced != 1) {
     return Error{Code::Refused, "libzmq does not enforce the ZAP domain and could accept any key"};
   }
-  RETURN_IF_ERROR(socket_.monitor(*zmq_, ZMQ_EVENT_DISCONNECTED));
+  RETURN_IF_ERROR(socket_.monitor(*context_, ZMQ_EVENT_DISCONNECTED));
   ASSIGN_OR_RETURN(poller_,
                    SocketPoller::create({&authenticator_->socket(), &socket_, &socket_.events()}));
   return {};

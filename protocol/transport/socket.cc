@@ -3,7 +3,6 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
-#include <zmq.h>
 
 #include <array>
 #include <cerrno>
@@ -15,115 +14,99 @@
 namespace skep::protocol {
 namespace {
 
-Error zmq_error(const std::string& what) {
-  return {Code::Unavailable, what + ": " + zmq_strerror(zmq_errno())};
+/// By default, `error` is that of the last call of libzmq.
+Error zmq_error(const std::string& what, const zmq::error_t& error = {}) {
+  return {Code::Unavailable, what + ": " + error.what()};
 }
 
-/// Returns a property of the connection that `message` arrived on, or "".
-std::string property(zmq_msg_t* message, const char* name) {
-  const char* value = zmq_msg_gets(message, name);
+/// Returns a property of the connection that `message` arrived on, or "" where gets() would throw.
+std::string property(const zmq::message_t& message, const char* name) {
+  const char* value = zmq_msg_gets(message.handle(), name);
   return value == nullptr ? "" : value;
 }
 
-class ZmqMessage {
- public:
-  ZmqMessage() { zmq_msg_init(&message_); }
-  ZmqMessage(const ZmqMessage&) = delete;
-  ZmqMessage& operator=(const ZmqMessage&) = delete;
-  ~ZmqMessage() { zmq_msg_close(&message_); }
-  zmq_msg_t* get() { return &message_; }
-
- private:
-  zmq_msg_t message_{};
-};
-
 }  // namespace
 
-ZmqContext::ZmqContext() : context_(zmq_ctx_new()) {
-  CHECK(context_ != nullptr, "cannot create a ZeroMQ context");
-}
-ZmqContext::~ZmqContext() {
-  zmq_ctx_term(context_);
-}
-
-Socket::Socket(const ZmqContext& zmq, int type) : socket_(zmq_socket(zmq.get(), type)) {
-  CHECK(socket_ != nullptr, "cannot create a ZeroMQ socket");
-}
 Socket::~Socket() {
   // Stop the monitor before closing its reader. Otherwise libzmq blocks on an undeliverable event
   // until the context terminates, and then leaks it.
-  if (events_) zmq_socket_monitor(socket_, nullptr, 0);
-  zmq_close(socket_);
+  if (events_) zmq_socket_monitor(socket_.handle(), nullptr, 0);
 }
 
 Result<void> Socket::set(int option, int value) {
-  if (zmq_setsockopt(socket_, option, &value, sizeof value) == 0) return {};
+  if (zmq_setsockopt(socket_.handle(), option, &value, sizeof value) == 0) return {};
   return zmq_error("socket option " + std::to_string(option));
 }
 
 Result<void> Socket::set(int option, std::string_view value) {
-  if (zmq_setsockopt(socket_, option, value.data(), value.size()) == 0) return {};
+  if (zmq_setsockopt(socket_.handle(), option, value.data(), value.size()) == 0) return {};
   return zmq_error("socket option " + std::to_string(option));
 }
 
 Result<int> Socket::get_int(int option) const {
   int value = 0;
   std::size_t size = sizeof value;
-  if (zmq_getsockopt(socket_, option, &value, &size) == 0) return value;
+  if (zmq_getsockopt(socket_.handle(), option, &value, &size) == 0) return value;
   return zmq_error("socket option " + std::to_string(option));
 }
 
 Result<std::string> Socket::get_string(int option) const {
   std::array<char, 256> value{};
   std::size_t size = value.size();
-  if (zmq_getsockopt(socket_, option, value.data(), &size) == 0) return std::string(value.data());
+  if (zmq_getsockopt(socket_.handle(), option, value.data(), &size) == 0)
+    return std::string(value.data());
   return zmq_error("socket option " + std::to_string(option));
 }
 
-Result<void> Socket::bind(const std::string& endpoint) {
-  if (zmq_bind(socket_, endpoint.c_str()) == 0) return {};
-  return zmq_error("listen on " + endpoint);
+Result<void> Socket::bind(const std::string& endpoint) try {
+  socket_.bind(endpoint);
+  return {};
+} catch (const zmq::error_t& error) {
+  return zmq_error("listen on " + endpoint, error);
 }
 
-Result<void> Socket::connect(const std::string& endpoint) {
-  if (zmq_connect(socket_, endpoint.c_str()) == 0) return {};
-  return zmq_error("connect to " + endpoint);
+Result<void> Socket::connect(const std::string& endpoint) try {
+  socket_.connect(endpoint);
+  return {};
+} catch (const zmq::error_t& error) {
+  return zmq_error("connect to " + endpoint, error);
 }
 
-Result<void> Socket::monitor(const ZmqContext& zmq, int mask) {
+Result<void> Socket::monitor(zmq::context_t& context, int mask) {
   constexpr const char* kAddress = "inproc://events";
-  if (zmq_socket_monitor(socket_, kAddress, mask) != 0) return zmq_error("monitor");
-  events_ = std::make_unique<Socket>(zmq, ZMQ_PAIR);
+  if (zmq_socket_monitor(socket_.handle(), kAddress, mask) != 0) return zmq_error("monitor");
+  events_ = std::make_unique<Socket>(context, zmq::socket_type::pair);
   // Unlimited, because a full event queue would block ZeroMQ's I/O thread.
   RETURN_IF_ERROR(events_->set(ZMQ_RCVHWM, 0));
   RETURN_IF_ERROR(events_->set(ZMQ_LINGER, 0));
   return events_->connect(kAddress);
 }
 
-std::optional<std::vector<Frame>> Socket::receive() {
+std::optional<std::vector<Frame>> Socket::receive() try {
   std::vector<Frame> frames;
   while (true) {
-    ZmqMessage message;
-    if (zmq_msg_recv(message.get(), socket_, ZMQ_DONTWAIT) < 0) return std::nullopt;
-    Frame& frame = frames.emplace_back();
-    frame.bytes.assign(static_cast<const char*>(zmq_msg_data(message.get())),
-                       zmq_msg_size(message.get()));
-    if (zmq_msg_more(message.get()) != 0) continue;
-    frame.user = property(message.get(), "User-Id");
-    frame.key = property(message.get(), "X-Key");
-    frame.descriptor = zmq_msg_get(message.get(), ZMQ_SRCFD);
+    zmq::message_t message;
+    if (!socket_.recv(message, zmq::recv_flags::dontwait)) return std::nullopt;
+    Frame& frame = frames.emplace_back(Frame{.bytes = message.to_string()});
+    if (message.more()) continue;
+    frame.user = property(message, "User-Id");
+    frame.key = property(message, "X-Key");
+    frame.descriptor = zmq_msg_get(message.handle(), ZMQ_SRCFD);
     return frames;
   }
+} catch (const zmq::error_t&) {
+  return std::nullopt;
 }
 
-SendStatus Socket::send(const std::vector<std::string_view>& frames) {
+SendStatus Socket::send(const std::vector<std::string_view>& frames) try {
   for (std::size_t i = 0; i < frames.size(); ++i) {
-    const int more = i + 1 < frames.size() ? ZMQ_SNDMORE : 0;
-    if (zmq_send(socket_, frames[i].data(), frames[i].size(), ZMQ_DONTWAIT | more) >= 0) continue;
-    if (zmq_errno() == EHOSTUNREACH) return SendStatus::NoPeer;
-    return zmq_errno() == EAGAIN ? SendStatus::QueueFull : SendStatus::Failed;
+    const auto more = i + 1 < frames.size() ? zmq::send_flags::sndmore : zmq::send_flags::none;
+    if (!socket_.send(zmq::buffer(frames[i]), zmq::send_flags::dontwait | more))
+      return SendStatus::QueueFull;
   }
   return SendStatus::Sent;
+} catch (const zmq::error_t& error) {
+  return error.num() == EHOSTUNREACH ? SendStatus::NoPeer : SendStatus::Failed;
 }
 
 bool Socket::readable() const {

@@ -1,4 +1,4 @@
-// Wrappers for ZeroMQ contexts and sockets. Internal to the transport.
+// A cppzmq socket that never blocks, and returns errors as values. Internal to the transport.
 
 #pragma once
 
@@ -9,25 +9,13 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+#include <zmq.hpp>
 
 #include "common/result.h"
 #include "common/spawn.h"
 #include "protocol/transport/transport.h"
 
 namespace skep::protocol {
-
-/// Owns a ZeroMQ context. Each endpoint has its own, because a context has only one ZAP handler.
-class ZmqContext {
- public:
-  ZmqContext();
-  ZmqContext(const ZmqContext&) = delete;
-  ZmqContext& operator=(const ZmqContext&) = delete;
-  ~ZmqContext();
-  void* get() const { return context_; }
-
- private:
-  void* context_;
-};
 
 /// One frame of a message. The sender's details are set only on the last frame.
 struct Frame {
@@ -41,8 +29,9 @@ enum class SendStatus : std::uint8_t { Sent, NoPeer, QueueFull, Failed };
 
 class Socket {
  public:
-  /// `zmq` must outlive the socket. `type` is a socket type such as ZMQ_ROUTER.
-  Socket(const ZmqContext& zmq, int type);
+  /// `context` must outlive the socket. Each endpoint needs its own, because a context has only one
+  /// ZAP handler.
+  Socket(zmq::context_t& context, zmq::socket_type type) : socket_(context, type) {}
   Socket(const Socket&) = delete;
   Socket& operator=(const Socket&) = delete;
   ~Socket();
@@ -54,7 +43,7 @@ class Socket {
   Result<void> bind(const std::string& endpoint);
   Result<void> connect(const std::string& endpoint);
   /// Makes the events in `mask` readable from events(). Call this at most once.
-  Result<void> monitor(const ZmqContext& zmq, int mask);
+  Result<void> monitor(zmq::context_t& context, int mask);
   Socket& events() { return *events_; }
 
   /// Returns the next message, or nullopt if there is none. Does not block.
@@ -66,7 +55,7 @@ class Socket {
   int descriptor() const;
 
  private:
-  void* socket_;
+  mutable zmq::socket_t socket_;  // Reading an option processes pending commands.
   std::unique_ptr<Socket> events_;
 };
 
