@@ -1,0 +1,2 @@
+cluster: vega
+nodes: [sw1, sw2, sw3]
