@@ -282,6 +282,18 @@ Result<Decision> reconcile_active(const Facts& facts, const Desired& desired) {
   return reconcile_credentials(facts, desired);
 }
 
+/// Follows an operator's `docker swarm leave`. A daemon that is shutting down also reports that its
+/// swarm is inactive, but keeps the file from which it will start it again.
+Decision forget_membership(const Facts& facts) {
+  constexpr Duration kShutdownTimeout{120'000};
+  Change forget{.description = "remove the stale swarm membership record",
+                .effect = RemoveFile{std::string(kMemberPath)}};
+  if (facts.start_state.empty()) return forget;
+  return Wait{.reason = Reason::AwaitingDocker,
+              .message = "waiting for Docker, which is shutting down",
+              .on_timeout = TimeoutAction{kShutdownTimeout, std::move(forget)}};
+}
+
 /// A manager that left would still count toward quorum, unless a quorum recovery has dropped it.
 Decision leave_for_teardown(const Facts& facts, const Desired& desired) {
   const bool votes =
@@ -310,11 +322,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
     return recover_quorum(facts, desired);
   }
   if (state == "inactive") {
-    // An operator ran `docker swarm leave`.
-    if (facts.is_member()) {
-      return Change{.description = "remove the stale swarm membership record",
-                    .effect = RemoveFile{std::string(kMemberPath)}};
-    }
+    if (facts.is_member()) return forget_membership(facts);
     auto entry = init_or_join(facts, desired);
     const bool enters = entry && std::holds_alternative<Change>(*entry);
     if (!enters || facts.member_of) return entry;

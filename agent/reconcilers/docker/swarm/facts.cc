@@ -112,6 +112,10 @@ bool may_stop_member(const Facts& facts, const protocol::QuorumRecoverySpec& rec
   return !facts.quorum_recovery.done(recovery) || facts.info.swarm_state == "error";
 }
 
+bool needs_start_state(const docker::Info& info) {
+  return info.swarm_state == "error" || info.swarm_state == "inactive";
+}
+
 }  // namespace
 
 std::string start_state_path(const docker::Info& info) {
@@ -136,7 +140,7 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
   Facts listed{.quorum_recovery = parse_recovery_marker(*marker)};
   const auto info = docker::read_info(results[0]);
   if (info) listed.info = *info;
-  if (listed.info.swarm_state == "error")
+  if (needs_start_state(listed.info))
     return {docker::inspect_container(member), ReadFile{.path = start_state_path(listed.info)}};
   if (may_stop_member(listed, recovery)) return {docker::inspect_container(member)};
   read_nodes(parse_json_body(results[3]).root().elements(), {}, listed);
@@ -163,7 +167,7 @@ Result<Facts> read(std::span<const EffectResult> results,
   facts.quorum_recovery = parse_recovery_marker(marker);
   facts.routes = read_routes(results[5]);
   const auto follow_ups = results.subspan(kFirstFollowUp);
-  const bool inspected_member = may_stop_member(facts, recovery);
+  const bool inspected_member = may_stop_member(facts, recovery) || needs_start_state(facts.info);
   if (inspected_member && !follow_ups.empty()) {
     ASSIGN_OR_RETURN(facts.member, docker::read_container(follow_ups.front()));
     if (follow_ups.size() > 1)

@@ -70,7 +70,7 @@ struct Facts {
   std::optional<docker::Container> member;
   std::vector<HostRoute> routes;
   Credentials credentials{};
-  /// The file at start_state_path(), if the swarm has failed and the file is readable.
+  /// The file at start_state_path(), if it is readable and the swarm has failed or is inactive.
   std::string start_state{};
 
   bool is_member() const { return member_of && !member_of->empty(); }

@@ -668,6 +668,22 @@ TEST_F(SwarmTest, LeavesAndRetriesAfterFailedJoin) {
   EXPECT_EQ(cluster.swarm.members.size(), 2U);
 }
 
+// Without the record, the node would take its own swarm for a foreign one if that failed to start.
+TEST_F(SwarmTest, RemembersItsSwarmWhileDockerShutsDown) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  auto& second = *cluster.hosts[1];
+  const std::string start_state = "/var/lib/docker/swarm/docker-state.json";
+  ASSERT_TRUE(second.execute(ReplaceFile{.path = start_state, .text = "{}"}));
+  second.docker.swarm_state = "inactive";
+  EXPECT_THAT(run(1, joiner(cluster, 1)), WaitsWith(Reason::AwaitingDocker));
+  EXPECT_EQ(second.files[std::string(kMemberPath)], cluster.swarm.cluster + "\n");
+
+  ASSERT_TRUE(second.execute(RemoveFile{start_state}));  // As `docker swarm leave` does.
+  run(1, joiner(cluster, 1));
+  EXPECT_EQ(second.docker.swarm_state, "active");
+}
+
 TEST_F(SwarmTest, DownLeavesSwarmAndRemovesRecord) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto context = support::context_of(0);
