@@ -115,12 +115,8 @@ NodeProgress node_progress(const PolicyInput& input, const NodeState& node) {
   const Tick now = input.now.tick;
   // Ignore the reports of an agent that is about to be upgraded. A refused node is not upgraded,
   // and neither is one whose machine the provider has not listed.
-  const bool upgraded = node.provisioning.agent_upgraded && !node.provisioning.calls.busy;
-  const bool upgrade_pending =
-      node.provisioning.agent_outdated && !upgraded && node.phase != Phase::Refused && node.machine;
-  if (input.request.brings_up() && upgrade_pending) {
+  if (awaits_agent_upgrade(input, node) && node.phase != Phase::Refused && node.machine)
     return {.state = ProgressState::Progressing};
-  }
   if (auto error = stuck_error(node, now)) {
     if (!node.refused && has_refused_reconciler(node)) error->code = Code::Refused;
     return {.state = ProgressState::Stuck, .error = std::move(*error)};

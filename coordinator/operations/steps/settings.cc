@@ -71,10 +71,12 @@ std::vector<Entry> switch_failing_members(const StepInput& input) {
 }  // namespace
 
 /// Lets nodes that are coming up finish. One that is online but failing does not hold up the
-/// rollout, because the new settings may be its repair.
+/// rollout, because the new settings may be its repair. Outdated agents are replaced first, so that
+/// this does not happen in the middle of a restart.
 Outcome await_nodes(const StepInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
-    if (is_known_serving(input, node) || crash_loop_report(node) != nullptr) continue;
+    const bool settled = is_known_serving(input, node) || crash_loop_report(node) != nullptr;
+    if (settled && !awaits_agent_upgrade(input, node)) continue;
     auto stall = find_stall(input, node);
     if (!stall) return Wait{"waiting for " + node.name.value};
     // No setting of MariaDB repairs a node that has no Docker.

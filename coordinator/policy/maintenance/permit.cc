@@ -156,6 +156,11 @@ bool is_known_serving(const PolicyInput& input, const NodeState& node) {
   return is_serving(input, node) && has_fresh_sample(input, node);
 }
 
+bool awaits_agent_upgrade(const PolicyInput& input, const NodeState& node) {
+  const bool upgraded = node.provisioning.agent_upgraded && !node.provisioning.calls.busy;
+  return input.request.brings_up() && node.provisioning.agent_outdated && !upgraded;
+}
+
 std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& node) {
   for (const Intent& intent : input.state.intents) {
     if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;

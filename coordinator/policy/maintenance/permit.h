@@ -28,6 +28,9 @@ std::vector<std::string> manual_stop_commands(const NodeState& node, Tick now);
 /// Returns whether the node is serving according to a health sample that has just arrived.
 bool is_known_serving(const PolicyInput& input, const NodeState& node);
 
+/// Returns whether this run brings the cluster up, and has yet to replace the node's agent.
+bool awaits_agent_upgrade(const PolicyInput& input, const NodeState& node);
+
 /// Returns whether the node gets no permit because its member might not come back.
 bool is_held_by_precondition(const PolicyInput& input, const NodeState& node);
 

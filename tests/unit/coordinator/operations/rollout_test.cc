@@ -71,6 +71,20 @@ TEST_F(RolloutTest, RollsBackEveryMemberIfOneDoesNotStart) {
   for (const int number : {1, 2, 3}) EXPECT_TRUE(harness.agent(number).database.primary);
 }
 
+TEST_F(RolloutTest, WaitsUntilAllAgentsAreUpgraded) {
+  galera.settings = {"performance_schema=ON"};
+  harness.agent(3).version = "0";
+  harness.installer.fail(node(3), 2);
+  std::string version_at_restart;
+  harness.agent(2).fails_to_start = [&](const GaleraSpec& spec) {
+    if (!spec.settings.empty() && version_at_restart.empty())
+      version_at_restart = harness.agent(3).version;
+    return false;
+  };
+  EXPECT_EQ(up(), Reason::None);
+  EXPECT_EQ(version_at_restart, "1");
+}
+
 TEST_F(RolloutTest, StoppedClusterTakesSettingsDirectlyButKeepsItsSeries) {
   harness.down();
   galera.series.clear();
