@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::size_t kPlanColumnGap = 3;
 constexpr std::size_t kMinPlanDetailWidth = 30;
+/// A longer target does not widen its column.
+constexpr std::size_t kMaxPlanTargetWidth = 40;
 
 /// Returns '+', '~' or '-' for a change, and ' ' for a note.
 char plan_symbol(const PlanLine& line) {
@@ -50,11 +52,12 @@ Exit plan_exit(const View& view, bool settings_compared) {
 }
 
 std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& style) {
-  std::size_t indent = 0;
+  std::size_t indent = kPlanColumnGap;
   std::size_t detail_width = 0;
   for (const PlanLine& line : lines) {
     if (line.detail.empty()) continue;
-    indent = std::max(indent, columns("+ " + line.target) + kPlanColumnGap);
+    if (columns(line.target) <= kMaxPlanTargetWidth)
+      indent = std::max(indent, columns("+ " + line.target) + kPlanColumnGap);
     if (line.consequence.empty()) continue;
     detail_width = std::max(detail_width, columns(line.detail) + kPlanColumnGap);
   }
@@ -71,6 +74,7 @@ std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& sty
       }
     }
     std::string prefix = std::string{plan_symbol(line), ' '} + line.target;
+    prefix.append(kPlanColumnGap, ' ');
     for (const std::string& row : rows) {
       text += pad(prefix, indent) + row + "\n";
       prefix.clear();
