@@ -13,13 +13,13 @@
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/security/certificate_profile.h"
+#include "protocol/mariadb/events.h"
 
 namespace skep::coordinator {
 namespace {
 
 /// What an agent does that those of Skep 1.0 did not. New settings are in setting_changes.cc.
 constexpr std::array kChangesSince1_0{
-    "run scheduled events only on the writer",
     "keep unarchived binlogs beyond backup.binlog.max_local_size",
     "keep MariaDB's temporary files on the data volume, from its next start",
     "raise the limits on open files and connections",
@@ -148,7 +148,13 @@ void add_agent_upgrades(const std::string& version, View& view) {
     };
     add(from == to ? "install another build of the agent"
                    : "upgrade the agent from " + from + " to " + to);
-    if (from.starts_with("1.0.")) std::ranges::for_each(kChangesSince1_0, add);
+    if (!from.starts_with("1.0.")) continue;
+    add("run scheduled events only on the writer");
+    if (view.server_settings && protocol::wants_event_scheduler(view.server_settings->settings)) {
+      view.plan.back().disruptive = true;
+      view.plan.back().consequence = "another rolling restart of MariaDB";
+    }
+    std::ranges::for_each(kChangesSince1_0, add);
   }
 }
 

@@ -90,6 +90,18 @@ TEST_F(SettingChangesTest, SaysWhatAgentsOf1_0DidNotDo) {
   EXPECT_THAT(plan_text(view, Style{}),
               testing::StartsWith("~ sw1 sw2   upgrade the agent from 1.0.0 to 1.1.0\n"
                                   "~ sw1 sw2   run scheduled events only on the writer\n"));
+  EXPECT_FALSE(view.plan.at(1).disruptive);
+
+  view.plan.clear();
+  view.server_settings = {.settings = {"event_scheduler=ON"}};
+  add_agent_upgrades("1.1.0+bbbb", view);
+  EXPECT_TRUE(view.plan.at(1).disruptive);
+}
+
+TEST_F(SettingChangesTest, ALongKeyDoesNotIndentTheOtherLines) {
+  view.plan = {{PlanAction::AddSetting, "galera.settings." + std::string(40, 'x'), "ON"},
+               {PlanAction::ChangeSetting, "drift", "repair -> report"}};
+  EXPECT_THAT(plan_text(view, Style{}), HasSubstr("xx   ON\n~ drift   repair -> report\n"));
 }
 
 TEST_F(SettingChangesTest, ListsEachKeyWithItsValuesAndConsequence) {
