@@ -19,7 +19,7 @@ namespace skep::coordinator {
 namespace {
 
 /// What an agent does that those of Skep 1.0 did not. New settings are in setting_changes.cc.
-constexpr std::array kChangesSince1_0{
+constexpr std::array kNewAgentBehaviors{
     "keep unarchived binlogs beyond backup.binlog.max_local_size",
     "keep MariaDB's temporary files on the data volume, from its next start",
     "raise the limits on open files and connections",
@@ -154,7 +154,7 @@ void add_agent_upgrades(const std::string& version, View& view) {
       view.plan.back().disruptive = true;
       view.plan.back().consequence = "another rolling restart of MariaDB";
     }
-    std::ranges::for_each(kChangesSince1_0, add);
+    std::ranges::for_each(kNewAgentBehaviors, add);
   }
 }
 
