@@ -71,6 +71,15 @@ std::vector<std::string> steps_after_restore(const View& view, const OperationVi
   return steps;
 }
 
+std::vector<std::string> steps_after_resync(const View& view, const ResyncParams& params) {
+  std::vector<std::string> steps{"skep verify --data"};
+  if (view.backups.configured)
+    steps.emplace_back("skep backup create  # the archive may have the data that you replaced");
+  if (!params.discards)
+    steps.emplace_back("skep set-aside list  # the old data is kept until you delete it");
+  return steps;
+}
+
 std::string failed_flush_warning(const OperationView& operation, const Style& style) {
   const bool failed = std::ranges::any_of(operation.steps, [](const Step& step) {
     return step.kind == StepKind::FlushArchive && step.state == StepState::Failed;
@@ -109,11 +118,8 @@ std::vector<std::string> remaining_steps(const View& view, const OperationView& 
     return steps_after_restore(view, operation);
   if (std::holds_alternative<GiveDiskParams>(operation.params))
     return {"skep up  # waits until the node is serving"};
-  if (const auto* resync = std::get_if<ResyncParams>(&operation.params)) {
-    if (resync->discards) return {"skep verify --data"};
-    return {"skep verify --data",
-            "skep set-aside list  # the old data is kept until you delete it"};
-  }
+  if (const auto* resync = std::get_if<ResyncParams>(&operation.params))
+    return steps_after_resync(view, *resync);
   if (std::holds_alternative<RepairParams>(operation.params)) {
     std::vector<std::string> saved;
     for (const Step& step : operation.steps) {

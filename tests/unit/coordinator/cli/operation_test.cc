@@ -95,6 +95,17 @@ TEST(OperationOutputTest, ListsOnlyTheAddressesThatChanged) {
               testing::EndsWith(":\n  sw2  10.77.0.12 -> 10.77.0.14\n"));
 }
 
+TEST(OperationOutputTest, AsksForANewBackupAfterAResync) {
+  View view = sample::restarting();
+  view.operations[0].params = ResyncParams{};
+  view.operations[0].state = OperationState::Succeeded;
+  for (const bool has_backups : {false, true}) {
+    view.backups.configured = has_backups;
+    const std::string text = operation_result_text({}, view, true, {});
+    EXPECT_EQ(text.find("skep backup create") != std::string::npos, has_backups) << text;
+  }
+}
+
 class OperationCommandTest : public testing::Test {
  protected:
   OperationCommandTest() { write_config("sw1, sw2, sw3"); }
