@@ -63,7 +63,7 @@ class Fields {
 
   template <typename T>
   void operator()(const char* key, const T& value, const char* description = "") {
-    add(key, convert(value, [this](const auto& item) { return scalar(item); }), description);
+    add(key, convert(value, [&](const auto& item) { return scalar(item); }), description);
   }
 
   /// Adds the object that `table` makes of `value`, or of each value in it.
