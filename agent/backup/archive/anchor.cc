@@ -4,8 +4,14 @@
 
 namespace skep::backup {
 
-Result<void> anchor_backup(const std::string& data_directory, const std::string& file,
-                           std::uint64_t offset, BackupRecord& backup) {
+void Anchor::apply_to(BackupRecord& backup) const {
+  backup.gtid = gtid;
+  backup.fingerprint = fingerprint;
+  backup.imported_gtid = imported_gtid;
+}
+
+Result<Anchor> find_anchor(const std::string& data_directory, const std::string& file,
+                           std::uint64_t offset) {
   const std::uint32_t newest = binlog_number(file.substr(file.rfind('/') + 1)).value_or(0);
   std::string imported_gtid;
   for (std::uint32_t number = newest; number > 0; --number) {
@@ -26,10 +32,9 @@ Result<void> anchor_backup(const std::string& data_directory, const std::string&
     if (!read) return std::move(read).error().within(binlog_name(number));
     if (imported_gtid.empty()) imported_gtid = imported_here;
     if (!last) continue;
-    backup.gtid = to_string(last->gtid);
-    backup.fingerprint = complete_fingerprint(data_directory, number, *last);
-    backup.imported_gtid = imported_gtid;
-    return {};
+    return Anchor{.gtid = to_string(last->gtid),
+                  .fingerprint = complete_fingerprint(data_directory, number, *last),
+                  .imported_gtid = imported_gtid};
   }
   return Error{Code::NotFound, "the binlogs contain no transaction of the cluster"};
 }

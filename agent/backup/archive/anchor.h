@@ -10,11 +10,19 @@
 
 namespace skep::backup {
 
-/// Sets `gtid`, `fingerprint` and `imported_gtid` of `backup` from the binlogs in `data_directory`.
-/// `file` and `offset` are the binlog position that mariadb-backup reported. Fails with
-/// Code::NotFound if no transaction of the cluster precedes it. After a failure, `backup` is
-/// unchanged. It can be restored, but nothing can be replayed on it.
-Result<void> anchor_backup(const std::string& data_directory, const std::string& file,
-                           std::uint64_t offset, BackupRecord& backup);
+/// The fields of the same names in BackupRecord. A backup without them can be restored, but nothing
+/// can be replayed on it.
+struct Anchor {
+  std::string gtid;
+  std::string fingerprint;
+  std::string imported_gtid;
+
+  void apply_to(BackupRecord& backup) const;
+};
+
+/// Reads the binlogs in `data_directory` up to `file` and `offset`, the position that
+/// mariadb-backup reported. Fails with Code::NotFound if no transaction of the cluster precedes it.
+Result<Anchor> find_anchor(const std::string& data_directory, const std::string& file,
+                           std::uint64_t offset);
 
 }  // namespace skep::backup

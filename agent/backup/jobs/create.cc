@@ -76,13 +76,21 @@ bool is_donor(const protocol::BackupSettings& settings) {
 struct BackupRun {
   const JobContext& job;
   Bytes expected_size;
+  std::string data_directory;
   StreamSummary stream{};
   Utc time{};  // When the position passed. No transaction in the backup is newer.
   Tick last_not_donor{};
+  /// Searched for as soon as the binlog position passes, because the member may purge that binlog
+  /// before the upload ends. It has its own thread, since the member is still locked.
+  std::future<Result<Anchor>> anchor{};
 
   Result<void> observe(const StreamSummary& so_far) {
     const Now now = SystemClock().now();
     job.progress("copying", so_far.size, so_far.size < expected_size ? expected_size : Bytes{});
+    if (so_far.binlog && !anchor.valid()) {
+      anchor = std::async(std::launch::async, find_anchor, data_directory, so_far.binlog->file,
+                          so_far.binlog->offset);
+    }
     if (so_far.position) {
       if (time == Utc{}) time = now.utc;
       return {};
@@ -163,7 +171,7 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
                                   .options = settings.server.settings,
                                   .member_data = data,
                                   .member_socket = member_socket_directory(settings)}));
-  BackupRun copy{job, catalog.backups.empty() ? Bytes{} : catalog.backups.back().stream.size};
+  BackupRun copy{job, catalog.backups.empty() ? Bytes{} : catalog.backups.back().stream.size, data};
   const auto uploaded = job.repository.upload(StreamRecord{}, [&](int pipe) {
     return copy.produce_with_spool(*container, *scratch, pipe);
   });
@@ -176,15 +184,12 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
                       .series = settings.server.series,
                       .image = settings.server.image,
                       .data_size = copy.stream.size};
-  const auto& binlog = copy.stream.binlog;
-  const auto anchored =
-      binlog ? anchor_backup(data, binlog->file, binlog->offset, backup) : Result<void>{};
+  const Result<Anchor> anchor = copy.anchor.valid() ? copy.anchor.get() : Anchor{};
+  if (anchor) anchor->apply_to(backup);
   RETURN_IF_ERROR(job.repository.add(backup));
   auto result = describe_backup(backup);
-  if (!anchored) {
-    result.notes.push_back("Binlogs cannot be replayed on this backup: " +
-                           anchored.error().message);
-  }
+  if (!anchor)
+    result.notes.push_back("Binlogs cannot be replayed on this backup: " + anchor.error().message);
   return result;
 }
 

@@ -47,7 +47,9 @@ class Archive : public ::testing::Test {
   std::string back_up(int time) {
     BackupRecord backup{
         .stream = *repository.add(StreamRecord{}), .time = second(time), .position = {timeline, 1}};
-    EXPECT_TRUE(anchor_backup(directory.path(), binlog_name(file), UINT64_MAX, backup));
+    const auto anchor = find_anchor(directory.path(), binlog_name(file), UINT64_MAX);
+    EXPECT_TRUE(anchor);
+    if (anchor) anchor->apply_to(backup);
     EXPECT_TRUE(repository.add(backup));
     return backup.id();
   }
