@@ -20,6 +20,9 @@
 namespace skep::sim {
 namespace {
 
+/// Some effects may take half an hour, which is longer than a run has to converge.
+constexpr Duration kMaxInjectedHang{300'000};
+
 using namespace std::chrono_literals;
 using namespace agent;
 
@@ -362,7 +365,8 @@ void AgentProcess::execute_concurrently(ExecuteEffects request) {
     const bool fails = env_.inject(Fault::EffectFails);
     std::vector<EffectResult> results;
     if (!fails || env_.rng.percent(50)) results.push_back(machine_.execute(effect));
-    if (fails || (!results[0] && results[0].error().code == Code::TimedOut))
+    if (fails) return hang(request, std::min(*effect_deadline(effect), kMaxInjectedHang), run_id);
+    if (!results[0] && results[0].error().code == Code::TimedOut)
       return hang(request, *effect_deadline(effect), run_id);
     dispatch(EffectsCompleted{request.id, std::move(results)});
   });

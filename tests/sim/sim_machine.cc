@@ -286,7 +286,11 @@ void SimMachine::edit_by_hand() {
 
 void SimMachine::apply_runtime_quirk() {
   if (quirk_ != nullptr || !docker_.is_running()) return;
-  quirk_ = &runtime_quirks()[env_.rng.below(runtime_quirks().size())];
+  const Quirk& quirk = runtime_quirks()[env_.rng.below(runtime_quirks().size())];
+  // Nobody can change an account before the database exists.
+  const bool has_database = spec() && !spec()->galera.state_uuid.empty();
+  if (!has_database && std::ranges::count(quirk.reasons, Reason::AgentLockedOut) > 0) return;
+  quirk_ = &quirk;
   if (env_.trace.enabled()) env_.trace.log(node_.value, std::string(quirk_->name));
   quirk_->apply({host_, docker_});
   emit_container_events();

@@ -27,9 +27,11 @@ bool needs_node_in_config(const ActiveCondition& condition) {
   return condition.reason == Reason::OutageNodeNotInConfig;
 }
 
-/// Only the operator can clear the condition for data that is set aside.
+/// Only the operator can clear the condition for data that is set aside. The model of MariaDB has
+/// no rows, so it fails every comparison of them.
 bool should_be_resolved(const ActiveCondition& condition) {
   return condition.severity >= Severity::Warning &&
+         condition.reason != Reason::DataCheckIncomplete &&
          condition.reason != Reason::InconsistentDataSetAside &&
          condition.reason != Reason::InterruptedDataSetAside;
 }

@@ -174,8 +174,11 @@ std::string World::describe_coordinator() const {
     text += "\n    " + node.name.value + " " + std::string(protocol::to_string(node.stage)) + " " +
             node.activity + " " + node.condition_message;
   }
-  for (const auto& condition : view.verdict.conditions)
+  for (const auto& condition : view.verdict.conditions) {
     text += "\n    condition: " + condition.node.value + " " + condition.message;
+    for (const std::string& evidence : condition.explanation.evidence)
+      text += "\n      " + evidence;
+  }
   return text;
 }
 

@@ -25,11 +25,14 @@ class DrainedBeforeStop : public Checker {
       if (!calm || !world.is_writable(stopped)) continue;
       ++check_count_;
       for (const auto& [node, machine] : world.machines) {
+        // After a change to `client.publish: false`, a proxy may still await its removal.
+        if (machine->spec() && !machine->spec()->is_published()) continue;
         for (const auto* port : {&machine->proxy().writer, &machine->proxy().reader}) {
           const std::vector<NodeId> targets = proxy_targets(*port);
           if (node == stopped ? !targets.empty() : std::ranges::count(targets, stopped) > 0)
-            return stopped.value + " was ordered to stop before the proxy on " + node.value +
-                   " was drained";
+            return stopped.value + " was ordered to stop before the " +
+                   (port == &machine->proxy().writer ? "writer" : "reader") + " port on " +
+                   node.value + " was drained";
         }
       }
     }
