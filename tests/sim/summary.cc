@@ -32,6 +32,13 @@ bool reached(const Counts& counts, const std::string& name) {
   return found != counts.end() && found->second > 0;
 }
 
+/// Returns false for an invariant that only runs with particular options can exercise.
+bool can_exercise(std::string_view invariant, const Options& options) {
+  if (invariant == "safe-replacement") return options.standby;
+  if (invariant == "safe-ejection") return options.max_nodes > 3;
+  return true;
+}
+
 void print(const char* title, const Counts& counts) {
   std::printf("%s:", title);
   for (const auto& [name, count] : counts) {
@@ -54,8 +61,8 @@ std::vector<std::string> coverage_gaps(const Statistics& stats, const CommandLin
   if (options.standby) {
     for (const char* event : {"standby_took_over", "service_stepped_down", "machine_powered_off"})
       require(stats.ledger_events, "event", event);
-    for (const char* name :
-         {"single-bootstrap", "term-fencing", "no-lost-commits", "no-extra-machines"})
+    for (const char* name : {"single-bootstrap", "term-fencing", "no-lost-commits",
+                             "no-extra-machines", "safe-replacement"})
       require(stats.checks, "invariant", name);
     return gaps;
   }
@@ -64,12 +71,11 @@ std::vector<std::string> coverage_gaps(const Statistics& stats, const CommandLin
     // Some invariants have nothing to check without a particular fault.
     if (!options.faults.disabled.empty()) break;
     if (!many && checker->is_rarely_exercised()) continue;
-    require(stats.checks, "invariant", checker->name());
+    if (can_exercise(checker->name(), options)) require(stats.checks, "invariant", checker->name());
   }
   if (!many) return gaps;
-  for (const std::string& fault : all_fault_names()) {
-    if (!contains(options.faults.disabled, fault)) require(stats.faults, "fault", fault);
-  }
+  for (const std::string& fault : possible_faults(options.faults))
+    require(stats.faults, "fault", fault);
   for (const Quirk& quirk : initial_quirks()) require(stats.quirks, "host quirk", quirk.name);
   for (const ReasonCode gate : kRequiredGates) require(stats.closed_gates, "gate", to_string(gate));
   for (const Change& change : all_changes()) {

@@ -113,6 +113,11 @@ void adjust_for_operations(FaultProfile& profile, Rng& rng, const FaultOptions& 
   }
 }
 
+bool is_possible(Fault fault, const FaultOptions& options) {
+  const bool needs_boost = fault >= Fault::ConsulDamaged;
+  return !is_listed(options.disabled, fault) && (!needs_boost || is_listed(options.boosted, fault));
+}
+
 }  // namespace
 
 std::string_view fault_name(Fault fault) {
@@ -122,6 +127,14 @@ std::string_view fault_name(Fault fault) {
 std::vector<std::string> all_fault_names() {
   std::vector<std::string> names;
   for (const Row& row : kTable) names.emplace_back(row.name);
+  return names;
+}
+
+std::vector<std::string> possible_faults(const FaultOptions& options) {
+  std::vector<std::string> names;
+  for (const Row& row : kTable) {
+    if (is_possible(row.fault, options)) names.emplace_back(row.name);
+  }
   return names;
 }
 
@@ -151,9 +164,8 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
     const bool enabled = source.percent(enable_percent) && !fault_free;
     const bool is_boosted = is_listed(options.boosted, row.fault);
     const bool other_command = row.fault >= Fault::TakenDown || row.fault == Fault::SecondOperator;
-    if ((!enabled && !is_boosted) || is_listed(options.disabled, row.fault)) continue;
+    if ((!enabled && !is_boosted) || !is_possible(row.fault, options)) continue;
     if (options.bring_up && other_command) continue;
-    if (row.fault >= Fault::ConsulDamaged && !is_boosted) continue;
     profile.rates[static_cast<std::size_t>(row.fault)] = is_boosted ? row.min_period : rate;
   }
   // These faults need a running cluster and therefore a long run. Keep such runs rare.

@@ -116,6 +116,9 @@ struct FaultOptions {
   bool bring_up = false;  ///< Simulate one bring-up and no other command.
 };
 
+/// Returns the names of the faults that a run with these options may inject.
+std::vector<std::string> possible_faults(const FaultOptions& options);
+
 /// Draws a profile that satisfies `options`.
 FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options);
 
