@@ -72,6 +72,10 @@ bool apply_option(const std::string& name, const std::string& value, CommandLine
     command.regressions_file = value;
     return true;
   }
+  if (name == "--safe-stops") {
+    command.safe_stops_file = value;
+    return true;
+  }
   if (name == "--only") {
     if (!parse_fault_list(value, profile.boosted)) return false;
     profile.disabled = all_fault_names();
@@ -105,6 +109,7 @@ Options:
   --swarm KIND         native or classic (default: classic for every fifth seed)
   --jobs N             Number of worker processes (default: 1)
   --regressions FILE   Replay the seeds in FILE before the N runs
+  --safe-stops FILE    Accept it if one of the runs in FILE does not converge
   --trace              Print every event of a replayed run
 
 Fault profile:
@@ -171,7 +176,7 @@ std::string to_arguments(const Options& options) {
   return text;
 }
 
-Result<std::vector<Options>> read_regressions(const std::string& path, const Options& defaults) {
+Result<std::vector<Options>> read_runs(const std::string& path, const Options& defaults) {
   std::ifstream file(path);
   if (!file) return Error{Code::Invalid, "cannot read " + path};
   std::vector<Options> runs;
@@ -181,7 +186,6 @@ Result<std::vector<Options>> read_regressions(const std::string& path, const Opt
     const auto command = parse_command_line(split_fields("--seed " + entry), {.options = defaults});
     if (!command) return Error{Code::Invalid, "invalid line: " + line}.within(path);
     runs.push_back(command->options);
-    if (!runs.back().swarm) runs.back().swarm = protocol::SwarmKind::Native;
   }
   return runs;
 }

@@ -1,4 +1,4 @@
-// The command line of `sim`, and the file of regression seeds, which uses the same options.
+// The command line of `sim`, and the files of seeds, which use the same options.
 
 #pragma once
 
@@ -19,6 +19,7 @@ struct CommandLine {
   std::uint64_t runs = 0;  ///< 0 means a replay of the single run `options.seed`.
   std::size_t jobs = 1;
   std::string regressions_file;
+  std::string safe_stops_file;
   bool trace = false;
   bool expect_failure = false;
 };
@@ -32,7 +33,7 @@ std::string to_arguments(const Options& options);
 
 /// Reads lines of the form "SEED [OPTION...] # comment". A line's options are added to `defaults`.
 /// Fails if the file cannot be read or a line is malformed.
-Result<std::vector<Options>> read_regressions(const std::string& path, const Options& defaults);
+Result<std::vector<Options>> read_runs(const std::string& path, const Options& defaults);
 
 extern const char* const kUsage;
 

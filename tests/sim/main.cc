@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cinttypes>
 #include <cstdio>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -61,9 +62,10 @@ Result<Batch> make_batch(const CommandLine& command) {
     return batch;
   }
   if (!command.regressions_file.empty() && !command.expect_failure && !command.options.standby) {
-    auto regressions = read_regressions(command.regressions_file, command.options);
+    auto regressions = read_runs(command.regressions_file, command.options);
     if (!regressions) return std::move(regressions).error();
     batch.runs = std::move(*regressions);
+    for (Options& run : batch.runs) run.swarm = run.swarm.value_or(protocol::SwarmKind::Native);
   }
   for (std::uint64_t i = 0; i < command.runs; ++i) {
     batch.runs.emplace_back(command.options).seed += i;
@@ -71,17 +73,27 @@ Result<Batch> make_batch(const CommandLine& command) {
   return batch;
 }
 
+/// Returns the arguments of the runs that are known not to converge.
+Result<std::set<std::string>> read_safe_stops(const CommandLine& command) {
+  std::set<std::string> arguments;
+  if (command.safe_stops_file.empty()) return arguments;
+  ASSIGN_OR_RETURN(const auto runs, read_runs(command.safe_stops_file, {}));
+  for (const Options& run : runs) arguments.insert(to_arguments(run));
+  return arguments;
+}
+
 int simulate_batch(CommandLine command) {
   if (!command.has_seed) command.options.seed = SystemRandom().next() >> 16U;
   const auto batch = make_batch(command);
-  if (!batch) {
-    std::fprintf(stderr, "sim: %s\n", batch.error().message.c_str());
+  const auto safe_stops = read_safe_stops(command);
+  if (!batch || !safe_stops) {
+    std::fprintf(stderr, "sim: %s\n", (batch ? safe_stops.error() : batch.error()).message.c_str());
     return kUsageError;
   }
   std::printf("first seed %" PRIu64 "\n", command.options.seed);
   std::fflush(stdout);
   const auto start = std::chrono::steady_clock::now();
-  const BatchResult result = run_batch(*batch);
+  BatchResult result = run_batch(*batch);
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
 
   if (command.expect_failure) {
@@ -93,6 +105,10 @@ int simulate_batch(CommandLine command) {
     print_violation(batch->runs[first.index], first.violation);
     return 0;
   }
+  const std::size_t skipped = std::erase_if(result.failures, [&](const FailedRun& run) {
+    return run.violation.invariant == "convergence" &&
+           safe_stops->contains(to_arguments(batch->runs[run.index]));
+  });
   // Failures in one batch usually share a cause, so only the first is shrunk.
   for (const FailedRun& run : result.failures) {
     print_failure(batch->runs[run.index], run.violation, &run == result.failures.data());
@@ -103,8 +119,9 @@ int simulate_batch(CommandLine command) {
   if (result.worker_crashed) problems.emplace_back("a worker crashed");
   for (const std::string& problem : problems) std::printf("FAILED %s\n", problem.c_str());
   const std::size_t failed = result.failures.size() + problems.size();
-  std::printf("%" PRIu64 " passed, %zu failed\n", result.stats.runs - result.failures.size(),
-              failed);
+  const std::string known = skipped > 0 ? ", " + std::to_string(skipped) + " skipped" : "";
+  std::printf("%" PRIu64 " passed, %zu failed%s\n",
+              result.stats.runs - result.failures.size() - skipped, failed, known.c_str());
   return failed == 0 ? 0 : 1;
 }
 
