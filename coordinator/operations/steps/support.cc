@@ -107,6 +107,8 @@ std::optional<Error> find_stall(const StepInput& input, const NodeState& node) {
 }
 
 std::optional<Outcome> await_serving(const StepInput& input) {
+  if (input.state.has(fact::kDown) && !input.request.brings_up())
+    return Blocked{require_running_cluster(input).error()};
   if (input.node == nullptr || input.state.has(fact::kTask.of(input.name))) return std::nullopt;
   if (is_known_serving(input, *input.node)) return std::nullopt;
   if (auto stall = find_stall(input, *input.node)) return Failed{std::move(*stall)};

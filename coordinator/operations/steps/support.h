@@ -22,7 +22,8 @@ bool has_waited_too_long(const StepInput& input);
 std::optional<Error> find_stall(const StepInput& input, const NodeState& node);
 
 /// Returns nullopt if the step's node is serving, has its task already, or has been removed.
-/// Otherwise returns Wait, or Failed once the node has stalled.
+/// Otherwise returns Wait, or Failed once the node has stalled. Returns Blocked if `skep down` has
+/// stopped the cluster and this command does not start it.
 std::optional<Outcome> await_serving(const StepInput& input);
 
 /// Returns nullopt unless `skep down` has stopped the cluster. Otherwise returns Wait if this

@@ -125,6 +125,18 @@ TEST_F(RolloutTest, UpgradeTakesABackupFirstAndStopsIfThatFails) {
               ElementsAre(ValidateSettings, CheckUpgrade, BackupJob, Drain, UpgradeTables));
 }
 
+TEST_F(RolloutTest, ResumingOnAStoppedClusterAsksForUp) {
+  harness.config().backup.enabled = true;
+  galera.series = "11.8";
+  harness.agent(1).endless_tasks = {BackupJob};
+  harness.run(UpRequest{}, 1min);
+  harness.down();
+  EXPECT_EQ(run(OperateRequest{.token = "resume"}), Reason::ClusterStopped);
+  harness.agent(1).endless_tasks = {};
+  EXPECT_EQ(upgrade(), Reason::None);
+  EXPECT_THAT(specs(&GaleraSpec::series), Each("11.8"));
+}
+
 TEST_F(RolloutTest, UncleanShutdownStopsTheUpgrade) {
   harness.agent(1).stops_cleanly = false;
   EXPECT_EQ(upgrade(), Reason::UncleanShutdown);
