@@ -72,7 +72,8 @@ std::optional<RunSql> EventScheduler::next(const protocol::NodeSpec& spec, const
     starting_ = false;
   }
   if (awaiting_ != Awaiting::Nothing) return std::nullopt;
-  if (must_stop && snapshot.record.version > 0) {
+  // A restarted agent needs the record to know the writer, but not to know that its member is out.
+  if (must_stop && (snapshot.record.version > 0 || is_down)) {
     if (now < next_stop_) return std::nullopt;
     awaiting_ = Awaiting::Stop;
     // After a failover, a run that was frozen or cut off may be one that the successor repeats.

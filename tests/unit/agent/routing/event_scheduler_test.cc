@@ -58,6 +58,16 @@ TEST_F(EventSchedulerTest, AMemberThatWasCutOffComesBackWithoutIt) {
   EXPECT_EQ(running(), "sw2");
 }
 
+TEST_F(EventSchedulerTest, AnAgentThatStartsWhileItsMemberIsCutOffStopsIt) {
+  nodes[0].router = {};
+  nodes[0].cannot_reach = {1, 2};
+  install_view({1, 2});
+  send_spec();
+  run(12s);
+  EXPECT_EQ(running(), "sw2");
+  EXPECT_FALSE(nodes[0].member.runs_events);
+}
+
 TEST_F(EventSchedulerTest, StaysOnAFormerWriterWhoseAgentIsDown) {
   nodes[0].agent_is_down = true;
   switch_to_sw2();
