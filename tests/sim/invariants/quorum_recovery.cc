@@ -12,33 +12,33 @@ class QuorumRecoveryOrder : public Checker {
   bool is_rarely_exercised() const override { return true; }
 
   std::string check(const WorldState& world) override {
-    std::string violation;
-    for (const coordinator::Ledger* ledger : world.coordinator.ledgers()) {
-      if (!ledger->has(coordinator::fact::kQuorumRecovery)) continue;
-      violation = check_against(world, *ledger);
-      if (violation.empty()) break;  // With two copies, the nodes may have followed either.
+    for (const auto& [node, machine] : world.machines) {
+      std::string violation;
+      for (const coordinator::Ledger* ledger : world.coordinator.ledgers()) {
+        if (!ledger->has(coordinator::fact::kQuorumRecovery)) continue;
+        violation = check_against(*ledger, node, *machine);
+        if (violation.empty()) break;  // With two copies, each node may have followed either.
+      }
+      if (!violation.empty()) return violation;
     }
-    return violation;
+    return "";
   }
 
  private:
-  std::string check_against(const WorldState& world, const coordinator::Ledger& ledger) {
-    const auto request = ledger.facts().find(coordinator::fact::kQuorumRecovery);
-    const std::string number = std::to_string(request->epoch);
-    const std::string& survivor = request->survivor.value;
-    const Epoch known = ledger.get(coordinator::fact::kSwarmForcedEpoch);
-    for (const auto& [node, machine] : world.machines) {
-      const std::string marker = machine->file("/var/lib/skep/swarm.quorum-recovery").value_or("");
-      if (!marker.starts_with(number + " ")) continue;
-      ++check_count_;
-      const bool rejoined = marker == number + " rejoined\n";
-      if (!rejoined && node.value != survivor) {
-        return node.value + " forced a new swarm, but " + survivor + " is the chosen survivor";
-      }
-      if (rejoined && known != request->epoch) {
-        return node.value + " rejoined before the ledger recorded the forced swarm";
-      }
+  std::string check_against(const coordinator::Ledger& ledger, const NodeId& node,
+                            const SimMachine& machine) {
+    const auto& request = ledger.get(coordinator::fact::kQuorumRecovery);
+    const std::string number = std::to_string(request.epoch);
+    const std::string marker = machine.file("/var/lib/skep/swarm.quorum-recovery").value_or("");
+    if (!marker.starts_with(number + " ")) return "";
+    ++check_count_;
+    const bool rejoined = marker == number + " rejoined\n";
+    if (!rejoined && node != request.survivor) {
+      return node.value + " forced a new swarm, but " + request.survivor.value +
+             " is the chosen survivor";
     }
+    if (rejoined && ledger.get(coordinator::fact::kSwarmForcedEpoch) != request.epoch)
+      return node.value + " rejoined before the ledger recorded the forced swarm";
     return "";
   }
 };
