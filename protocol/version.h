@@ -7,7 +7,7 @@
 namespace skep::protocol {
 
 constexpr std::uint32_t kVersionMajor = 2;
-constexpr std::uint32_t kVersionMinor = 1;
+constexpr std::uint32_t kVersionMinor = 2;
 
 /// Returns a version as it is encoded in an envelope.
 constexpr std::uint32_t make_version(std::uint32_t major, std::uint32_t minor) {

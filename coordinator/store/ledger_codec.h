@@ -18,8 +18,8 @@
 
 namespace skep::coordinator {
 
-/// The format version of ledger.db and of state exports. Skep 0.1 wrote version 1, and 1.0 wrote 2.
-inline constexpr int kLedgerFormat = 3;
+/// The format version of ledger.db and of state exports. Skep 1.0 wrote 2, and 1.1 wrote 3.
+inline constexpr int kLedgerFormat = 4;
 inline constexpr int kOldestLedgerFormat = 2;
 
 /// Fails with Code::Refused, and Reason::LedgerFormatTooOld or Reason::LedgerFormatTooNew, unless

@@ -23,16 +23,7 @@ constexpr std::size_t kKindOffset = 4;
 
 /// A peer of the previous minor version neither sends nor understands the fields added since.
 protocol::Message without_new_fields(protocol::Message message) {
-  static_assert(protocol::kVersionMinor == 1, "list the fields of the new minor version instead");
-  if (auto* health = std::get_if<protocol::Health>(&message)) {
-    health->failing_probes.clear();
-    health->ledger = {};
-    health->instance = {};
-  }
-  if (auto* assign = std::get_if<protocol::Assign>(&message)) {
-    assign->spec.galera.has_unique_rows = false;
-    assign->spec.endpoint.differing.clear();
-  }
+  static_assert(protocol::kVersionMinor == 2, "list the fields of the new minor version instead");
   return message;
 }
 

@@ -1,7 +1,7 @@
 // The file format of `skep state export` and `import`. It holds the ledger (the coordinator's
 // database), the cluster's secrets and its certificate authorities.
 //
-//   skep state 3 LENGTH        3 is kLedgerFormat
+//   skep state 4 LENGTH        4 is kLedgerFormat
 //   {...}                      LENGTH bytes of JSON
 //   sha256 HEX                 checksum of the two lines above, including their newlines
 

@@ -107,7 +107,7 @@ TEST(Codec, RejectsIncompatibleVersions) {
     ASSERT_FALSE(decoded);
     EXPECT_EQ(decoded.error().code, Code::NotFound);
     EXPECT_EQ(decoded.error().reason, Reason::ProtocolVersionUnsupported);
-    EXPECT_THAT(decoded.error().message, HasSubstr("is not compatible with version 2.1"));
+    EXPECT_THAT(decoded.error().message, HasSubstr("is not compatible with version 2.2"));
   }
 }
 

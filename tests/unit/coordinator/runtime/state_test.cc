@@ -13,6 +13,7 @@
 #include "common/random.h"
 #include "coordinator/runtime/state/transfer.h"
 #include "coordinator/store/identity.h"
+#include "coordinator/store/ledger_codec.h"
 
 namespace skep::coordinator {
 namespace state_test {
@@ -72,14 +73,16 @@ TEST(StateFileTest, RejectsAnyChangedByte) {
 }
 
 TEST(StateFileTest, RefusesOtherFormatVersions) {
-  const auto error_with = [](const char* version) {
+  const auto error_with = [](int format) {
+    const std::string current = " " + std::to_string(kLedgerFormat) + " ";
     std::string text = encode(sample_state());
-    return decode_state(text.replace(text.find(" 3 "), 3, version)).error();
+    text.replace(text.find(current), current.size(), " " + std::to_string(format) + " ");
+    return decode_state(text).error();
   };
-  EXPECT_EQ(error_with(" 4 ").code, Code::Refused);
-  EXPECT_EQ(error_with(" 4 ").reason, Reason::LedgerFormatTooNew);
-  EXPECT_EQ(error_with(" 1 ").reason, Reason::LedgerFormatTooOld);
-  EXPECT_THAT(error_with(" 1 ").message, HasSubstr("Skep 0.1"));
+  EXPECT_EQ(error_with(kLedgerFormat + 1).code, Code::Refused);
+  EXPECT_EQ(error_with(kLedgerFormat + 1).reason, Reason::LedgerFormatTooNew);
+  EXPECT_EQ(error_with(1).reason, Reason::LedgerFormatTooOld);
+  EXPECT_THAT(error_with(1).message, HasSubstr("Skep 0.1"));
 }
 
 TEST(StateFileTest, RefusesAMalformedValueDespiteAValidChecksum) {
