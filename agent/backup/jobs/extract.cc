@@ -130,7 +130,7 @@ Result<void> copy_database(const JobContext& job, RestoredCopy& copy) {
   ASSIGN_OR_RETURN(const auto extraction, isolate_database(copy, job.request.database));
   RETURN_IF_ERROR(copy.scratch->check_fits(extraction.size));
   copy.result.tables = extraction.tables;
-  copy.result.notes = extraction.notes;
+  std::ranges::copy(extraction.notes, std::back_inserter(copy.result.notes));
 
   const std::string database = "DATABASE " + quote_identifier(job.request.as_name);
   RETURN_IF_ERROR(run_on_member(job, "CREATE " + database + " COLLATE " +

@@ -1,6 +1,8 @@
 #include "agent/backup/jobs/relay_replay.h"
 
-#include <algorithm>
+#include <fmt/format.h>
+
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <future>
@@ -8,88 +10,77 @@
 
 #include "agent/backup/archive/replay.h"
 #include "agent/backup/binlog/event_reader.h"
+#include "agent/backup/plan/replay_status.h"
 #include "agent/backup/repository/pipe_io.h"
-#include "common/reasons/backup.h"
+#include "common/files.h"
 #include "common/spawn.h"
 #include "common/sql.h"
-#include "common/strings.h"
 
 namespace skep::backup {
 namespace {
 
 constexpr Bytes kRelayLogSize = mib(64);
 constexpr Bytes kRelayBufferSize = kib(256);
-constexpr const char* kRelayLogName = "relay.000001";
-
-/// Waits up to ten seconds for the replication threads to become idle, and then shows their status.
-/// Waiting in the server is much cheaper than starting a client for each check.
-constexpr const char* kAwaitReplay = R"(
-DELIMITER //
-BEGIN NOT ATOMIC waiting: FOR i IN 1..500 DO
-  DO SLEEP(0.02);
-  IF NOT EXISTS (SELECT 1 FROM information_schema.processlist
-                 WHERE command IN ('Slave_SQL', 'Slave_worker')
-                 AND IFNULL(state, '') NOT RLIKE 'has read all|Waiting for work') THEN LEAVE waiting; END IF;
-END FOR; END //
-SHOW SLAVE STATUS //
-SELECT @@gtid_slave_pos)";
 
 constexpr const char* kSelectLoginPlugins = R"(
 SELECT PLUGIN_NAME, MIN(PLUGIN_LIBRARY) FROM information_schema.ALL_PLUGINS
 WHERE PLUGIN_TYPE = 'AUTHENTICATION' GROUP BY PLUGIN_NAME HAVING SUM(PLUGIN_STATUS = 'ACTIVE') = 0)";
 
-// Columns of SHOW SLAVE STATUS.
-constexpr std::size_t kRelayLogFile = 7;
-constexpr std::size_t kRelayLogPos = 8;
-constexpr std::size_t kSlaveSqlRunning = 11;
-constexpr std::size_t kLastError = 19;
+/// Has the server apply one relay log after the other.
+struct RelayApplier {
+  ScratchServer& server;
+  std::string directory;  // Of the relay log.
+  unsigned threads;
+  std::function<void()> on_progress;
+  std::optional<protocol::Gtid>& last_applied;
 
-Error replay_failed(ScratchServer& server, const std::string& cause) {
-  Error error{Code::Corrupt,
-              "an archived transaction cannot be applied to the backup",
-              Reason::ReplayFailed,
-              {.cause = "The live data was not changed.",
-               .evidence = {truncated(first_line(cause), 400)},
-               .fix = {"Take a new backup with `skep backup create`.",
-                       "To restore, name a later backup, or stop earlier with --to-gtid."}}};
-  // The rest of the message quotes the statement, which can contain a password.
-  std::string& line = error.explanation.evidence.front();
-  line.resize(std::min(line.size(), line.find(" Query: ")));
-  ASSIGN_OR_RETURN(const auto applied, server.query("SELECT @@gtid_slave_pos"));
-  for (const SqlRow& row : applied) {
-    error.explanation.evidence.push_back("last GTID applied: " + join(row, ""));
+  std::string path() const { return directory + "/" + std::string(kRelayLogName); }
+
+  /// Leaves the replication threads stopped, unless it fails.
+  Result<void> apply(const RelayLog& relay) const {
+    const bool is_parallel = threads > 1 && relay.has_one_domain();
+    // Without the name of a source's log, parallel replication crashes the server (11.8.10).
+    RETURN_IF_ERROR(query(fmt::format(
+        "SET GLOBAL slave_parallel_threads={}; CHANGE MASTER TO MASTER_LOG_FILE='none.000001',"
+        " MASTER_LOG_POS=4, RELAY_LOG_FILE='{}', RELAY_LOG_POS=4",
+        is_parallel ? threads : 0, kRelayLogName)));
+    const auto applied = run_threads(relay, is_parallel);
+    const std::uint64_t offset = applied ? relay.size : committed_offset();
+    if (const auto gtid = relay.cluster_gtid_before(offset)) last_applied = gtid;
+    if (applied) return {};
+    return explain_replay_failure(applied.error(), relay.gtid_from(offset), last_applied);
   }
-  return error;
-}
 
-struct RelayLog {
-  std::uint64_t size = 0;
-  std::string last_gtid{};
-  bool is_last = false;  // The input has ended, possibly within a transaction.
-};
-
-/// Applies the relay log, and leaves the replication threads stopped.
-Result<void> apply_relay_log(ScratchServer& server, const RelayLog& relay) {
-  // Without the name of a source's log, parallel replication crashes the server (MariaDB 11.8.10).
-  std::string start =
-      "CHANGE MASTER TO MASTER_LOG_FILE='none.000001', MASTER_LOG_POS=4, RELAY_LOG_FILE='" +
-      std::string(kRelayLogName) + "', RELAY_LOG_POS=4; START SLAVE SQL_THREAD;";
-  while (true) {
-    ASSIGN_OR_RETURN(const auto rows, server.query(std::exchange(start, "") + kAwaitReplay));
-    const SqlRow status = rows.empty() ? SqlRow{} : rows.front();
-    if (status.size() <= kLastError) return replay_failed(server, "no replication status");
-    if (status[kSlaveSqlRunning] != "Yes") return replay_failed(server, status[kLastError]);
-    const bool is_read = status[kRelayLogFile] != kRelayLogName ||
-                         status[kRelayLogPos] == std::to_string(relay.size);
-    // STOP SLAVE would drop the transactions that still wait for a worker.
-    const bool is_applied =
-        relay.last_gtid.empty() || contains(split(join(rows.back(), ""), ','), relay.last_gtid);
-    if (is_read && is_applied) {
-      RETURN_IF_ERROR(server.query("STOP SLAVE"));
-      return {};
+  Result<void> run_threads(const RelayLog& relay, bool is_parallel) const {
+    using enum ReplayStallDetector::Verdict;
+    const SystemClock clock;
+    ReplayStallDetector detector(is_parallel, clock.now().tick);
+    for (std::string start = "START SLAVE SQL_THREAD;";; start.clear()) {
+      ASSIGN_OR_RETURN(const auto rows, query(start + std::string(replay_status_query())));
+      const ReplayStatus status = parse_replay_status(rows);
+      if (!status.is_running) return replay_rejected(status);
+      const auto verdict = detector.judge(status, clock.now().tick);
+      if (verdict == Working) on_progress();
+      if (status.has_applied(relay)) break;
+      if (verdict == Stalled) return replay_stalled(status);
     }
+    RETURN_IF_ERROR(query("STOP SLAVE"));
+    return {};
   }
-}
+
+  /// None of these statements takes long, so a server that does not answer has stalled.
+  Result<std::vector<SqlRow>> query(const std::string& sql) const {
+    auto rows = std::async(std::launch::async, [&] { return server.query(sql); });
+    if (rows.wait_for(kReplayStallLimit) == std::future_status::ready) return rows.get();
+    server.kill();
+    return replay_stalled({.states = {"the server does not answer"}});
+  }
+
+  std::uint64_t committed_offset() const {
+    return parse_relay_log_info(
+        read_file(directory + "/relay.info", kib(4)).value_or("").value_or(""));
+  }
+};
 
 /// Writes transactions until the file reaches kRelayLogSize. `format` is the format description
 /// event that is in force.
@@ -105,7 +96,7 @@ Result<RelayLog> write_relay_log(binlog::EventReader& reader, std::string& forma
     if (!event) break;
     if (event->type == binlog::EventType::Gtid && relay.size >= kRelayLogSize.count) break;
     if (event->type == binlog::EventType::Gtid)
-      relay.last_gtid = to_string(binlog::decode_gtid(*event));
+      relay.transactions.push_back({binlog::decode_gtid(*event), relay.size});
     const bool is_format = event->type == binlog::EventType::FormatDescription;
     if (is_format) format.clear();
     relay.size += event->size;
@@ -124,7 +115,7 @@ Result<RelayLog> write_relay_log(binlog::EventReader& reader, std::string& forma
 /// Applies the binlog from `pipe` in parts, each while the next is downloaded. The last part is
 /// applied only if `is_complete`.
 Result<void> apply_binlog(int pipe, const std::function<bool()>& is_complete,
-                          const std::string& path, ScratchServer& server) {
+                          const RelayApplier& applier) {
   binlog::EventReader reader([pipe](std::uint64_t, std::span<char> into) -> Result<std::size_t> {
     const auto size = TEMP_FAILURE_RETRY(::read(pipe, into.data(), into.size()));
     if (size < 0) return errno_error("read the binlog");
@@ -132,16 +123,17 @@ Result<void> apply_binlog(int pipe, const std::function<bool()>& is_complete,
   });
   ASSIGN_OR_RETURN(const auto started, reader.read_format());
   std::string format = reader.format();
+  const std::string path = applier.path();
   const std::string next_path = path + ".next";
   std::future<Result<void>> applying;
   const auto await_previous = [&] { return applying.valid() ? applying.get() : Result<void>{}; };
   for (bool more = started; more;) {
-    ASSIGN_OR_RETURN(const auto relay, write_relay_log(reader, format, next_path));
+    ASSIGN_OR_RETURN(auto relay, write_relay_log(reader, format, next_path));
     RETURN_IF_ERROR(await_previous());
     more = !relay.is_last;
     if (!more && !is_complete()) break;
     if (::rename(next_path.c_str(), path.c_str()) != 0) return errno_error(path);
-    applying = std::async(std::launch::async, apply_relay_log, std::ref(server), relay);
+    applying = std::async(std::launch::async, &RelayApplier::apply, &applier, std::move(relay));
   }
   return await_previous();
 }
@@ -174,11 +166,10 @@ Result<void> uninstall_unused_plugins(ScratchServer& server,
 
 }  // namespace
 
-std::vector<std::string> replay_server_options(unsigned threads) {
+std::vector<std::string> replay_server_options() {
   // A server skips the events that have its own ID.
   return {"--server-id=4294967295",
-          // They commit in the order of the binlog, and repeat a transaction that conflicts.
-          "--slave-parallel-threads=" + std::to_string(threads > 1 ? threads : 0),
+          // Workers commit in the order of the binlog, and repeat a transaction that conflicts.
           "--slave-parallel-mode=optimistic", "--slave-parallel-max-queued=4M",
           "--relay-log=/tmp/relay", "--relay-log-purge=OFF",
           "--relay-log-info-file=/tmp/relay.info", "--master-info-file=/tmp/master.info",
@@ -186,23 +177,29 @@ std::vector<std::string> replay_server_options(unsigned threads) {
 }
 
 Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan,
-                                  const ScratchDirectory& scratch, ScratchServer& server) {
+                                  const ReplayTarget& target) {
+  ScratchServer& server = target.server;
   // This leaves the first relay log listed but closed, so that it can be replaced.
   RETURN_IF_ERROR(server.query(
       "SET GLOBAL gtid_slave_pos=''; CHANGE MASTER TO MASTER_HOST='none', MASTER_USE_GTID=no;"
       "FLUSH RELAY LOGS"));
   ASSIGN_OR_RETURN(const auto plugins, install_login_plugins(server));
+  std::atomic<Bytes> downloaded;
+  const auto report = [&, total = plan.binlog_size()] {
+    job.progress("replaying", downloaded, total);
+  };
   ASSIGN_OR_RETURN(auto pipe, make_bulk_pipe());
   const std::shared_future written =
       std::async(std::launch::async, [&] {
         const Descriptor output = std::move(pipe.write);
-        return write_replay(job.repository, plan, output.get(), [&](Bytes done, Bytes total) {
-          job.progress("replaying", done, total);
+        return write_replay(job.repository, plan, output.get(), [&](Bytes done, Bytes) {
+          downloaded = done;
+          report();
         });
       }).share();
   const auto applied = apply_binlog(
       pipe.read.get(), [&] { return written.get().value_or(0) > 0; },
-      scratch.temporary() + "/" + kRelayLogName, server);
+      {server, target.scratch.temporary(), target.threads, report, target.last_applied});
   pipe.read.close();
   written.wait();
   RETURN_IF_ERROR(applied);

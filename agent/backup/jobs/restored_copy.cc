@@ -1,6 +1,7 @@
 #include "agent/backup/jobs/restored_copy.h"
 
 #include <thread>
+#include <utility>
 
 #include "agent/backup/jobs/relay_replay.h"
 #include "agent/backup/plan/backup_files.h"
@@ -10,6 +11,7 @@
 #include "agent/backup/repository/pipe_io.h"
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/log.h"
 #include "common/processes.h"
 #include "common/reasons/backup.h"
 #include "common/strings.h"
@@ -19,6 +21,17 @@ namespace {
 
 /// For the scratch server's temporary tablespace and relay log.
 constexpr Bytes kServerFilesSize = mib(96);
+
+/// Returns a row for each table that is partitioned by SYSTEM_TIME. Parallel workers deadlock when
+/// one of them adds a partition to it, so trying would only cost a second download. This opens only
+/// versioned tables, because opening a view can call an application's function.
+constexpr std::string_view kFindHistoryPartitions = R"(
+DELIMITER //
+FOR t IN (SELECT table_schema, table_name FROM information_schema.tables
+          WHERE table_type = 'SYSTEM VERSIONED') DO
+  SELECT 1 FROM information_schema.partitions WHERE table_schema = t.table_schema
+    AND table_name = t.table_name AND partition_method = 'SYSTEM_TIME' LIMIT 1;
+END FOR)";
 
 Bytes available_memory() {
   const std::string text = read_file("/proc/meminfo").value_or("").value_or("");
@@ -83,12 +96,33 @@ Result<std::uint64_t> run_table_checks(RestoredCopy& copy) {
   return tables->size();
 }
 
+/// Returns how many threads should replay on the copy.
+Result<unsigned> start_replay_server(const JobContext& job, const RestorePlan& plan,
+                                     RestoredCopy& copy) {
+  job.progress("replaying", {}, {});
+  // From any other position, the replay would skip or repeat transactions.
+  RETURN_IF_ERROR(check_position(copy, plan.backup));
+  if (auto started = copy.start_server(); !started) return copy.scratch->explain(started.error());
+  const auto partitioned = copy.server.value().query(kFindHistoryPartitions);
+  return partitioned && !partitioned->empty() ? 1 : copy.sizes.threads;
+}
+
+Result<void> replay_on_copy(const JobContext& job, const RestorePlan& plan, RestoredCopy& copy,
+                            unsigned threads) {
+  const auto replayed =
+      replay_plan(job, plan, {*copy.scratch, copy.server.value(), threads, copy.last_applied});
+  if (!replayed) return copy.scratch->explain(replayed.error());
+  copy.result.transactions = *replayed;
+  copy.result.gtid = plan.gtid;
+  copy.result.time = plan.time;
+  return {};
+}
+
 }  // namespace
 
 Result<void> RestoredCopy::start_server() {
   if (server) return {};
-  ASSIGN_OR_RETURN(
-      server, ScratchServer::start(*container, *scratch, replay_server_options(sizes.threads)));
+  ASSIGN_OR_RETURN(server, ScratchServer::start(*container, *scratch, replay_server_options()));
   return {};
 }
 
@@ -124,16 +158,21 @@ Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan
 
 Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, RestoredCopy& copy) {
   if (plan.segments.empty()) return {};
-  job.progress("replaying", {}, {});
-  // From any other position, the replay would skip or repeat transactions.
-  RETURN_IF_ERROR(check_position(copy, plan.backup));
-  if (auto started = copy.start_server(); !started) return copy.scratch->explain(started.error());
-  const auto replayed = replay_plan(job, plan, *copy.scratch, copy.server.value());
-  if (!replayed) return copy.scratch->explain(replayed.error());
-  copy.result.transactions = *replayed;
-  copy.result.gtid = plan.gtid;
-  copy.result.time = plan.time;
-  return {};
+  ASSIGN_OR_RETURN(const unsigned threads, start_replay_server(job, plan, copy));
+  auto replayed = replay_on_copy(job, plan, copy, threads);
+  if (replayed || threads == 1 || replayed.error().reason != Reason::ReplayFailed) return replayed;
+
+  // The workers have run ahead of the last commit, and a rollback does not undo all that they did:
+  // sequences, history partitions, or a schema change that was under way. So this copy is dropped,
+  // which also makes space for the next.
+  log::warn("parallel_replay_failed",
+            {{"error", replayed.error().message},
+             {"evidence", join(replayed.error().explanation.evidence, "; ")}});
+  std::exchange(copy, {});
+  ASSIGN_OR_RETURN(copy, restore_copy(job, plan));
+  RETURN_IF_ERROR(start_replay_server(job, plan, copy));
+  copy.result.notes.emplace_back("The binlogs could not be replayed in parallel, only serially.");
+  return replay_on_copy(job, plan, copy, 1);
 }
 
 Result<std::uint64_t> check_tables(const JobContext& job, RestoredCopy& copy) {

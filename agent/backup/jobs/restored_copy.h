@@ -8,6 +8,7 @@
 #include "agent/backup/archive/resolve.h"
 #include "agent/backup/jobs/job_context.h"
 #include "agent/backup/scratch/server.h"
+#include "protocol/mariadb/gtid.h"
 
 namespace skep::backup {
 
@@ -19,6 +20,8 @@ struct RestoredCopy {
   std::optional<ScratchServer> server;       // Unset until something needs it.
   std::optional<protocol::Position> stored;  // What InnoDB had, before any replay.
   protocol::BackupJobResult result;
+  /// The last of the cluster's own transactions that roll_forward() has applied, if any.
+  std::optional<protocol::Gtid> last_applied{};
 
   /// Starts `server` unless it is running.
   Result<void> start_server();
@@ -31,8 +34,10 @@ Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog);
 /// Reason::BackupDamaged.
 Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan);
 
-/// Replays the plan's segments on a copy of its backup. Fails like check_position() or
-/// replay_plan().
+/// Replays the plan's segments on a copy of its backup. If that fails in parallel, it replaces
+/// `copy` with a new one and replays serially, so Reason::ReplayFailed is always the outcome of a
+/// serial replay. Fails like check_position(), replay_plan() or restore_copy(). Of `copy`, only
+/// `last_applied` may be used after a failure.
 Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, RestoredCopy& copy);
 
 /// Runs CHECK TABLE on all tables, and returns their number. Fails with Reason::BackupDamaged.

@@ -23,6 +23,9 @@ class ScratchServer {
   /// Shuts the server down cleanly. Without this call, it is killed with its container.
   Result<void> stop();
 
+  /// Kills the server with its container, which ends a query(). Thread-safe.
+  void kill() { container_->kill(); }
+
  private:
   ScratchServer(Container& container, std::unique_ptr<Tool> server)
       : container_(&container), server_(std::move(server)) {}
