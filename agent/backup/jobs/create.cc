@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "agent/backup/archive/anchor.h"
+#include "agent/backup/jobs/ddl_log_filter.h"
 #include "agent/backup/jobs/jobs.h"
 #include "agent/backup/jobs/mbstream.h"
 #include "agent/backup/jobs/restored_copy.h"
@@ -77,6 +78,7 @@ struct BackupRun {
   const JobContext& job;
   Bytes expected_size;
   std::string data_directory;
+  std::string ddl_log;  // From make_ddl_log_fifo().
   StreamSummary stream{};
   Utc time{};  // When the position passed. No transaction in the backup is newer.
   Tick last_not_donor{};
@@ -126,8 +128,13 @@ struct BackupRun {
       const Descriptor input = std::move(pipe.read);
       return move_with_spool(input.get(), output, spool, stop.get_token());
     });
+    std::stop_source ended;
+    auto serving =
+        std::async(std::launch::async, serve_ddl_log, ddl_log, data_directory, ended.get_token());
     auto produced = produce(container, pipe.write.get());
     container.kill();  // After a failure, this releases the member at once.
+    ended.request_stop();
+    if (produced) produced = serving.get();
     pipe.write.close();
     if (produced) return moving.get();
     stop.request_stop();
@@ -164,14 +171,16 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   if (const auto aligned = align_gtids(settings, catalog); !aligned)
     log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
   ASSIGN_OR_RETURN(const auto scratch, ScratchDirectory::create(settings.paths.volume, Bytes{}));
-  ASSIGN_OR_RETURN(
-      const auto container,
-      Container::start(*scratch, {.name = "skep-backup",
-                                  .image = settings.server.image,
-                                  .options = settings.server.settings,
-                                  .member_data = data,
-                                  .member_socket = member_socket_directory(settings)}));
-  BackupRun copy{job, catalog.backups.empty() ? Bytes{} : catalog.backups.back().stream.size, data};
+  ASSIGN_OR_RETURN(const auto ddl_log, make_ddl_log_fifo(*scratch, data));
+  ASSIGN_OR_RETURN(const auto container,
+                   Container::start(*scratch, {.name = "skep-backup",
+                                               .image = settings.server.image,
+                                               .options = settings.server.settings,
+                                               .member_data = data,
+                                               .member_socket = member_socket_directory(settings),
+                                               .ddl_log = ddl_log}));
+  BackupRun copy{job, catalog.backups.empty() ? Bytes{} : catalog.backups.back().stream.size, data,
+                 ddl_log};
   const auto uploaded = job.repository.upload(StreamRecord{}, [&](int pipe) {
     return copy.produce_with_spool(*container, *scratch, pipe);
   });

@@ -4,6 +4,7 @@
 
 #include <future>
 
+#include "agent/backup/plan/ddl_log.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/clients/service_users.h"
 #include "agent/runtime/executor/file_limit.h"
@@ -26,28 +27,33 @@ std::vector<std::string> docker_run(const ScratchDirectory& scratch, const Conta
     return "--volume=" + (member.empty() ? own + ":" + target : member + ":" + target + ":ro");
   };
   const std::string files = scratch.control() + "/" + setup.name;
-  return {"docker",
-          "run",
-          "--rm",
-          "--name=" + name,
-          "--label=" + std::string(kScratchLabel) + "=true",
-          "--network=none",
-          "--log-driver=none",
-          "--cap-drop=ALL",
-          "--security-opt=no-new-privileges",
-          "--security-opt=label=disable",
-          "--oom-score-adj=1000",  // The kernel kills the job before the member.
-          fmt::format("--user={0}:{0}", agent::kDatabaseUser),
-          fmt::format("--ulimit=nofile={}", agent::executor::container_file_limit()),
-          "--env=TZ=" + scratch_time_zone(setup.options),
-          "--volume=" + scratch.control() + ":" + kControlMount + ":ro",
-          "--volume=" + files + ".passwd:/etc/passwd:ro",
-          "--volume=" + files + ".cnf:/etc/mysql/conf.d/skep.cnf:ro",
-          "--volume=" + scratch.temporary() + ":/tmp",
-          mount(setup.member_data, scratch.data(), "/var/lib/mysql"),
-          mount(setup.member_socket, scratch.temporary(), "/run/mysqld"),
-          "--entrypoint=sh",
-          setup.image};
+  std::vector<std::string> argv{
+      "docker",
+      "run",
+      "--rm",
+      "--name=" + name,
+      "--label=" + std::string(kScratchLabel) + "=true",
+      "--network=none",
+      "--log-driver=none",
+      "--cap-drop=ALL",
+      "--security-opt=no-new-privileges",
+      "--security-opt=label=disable",
+      "--oom-score-adj=1000",  // The kernel kills the job before the member.
+      fmt::format("--user={0}:{0}", agent::kDatabaseUser),
+      fmt::format("--ulimit=nofile={}", agent::executor::container_file_limit()),
+      "--env=TZ=" + scratch_time_zone(setup.options),
+      "--volume=" + scratch.control() + ":" + kControlMount + ":ro",
+      "--volume=" + files + ".passwd:/etc/passwd:ro",
+      "--volume=" + files + ".cnf:/etc/mysql/conf.d/skep.cnf:ro",
+      "--volume=" + scratch.temporary() + ":/tmp",
+      mount(setup.member_data, scratch.data(), "/var/lib/mysql"),
+      mount(setup.member_socket, scratch.temporary(), "/run/mysqld"),
+      "--entrypoint=sh"};
+  if (!setup.ddl_log.empty()) {
+    argv.push_back(fmt::format("--volume={}:/var/lib/mysql/{}:ro", setup.ddl_log, kDdlLogName));
+  }
+  argv.push_back(setup.image);
+  return argv;
 }
 
 }  // namespace

@@ -23,6 +23,7 @@ struct ContainerSetup {
   /// Host directories of the live member, to mount read-only in place of the scratch ones.
   std::string member_data;
   std::string member_socket;
+  std::string ddl_log;  // A host file to mount over the ddl.log in `member_data`.
 };
 
 /// It has no network and no capabilities. Its first process only waits on a FIFO that the job holds
