@@ -64,7 +64,7 @@ void check_repository_contents(Utc now, BackupView& view) {
         view, {.reason = Reason::BinlogGap,
                .message = "nothing after " + format_rfc3339(gap->from) + " can be restored yet",
                .duration = now - gap->from,
-               .explanation = {.cause = "No member has the binlogs that continue the archive.",
+               .explanation = {.cause = "No member can continue the archive.",
                                .fix = {"skep backup create  # unless one is already running"}}});
   }
   const auto& last = view.repository->last_backup;

@@ -40,6 +40,7 @@ struct Change {
   std::size_t row_size = 10;
   std::uint64_t seqno = sequence;  // Galera's.
   std::uint8_t extra_flags = 0;    // Of the GTID event. 2 is START ALTER.
+  std::string variables{};         // Of the session of a DDL statement, encoded.
 };
 
 inline std::string gtid_event(const Change& change, bool standalone) {
@@ -60,7 +61,9 @@ inline std::string rows(const Change& change) {
 }
 
 inline std::string ddl(const Change& change) {
-  std::string body = std::string(13, '\0') + change.database + '\0' + change.text;
+  std::string body =
+      std::string(13, '\0') + change.variables + change.database + '\0' + change.text;
+  body[11] = static_cast<char>(change.variables.size());
   body[8] = static_cast<char>(change.database.size());
   return gtid_event(change, true) + event(EventType::Query, body);
 }

@@ -32,7 +32,16 @@ const GapRecord* find_gap(const Catalog& catalog, const Chain& chain) {
 Error missing_write_error(const GapRecord& gap) {
   Error error = binlog_gap(gap.snapshot.node.value + " has transaction " +
                            std::to_string(gap.sequence) + ", but the archive does not");
-  error.explanation.cause = "A client has written with sql_log_bin=0.";
+  Explanation& explanation = error.explanation;
+  explanation.cause = "The member that was archiving has not logged it.";
+  if (!gap.statement.empty()) {
+    explanation.cause += " The statement may have failed or been ignored on some members.";
+    error.message += " at the statement " + gap.statement;
+    explanation.fix.emplace_back("skep status  # it reports accounts and schemas that differ");
+  } else if (!gap.table.empty()) {
+    explanation.cause += " The usual reason is a client that writes with sql_log_bin=0.";
+    explanation.evidence.push_back("it changes rows of " + gap.table);
+  }
   return error;
 }
 

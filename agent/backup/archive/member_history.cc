@@ -12,22 +12,39 @@ namespace {
 /// fall into this chain's range.
 constexpr std::uint64_t kMaxSequenceStep = std::uint64_t{1} << 40U;
 
+/// Returns the error for a gap that ends with `transaction`.
+Error gap_before(const binlog::Transaction& transaction, const std::string& problem,
+                 std::string cause) {
+  Error error = binlog_gap("GTID " + to_string(transaction.gtid) + " " + problem);
+  error.explanation.cause = std::move(cause);
+  if (!transaction.statement.empty()) error.message += " at the statement " + transaction.statement;
+  return error;
+}
+
 /// Fails with Reason::BinlogGap unless the cluster's transaction `next` can be archived after
 /// `previous`. `restarted` says that the server was restarted between the two.
 Result<void> check_follows(const protocol::Gtid& previous, const binlog::Transaction& next,
                            bool restarted) {
   if (next.is_half_alter) {
-    Error error = binlog_gap("GTID " + to_string(next.gtid) + " is only the start of an ALTER");
-    error.explanation.cause = "A client has set binlog_alter_two_phase.";
-    return error;
+    return gap_before(next, "is only the start of an ALTER",
+                      "A client has set binlog_alter_two_phase.");
+  }
+  if (next.lacks_invoker) {
+    return gap_before(next, "cannot be replayed",
+                      "This member has not logged which account the statement has changed.");
   }
   // A failed DDL statement uses up a number. Across a restart, a jump may hide real changes.
   const std::uint64_t step = next.gtid.sequence - previous.sequence;
   const bool is_ordered = next.gtid.sequence > previous.sequence && step <= kMaxSequenceStep;
   if (is_ordered && (step == 1 || !restarted)) return {};
-  Error error = binlog_gap("GTID " + to_string(next.gtid) + " follows " + to_string(previous));
-  if (!restarted) error.explanation.cause = "A client has set wsrep_gtid_seq_no.";
-  return error;
+  const std::string problem = "follows " + to_string(previous);
+  if (restarted) return binlog_gap("GTID " + to_string(next.gtid) + " " + problem);
+  // A statement that runs on one member only can inherit the number of its session's failed DDL.
+  const bool may_be_inherited =
+      !next.statement.empty() && previous.sequence - next.gtid.sequence <= kMaxSequenceStep;
+  return gap_before(next, problem,
+                    may_be_inherited ? "This member has logged a statement with an earlier GTID."
+                                     : "A client has set wsrep_gtid_seq_no.");
 }
 
 Error gap_if_unreadable(const Error& error, std::uint32_t file) {
@@ -56,7 +73,7 @@ Error binlog_gap(std::string evidence) {
   return {Code::Unavailable,
           "the binlogs do not continue the archive",
           Reason::BinlogGap,
-          {"Binlogs were purged, or lost in a crash or an SST, before they were archived.",
+          {"Binlogs may have been purged, or lost in a crash or an SST, before they were archived.",
            {std::move(evidence)},
            {"skep backup create  # this happens automatically unless backup.schedule is off"}}};
 }

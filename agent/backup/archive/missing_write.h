@@ -1,5 +1,5 @@
-// Finds a write that the archive lacks, because a client made it on the backup node with
-// sql_log_bin=0. See README.md.
+// Finds a transaction that the archive lacks, because the backup node's member has not logged it.
+// See README.md.
 
 #pragma once
 
@@ -12,8 +12,8 @@
 namespace skep::backup {
 
 /// Compares a run that another member has archived with the binlogs in `directory`, and returns the
-/// first transaction that only those have. `run` is not trusted: it only says where to look, and
-/// whether the repository has to be read at all.
+/// first transaction that only those have and that a restore needs. `run` is not trusted: it only
+/// says where to look, and whether the repository has to be read at all.
 Result<std::optional<GapRecord>> find_missing_write(Repository& repository,
                                                     const std::string& directory,
                                                     const std::string& timeline,

@@ -1,6 +1,7 @@
 #include "agent/backup/archive/replay.h"
 
 #include "agent/backup/archive/segment_reader.h"
+#include "agent/backup/binlog/replay_patcher.h"
 #include "agent/backup/binlog/writer.h"
 #include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/splice.h"
@@ -48,8 +49,11 @@ class ReplayStream {
       received_ = true;
       writer_.set_format(format);
     };
-    visitor.on_bytes = [this](const binlog::Transaction&, std::string_view bytes) {
-      return splice_.next_is_new() ? writer_.write(bytes) : Result<void>{};
+    binlog::ReplayPatcher patcher;
+    const binlog::Sink write = [this](std::string_view bytes) { return writer_.write(bytes); };
+    visitor.on_event = [&](const binlog::Event& event) { patcher.begin(event); };
+    visitor.on_bytes = [&](const binlog::Transaction&, std::string_view bytes) {
+      return splice_.next_is_new() ? patcher.write(bytes, write) : Result<void>{};
     };
     visitor.on_transaction = [this](const binlog::Transaction& done) -> Result<binlog::Next> {
       if (splice_.next_is_new()) ++transactions_;

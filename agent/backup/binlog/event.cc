@@ -1,6 +1,7 @@
 #include "agent/backup/binlog/event.h"
 
 #include <algorithm>
+#include <array>
 
 namespace skep::backup::binlog {
 namespace {
@@ -25,8 +26,25 @@ Event decode_header(std::string_view header) {
 // variables, database, NUL, text.
 Statement decode_query(const Event& event) {
   const std::size_t length = integer_at<std::uint8_t>(event.body, 8);
-  const std::size_t start = std::size_t{13} + integer_at<std::uint16_t>(event.body, 11);
-  return {bytes_at(event.body, start, length), bytes_at(event.body, start + length + 1)};
+  const std::string_view variables =
+      bytes_at(event.body, 13, integer_at<std::uint16_t>(event.body, 11));
+  const std::size_t start = 13 + variables.size();
+  return {bytes_at(event.body, start, length), bytes_at(event.body, start + length + 1), variables};
+}
+
+// Each variable is a code (1) and a value. The invoker follows all variables with a lower code.
+bool has_invoker(const Statement& statement) {
+  constexpr std::size_t kInvoker = 11;
+  constexpr std::size_t kPrefixed = 0;  // The value starts with its length (1).
+  constexpr std::array<std::size_t, kInvoker> kSizes{4,         8, kPrefixed, 4, 6, kPrefixed,
+                                                     kPrefixed, 2, 2,         8, 4};
+  for (std::string_view rest = statement.variables; !rest.empty();) {
+    const std::size_t code = integer_at<std::uint8_t>(rest, 0);
+    if (code >= kInvoker) return code == kInvoker;
+    const std::size_t prefixed_size = std::size_t{1} + integer_at<std::uint8_t>(rest, 1);
+    rest = bytes_at(rest, 1 + (kSizes.at(code) == kPrefixed ? prefixed_size : kSizes.at(code)));
+  }
+  return false;
 }
 
 // Layout: table ID (6), flags (2), and for each of the two names: length (1), name, NUL.

@@ -24,6 +24,8 @@ enum class EventType : std::uint8_t {
   Xid = 16,
   TableMap = 19,
   WriteRows = 23,
+  UpdateRows = 24,
+  DeleteRows = 25,
   Incident = 26,
   XaPrepare = 38,
   AnnotateRows = 160,
@@ -51,6 +53,7 @@ T integer_at(std::string_view bytes, std::size_t offset) {
 struct Statement {
   std::string_view database;  // The default database.
   std::string_view text;
+  std::string_view variables{};  // Of its session, encoded.
 };
 
 struct TableName {
@@ -65,6 +68,9 @@ Event decode_header(std::string_view header);
 Statement decode_query(const Event& event);
 TableName decode_table_map(const Event& event);
 protocol::Gtid decode_gtid(const Event& event);
+
+/// Returns whether the event of `statement` says which account has run it.
+bool has_invoker(const Statement& statement);
 
 /// Returns whether a Gtid event starts a single statement, such as DDL, that no commit follows.
 bool is_standalone(const Event& event);

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "agent/backup/binlog/crc32.h"
+#include "agent/backup/binlog/statement.h"
 
 namespace skep::backup::binlog {
 namespace {
@@ -27,14 +28,15 @@ class OpenTransaction {
     switch (event.type) {
       case EventType::TableMap:
         rows_time_ = std::max(rows_time_, event.time);
-        if (decode_table_map(event).database != kOwnSchema) transaction_.internal = false;
+        add_table(decode_table_map(event));
         return false;
       case EventType::Query:
       case EventType::CompressedQuery: {
-        const std::string_view text = decode_query(event).text;
+        const Statement statement = decode_query(event);
         transaction_.internal = false;
-        if (standalone_) statement_crc_ = crc32(text);
-        return standalone_ || text == "COMMIT" || text == "ROLLBACK";
+        if (standalone_) statement_crc_ = crc32(statement.text);
+        if (standalone_ && event.type == EventType::Query) describe(statement);
+        return standalone_ || statement.text == "COMMIT" || statement.text == "ROLLBACK";
       }
       case EventType::Xid:
         galera_seqno_ = integer_at<std::uint64_t>(event.body, 0);
@@ -53,6 +55,18 @@ class OpenTransaction {
   }
 
  private:
+  void add_table(const TableName& name) {
+    if (name.database != kOwnSchema) transaction_.internal = false;
+    if (transaction_.table.empty())
+      transaction_.table.append(name.database).append(".").append(name.table);
+  }
+
+  void describe(const Statement& statement) {
+    transaction_.statement = statement_excerpt(statement.text);
+    transaction_.is_maintenance = is_maintenance(statement.text);
+    transaction_.lacks_invoker = changes_current_account(statement.text) && !has_invoker(statement);
+  }
+
   Transaction transaction_;
   bool standalone_;
   std::uint64_t galera_seqno_ = 0;

@@ -21,7 +21,12 @@ struct Transaction {
   bool internal = true;  // It only changes rows of Skep's own schema.
   /// It only announces an ALTER. Galera logs the half that has an effect as a local transaction.
   bool is_half_alter = false;
-  std::string fingerprint;  // See fingerprint.h.
+  /// It changes the account CURRENT_USER. Only the client's member logs which account that was.
+  bool lacks_invoker = false;
+  bool is_maintenance = false;  // A restore does not need it.
+  std::string fingerprint;      // See fingerprint.h.
+  std::string statement;        // If it is a single one, such as DDL: its statement_excerpt().
+  std::string table;            // Otherwise the first table that it changes, as DATABASE.TABLE.
 
   /// A transaction that is neither of these was imported from another server.
   bool is_of_cluster() const { return gtid.domain == protocol::kClusterGtidDomain; }

@@ -76,6 +76,8 @@ struct GapRecord {
   std::string timeline;
   Utc chain{};
   std::uint64_t sequence = 0;  // Of the missing transaction's GTID.
+  std::string statement{};  // These two are as in binlog::Transaction. Skep 1.1 recorded neither.
+  std::string table{};
   bool operator==(const GapRecord&) const = default;
 };
 

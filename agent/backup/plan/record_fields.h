@@ -48,6 +48,8 @@ void fields(M& m, F&& f) {
   f("timeline", m.timeline);
   f("chain", m.chain);
   f("sequence", m.sequence);
+  f("statement", m.statement);
+  f("table", m.table);
 }
 
 template <protocol::Is<VerificationRecord> M, typename F>

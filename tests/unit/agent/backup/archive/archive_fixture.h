@@ -66,6 +66,7 @@ class Archive : public ::testing::Test {
     const auto result = archiver->step(current, now);
     EXPECT_TRUE(result || result.error().reason != Reason::None);
     EXPECT_EQ(current.segments.size(), catalog().segments.size());
+    if (!result) last_error = result.error();
     return result ? Reason::None : result.error().reason;
   }
 
@@ -75,11 +76,11 @@ class Archive : public ::testing::Test {
     const Descriptor output(::memfd_create("replay", MFD_CLOEXEC));
     const auto count = write_replay(repository, *plan, output.get());
     if (!count) return std::string(to_string(count.error().reason));
-    std::string bytes;
+    replayed.clear();
     ::lseek(output.get(), 0, SEEK_SET);
-    EXPECT_TRUE(collect_into(bytes, gib(1))(output.get()));
+    EXPECT_TRUE(collect_into(replayed, gib(1))(output.get()));
     std::string numbers;
-    EXPECT_TRUE(parse(bytes, {[&](const Transaction& transaction) {
+    EXPECT_TRUE(parse(replayed, {[&](const Transaction& transaction) {
                         numbers += numbers.empty() ? "" : " ";
                         numbers += std::to_string(transaction.gtid.sequence);
                         return Next::Continue;
@@ -98,6 +99,8 @@ class Archive : public ::testing::Test {
   std::optional<Archiver> archiver;
   Now now{{}, second(1'000)};
   std::string first_backup;
+  Error last_error;      // Of archive().
+  std::string replayed;  // The binlog that replay() has last produced.
 };
 
 }  // namespace skep::backup::binlog::sample

@@ -1,7 +1,9 @@
 #include "agent/backup/archive/missing_write.h"
 
 #include "agent/backup/plan/retention.h"
+#include "agent/backup/plan/snapshot_tags.h"
 #include "common/reasons/backup.h"
+#include "common/strings.h"
 #include "tests/unit/agent/backup/archive/archive_fixture.h"
 
 namespace skep::backup::binlog::sample {
@@ -50,6 +52,32 @@ TEST_F(MissingWriteTest, EndsTheArchiveUntilALaterBackup) {
   EXPECT_EQ(archive(rows({10})), Reason::None);
   EXPECT_EQ(restore(), "8 9 10");
   EXPECT_EQ(restore({.to_gtid = "700-7000-3"}), "2 3");
+}
+
+TEST_F(MissingWriteTest, ShowsAStatementWithoutItsPasswordAndBlamesNoSetting) {
+  const std::string statement = "ALTER USER CURRENT_USER() IDENTIFIED BY 'hunter2'";
+  EXPECT_EQ(check_on_peer(run(1, 3) + ddl({.sequence = 4, .text = statement}) + run(5, 6)), 4U);
+  const GapRecord gap = catalog().gaps.at(0);
+  EXPECT_EQ(std::get<GapRecord>(decode_tags(encode_tags(gap)).value()).statement,
+            "ALTER USER CURRENT_USER() IDENTIFIED BY <hidden>");
+  EXPECT_EQ(archive(), Reason::BinlogGap);
+  EXPECT_TRUE(last_error.message.ends_with(gap.statement)) << last_error.message;
+  EXPECT_FALSE(contains(last_error.explanation.cause, "sql_log_bin"));
+}
+
+TEST_F(MissingWriteTest, NamesTheTableOfAWriteButNotItsValues) {
+  EXPECT_EQ(check_on_peer(run(1, 6)), 4U);
+  EXPECT_EQ(archive(), Reason::BinlogGap);
+  EXPECT_EQ(last_error.explanation.evidence.back(), "it changes rows of shop.t");
+  EXPECT_EQ(catalog().gaps.at(0).statement, "");
+}
+
+TEST_F(MissingWriteTest, MaintenanceIsNotMissedAndHidesNoWrite) {
+  const std::string analysis = ddl({.sequence = 4, .text = "/* cron */ analyze table t"});
+  EXPECT_EQ(check_on_peer(run(1, 3) + analysis + run(5, 6)), 0U);
+  archive(rows({9}));
+  const std::string flush = ddl({.sequence = 7, .text = "FLUSH TABLES"});
+  EXPECT_EQ(check_on_peer(run(1, 3) + analysis + run(5, 6) + flush + run(8, 9)), 8U);
 }
 
 TEST_F(MissingWriteTest, ItsRecordOutlivesTheSegmentsThatItHides) {
