@@ -41,6 +41,7 @@ REASON(BackupSettingsNotApplied)  // The nodes do not use the repository of skep
 REASON(NoBackups)  // The cluster has no backup repository.
 REASON(BackupOverdue)  // A backup or a verification is long past due.
 REASON(LastBackupUnusable)  // The newest backup has failed its verification.
+REASON(BinlogArchiveDamaged)  // Archived binlogs could not be read back.
 REASON(BinlogArchiveLagging)  // Commits have been waiting for minutes to be archived.
 REASON(BackupServiceDown)  // skep-backup.service is not running on a data member.
 REASON(BackupNodeUnknown)  // The table that names the backup node cannot be read or written.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/reason.h"
 #include "common/time.h"
 #include "common/units.h"
 #include "protocol/encoding/is.h"
@@ -21,6 +22,16 @@ struct ListedVerification {
   bool operator==(const ListedVerification&) const = default;
 };
 
+/// How far a backup has been rolled forward, by a trial or by a real restore.
+struct ListedReplay {
+  Utc time{};
+  bool passed = false;  // If not, the transaction after `to_gtid` could not be applied.
+  Utc to{};
+  std::string to_gtid;
+  std::string message;  // Why it failed.
+  bool operator==(const ListedReplay&) const = default;
+};
+
 struct ListedBackup {
   std::string id;  // Eight hex digits.
   Utc time{};      // The moment at which the data is consistent.
@@ -30,7 +41,9 @@ struct ListedBackup {
   std::string series;
   Bytes size;    // Of the stream.
   Bytes stored;  // What it added to the repository, compressed and deduplicated.
-  std::optional<ListedVerification> verification;  // The last one.
+  std::optional<ListedVerification> verification;  // The last one, or a replay that failed.
+  std::optional<ListedReplay> replay{};
+  std::uint64_t resync = 0;  // BackupSpec::last_resync when the backup was made.
   bool operator==(const ListedBackup&) const = default;
 };
 
@@ -41,7 +54,22 @@ struct ListedRange {
   Utc to{};
   std::string from_gtid;
   std::string to_gtid;
+  bool is_cut_short = false;  // The archive of the timeline goes on, but cannot be reached.
   bool operator==(const ListedRange&) const = default;
+};
+
+/// A backup or a part of the archive that has failed, in a trial or in a real restore.
+struct ListedFailure {
+  /// BackupDamaged, RepositoryCorrupted (within the backup), ReplayFailed or BinlogArchiveDamaged.
+  ReasonCode reason{};
+  Utc time{};                   // When it was found.
+  std::string backup;           // Empty if it concerns the archive.
+  std::string message;          // What went wrong.
+  bool has_new_backup = false;  // There is a later backup that it cannot affect.
+
+  /// Returns whether files of the repository are at fault, rather than what Skep put into them.
+  bool is_repository_damage() const;
+  bool operator==(const ListedFailure&) const = default;
 };
 
 struct BackupList {
@@ -51,6 +79,9 @@ struct BackupList {
   std::vector<ListedRange> ranges;    // Oldest first.
   Bytes binlog_size;                  // Of all archived binlogs, uncompressed.
   std::optional<Utc> state_time;      // When the coordinator's state was last saved.
+  /// Those since which no unaffected backup has passed verification. Oldest first.
+  std::vector<ListedFailure> failures{};
+  std::optional<Utc> read_time{};  // All binlogs from before this time have since been read back.
   bool operator==(const BackupList&) const = default;
 };
 
@@ -75,6 +106,15 @@ void fields(M& m, F&& f) {
   f("message", m.message);
 }
 
+template <Is<ListedReplay> M, typename F>
+void fields(M& m, F&& f) {
+  f("time", m.time);
+  f("passed", m.passed);
+  f("to", m.to);
+  f("to_gtid", m.to_gtid);
+  f("message", m.message);
+}
+
 template <Is<ListedBackup> M, typename F>
 void fields(M& m, F&& f) {
   f("id", m.id);
@@ -86,6 +126,8 @@ void fields(M& m, F&& f) {
   f("size", m.size);
   f("stored", m.stored);
   f("verification", m.verification);
+  f("replay", m.replay);
+  f("resync", m.resync);
 }
 
 template <Is<ListedRange> M, typename F>
@@ -95,6 +137,16 @@ void fields(M& m, F&& f) {
   f("to", m.to);
   f("from_gtid", m.from_gtid);
   f("to_gtid", m.to_gtid);
+  f("is_cut_short", m.is_cut_short);
+}
+
+template <Is<ListedFailure> M, typename F>
+void fields(M& m, F&& f) {
+  f("reason", m.reason);
+  f("time", m.time);
+  f("backup", m.backup);
+  f("message", m.message);
+  f("has_new_backup", m.has_new_backup);
 }
 
 template <Is<BackupList> M, typename F>
@@ -105,6 +157,8 @@ void fields(M& m, F&& f) {
   f("ranges", m.ranges);
   f("binlog_size", m.binlog_size);
   f("state_time", m.state_time);
+  f("failures", m.failures);
+  f("read_time", m.read_time);
 }
 
 template <Is<PrunedBackup> M, typename F>

@@ -34,6 +34,10 @@ struct ResolvedTarget {
   ClusterId owner;
   /// For downloading and preparing the backup, at the rate of the last verification, if any.
   std::optional<Duration> restore_time{};
+  /// The point is not listed as restorable, because an earlier attempt failed on the way to it.
+  bool has_failed_before = false;
+  /// The archive has later transactions, to which this backup cannot be rolled forward.
+  bool is_cut_short = false;
   bool operator==(const ResolvedTarget&) const = default;
 };
 
@@ -57,6 +61,8 @@ void fields(M& m, F&& f) {
   f("owner_name", m.owner_name);
   f("owner", m.owner);
   f("restore_time_ms", m.restore_time);
+  f("has_failed_before", m.has_failed_before);
+  f("is_cut_short", m.is_cut_short);
 }
 
 }  // namespace skep::protocol

@@ -47,6 +47,16 @@ Result<void> extend_partly(Repository& repository, const SegmentRecord& segment,
   return result;
 }
 
+/// Avoids the segments that are recorded as damaged, unless only they lead to `limit`.
+std::vector<const SegmentRecord*> path_to(const Catalog& catalog, const BackupRecord& backup,
+                                          ReplayLimit limit) {
+  auto path = segments_after(catalog, backup, Segments::Undamaged);
+  const bool is_enough =
+      path.empty() ? sequence_of(backup.gtid) >= limit.last
+                   : path.back()->last >= limit.last || path.back()->last_time >= limit.time;
+  return is_enough ? path : segments_after(catalog, backup);
+}
+
 Result<RestorePlan> plan_from(Repository& repository, const Catalog& catalog,
                               const BackupRecord& backup, const protocol::RestoreTarget& target) {
   RestorePlan plan{.backup = backup, .segments = {}, .gtid = backup.gtid, .time = backup.time};
@@ -57,8 +67,10 @@ Result<RestorePlan> plan_from(Repository& repository, const Catalog& catalog,
     limit.last = sequence_of(target.to_gtid);
   } else if (!target.backup.empty()) {
     return plan;
+  } else {
+    limit.last = sequence_of(restorable_range(catalog, backup).to_gtid);
   }
-  const auto path = segments_after(catalog, backup);
+  const auto path = path_to(catalog, backup, limit);
   if (path.empty()) return plan;
   RETURN_IF_ERROR(confirm_connection(repository, backup, *path.front()));
   for (const SegmentRecord* segment : path) {
@@ -94,6 +106,7 @@ Result<RestorePlan> resolve_target(Repository& repository, const Catalog& catalo
 }
 
 protocol::ResolvedTarget describe_plan(const Catalog& catalog, const RestorePlan& plan) {
+  const protocol::ListedRange range = restorable_range(catalog, plan.backup);
   protocol::ResolvedTarget resolved{
       .target = {.backup = plan.backup.id(), .to_gtid = plan.segments.empty() ? "" : plan.gtid},
       .gtid = plan.gtid,
@@ -103,7 +116,10 @@ protocol::ResolvedTarget describe_plan(const Catalog& catalog, const RestorePlan
       .series = plan.backup.series,
       .data_size = plan.backup.data_size,
       .binlog_size = plan.binlog_size(),
-      .restore_time = estimate_restore_time(catalog, plan.backup)};
+      .restore_time = estimate_restore_time(catalog, plan.backup),
+      .has_failed_before = catalog.failed_verification(plan.backup) ||
+                           sequence_of(plan.gtid) > sequence_of(range.to_gtid),
+      .is_cut_short = range.is_cut_short && sequence_of(plan.gtid) == sequence_of(range.to_gtid)};
   if (const OwnerRecord* owner = catalog.owner()) {
     resolved.owner_name = owner->cluster_name;
     resolved.owner = owner->cluster;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/reason.h"
 #include "common/time.h"
 #include "common/units.h"
 #include "protocol/mariadb/position.h"
@@ -47,7 +48,8 @@ struct BackupRecord {
   std::string imported_gtid;    // Of the last imported transaction included, if it follows `gtid`.
   std::string series;           // Such as "10.11".
   std::string image;
-  Bytes data_size;  // The disk space that the prepared copy needs.
+  Bytes data_size;           // The disk space that the prepared copy needs.
+  std::uint64_t resync = 0;  // BackupSpec::last_resync when the backup began.
 
   /// Returns the name that operators use: the short ID of the stream, which restic accepts too.
   std::string id() const { return stream.id.value.substr(0, 8); }
@@ -81,14 +83,43 @@ struct GapRecord {
   bool operator==(const GapRecord&) const = default;
 };
 
-/// The outcome of a trial restore. A trial that could not run, for lack of space say, has none.
+/// Whether a backup restores to a working database: the outcome of a verification, or the failure
+/// of any other restore. A job that could not run, for lack of space say, has none.
 struct VerificationRecord {
   Snapshot snapshot;
   std::string backup;  // BackupRecord::id()
   bool passed = false;
   std::string message;      // What was checked, or what is wrong.
   Duration restore_time{};  // For the download and the preparation. Skep 1.0 did not record it.
+  ReasonCode reason{};      // Of a failure. Skep 1.1 did not record it.
   bool operator==(const VerificationRecord&) const = default;
+};
+
+/// How far a backup could be rolled forward. See evidence.h.
+struct ReplayRecord {
+  Snapshot snapshot;
+  std::string backup;         // BackupRecord::id()
+  bool passed = false;        // If not, the transaction after `reached` could not be applied.
+  std::uint64_t reached = 0;  // All transactions up to this GTID sequence number were applied.
+  Utc reached_time{};         // Of the last of them.
+  std::string message;        // Why it failed.
+  bool operator==(const ReplayRecord&) const = default;
+};
+
+/// How far the archive has been read back, and what could not be read. Each record replaces the one
+/// before it. See evidence.h.
+struct ReadingRecord {
+  Snapshot snapshot;
+  std::uint64_t number = 0;  // Increases with each record, so that no clock decides.
+  Utc pass{};                // When reading last started at the beginning of the archive.
+  Utc finished_pass{};       // The last `pass` that got to the end.
+  Utc chain{};               // The pass has read up to this GTID sequence number of this chain.
+  std::uint64_t sequence = 0;
+  bool has_more = false;            // It stopped before the end of the archive.
+  std::vector<SnapshotId> damaged;  // Segments, sorted.
+  Utc damage_time{};                // When the last of them was found.
+  std::string message;              // What was wrong with that one.
+  bool operator==(const ReadingRecord&) const = default;
 };
 
 /// Names the only cluster that may write to the repository.
@@ -111,7 +142,7 @@ struct StateRecord {
 };
 
 using Record = std::variant<StreamRecord, BackupRecord, SegmentRecord, VerificationRecord,
-                            OwnerRecord, StateRecord, GapRecord>;
+                            OwnerRecord, StateRecord, GapRecord, ReplayRecord, ReadingRecord>;
 
 /// Snapshots that Skep did not write, or cannot understand, are not listed and never removed.
 struct Catalog {
@@ -121,6 +152,8 @@ struct Catalog {
   std::vector<OwnerRecord> owners;                // The current owner is the last.
   std::vector<StateRecord> states;                // Oldest first.
   std::vector<GapRecord> gaps;
+  std::vector<ReplayRecord> replays;    // Oldest first.
+  std::vector<ReadingRecord> readings;  // The current one is the last.
   /// Streams without a record, the reverse, and segments behind one of the `gaps`.
   std::vector<Snapshot> incomplete;
 

@@ -37,7 +37,9 @@ Catalog make_catalog(std::vector<Record> records) {
                   .verifications = take_records<VerificationRecord>(records),
                   .owners = take_records<OwnerRecord>(records),
                   .states = take_records<StateRecord>(records),
-                  .gaps = take_records<GapRecord>(records)};
+                  .gaps = take_records<GapRecord>(records),
+                  .replays = take_records<ReplayRecord>(records),
+                  .readings = take_records<ReadingRecord>(records)};
   for (const GapRecord& gap : catalog.gaps) {
     std::erase_if(catalog.segments, [&](const SegmentRecord& segment) {
       const bool is_behind = segment.timeline == gap.timeline && segment.chain == gap.chain &&
@@ -62,6 +64,7 @@ Catalog make_catalog(std::vector<Record> records) {
 
   std::ranges::stable_sort(catalog.backups, {}, &BackupRecord::time);
   std::ranges::stable_sort(catalog.owners, {}, &OwnerRecord::number);
+  std::ranges::stable_sort(catalog.readings, {}, &ReadingRecord::number);
   std::ranges::stable_sort(catalog.states, {}, &StateRecord::time);
   std::ranges::stable_sort(catalog.segments, {}, [](const SegmentRecord& segment) {
     return std::tie(segment.timeline, segment.first, segment.last);

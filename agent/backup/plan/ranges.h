@@ -28,6 +28,9 @@ std::uint64_t sequence_of(std::string_view gtid);
 /// Returns the GTID that `sequence` stands for in `segment`.
 std::string gtid_in(const SegmentRecord& segment, std::uint64_t sequence);
 
+/// Returns the GTID that `sequence` stands for in the binlogs after `backup`.
+std::string gtid_after(const BackupRecord& backup, std::uint64_t sequence);
+
 /// Returns whether `backup` was made after the transaction that `gap` lacks.
 bool closes_gap(const BackupRecord& backup, const GapRecord& gap);
 
@@ -44,16 +47,25 @@ inline Chain chain_of(const SegmentRecord& segment) {
 /// Returns the newest chain that starts at or before `backup`.
 Chain chain_of(const Catalog& catalog, const BackupRecord& backup);
 
+enum class Segments : std::uint8_t { All, Undamaged };
+
 /// Returns the fewest segments that lead from `backup` to the next gap or the end of the archive,
 /// in order. The pointers refer to `catalog`. Whether the first segment really contains the
 /// backup's last transaction shows only when it is read.
-std::vector<const SegmentRecord*> segments_after(const Catalog& catalog,
-                                                 const BackupRecord& backup);
+std::vector<const SegmentRecord*> segments_after(const Catalog& catalog, const BackupRecord& backup,
+                                                 Segments which = Segments::All);
 
-/// Returns the points that can be restored from `backup`. Times are whole seconds.
-protocol::ListedRange range_of(const Catalog& catalog, const BackupRecord& backup);
+/// Returns the points for which the archive has the binlogs after `backup`. Times are whole
+/// seconds.
+protocol::ListedRange range_of(const Catalog& catalog, const BackupRecord& backup,
+                               Segments which = Segments::All);
 
-/// Joins the ranges of all backups that have binlogs and did not fail verification. Oldest first.
+/// Returns the part of that range which nothing has contradicted. It ends before a segment that
+/// could not be read, and before a transaction that could not be applied to this or another backup.
+protocol::ListedRange restorable_range(const Catalog& catalog, const BackupRecord& backup);
+
+/// Joins those ranges for all backups that have binlogs and did not fail verification. Oldest
+/// first.
 std::vector<protocol::ListedRange> restorable_ranges(const Catalog& catalog);
 
 /// Returns the last segment of the newest chain of `timeline`, or null if there is none.

@@ -25,6 +25,7 @@ void fields(M& m, F&& f) {
   f("series", m.series);
   f("image", m.image);
   f("data_size", m.data_size);
+  f("resync", m.resync);
 }
 
 template <protocol::Is<SegmentRecord> M, typename F>
@@ -59,6 +60,31 @@ void fields(M& m, F&& f) {
   f("passed", m.passed);
   f("message", m.message);
   f("restore_ms", m.restore_time);
+  f("reason", m.reason);
+}
+
+template <protocol::Is<ReplayRecord> M, typename F>
+void fields(M& m, F&& f) {
+  f("uploaded", m.snapshot.time);
+  f("backup", m.backup);
+  f("passed", m.passed);
+  f("reached", m.reached);
+  f("reached_time", m.reached_time);
+  f("message", m.message);
+}
+
+template <protocol::Is<ReadingRecord> M, typename F>
+void fields(M& m, F&& f) {
+  f("uploaded", m.snapshot.time);
+  f("number", m.number);
+  f("pass", m.pass);
+  f("finished_pass", m.finished_pass);
+  f("chain", m.chain);
+  f("sequence", m.sequence);
+  f("has_more", m.has_more);
+  f("damaged", m.damaged);
+  f("damage_time", m.damage_time);
+  f("message", m.message);
 }
 
 template <protocol::Is<OwnerRecord> M, typename F>

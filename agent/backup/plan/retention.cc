@@ -5,7 +5,9 @@
 #include <set>
 #include <string>
 
+#include "agent/backup/plan/evidence.h"
 #include "agent/backup/plan/ranges.h"
+#include "common/strings.h"
 
 namespace skep::backup {
 namespace {
@@ -64,6 +66,26 @@ void keep_for_point_in_time(const Catalog& catalog, const NewestFirst& usable, U
   for (const auto& [end, base] : base_by_end) keep_with_binlogs(kept[base], "binlog.keep");
 }
 
+/// Where damage or a failed replay has cut a range short, the backup that starts the next one is
+/// needed too, although the archive seems to lead past it.
+void keep_starts_of_ranges(const Catalog& catalog, const NewestFirst& usable, Utc window_start,
+                           KeptBackups& kept) {
+  const auto is_contradicted = [&](const BackupRecord* backup) {
+    return restorable_range(catalog, *backup).to_gtid != range_of(catalog, *backup).to_gtid;
+  };
+  if (std::ranges::none_of(usable, is_contradicted)) return;
+  std::map<std::string, const BackupRecord*> base_by_end;
+  for (const BackupRecord* backup : usable) {
+    const protocol::ListedRange range = restorable_range(catalog, *backup);
+    if (range.to_gtid == range.from_gtid || range.to < window_start) continue;
+    const BackupRecord*& base = base_by_end[range.timeline + range.to_gtid];
+    if (base == nullptr || base->time > window_start) base = backup;
+  }
+  for (const auto& [end, base] : base_by_end) {
+    if (!contains(kept[base].rules, "binlog.keep")) keep_with_binlogs(kept[base], "binlog.keep");
+  }
+}
+
 KeptBackups choose_kept_backups(const Catalog& catalog, const protocol::BackupSettings& settings,
                                 Utc window_start) {
   KeptBackups kept;
@@ -85,6 +107,7 @@ KeptBackups choose_kept_backups(const Catalog& catalog, const protocol::BackupSe
   }
   keep_by_calendar(usable, settings.backup.keep, kept);
   keep_for_point_in_time(catalog, usable, window_start, kept);
+  keep_starts_of_ranges(catalog, usable, window_start, kept);
   return kept;
 }
 
@@ -133,6 +156,7 @@ RetentionPlan plan_retention(const Catalog& catalog, const protocol::BackupSetti
       plan.snapshots.push_back(verification.snapshot.id);
     }
   }
+  std::ranges::copy(superseded_evidence(catalog), std::back_inserter(plan.snapshots));
   for (std::size_t i = 0; i + kKeptStates < catalog.states.size(); ++i) {
     plan.snapshots.push_back(catalog.states[i].snapshot.id);
   }

@@ -28,6 +28,8 @@ constexpr std::array<RecordKind, std::variant_size_v<Record>> kRecordKinds{{
     {"skep-owner", "record"},
     {"skep-state", "state.sealed"},
     {"skep-gap", "record"},
+    {"skep-replay", "record"},
+    {"skep-reading", "record"},
 }};
 
 std::string escape_tag(std::string_view text) {
@@ -71,6 +73,14 @@ bool is_valid_record(const SegmentRecord& segment) {
 }
 bool is_valid_record(const StateRecord& state) {
   return is_plausible_time(state.time);
+}
+bool is_valid_record(const ReplayRecord& replay) {
+  return is_plausible_time(replay.reached_time);
+}
+bool is_valid_record(const ReadingRecord& reading) {
+  return is_plausible_time(reading.pass) && is_plausible_time(reading.finished_pass) &&
+         is_plausible_time(reading.damage_time) && std::ranges::is_sorted(reading.damaged) &&
+         std::ranges::all_of(reading.damaged, is_snapshot_id, &SnapshotId::value);
 }
 bool is_valid_record(const auto& /*other*/) {
   return true;

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <set>
 
+#include "agent/backup/plan/evidence.h"
 #include "agent/backup/plan/ranges.h"
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
@@ -106,10 +108,28 @@ Result<void> check_one_history(const std::vector<TargetCandidate>& candidates,
                  explanation);
 }
 
+/// Widens the candidates' ranges to all that is archived, and moves those to the end that have
+/// failed themselves. A record of a failure can be forged or out of date, and an attempt changes
+/// nothing, so none keeps the operator from trying a point.
+void disregard_failures(const Catalog& catalog, std::vector<TargetCandidate>& candidates) {
+  for (TargetCandidate& candidate : candidates)
+    candidate.range = range_of(catalog, *candidate.backup);
+  std::ranges::stable_partition(candidates, [&](const TargetCandidate& candidate) {
+    return failed_replay(catalog, *candidate.backup) == nullptr;
+  });
+}
+
 /// Keeps the candidates that reach the latest point.
 void keep_latest(std::vector<TargetCandidate>& candidates) {
-  const TargetCandidate latest = *std::ranges::max_element(
+  TargetCandidate latest = *std::ranges::max_element(
       candidates, {}, [](const TargetCandidate& candidate) { return candidate.range.to; });
+  // An earlier backup may get past the transaction at which that one stops, in the same second.
+  for (const TargetCandidate& candidate : candidates) {
+    const bool is_further =
+        sequence_of(candidate.range.to_gtid) > sequence_of(latest.range.to_gtid);
+    if (latest.range.is_cut_short && candidate.chain == latest.chain && is_further)
+      latest = candidate;
+  }
   std::erase_if(candidates, [&](const TargetCandidate& candidate) {
     return candidate.chain != latest.chain || candidate.range.to_gtid != latest.range.to_gtid;
   });
@@ -124,17 +144,19 @@ Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
   for (const BackupRecord& backup : catalog.backups) {
     if (target.backup.empty() ? !catalog.failed_verification(backup)
                               : backup.id() == target.backup) {
-      candidates.push_back({&backup, chain_of(catalog, backup), range_of(catalog, backup)});
+      candidates.push_back({&backup, chain_of(catalog, backup), restorable_range(catalog, backup)});
     }
   }
   if (candidates.empty()) return no_such_backup(catalog, target);
   std::ranges::reverse(candidates);
 
   if (target.to_time || !target.to_gtid.empty()) {
-    std::erase_if(candidates, [&](const TargetCandidate& candidate) {
-      return candidate.backup->fingerprint.empty() ||
-             side_of(target, candidate.range) != TargetSide::Within;
-    });
+    const auto leads_to_target = [&](const TargetCandidate& candidate) {
+      return !candidate.backup->fingerprint.empty() &&
+             side_of(target, candidate.range) == TargetSide::Within;
+    };
+    if (std::ranges::none_of(candidates, leads_to_target)) disregard_failures(catalog, candidates);
+    std::erase_if(candidates, std::not_fn(leads_to_target));
     if (candidates.empty()) return target_out_of_range(catalog, target);
   } else {
     keep_latest(candidates);

@@ -11,7 +11,8 @@
 namespace skep::backup {
 
 /// Returns the backups that lead to `target`, newest first. There is at least one. A backup that
-/// failed verification is used only if `target` names it.
+/// failed verification is used only if `target` names it. A point beyond restorable_range() is
+/// reached only if `target` names that point.
 ///
 /// Fails with Reason::BackupNotFound, Reason::RestoreTargetOutOfRange or
 /// Reason::RestoreTargetAmbiguous and shows what can be restored, or with Code::Invalid.
