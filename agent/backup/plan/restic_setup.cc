@@ -75,7 +75,8 @@ MountEntry mount_containing(const std::vector<MountEntry>& mounts, const std::st
 
 }  // namespace
 
-ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration outage_limit) {
+ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration outage_limit,
+                              ResticCache cache) {
   const RepositoryAccess& access = settings.backup.repository;
   const std::string& bundle = settings.paths.bundle;
   ResticSetup setup{
@@ -97,7 +98,9 @@ ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration
   if (setup.cache.empty()) {
     setup.argv.emplace_back("--no-cache");
   } else {
-    setup.argv.insert(setup.argv.end(), {"--cache-dir=" + setup.cache, "--cleanup-cache"});
+    const std::string directory =
+        cache == ResticCache::Empty ? setup.cache + "/" + kEmptyCacheName : setup.cache;
+    setup.argv.insert(setup.argv.end(), {"--cache-dir=" + directory, "--cleanup-cache"});
     setup.environment.push_back("TMPDIR=" + setup.cache);
   }
   return setup;

@@ -35,7 +35,15 @@ struct ResticSetup {
   Duration outage_limit{};  // Replaces the usual limits on failing and hanging requests.
 };
 
-ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration outage_limit = {});
+/// restic does not read a file again that it has in its cache, and so does not notice its loss.
+enum class ResticCache : std::uint8_t {
+  Shared,  // By all processes of the node.
+  Empty,   // The directory kEmptyCacheName within the shared one. Only one job at a time uses it.
+};
+inline constexpr const char* kEmptyCacheName = "trial";
+
+ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration outage_limit = {},
+                              ResticCache cache = ResticCache::Shared);
 
 /// Returns the option that lets a command read many files at once. Each snapshot and each index is
 /// a small file, so a distant repository would otherwise deliver only a hundred a second.

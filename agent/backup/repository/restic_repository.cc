@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <thread>
 #include <tuple>
@@ -42,8 +43,9 @@ Result<void> make_directory_for(const std::string& path, std::optional<std::uint
 
 class ResticRepository : public Repository {
  public:
-  ResticRepository(const protocol::BackupSettings& settings, Duration outage_limit)
-      : setup_(make_restic_setup(settings, outage_limit)),
+  ResticRepository(const protocol::BackupSettings& settings, Duration outage_limit,
+                   ResticCache cache)
+      : setup_(make_restic_setup(settings, outage_limit, cache)),
         location_(settings.backup.repository.location),
         volume_(settings.paths.volume),
         node_(settings.node) {}
@@ -207,7 +209,7 @@ class ResticRepository : public Repository {
 }  // namespace
 
 Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettings& settings,
-                                                    Duration outage_limit) {
+                                                    Duration outage_limit, ResticCache cache) {
   if (settings.backup.repository.location.starts_with("sftp:") &&
       !find_program("ssh", kResticSearchPath)) {
     return refusal(Reason::SshClientMissing, "an SFTP repository needs the ssh program",
@@ -216,8 +218,12 @@ Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettin
   }
   if (!settings.paths.cache.empty()) {
     RETURN_IF_ERROR(make_directory_for(settings.paths.cache, settings.user));
+    std::error_code ignored;
+    if (cache == ResticCache::Empty)
+      std::filesystem::remove_all(settings.paths.cache + "/" + kEmptyCacheName, ignored);
   }
-  return std::unique_ptr<Repository>(std::make_unique<ResticRepository>(settings, outage_limit));
+  return std::unique_ptr<Repository>(
+      std::make_unique<ResticRepository>(settings, outage_limit, cache));
 }
 
 }  // namespace skep::backup

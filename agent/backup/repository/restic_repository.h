@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "agent/backup/plan/restic_setup.h"
 #include "agent/backup/repository/repository.h"
 #include "protocol/backup/settings.h"
 
@@ -13,6 +14,7 @@ namespace skep::backup {
 /// may overlap. The process must ignore SIGPIPE. Fails with Reason::SshClientMissing.
 /// `outage_limit` is as in ResticSetup, and must not exceed kLongOutageLimit.
 Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettings& settings,
-                                                    Duration outage_limit = {});
+                                                    Duration outage_limit = {},
+                                                    ResticCache cache = ResticCache::Shared);
 
 }  // namespace skep::backup
