@@ -42,6 +42,7 @@ struct BackupConfig {
 
   bool append_only = false;
   protocol::BackupSchedule schedule{};
+  bool replay = true;  // See protocol::BackupSpec::replays.
   protocol::BackupRetention keep{};
 
   struct Binlog {

@@ -116,6 +116,7 @@ void read_backup(Section& top, Config& config) {
   Section section = top.section("backup");
   read_backup_repository(section, *value, config);
   read_backup_schedule(section, backup.schedule);
+  section.read_bool("replay", backup.replay);
   read_retention(section.section("keep"), backup.keep);
   read_binlog(section.section("binlog"), backup);
   section.report_unknown_keys();

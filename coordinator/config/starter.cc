@@ -53,6 +53,7 @@ constexpr const char* kStarterBackups = R"(
 #   password_file: my.password     # example; by default Skep generates backup.password
 #   schedule: daily 02:00          # in UTC; or sunday 02:00, every 6h, off
 #   verify: weekly                 # how often a backup is restored as a test
+#   replay: true                   # roll every backup forward through its binlogs, as a test
 #   keep: {last: 3, daily: 7, weekly: 4, monthly: 6}
 #   binlog: {keep: 7d}             # how far back every point in time can be restored
 )";

@@ -18,22 +18,25 @@ namespace skep::protocol {
 
 enum class BackupJobKind : std::uint8_t {
   Create,   // Backs the member up.
-  Verify,   // Restores a backup into a scratch container and checks its tables.
+  Verify,   // Like Replay, and then checks the tables.
   Prune,    // Removes what retention no longer keeps.
   Merge,    // Combines small binlog segments.
   Flush,    // Archives everything that the member has committed. It does not wait for other jobs.
   Stage,    // Prepares a restored data directory beside the member's.
   Extract,  // Restores one database into the live cluster, under a new name.
+  Replay,   // Restores a backup into a scratch container, and rolls it forward to the next one.
+  Read,     // Reads a part of the binlog archive back.
 };
 
-constexpr EnumNames<7> enum_names(BackupJobKind) {
-  return {"create", "verify", "prune", "merge", "flush", "stage", "extract"};
+constexpr EnumNames<9> enum_names(BackupJobKind) {
+  return {"create", "verify", "prune", "merge", "flush", "stage", "extract", "replay", "read"};
 }
 
 struct BackupJobRequest {
   std::string id{};  // See is_backup_job_id(). Empty in a TaskSpec: the agent derives it.
   BackupJobKind kind = BackupJobKind::Create;
-  RestoreTarget target{};      // Stage, Extract. Verify: only the backup, by default the newest.
+  /// Stage, Extract. Verify, Replay: only the backup, by default the newest.
+  RestoreTarget target{};
   std::string from_cluster{};  // Stage, Extract: the repository's owner, if it has another name.
   std::optional<ServerSettings> server{};  // Stage: replaces the member's settings.
   std::string database{};                  // Extract: the name in the backup.
@@ -41,6 +44,8 @@ struct BackupJobRequest {
   bool checks_tables = false;              // Stage: also checks the copy like Verify.
   bool dry_run = false;                    // Prune.
   bool starts_archive = false;             // Create: a first backup, or one that closes a gap.
+  bool after_damage = false;               // Create: first repairs the repository.
+                                           // Read: a command has met damage at `target`.
   bool operator==(const BackupJobRequest&) const = default;
 };
 
@@ -55,6 +60,7 @@ void fields(Is<BackupJobRequest> auto& m, auto&& f) {
   f("dry_run", m.dry_run);
   f("starts_archive", m.starts_archive);
   f("checks_tables", m.checks_tables);
+  f("after_damage", m.after_damage);
 }
 
 /// Returns whether `id` consists of 1 to 64 lower-case letters, digits and hyphens.

@@ -23,10 +23,13 @@ enum class BackupActivity : std::uint8_t {
   Prune,
   Merge,
   State,  // Uploading the coordinator's state.
+  Replay,
+  Read,
 };
 
-constexpr EnumNames<8> enum_names(BackupActivity) {
-  return {"service", "repository", "archive", "create", "verify", "prune", "merge", "state"};
+constexpr EnumNames<10> enum_names(BackupActivity) {
+  return {"service", "repository", "archive", "create", "verify",
+          "prune",   "merge",      "state",   "replay", "read"};
 }
 
 /// The last attempt at an activity has failed. It is retried.
@@ -71,6 +74,9 @@ struct RepositorySummary {
   std::optional<ArchiveGap> last_gap{};
   std::optional<Utc> next_backup{};        // In the past while it is due. Unset without a schedule.
   std::optional<Utc> next_verification{};  // Likewise. Also unset until there is a new backup.
+  std::optional<Utc> next_replay{};        // Likewise.
+  std::optional<Utc> next_read{};          // Likewise.
+  std::vector<ListedFailure> failures{};   // The newest for each reason.
   bool operator==(const RepositorySummary&) const = default;
 };
 
@@ -83,6 +89,9 @@ void fields(Is<RepositorySummary> auto& m, auto&& f) {
   f("last_gap", m.last_gap);
   f("next_backup", m.next_backup);
   f("next_verification", m.next_verification);
+  f("next_replay", m.next_replay);
+  f("next_read", m.next_read);
+  f("failures", m.failures);
 }
 
 struct RunningBackupJob {

@@ -73,10 +73,14 @@ struct BackupSpec {
   BackupSchedule schedule{};
   BackupRetention keep{};
   bool archive_binlogs = true;
+  bool replays = false;  // Each backup is rolled forward as a trial, unless verification is off.
   Bytes max_local_binlogs = gib(1);  // On each member, whether they are archived yet or not.
   /// The ID of the backup that the cluster's timeline was restored from, if that entitles the
   /// cluster to take the repository over.
   std::string restored_backup{};
+  /// The ID of the operation that last replaced a member's data, or 0. That is in no binlog, and
+  /// earlier backups may have the replaced data, so each new ID calls for a new backup.
+  std::uint64_t last_resync = 0;
 
   bool enabled() const { return !repository.location.empty(); }
   bool operator==(const BackupSpec&) const = default;
@@ -89,6 +93,8 @@ void fields(Is<BackupSpec> auto& m, auto&& f) {
   f("archive_binlogs", m.archive_binlogs);
   f("max_local_binlogs", m.max_local_binlogs);
   f("restored_backup", m.restored_backup);
+  f("replays", m.replays);
+  f("last_resync", m.last_resync);
 }
 
 }  // namespace skep::protocol

@@ -8,6 +8,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,7 +30,8 @@ class FakeRepository : public Repository {
   };
 
   std::map<SnapshotId, Entry> entries;
-  std::optional<Error> failure;  // While it is set, every call returns it.
+  std::set<SnapshotId> corrupted;  // These are listed, but cannot be downloaded.
+  std::optional<Error> failure;    // While it is set, every call returns it.
   bool initialized = true;
   Utc now{};  // The time of new snapshots.
   int uploads = 0;
@@ -71,6 +73,8 @@ class FakeRepository : public Repository {
     if (failure) return *failure;
     const auto entry = entries.find(snapshot_of(record).id);
     if (entry == entries.end()) return Error{Code::NotFound, "no such snapshot"};
+    if (corrupted.contains(entry->first))
+      return repository_error(Reason::RepositoryCorrupted, {"a pack is missing"});
     const Descriptor file(::memfd_create("download", MFD_CLOEXEC));
     const auto written = write_fully(file.get(), entry->second.content);
     ::lseek(file.get(), 0, SEEK_SET);

@@ -35,7 +35,14 @@ Result<void> await_service(const protocol::BackupSettings& settings) {
 
 bool copies_backup(protocol::BackupJobKind kind) {
   using enum protocol::BackupJobKind;
-  return kind == Create || kind == Verify || kind == Stage || kind == Extract;
+  return kind == Create || kind == Verify || kind == Replay || kind == Stage || kind == Extract;
+}
+
+/// A trial has to find what a node without this one's cache would find.
+ResticCache cache_for(protocol::BackupJobKind kind) {
+  using enum protocol::BackupJobKind;
+  return kind == Verify || kind == Replay || kind == Read ? ResticCache::Empty
+                                                          : ResticCache::Shared;
 }
 
 /// Prints a job's progress at a limited rate, and times its phases. Thread-safe.
@@ -106,7 +113,8 @@ Result<void> run_job_command(const Invocation& invocation) {
   ASSIGN_OR_RETURN(const auto request, decode_json_text<BackupJobRequest>(invocation.input));
   const bool is_long = copies_backup(request.kind);
   ASSIGN_OR_RETURN(const auto repository,
-                   open_repository(invocation.settings, is_long ? kLongOutageLimit : Duration{}));
+                   open_repository(invocation.settings, is_long ? kLongOutageLimit : Duration{},
+                                   cache_for(request.kind)));
   const SystemClock clock;
   RetryingRepository retrying(*repository, clock,
                               [](Duration time) { std::this_thread::sleep_for(time); });

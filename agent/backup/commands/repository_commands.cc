@@ -1,9 +1,11 @@
 #include "agent/backup/archive/events.h"
+#include "agent/backup/archive/read_back.h"
 #include "agent/backup/archive/resolve.h"
 #include "agent/backup/commands/commands.h"
 #include "agent/backup/plan/listing.h"
 #include "agent/backup/repository/restic_repository.h"
 #include "agent/backup/repository/state_spool.h"
+#include "agent/backup/service/job_spool.h"
 #include "agent/backup/service/json_file.h"
 
 namespace skep::backup {
@@ -14,6 +16,20 @@ Result<void> with_catalog(const Invocation& invocation,
   ASSIGN_OR_RETURN(const auto repository, open_repository(invocation.settings));
   const auto catalog = repository->catalog();
   return catalog ? use(*repository, *catalog) : catalog.error();
+}
+
+/// Has the service confirm and record the damage that a command may have met on the way to
+/// `target`. A command only reads, and may be running on the operator's computer.
+Error report_damage(const protocol::BackupSettings& settings, const protocol::RestoreTarget& target,
+                    Error error) {
+  if (!may_be_damage(error) || settings.paths.spool.empty()) return error;
+  const auto now = SystemClock().now().utc.time_since_epoch().count();
+  (void)JobSpool(settings.paths)
+      .submit({.id = "damage-" + std::to_string(now),
+               .kind = protocol::BackupJobKind::Read,
+               .target = target,
+               .after_damage = true});
+  return error;
 }
 
 }  // namespace
@@ -28,7 +44,8 @@ Result<void> resolve_command(const Invocation& invocation) {
   ASSIGN_OR_RETURN(const auto target, decode_json_text<protocol::RestoreTarget>(invocation.input));
   return with_catalog(invocation, [&](Repository& repository, const Catalog& catalog) {
     const auto plan = resolve_target(repository, catalog, target);
-    return plan ? print_json(encode_json(describe_plan(catalog, *plan))) : plan.error();
+    return plan ? print_json(encode_json(describe_plan(catalog, *plan)))
+                : report_damage(invocation.settings, target, plan.error());
   });
 }
 
@@ -36,7 +53,8 @@ Result<void> events_command(const Invocation& invocation) {
   ASSIGN_OR_RETURN(const auto query, decode_json_text<protocol::EventQuery>(invocation.input));
   return with_catalog(invocation, [&](Repository& repository, const Catalog& catalog) {
     const auto events = find_events(repository, catalog, query);
-    return events ? print_json(encode_json(*events)) : events.error();
+    return events ? print_json(encode_json(*events))
+                  : report_damage(invocation.settings, {}, events.error());
   });
 }
 

@@ -192,7 +192,8 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
                       .position = copy.stream.position.value(),
                       .series = settings.server.series,
                       .image = settings.server.image,
-                      .data_size = copy.stream.size};
+                      .data_size = copy.stream.size,
+                      .resync = settings.backup.last_resync};
   const Result<Anchor> anchor = copy.anchor.valid() ? copy.anchor.get() : Anchor{};
   if (anchor) anchor->apply_to(backup);
   RETURN_IF_ERROR(job.repository.add(backup));

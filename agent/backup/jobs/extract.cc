@@ -151,8 +151,7 @@ Result<protocol::BackupJobResult> extract_database(const JobContext& job) {
   RETURN_IF_ERROR(check_name_unused(job));
   ASSIGN_OR_RETURN(const auto catalog, job.repository.catalog());
   ASSIGN_OR_RETURN(const auto plan, plan_restore(job, catalog));
-  ASSIGN_OR_RETURN(auto copy, restore_copy(job, plan));
-  RETURN_IF_ERROR(roll_forward(job, plan, copy));
+  ASSIGN_OR_RETURN(auto copy, restore_to_plan(job, plan));
   job.progress("loading", {}, {});
   if (auto done = copy_database(job, copy); !done) return copy.scratch->explain(done.error());
   return copy.result;

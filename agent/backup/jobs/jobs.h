@@ -13,9 +13,16 @@ namespace skep::backup {
 /// Reason::BackupRedoOverrun.
 Result<protocol::BackupJobResult> create_backup(const JobContext& job);
 
-/// Restores a backup, replays the start of its binlogs and checks all tables. Records the outcome
-/// in the repository, unless the failure says nothing about the backup.
+/// Restores a backup, rolls it forward to the next one or to the end of the archive, and records
+/// how far it got.
+Result<protocol::BackupJobResult> replay_backup(const JobContext& job);
+
+/// Like replay_backup(), and then checks all tables. It first reads damaged segments again.
 Result<protocol::BackupJobResult> verify_backup(const JobContext& job);
+
+/// Reads the next part of the binlog archive back, and records what is damaged. That is no failure
+/// of the job.
+Result<protocol::BackupJobResult> read_archive(const JobContext& job);
 
 /// Replaces VOLUME/staged with a data directory at the target, which has a new state UUID. The
 /// directory appears only once it is complete and on disk.

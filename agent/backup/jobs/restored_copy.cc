@@ -3,9 +3,11 @@
 #include <thread>
 #include <utility>
 
+#include "agent/backup/archive/read_back.h"
 #include "agent/backup/jobs/relay_replay.h"
 #include "agent/backup/plan/backup_files.h"
 #include "agent/backup/plan/ownership.h"
+#include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/plan/verification.h"
 #include "agent/backup/repository/pipe_io.h"
@@ -126,10 +128,16 @@ Result<void> RestoredCopy::start_server() {
   return {};
 }
 
+Findings findings_of(const JobContext& job) {
+  static const SystemClock kClock;
+  return {job.repository, job.settings, kClock,
+          [&job](Bytes done) { job.progress("looking for the damage", done, {}); }};
+}
+
 Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog) {
   const std::string& from = job.request.from_cluster;
   RETURN_IF_ERROR(check_may_restore(catalog, from.empty() ? job.settings.cluster_name : from));
-  return resolve_target(job.repository, catalog, job.request.target);
+  return findings_of(job).resolve(catalog, job.request.target);
 }
 
 Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan) {
@@ -148,11 +156,13 @@ Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan
                     .container = std::move(container),
                     .sizes = sizes,
                     .result = describe_backup(backup)};
+  const Tick started = SystemClock().now().tick;
   job.progress("downloading", {}, backup.stream.size);
   const auto downloaded = download_backup(job, backup, copy);
   if (!downloaded) return copy.scratch->explain(downloaded.error());
   job.progress("preparing", {}, {});
   if (auto done = prepare_backup(copy); !done) return copy.scratch->explain(done.error());
+  copy.restore_time = SystemClock().now().tick - started;
   return copy;
 }
 
@@ -173,6 +183,25 @@ Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, Restor
   RETURN_IF_ERROR(start_replay_server(job, plan, copy));
   copy.result.notes.emplace_back("The binlogs could not be replayed in parallel, only serially.");
   return replay_on_copy(job, plan, copy, 1);
+}
+
+Result<RestoredCopy> restore_to_plan(const JobContext& job, const RestorePlan& plan) {
+  // Settings that no member has run with may be what a server fails on.
+  const bool has_proven_settings = !job.request.server || job.request.server == job.settings.server;
+  const auto is_evidence = [&](const Error& error) {
+    return has_proven_settings || may_be_damage(error);
+  };
+  auto copy = restore_copy(job, plan);
+  if (!copy && is_evidence(copy.error()))
+    return findings_of(job).backup_failed(plan.backup, copy.error());
+  if (!copy) return copy;
+  const auto rolled = roll_forward(job, plan, *copy);
+  if (rolled) return copy;
+  if (!is_evidence(rolled.error())) return rolled.error();
+  const std::uint64_t applied =
+      copy->last_applied ? copy->last_applied->sequence : sequence_of(plan.backup.gtid);
+  return findings_of(job).replay_failed(plan.backup, applied, sequence_of(plan.gtid),
+                                        rolled.error());
 }
 
 Result<std::uint64_t> check_tables(const JobContext& job, RestoredCopy& copy) {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 
+#include "agent/backup/archive/findings.h"
 #include "agent/backup/archive/resolve.h"
 #include "agent/backup/jobs/job_context.h"
 #include "agent/backup/scratch/server.h"
@@ -17,6 +18,7 @@ struct RestoredCopy {
   std::unique_ptr<ScratchDirectory> scratch;
   std::unique_ptr<Container> container;
   ScratchSizes sizes;
+  Duration restore_time{};                   // For the download and the preparation.
   std::optional<ScratchServer> server;       // Unset until something needs it.
   std::optional<protocol::Position> stored;  // What InnoDB had, before any replay.
   protocol::BackupJobResult result;
@@ -26,6 +28,9 @@ struct RestoredCopy {
   /// Starts `server` unless it is running.
   Result<void> start_server();
 };
+
+/// Returns the job's way to record what it finds. `job` must outlive it.
+Findings findings_of(const JobContext& job);
 
 /// Resolves the job's target, after checking that this cluster may restore from the repository.
 Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog);
@@ -39,6 +44,9 @@ Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan
 /// serial replay. Fails like check_position(), replay_plan() or restore_copy(). Of `copy`, only
 /// `last_applied` may be used after a failure.
 Result<void> roll_forward(const JobContext& job, const RestorePlan& plan, RestoredCopy& copy);
+
+/// Does both, and records a failure that the backup or the archive is to blame for.
+Result<RestoredCopy> restore_to_plan(const JobContext& job, const RestorePlan& plan);
 
 /// Runs CHECK TABLE on all tables, and returns their number. Fails with Reason::BackupDamaged.
 Result<std::uint64_t> check_tables(const JobContext& job, RestoredCopy& copy);

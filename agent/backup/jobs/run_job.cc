@@ -48,6 +48,10 @@ Result<BackupJobResult> run_job(const JobContext& job) {
       return create_backup(job);
     case Verify:
       return verify_backup(job);
+    case Replay:
+      return replay_backup(job);
+    case Read:
+      return read_archive(job);
     case Prune:
       return run_prune(job);
     case Merge:

@@ -118,9 +118,11 @@ Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
   const auto staged = job.settings.paths.volume + "/" + std::string(agent::database::kStagedName);
   std::error_code ignored;  // The rename fails if anything is left.
   std::filesystem::remove_all(staged, ignored);
-  ASSIGN_OR_RETURN(auto copy, restore_copy(job, plan));
-  RETURN_IF_ERROR(roll_forward(job, plan, copy));
-  if (job.request.checks_tables) RETURN_IF_ERROR(check_tables(job, copy));
+  ASSIGN_OR_RETURN(auto copy, restore_to_plan(job, plan));
+  if (job.request.checks_tables) {
+    const auto checked = check_tables(job, copy);
+    if (!checked) return findings_of(job).backup_failed(backup, checked.error());
+  }
   job.progress("finishing", {}, {});
   const auto published = publish_copy(copy, backup, staged);
   if (!published) return copy.scratch->explain(published.error());

@@ -22,7 +22,8 @@ Duration doubled_delay(Duration first, Duration longest, std::uint32_t attempts)
 Duration retry_delay_of(const protocol::BackupProblem& problem) {
   using enum BackupActivity;
   const BackupActivity activity = problem.activity;
-  if (activity == Create || activity == Verify || activity == Prune || activity == Merge)
+  if (activity == Create || activity == Verify || activity == Prune || activity == Merge ||
+      activity == Replay || activity == Read)
     return slow_retry_delay(problem.failures);
   return doubled_delay(Duration{2'000}, Duration{30'000}, problem.failures);
 }

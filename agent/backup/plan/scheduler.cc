@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <ranges>
+#include <utility>
 
 #include "common/reasons/backup.h"
 
@@ -31,10 +34,21 @@ std::optional<BackupActivity> activity_of(BackupJobKind kind) {
   return protocol::parse_enum<BackupActivity>(to_string(kind));
 }
 
+/// Returns the failures that wait for a new backup.
+auto failures_without_backup(const protocol::RepositorySummary& summary) {
+  return summary.failures |
+         std::views::filter(std::not_fn(&protocol::ListedFailure::has_new_backup));
+}
+
 }  // namespace
 
 bool is_automatic(const protocol::BackupJobRequest& request) {
   return request.id.starts_with(kAutomaticPrefix);
+}
+
+bool is_background_trial(const protocol::BackupJobRequest& request) {
+  return is_automatic(request) &&
+         (request.kind == BackupJobKind::Replay || request.kind == BackupJobKind::Read);
 }
 
 Scheduler::Scheduler(Now now)
@@ -46,7 +60,9 @@ Scheduler::Scheduler(Now now)
 bool Scheduler::wants_extra_backup(const ScheduleInput& input) const {
   const Tick now = input.now.tick;
   if (!input.summary.next_backup || now < extra_backup_at_) return false;
-  if (const auto& gap = input.summary.last_gap; gap && !gap->to) return true;
+  // The backup after a failure has a time of its own, which is in `next_backup`.
+  if (const auto& gap = input.summary.last_gap; gap && !gap->to)
+    return failures_without_backup(input.summary).empty();
   return input.needs_first_backup &&
          (now >= unsettled_at_ + kSettleTime || now >= started_ + kMaxFirstBackupDelay);
 }
@@ -79,19 +95,34 @@ std::optional<protocol::BackupJobRequest> Scheduler::next(const ScheduleInput& i
   consider(BackupJobKind::Verify, true, summary.next_verification);
   consider(BackupJobKind::Prune, may_delete, now.utc + (prune_at_ - now.tick));
   consider(BackupJobKind::Merge, may_delete && summary.range, now.utc + (merge_at_ - now.tick));
+  if (!first && now.tick >= trial_at_) {
+    consider(BackupJobKind::Replay, true, summary.next_replay);
+    consider(BackupJobKind::Read, true, summary.next_read);
+  }
   if (!first) return std::nullopt;
 
   const BackupJobKind kind = first->second;
-  return protocol::BackupJobRequest{
-      .id = fmt::format("{}{}-{}", kAutomaticPrefix, to_string(kind),
-                        now.utc.time_since_epoch().count()),
-      .kind = kind,
-      .target = {.backup = kind == BackupJobKind::Verify ? summary.last_backup->id : ""},
-      .starts_archive = kind == BackupJobKind::Create && extra};
+  protocol::BackupJobRequest job{.id = fmt::format("{}{}-{}", kAutomaticPrefix, to_string(kind),
+                                                   now.utc.time_since_epoch().count()),
+                                 .kind = kind};
+  if (kind == BackupJobKind::Verify) job.target.backup = summary.last_backup->id;
+  if (kind == BackupJobKind::Replay) job.target.backup = input.backup_to_replay;
+  if (kind == BackupJobKind::Create) {
+    job.starts_archive = extra;
+    job.after_damage = std::ranges::any_of(failures_without_backup(summary),
+                                           &protocol::ListedFailure::is_repository_damage);
+  }
+  if (is_background_trial(job)) trial_started_at_ = now.tick;
+  return job;
 }
 
 void Scheduler::on_finished(const protocol::BackupJobRequest& request, const Result<void>& outcome,
                             Now now) {
+  if (is_background_trial(request)) {
+    const Tick started = std::exchange(trial_started_at_, std::nullopt).value_or(now.tick);
+    trial_at_ = now.tick + (now.tick - started);
+    if (!outcome && outcome.error().reason == Reason::BackupJobCanceled) return;
+  }
   const auto activity = activity_of(request.kind);
   if (!activity || request.dry_run || (!outcome && !is_automatic(request))) return;
   problems_.record(*activity, outcome, now);
@@ -107,7 +138,7 @@ void Scheduler::on_finished(const protocol::BackupJobRequest& request, const Res
     // Backups must not follow each other without a break if they fail to close a gap.
     if (now.tick > extra_backup_at_ + kExtraBackupMemory) extra_backups_ = 0;
     extra_backup_at_ = now.tick + slow_retry_delay(++extra_backups_);
-  } else if (is_automatic(request)) {
+  } else if (is_automatic(request) && !is_background_trial(request)) {
     prune_at_ = std::min(prune_at_, now.tick);
   }
 }

@@ -12,13 +12,16 @@ namespace skep::backup {
 Utc next_scheduled_time(const protocol::BackupSchedule& schedule, Utc time);
 
 /// Returns whether the timeline has no backup of the member's release series, or, if `archiving`,
-/// none from which binlogs can be replayed.
+/// none from which binlogs can be replayed. Backups from before the last resync do not count.
 bool needs_first_backup(const protocol::BackupList& list, const protocol::BackupSettings& settings,
                         bool archiving);
 
 /// A backup is due at the first scheduled time after the last one, so missed ones are made up for
-/// once. A verification is due one interval after the last, or at once if that failed, and only for
-/// a backup that has none. Open gaps are not in the catalog, and are left to the caller.
+/// once. A verification is due one interval after the last, and only for a backup that has none. A
+/// failure calls for a new backup, and then for its verification.
+///
+/// A gap that no member can continue is not in the catalog, and is left to the caller. So are the
+/// times of trials.
 protocol::RepositorySummary summarize_repository(const protocol::BackupList& list,
                                                  const protocol::BackupSettings& settings, Utc now);
 

@@ -4,7 +4,6 @@
 #include <ranges>
 #include <set>
 
-#include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/tool_errors.h"
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
@@ -13,8 +12,6 @@
 namespace skep::backup {
 namespace {
 
-constexpr std::size_t kMaxSampleSegments = 3;
-constexpr Bytes kSampleSize = mib(64);
 constexpr std::size_t kMaxReportedTables = 10;
 
 }  // namespace
@@ -28,17 +25,6 @@ Result<BackupRecord> choose_backup_to_verify(const Catalog& catalog, const std::
   if (const BackupRecord* backup = catalog.find_backup(id)) return *backup;
   return refusal(Reason::BackupNotFound, "the repository has no backup " + id,
                  {.fix = {"Choose one from `skep backup list`."}});
-}
-
-std::vector<SegmentRecord> sample_segments(const Catalog& catalog, const BackupRecord& backup) {
-  std::vector<SegmentRecord> sample;
-  Bytes size;
-  for (const SegmentRecord* segment : segments_after(catalog, backup)) {
-    sample.push_back(*segment);
-    size.count += segment->snapshot.size.count;
-    if (sample.size() == kMaxSampleSegments || size >= kSampleSize) break;
-  }
-  return sample;
 }
 
 std::string check_statements(const std::vector<SqlRow>& tables) {
@@ -78,12 +64,6 @@ std::optional<Duration> estimate_restore_time(const Catalog& catalog, const Back
     return std::chrono::duration_cast<Duration>(trial.restore_time * growth);
   }
   return std::nullopt;
-}
-
-bool counts_against_backup(const Error& error, bool downloaded) {
-  return error.reason == Reason::BackupDamaged || error.reason == Reason::ReplayFailed ||
-         error.reason == Reason::BinlogArchiveMismatch ||
-         (error.reason == Reason::RepositoryCorrupted && !downloaded);
 }
 
 }  // namespace skep::backup

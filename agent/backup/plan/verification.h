@@ -15,9 +15,6 @@ namespace skep::backup {
 /// Returns the backup `id`, or the newest if that is empty. Fails with Reason::BackupNotFound.
 Result<BackupRecord> choose_backup_to_verify(const Catalog& catalog, const std::string& id);
 
-/// Returns the first few segments after `backup`. They show whether the archive connects to it.
-std::vector<SegmentRecord> sample_segments(const Catalog& catalog, const BackupRecord& backup);
-
 /// Returns the schema and name of each table. An invalid view is no fault of the backup.
 inline constexpr std::string_view kListTablesToCheck =
     "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type NOT LIKE"
@@ -28,10 +25,6 @@ std::string check_statements(const std::vector<SqlRow>& tables);
 
 /// Fails with Reason::BackupDamaged if the output of those statements reports an error.
 Result<void> judge_check_report(const std::vector<SqlRow>& report);
-
-/// Returns whether a verification that failed with `error` would fail on any node at any time.
-/// Once the backup is `downloaded`, damage in the repository concerns only its binlogs.
-bool counts_against_backup(const Error& error, bool downloaded);
 
 /// Returns how long `backup` takes to download and prepare at the rate of the last verification, or
 /// nullopt if that was of a much smaller backup, whose time is mostly fixed.

@@ -27,14 +27,14 @@ BackupNode::BackupNode(const protocol::BackupSettings& settings, Repository& rep
       repository_(repository),
       problems_(problems),
       clock_(clock),
-      started_(clock.now().tick),
+      started_(clock.now()),
       archiver_(repository, settings.paths.volume + "/data", settings.state_uuid),
       scheduler_(clock.now()) {}
 
 bool BackupNode::read_catalog() {
   invalidate_catalog();
   if (!problems_.may_try(BackupActivity::Repository, clock_.now().tick)) return false;
-  const bool is_settled = clock_.now().tick >= started_ + kRoleSettleTime;
+  const bool is_settled = clock_.now().tick >= started_.tick + kRoleSettleTime;
   auto catalog = repository_.claim(claimant_of(settings_), is_settled);
   if (!is_settled && !catalog && catalog.error().reason == Reason::RepositoryNotFound) return false;
   const Now now = clock_.now();
@@ -43,6 +43,8 @@ bool BackupNode::read_catalog() {
   catalog_ = std::move(*catalog);
   catalog_read_at_ = now.tick;
   prunable_ = !plan_retention(catalog_, settings_, now.utc).empty();
+  next_replay_ = next_replay(catalog_, settings_, now.utc);
+  next_read_ = next_read_time(catalog_, settings_, now.utc);
   return true;
 }
 
@@ -85,9 +87,12 @@ void BackupNode::summarize() {
   needs_first_backup_ = needs_first_backup(list, settings_, has_binlog_);
   summary_ = summarize_repository(list, settings_, now);
   auto& range = summary_->range;
-  if (range && !has_gap())
+  if (range && !range->is_cut_short && !has_gap())
     range->to = std::max(range->to, archiver_.status().complete_until.value_or(Utc{}));
   if (gap_confirmed_) summary_->last_gap = {.from = range ? range->to : now};
+  // Trials that an earlier version did not make are due, but not overdue.
+  if (next_replay_) summary_->next_replay = std::max(next_replay_->time, started_.utc);
+  if (next_read_) summary_->next_read = std::max(*next_read_, started_.utc);
 }
 
 void BackupNode::schedule(const MemberView& view) {
@@ -102,7 +107,8 @@ void BackupNode::schedule(const MemberView& view) {
                                     .needs_first_backup = needs_first_backup_,
                                     .prunable = prunable_,
                                     .now = now,
-                                    .segments = catalog_.segments.size()});
+                                    .segments = catalog_.segments.size(),
+                                    .backup_to_replay = next_replay_ ? next_replay_->backup : ""});
   if (!job) return;
   if (now.tick > *catalog_read_at_ + kFreshCatalogAge) return invalidate_catalog();
   if (const auto queued = JobSpool(settings_.paths).submit(*job); !queued)

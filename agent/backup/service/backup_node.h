@@ -6,6 +6,7 @@
 
 #include "agent/backup/archive/archiver.h"
 #include "agent/backup/plan/scheduler.h"
+#include "agent/backup/plan/trials.h"
 #include "agent/backup/service/job_runner.h"
 
 namespace skep::backup {
@@ -46,7 +47,7 @@ class BackupNode {
   Repository& repository_;
   Problems& problems_;
   const Clock& clock_;
-  Tick started_;
+  Now started_;
   Archiver archiver_;
   Scheduler scheduler_;
 
@@ -63,6 +64,8 @@ class BackupNode {
   std::optional<protocol::RepositorySummary> summary_;
   bool needs_first_backup_ = false;
   bool prunable_ = false;
+  std::optional<DueReplay> next_replay_;
+  std::optional<Utc> next_read_;
 };
 
 }  // namespace skep::backup

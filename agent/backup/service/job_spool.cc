@@ -41,6 +41,7 @@ std::vector<std::string> ids_by_age(const std::string& directory) {
 }
 
 bool displaces(const BackupJobRequest& request, const BackupJobRequest& earlier) {
+  if (is_background_trial(earlier)) return request.kind != BackupJobKind::Flush;
   if (request.kind == BackupJobKind::Stage)
     return is_automatic(earlier) || earlier.kind == BackupJobKind::Stage;
   return request.kind == BackupJobKind::Extract && is_automatic(earlier);

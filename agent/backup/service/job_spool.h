@@ -22,8 +22,9 @@ class JobSpool {
  public:
   explicit JobSpool(const protocol::BackupPaths& paths);
 
-  /// Queues the job unless its ID is known. A restore cancels the automatic jobs ahead of it. Fails
-  /// with Reason::BackupQueueFull, or with Code::Invalid for a malformed ID.
+  /// Queues the job unless its ID is known. A restore cancels the automatic jobs ahead of it, and
+  /// any job but a flush cancels a background trial. Fails with Reason::BackupQueueFull, or with
+  /// Code::Invalid for a malformed ID.
   Result<void> submit(const protocol::BackupJobRequest& request) const;
   /// Fails with Reason::BackupJobNotFound. Only the last 50 results are kept.
   Result<protocol::BackupJobStatus> status(const std::string& id) const;

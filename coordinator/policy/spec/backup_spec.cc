@@ -20,6 +20,17 @@ std::string schedule_text(const protocol::BackupSchedule& schedule) {
                      schedule.offset % days(1) / hours(1), schedule.offset % hours(1) / minutes(1));
 }
 
+/// The ledger forgets old operations, but only long after the backup that this one calls for.
+OperationId last_resync(const PolicyInput& input) {
+  OperationId last = 0;
+  for (const Operation& operation : input.state.get(fact::kFinishedOperations)) {
+    if (std::holds_alternative<ResyncParams>(operation.params) &&
+        operation.state == OperationState::Succeeded)
+      last = operation.id;
+  }
+  return last;
+}
+
 }  // namespace
 
 protocol::BackupSpec build_backup_spec(const PolicyInput& input,
@@ -33,8 +44,10 @@ protocol::BackupSpec build_backup_spec(const PolicyInput& input,
           .schedule = backup.schedule,
           .keep = backup.keep,
           .archive_binlogs = backup.binlog.enabled,
+          .replays = backup.replay,
           .max_local_binlogs = backup.binlog.max_local_size,
-          .restored_backup = input.state.get(fact::kRestoredBackup)};
+          .restored_backup = input.state.get(fact::kRestoredBackup),
+          .last_resync = last_resync(input)};
 }
 
 std::map<std::string, std::string> list_backup_settings(const BackupConfig& backup) {
@@ -45,6 +58,7 @@ std::map<std::string, std::string> list_backup_settings(const BackupConfig& back
           {"backup.append_only", backup.append_only ? "true" : "false"},
           {"backup.schedule", schedule_text(backup.schedule)},
           {"backup.verify", interval_text(backup.schedule.verify_interval)},
+          {"backup.replay", backup.replay ? "true" : "false"},
           {"backup.keep.last", std::to_string(keep.last)},
           {"backup.keep.daily", std::to_string(keep.daily)},
           {"backup.keep.weekly", std::to_string(keep.weekly)},

@@ -124,7 +124,7 @@ TEST(UploadSpool, LeavesTheInputWaitingIfThereIsNoSpace) {
 }
 
 bool marks_backup(std::optional<int> status, std::string_view log) {
-  return counts_against_backup(blame_backup(tool_error("mariadbd", status, log)), true);
+  return blame_backup(tool_error("mariadbd", status, log)).reason == Reason::BackupDamaged;
 }
 
 TEST(Verification, BlamesTheBackupOnlyForItsOwnFaults) {
@@ -134,10 +134,6 @@ TEST(Verification, BlamesTheBackupOnlyForItsOwnFaults) {
   EXPECT_FALSE(marks_backup(127, "sh: mariadbd: not found"));
   EXPECT_FALSE(marks_backup(std::nullopt, ""));
   EXPECT_FALSE(marks_backup(1, "write failed: No space left on device"));
-  EXPECT_FALSE(counts_against_backup({.reason = Reason::RepositoryUnreachable}, false));
-  EXPECT_FALSE(counts_against_backup({.reason = Reason::DiskTooSmall}, false));
-  EXPECT_TRUE(counts_against_backup({.reason = Reason::RepositoryCorrupted}, false));
-  EXPECT_FALSE(counts_against_backup({.reason = Reason::RepositoryCorrupted}, true));
 }
 
 TEST(Verification, ReportsEachDamagedTableOnce) {

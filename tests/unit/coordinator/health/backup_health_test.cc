@@ -76,5 +76,25 @@ TEST_F(BackupHealthTest, ReportsAFailedVerification) {
   EXPECT_EQ(reasons(), Reasons{Reason::LastBackupUnusable});
 }
 
+TEST_F(BackupHealthTest, ReportsDamageInsteadOfItsGapAndBeyondTheNextBackup) {
+  protocol::RepositorySummary& repository = *status(1).repository;
+  repository.last_backup->id = "4f2a91c7";
+  repository.failures = {{.reason = Reason::BinlogArchiveDamaged, .time = now}};
+  repository.last_gap = {.from = now};
+  EXPECT_EQ(reasons(), Reasons{Reason::BinlogArchiveDamaged});
+  repository.failures[0].has_new_backup = true;
+  repository.last_gap->to = now;
+  EXPECT_EQ(reasons(), Reasons{Reason::BinlogArchiveDamaged});
+  status(1).archive_lag = 3min;
+  EXPECT_EQ(reasons(), (Reasons{Reason::BinlogArchiveDamaged, Reason::BinlogArchiveLagging}));
+}
+
+TEST_F(BackupHealthTest, ReportsTrialsThatNeverGetTheirTurn) {
+  status(1).repository->next_replay = now - 24h;
+  EXPECT_EQ(reasons(), Reasons{});
+  status(1).repository->next_read = now - 49h;
+  EXPECT_EQ(reasons(), Reasons{Reason::BackupOverdue});
+}
+
 }  // namespace backup_health_test
 }  // namespace skep::coordinator

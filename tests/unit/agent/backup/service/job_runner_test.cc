@@ -82,6 +82,13 @@ TEST_F(JobRunnerTest, ARestoreCancelsAnAutomaticJob) {
   EXPECT_TRUE(await("restore").result);
 }
 
+TEST_F(JobRunnerTest, AnyJobCancelsABackgroundTrial) {
+  submit("auto-endless", Kind::Replay);
+  await("auto-endless", "copying");
+  submit("backup");
+  EXPECT_TRUE(await("backup").result);
+}
+
 TEST_F(JobRunnerTest, AKilledJobFails) {
   submit("crashing");
   EXPECT_EQ(await("crashing").error.value().reason, Reason::BackupJobInterrupted);

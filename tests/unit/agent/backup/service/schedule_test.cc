@@ -5,6 +5,7 @@
 
 #include "agent/backup/plan/scheduler.h"
 #include "agent/backup/plan/summary.h"
+#include "common/reasons/backup.h"
 
 namespace skep::backup {
 namespace schedule_test {
@@ -24,11 +25,14 @@ class ScheduleTest : public testing::Test {
     for (const Tick end = now.tick + time; now.tick < end; now = {now.tick + 10s, now.utc + 10s}) {
       auto summary = summarize_repository(list, settings, now.utc);
       if (open_gap) summary.last_gap.emplace();
+      summary.next_replay = next_replay;
       const auto job = scheduler.next(
           {settings, view, summary, needs_first_backup(list, settings, true), prunable, now});
       if (!job) continue;
       jobs.push_back(format_duration(now.utc - kMidnight) + " " +
                      std::string(to_string(job->kind)));
+      if (job->kind == Kind::Replay) now = {now.tick + 40min, now.utc + 40min};
+      last_job = *job;
       scheduler.on_finished(*job, perform(job->kind), now);
     }
     return jobs;
@@ -41,7 +45,9 @@ class ScheduleTest : public testing::Test {
       list.backups.push_back({.time = now.utc,
                               .timeline = settings.state_uuid,
                               .gtid = "700-7000-1",
-                              .series = settings.server.series});
+                              .series = settings.server.series,
+                              .resync = settings.backup.last_resync});
+      for (protocol::ListedFailure& failure : list.failures) failure.has_new_backup = true;
     }
     return {};
   }
@@ -54,6 +60,8 @@ class ScheduleTest : public testing::Test {
   std::set<Kind> failing;
   bool prunable = false;
   bool open_gap = false;
+  std::optional<Utc> next_replay;
+  protocol::BackupJobRequest last_job;
 };
 
 TEST_F(ScheduleTest, BacksUpDailyAndVerifiesWeekly) {
@@ -90,6 +98,28 @@ TEST_F(ScheduleTest, ANewSeriesOrTimelineGetsABackup) {
   EXPECT_THAT(run(5min), ElementsAre("1:00:00 create"));
   settings.state_uuid = "b";
   EXPECT_THAT(run(5min), ElementsAre("1:05:00 create"));
+}
+
+TEST_F(ScheduleTest, EachResyncGetsABackup) {
+  run(1h);
+  settings.backup.last_resync = 7;
+  EXPECT_THAT(run(5min), ElementsAre("1:00:00 create"));
+  settings.backup.last_resync = 0;  // The ledger has forgotten the operation.
+  EXPECT_THAT(run(5min), IsEmpty());
+}
+
+TEST_F(ScheduleTest, DamageIsRepairedAndFollowedByABackupAndItsVerification) {
+  run(1h);
+  list.failures.push_back({.reason = Reason::BinlogArchiveDamaged, .time = now.utc});
+  EXPECT_THAT(run(5min), ElementsAre("1:00:00 create"));
+  EXPECT_TRUE(last_job.after_damage);
+  EXPECT_THAT(run(15min), ElementsAre("1:15:00 verify"));
+}
+
+TEST_F(ScheduleTest, TrialsTakeHalfOfTheTimeAndGiveWayToBackups) {
+  run(40min);
+  next_replay = kMidnight;
+  EXPECT_THAT(run(2h), ElementsAre("40:00 replay", "2:00:00 create", "2:00:10 replay"));
 }
 
 TEST_F(ScheduleTest, RetriesWithBackoffAndReportsUntilItSucceeds) {
