@@ -43,7 +43,9 @@ std::string backup_created_text(const NodeId& node, const protocol::BackupJobRes
 std::string backup_verified_text(const NodeId& node, const protocol::BackupJobResult& result) {
   return job_summary(
       "Verified", node, result,
-      {"  Checked", plural(result.tables, "table") + ", on a server started from the backup"});
+      {"  Checked", plural(result.tables, "table") +
+                        ", on a server started from the backup and rolled forward by " +
+                        plural(result.transactions, "transaction")});
 }
 
 std::string prune_text(const protocol::PruneReport& report) {

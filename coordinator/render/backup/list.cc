@@ -10,8 +10,8 @@ std::string timeline_label(const std::string& uuid) {
 }
 
 std::string backups_table(const protocol::BackupList& list, Utc now, const Style& style) {
-  std::vector<TableRow> rows{
-      {"BACKUP", "TIME", "NODE", "MARIADB", "SIZE", "ADDED", "TIMELINE", "VERIFIED"}};
+  std::vector<TableRow> rows{{"BACKUP", "TIME", "NODE", "MARIADB", "SIZE", "ADDED", "TIMELINE",
+                              "VERIFIED", "REPLAYED TO"}};
   std::string failures;
   for (const protocol::ListedBackup& backup : list.backups) {
     std::string verified = "no";
@@ -23,7 +23,12 @@ std::string backups_table(const protocol::BackupList& list, Utc now, const Style
     }
     rows.push_back({sanitize(backup.id), format_rfc3339(backup.time), sanitize(backup.node.value),
                     sanitize(backup.series), format_bytes(backup.size), format_bytes(backup.stored),
-                    timeline_label(backup.timeline), verified});
+                    timeline_label(backup.timeline), verified,
+                    backup.replay ? sanitize(backup.replay->to_gtid) : "-"});
+  }
+  for (const protocol::ListedFailure& failure : list.failures) {
+    if (failure.backup.empty())
+      failures += "\nThe binlog archive is damaged: " + sanitize(failure.message) + "\n";
   }
   return table_text(rows) + failures;
 }
@@ -52,6 +57,13 @@ void listed_backup_fields(Fields& f, const protocol::ListedBackup& backup) {
     v("passed", verification.passed);
     v("message", verification.message);
   });
+  f.nested("replay", backup.replay, [](Fields& r, const protocol::ListedReplay& replay) {
+    r("time", replay.time);
+    r("passed", replay.passed);
+    r("to", replay.to);
+    r("to_gtid", replay.to_gtid);
+    r("message", replay.message);
+  });
 }
 
 }  // namespace
@@ -64,8 +76,10 @@ std::string backup_list_text(const protocol::BackupList& list, const std::string
   if (list.backups.empty()) return text + "There are no backups yet. Run `skep backup create`.\n";
   text += backups_table(list, now, style) + "\n";
   if (!list.ranges.empty()) text += ranges_table(list) + "\n";
-  return text + plural(list.backups.size(), "backup") + " and " + format_bytes(list.binlog_size) +
-         " of binlogs. The coordinator's state " +
+  text += plural(list.backups.size(), "backup") + " and " + format_bytes(list.binlog_size) +
+          " of binlogs";
+  if (list.read_time) text += ", last read back " + time_ago(*list.read_time, now);
+  return text + ". The coordinator's state " +
          (list.state_time ? "was saved " + time_ago(*list.state_time, now) : "is not saved yet") +
          ".\n";
 }
@@ -74,6 +88,7 @@ void backup_list_fields(Fields& f, const protocol::BackupList& list) {
   f("owner", list.owner_name);
   f("state_time", list.state_time);
   f("binlog_bytes", list.binlog_size);
+  f("binlogs_read_at", list.read_time);
   f.nested("backups", list.backups, listed_backup_fields);
   f.nested("ranges", list.ranges, [](Fields& r, const protocol::ListedRange& range) {
     r("timeline", range.timeline);

@@ -23,6 +23,7 @@ std::string last_backup_phrase(const protocol::RepositorySummary& repository, Ut
   const auto& verified = repository.last_verified;
   if (!last) return "no backup yet";
   const std::string text = "last backup " + time_ago(last->time, now);
+  if (last->verification && !last->verification->passed) return text + " (FAILED)";
   if (!verified) return text + " (not verified)";
   if (verified->id == last->id) return text + " (verified)";
   return text + " (last verified: " + time_ago(verified->time, now) + ")";

@@ -73,7 +73,9 @@ std::vector<std::string> steps_after_restore(const View& view, const OperationVi
 
 std::vector<std::string> steps_after_resync(const View& view, const ResyncParams& params) {
   std::vector<std::string> steps{"skep verify --data"};
-  if (view.backups.configured)
+  const auto& repository = view.backups.repository;
+  const bool is_scheduled = repository && repository->next_backup;  // Then one follows by itself.
+  if (view.backups.configured && !is_scheduled)
     steps.emplace_back("skep backup create  # the archive may have the data that you replaced");
   if (!params.discards)
     steps.emplace_back("skep set-aside list  # the old data is kept until you delete it");

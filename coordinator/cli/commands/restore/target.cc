@@ -58,6 +58,12 @@ std::string target_text(const protocol::ResolvedTarget& point, std::optional<Dur
                             format_bytes(point.data_size)))}};
   if (point.binlog_size.count > 0)
     rows.push_back({"", "Binlogs", "up to " + format_bytes(point.binlog_size)});
+  if (point.has_failed_before)
+    rows.push_back({"", "Warning", "An earlier attempt has failed before it got this far."});
+  if (point.is_cut_short) {
+    rows.push_back(
+        {"", "Warning", "The archive goes on after a gap or damage. See `skep backup list`."});
+  }
   if (point.restore_time) {
     rows.push_back({"", "Duration",
                     estimate_text(*point.restore_time) + " as in the last verification" +
