@@ -99,6 +99,27 @@ TEST_F(ResticTest, AnUnfinishedStreamLeavesNoSnapshotAndNoLastingLock) {
   EXPECT_EQ(repository()->read(stream, mib(16)).error().code, Code::NotFound);
 }
 
+TEST_F(ResticTest, ABackupKeepsItsStreamWhateverResticDerivesFromIt) {
+  const BackupRecord backup{.stream = stream.snapshot,
+                            .position = {std::string(protocol::kZeroUuid)}};
+  ASSERT_EQ(outcome(repository()->add(backup)), "ok");
+  const auto restores_after = [&](const std::string& commands) {
+    const std::string output = shell(
+        "export PATH=$PWD/bin:$PATH RESTIC_CACHE_DIR=own-cache RESTIC_REPOSITORY=repo "
+        "RESTIC_PASSWORD=right RESTIC_FROM_PASSWORD=right\n" +
+        commands + " && echo succeeded");
+    const Catalog catalog = repository()->catalog().value();
+    return output.ends_with("succeeded\n") && catalog.backups.size() == 1 &&
+           repository()->read(StreamRecord{catalog.backups[0].stream}, mib(16)) == content;
+  };
+  EXPECT_TRUE(restores_after("restic rewrite --tag skep-stream --exclude backup.mbstream"));
+  EXPECT_EQ(repository()->catalog().value().rewritten.size(), 1U);
+  EXPECT_TRUE(restores_after("restic forget --tag rewrite --unsafe-allow-remove-all"));
+  EXPECT_TRUE(restores_after("restic repair snapshots && restic tag --add checked"));
+  EXPECT_TRUE(restores_after("mv repo old && restic init && restic copy --from-repo old"));
+  EXPECT_TRUE(restores_after("restic rewrite --exclude backup.mbstream"));
+}
+
 TEST_F(ResticTest, EachFaultHasItsReason) {
   serve("--append-only");
   EXPECT_EQ(outcome(repository()->add(stream)), "ok");

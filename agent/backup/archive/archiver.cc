@@ -130,16 +130,16 @@ Result<void> Archiver::connect(const Catalog& catalog, Now now) {
     chain_ = end->chain;
     auto resumed =
         start_after(gtid_in(*end, end->last), end->last_fingerprint, end->last_time, now);
-    const bool backup_is_later =
-        backup->time > end->chain && backup->time >= std::min(end->last_time, end->snapshot.time);
+    const bool backup_is_later = backup->rank() > end->chain && backup->rank() >= end->end_time();
     if (!is_binlog_gap(resumed) || !backup_is_later) return resumed;
   }
   if (backup->fingerprint.empty()) {
     return binlog_gap("backup " + backup->id() + " has no binlog position");
   }
-  chain_ = backup->time;
+  chain_ = backup->rank();
   return start_after(backup->gtid, backup->fingerprint,
-                     std::chrono::floor<std::chrono::seconds>(backup->time), now);
+                     std::chrono::floor<std::chrono::seconds>(std::min(backup->time, now.utc)),
+                     now);
 }
 
 Result<void> Archiver::start_after(const std::string& gtid, const std::string& fingerprint,
@@ -171,6 +171,7 @@ Result<void> Archiver::upload(Catalog& catalog, const Batch& batch) {
                         .last_time = batch.last_time,
                         .previous_fingerprint = batch.from.fingerprint,
                         .last_fingerprint = batch.to.fingerprint};
+  ASSIGN_OR_RETURN(segment.digest, digest_history(directory_, batch.from, batch.to));
   ASSIGN_OR_RETURN(segment.snapshot, repository_.upload(segment, [&](int pipe) {
     return copy_history(directory_, batch.from, batch.to, pipe);
   }));

@@ -4,6 +4,7 @@
 #include "agent/backup/plan/ranges.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "common/reasons/backup.h"
+#include "common/sha256_hasher.h"
 
 namespace skep::backup {
 namespace {
@@ -65,6 +66,27 @@ Result<std::vector<BinlogPosition>> find_file_ends(const std::string& directory,
   RETURN_IF_ERROR(follow_history(directory, point, visit));
   if (point.position != to.position) return binlog_gap("the binlogs have changed");
   return ends;
+}
+
+/// Passes the bytes of the transactions between two points to `sink`, except for local ones.
+Result<void> read_between(const std::string& directory, const HistoryPoint& from,
+                          const HistoryPoint& to, const binlog::Sink& sink,
+                          std::function<void(const std::string&)> on_format = {}) {
+  ASSIGN_OR_RETURN(const auto ends, find_file_ends(directory, from, to));
+  binlog::Visitor visitor{.on_format = std::move(on_format)};
+  visitor.on_bytes = [&](const binlog::Transaction& transaction, std::string_view bytes) {
+    return transaction.is_local() ? Result<void>{} : sink(bytes);
+  };
+  for (const BinlogPosition& end : ends) {
+    BinlogPosition at = end.file == from.position.file ? from.position : BinlogPosition{end.file};
+    visitor.on_transaction = [&](const binlog::Transaction&) {
+      return at.offset < end.offset ? binlog::Next::Continue : binlog::Next::Stop;
+    };
+    const auto read = read_binlog(directory, at, visitor);
+    if (!read) return gap_if_unreadable(read.error(), at.file);
+    if (at != end) return binlog_gap(binlog_name(at.file) + " has changed");
+  }
+  return {};
 }
 
 }  // namespace
@@ -150,23 +172,21 @@ Result<void> follow_history(const std::string& directory, HistoryPoint& point,
 
 Result<void> copy_history(const std::string& directory, const HistoryPoint& from,
                           const HistoryPoint& to, int descriptor) {
-  ASSIGN_OR_RETURN(const auto ends, find_file_ends(directory, from, to));
   binlog::Writer writer([&](std::string_view bytes) { return write_fully(descriptor, bytes); });
-  binlog::Visitor visitor;
-  visitor.on_format = [&](const std::string& format) { writer.set_format(format); };
-  visitor.on_bytes = [&](const binlog::Transaction& transaction, std::string_view bytes) {
-    return transaction.is_local() ? Result<void>{} : writer.write(bytes);
-  };
-  for (const BinlogPosition& end : ends) {
-    BinlogPosition at = end.file == from.position.file ? from.position : BinlogPosition{end.file};
-    visitor.on_transaction = [&](const binlog::Transaction&) {
-      return at.offset < end.offset ? binlog::Next::Continue : binlog::Next::Stop;
-    };
-    const auto read = read_binlog(directory, at, visitor);
-    if (!read) return gap_if_unreadable(read.error(), at.file);
-    if (at != end) return binlog_gap(binlog_name(at.file) + " has changed");
-  }
+  RETURN_IF_ERROR(read_between(
+      directory, from, to, [&](std::string_view bytes) { return writer.write(bytes); },
+      [&](const std::string& format) { writer.set_format(format); }));
   return writer.flush();
+}
+
+Result<std::string> digest_history(const std::string& directory, const HistoryPoint& from,
+                                   const HistoryPoint& to) {
+  Sha256 hash;
+  RETURN_IF_ERROR(read_between(directory, from, to, [&](std::string_view bytes) -> Result<void> {
+    hash.add(bytes);
+    return {};
+  }));
+  return hash.finish();
 }
 
 }  // namespace skep::backup

@@ -40,4 +40,8 @@ Result<void> follow_history(const std::string& directory, HistoryPoint& point,
 Result<void> copy_history(const std::string& directory, const HistoryPoint& from,
                           const HistoryPoint& to, int descriptor);
 
+/// Returns SegmentRecord::digest for what copy_history() writes. Fails likewise.
+Result<std::string> digest_history(const std::string& directory, const HistoryPoint& from,
+                                   const HistoryPoint& to);
+
 }  // namespace skep::backup

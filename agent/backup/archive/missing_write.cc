@@ -84,6 +84,7 @@ Result<std::optional<GapRecord>> find_missing_write(Repository& repository,
     ASSIGN_OR_RETURN(const auto skipped, find_skipped(repository, *segment, own));
     if (!skipped) continue;
     GapRecord gap{.timeline = timeline, .chain = end->chain, .sequence = *skipped};
+    gap.min_rank = next_rank(catalog, end->snapshot.time);
     visit_own(directory, files, run, [&](const binlog::Transaction& transaction) {
       if (transaction.gtid.sequence != gap.sequence) return binlog::Next::Continue;
       gap.statement = transaction.statement;

@@ -29,6 +29,12 @@ Result<void> confirm_connection(Repository& repository, const BackupRecord& back
   return read_segment(repository, first, {visit});
 }
 
+/// Returns whether a clock was wrong while or before `segment` was archived. Its `last_time` has
+/// then stopped, or is ahead, and only its events tell when they happened.
+bool is_misdated(const SegmentRecord& segment) {
+  return segment.last_time > segment.snapshot.time + kMaxClockDifference;
+}
+
 /// Extends `plan` by the transactions of `segment` that are within `limit`.
 Result<void> extend_partly(Repository& repository, const SegmentRecord& segment, ReplayLimit limit,
                            RestorePlan& plan) {
@@ -36,7 +42,8 @@ Result<void> extend_partly(Repository& repository, const SegmentRecord& segment,
   const auto visit = [&](const binlog::Transaction& transaction) {
     const std::uint64_t sequence = transaction.gtid.sequence;
     if (!transaction.is_of_cluster() || sequence <= reached) return binlog::Next::Continue;
-    const Utc time = advance_time(plan.time, transaction.time, segment.last_time);
+    const Utc committed_by = is_misdated(segment) ? transaction.time : segment.last_time;
+    const Utc time = advance_time(plan.time, transaction.time, committed_by);
     if (sequence > limit.last || time >= limit.time) return binlog::Next::Stop;
     plan.gtid = to_string(transaction.gtid);
     plan.time = time;
@@ -75,13 +82,17 @@ Result<RestorePlan> plan_from(Repository& repository, const Catalog& catalog,
   RETURN_IF_ERROR(confirm_connection(repository, backup, *path.front()));
   for (const SegmentRecord* segment : path) {
     if (sequence_of(plan.gtid) == limit.last) break;
-    if (segment->last > limit.last || segment->last_time >= limit.time) {
+    const bool may_pass_time =
+        segment->last_time >= limit.time || (target.to_time && is_misdated(*segment));
+    if (segment->last > limit.last || may_pass_time) {
       RETURN_IF_ERROR(extend_partly(repository, *segment, limit, plan));
-      break;
+      if (sequence_of(plan.gtid) < segment->last) break;
+      continue;
     }
     plan.segments.push_back(*segment);
     plan.gtid = gtid_in(*segment, segment->last);
-    plan.time = std::max(plan.time, segment->last_time);
+    plan.time =
+        std::max(plan.time, is_misdated(*segment) ? segment->first_time : segment->last_time);
   }
   return plan;
 }

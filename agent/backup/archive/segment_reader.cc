@@ -44,8 +44,11 @@ Result<void> read_segment(Repository& repository, const SegmentRecord& segment,
   return repository.download(segment, [&](int pipe) -> Result<void> {
     auto parsed = parse_segment(pipe, segment, visitor);
     if (parsed || parsed.error().code != Code::Corrupt) return parsed;
-    return archive_mismatch("snapshot " + segment.snapshot.id.value.substr(0, 8) + ": " +
-                            parsed.error().message);
+    const std::string id = segment.snapshot.short_id();
+    Error error = archive_mismatch("snapshot " + id + ": " + parsed.error().message);
+    error.explanation.fix.push_back("skep backup prune --remove " + id +
+                                    "  # if it is forged, so that the genuine ones are used");
+    return error;
   });
 }
 

@@ -193,7 +193,8 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
                       .series = settings.server.series,
                       .image = settings.server.image,
                       .data_size = copy.stream.size,
-                      .resync = settings.backup.last_resync};
+                      .resync = settings.backup.last_resync,
+                      .min_rank = next_rank(catalog, copy.time)};
   const Result<Anchor> anchor = copy.anchor.valid() ? copy.anchor.get() : Anchor{};
   if (anchor) anchor->apply_to(backup);
   RETURN_IF_ERROR(job.repository.add(backup));

@@ -1,9 +1,12 @@
 // The catalog: what a backup repository contains. Each record is one restic snapshot.
 //
 // A timeline is the history of one Galera state UUID. Each restore starts a new one.
+//
+// Any node can append any record. See "Forgeries and wrong clocks" in ../repository/README.md.
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -24,10 +27,14 @@ using SnapshotId = Id<struct SnapshotKind>;
 /// What restic itself knows about a record. The repository fills it in.
 struct Snapshot {
   SnapshotId id;
-  Utc time{};    // When the upload started, by the clock of `node`.
-  NodeId node;   // The node that uploaded it.
-  Bytes size;    // The length of the content.
-  Bytes stored;  // What the upload added to the repository, compressed and deduplicated.
+  Utc time{};           // When the upload started, by the clock of `node`.
+  NodeId node;          // The node that uploaded it.
+  Bytes size;           // The length of the content.
+  Bytes stored;         // What the upload added to the repository, compressed and deduplicated.
+  SnapshotId original;  // What `restic copy`, `tag` or `rewrite` has made it from, if anything.
+
+  /// Returns the first eight digits of the ID, as restic shows them.
+  std::string short_id() const { return id.value.substr(0, 8); }
   bool operator==(const Snapshot&) const = default;
 };
 
@@ -50,9 +57,15 @@ struct BackupRecord {
   std::string image;
   Bytes data_size;           // The disk space that the prepared copy needs.
   std::uint64_t resync = 0;  // BackupSpec::last_resync when the backup began.
+  Utc min_rank{};            // See next_rank().
+  std::string id_suffix;     // Not stored. It is set while another backup has the same short ID.
 
   /// Returns the name that operators use: the short ID of the stream, which restic accepts too.
-  std::string id() const { return stream.id.value.substr(0, 8); }
+  std::string id() const { return stream.short_id() + id_suffix; }
+  /// Returns whether `name` is that short ID, with or without this backup's suffix.
+  bool is_named(std::string_view name) const;
+  /// Orders backups, chains and gaps. It differs from `time` only after a clock was wrong.
+  Utc rank() const { return std::max(time, min_rank); }
   bool operator==(const BackupRecord&) const = default;
 };
 
@@ -60,7 +73,7 @@ struct BackupRecord {
 struct SegmentRecord {
   Snapshot snapshot;
   std::string timeline;
-  Utc chain{};  // The time of the backup from which archiving has continued without a gap.
+  Utc chain{};  // The rank of the backup from which archiving has continued without a gap.
   std::uint32_t domain = 0;
   std::uint32_t server_id = 0;  // Of the last transaction.
   std::uint64_t first = 0;      // GTID sequence numbers, inclusive. Not every one is used.
@@ -69,6 +82,10 @@ struct SegmentRecord {
   Utc last_time{};   // The latest event time in the chain so far: see advance_time().
   std::string previous_fingerprint;  // Of transaction `first` - 1.
   std::string last_fingerprint;
+  std::string digest;  // The SHA-256 of its transactions' bytes. Skep 1.1 did not record it.
+
+  /// Returns when its last transaction was committed, by the earlier of two clocks.
+  Utc end_time() const { return std::min(last_time, snapshot.time); }
   bool operator==(const SegmentRecord&) const = default;
 };
 
@@ -80,6 +97,10 @@ struct GapRecord {
   std::uint64_t sequence = 0;  // Of the missing transaction's GTID.
   std::string statement{};  // These two are as in binlog::Transaction. Skep 1.1 recorded neither.
   std::string table{};
+  Utc min_rank{};  // See next_rank().
+
+  Utc rank() const { return std::max(snapshot.time, min_rank); }
+  bool hides(const SegmentRecord& segment) const;
   bool operator==(const GapRecord&) const = default;
 };
 
@@ -144,18 +165,25 @@ struct StateRecord {
 using Record = std::variant<StreamRecord, BackupRecord, SegmentRecord, VerificationRecord,
                             OwnerRecord, StateRecord, GapRecord, ReplayRecord, ReadingRecord>;
 
+struct TaggedSnapshot {
+  Snapshot snapshot;
+  std::string_view tag;  // The kind of its record, such as "skep-binlog".
+};
+
 /// Snapshots that Skep did not write, or cannot understand, are not listed and never removed.
 struct Catalog {
-  std::vector<BackupRecord> backups;              // Oldest first.
+  std::vector<BackupRecord> backups;              // By rank, oldest first.
   std::vector<SegmentRecord> segments;            // By timeline, `first`, `last`. They may overlap.
   std::vector<VerificationRecord> verifications;  // Oldest first.
   std::vector<OwnerRecord> owners;                // The current owner is the last.
   std::vector<StateRecord> states;                // Oldest first.
   std::vector<GapRecord> gaps;
-  std::vector<ReplayRecord> replays;    // Oldest first.
-  std::vector<ReadingRecord> readings;  // The current one is the last.
-  /// Streams without a record, the reverse, and segments behind one of the `gaps`.
-  std::vector<Snapshot> incomplete;
+  std::vector<ReplayRecord> replays;       // Oldest first.
+  std::vector<ReadingRecord> readings;     // The current one is the last.
+  std::vector<SegmentRecord> behind_gaps;  // The segments that one of the `gaps` hides.
+  std::vector<Snapshot> incomplete;        // Streams without a record, and the reverse.
+  std::vector<Snapshot> rewritten;  // Their originals are still there, and count in their place.
+  std::vector<TaggedSnapshot> snapshots;  // Of all of the above, oldest first.
 
   /// These return null if there is no such record.
   const BackupRecord* find_backup(std::string_view id) const;
@@ -166,5 +194,12 @@ struct Catalog {
   bool verified(const BackupRecord& backup) const;
   bool failed_verification(const BackupRecord& backup) const;
 };
+
+/// Returns a suffix that tells `backup` from all others with the same short ID.
+std::string unique_id_suffix(const BackupRecord& backup);
+
+/// Returns the `min_rank` for a backup or gap that begins at `now`: just after all that `catalog`
+/// contains, whatever the clocks showed. Source: Lamport's logical clocks.
+Utc next_rank(const Catalog& catalog, Utc now);
 
 }  // namespace skep::backup

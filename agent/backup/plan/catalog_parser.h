@@ -2,7 +2,6 @@
 
 #pragma once
 
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,7 +11,8 @@
 
 namespace skep::backup {
 
-/// Sorts `records`, and joins each backup with its stream.
+/// Sorts `records`, and joins each backup with its stream. Adding records never takes a backup out
+/// of the result, nor changes its stream or its position.
 Catalog make_catalog(std::vector<Record> records);
 
 /// Parses one snapshot at a time, because an append-only repository can have very many.
@@ -31,7 +31,6 @@ class CatalogParser {
   bool in_string_ = false;
   bool escaped_ = false;
   std::vector<Record> records_;
-  std::map<SnapshotId, SnapshotId> renamed_;  // `restic copy` and `restic tag` change IDs.
 };
 
 }  // namespace skep::backup

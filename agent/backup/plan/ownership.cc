@@ -18,6 +18,11 @@ std::string describe_owner(const OwnerRecord& owner) {
                      format_rfc3339(owner.snapshot.time));
 }
 
+std::string remove_if_forged(const OwnerRecord& owner) {
+  return "skep backup prune --remove " + owner.snapshot.short_id() +
+         "  # only if that owner is forged";
+}
+
 }  // namespace
 
 Claimant claimant_of(const protocol::BackupSettings& settings) {
@@ -43,7 +48,7 @@ Result<std::optional<OwnerRecord>> decide_claim(const Catalog& catalog, const Cl
                    "another cluster has taken the backup repository over",
                    {.cause = "A cluster of the same name was restored from it.",
                     .evidence = {describe_owner(*owner)},
-                    .fix = {kUseAnotherLocation}});
+                    .fix = {kUseAnotherLocation, remove_if_forged(*owner)}});
   }
   return refusal(Reason::RepositoryAwaitsRestore,
                  "the backup repository belongs to an earlier cluster named " + owner->cluster_name,
@@ -56,13 +61,15 @@ Result<std::optional<OwnerRecord>> decide_claim(const Catalog& catalog, const Cl
 Result<void> check_may_restore(const Catalog& catalog, std::string_view cluster_name) {
   const OwnerRecord* owner = catalog.owner();
   if (owner == nullptr || owner->cluster_name == cluster_name) return {};
-  return refusal(Reason::RepositoryOfOtherCluster,
-                 fmt::format("the backup repository belongs to cluster {}, not {}",
-                             owner->cluster_name, cluster_name),
-                 {.cause = "Each cluster needs a repository of its own.",
-                  .evidence = {describe_owner(*owner)},
-                  .fix = {kUseAnotherLocation, "skep restore --from-cluster " +
-                                                   owner->cluster_name + "  # to copy its data"}});
+  return refusal(
+      Reason::RepositoryOfOtherCluster,
+      fmt::format("the backup repository belongs to cluster {}, not {}", owner->cluster_name,
+                  cluster_name),
+      {.cause = "Each cluster needs a repository of its own.",
+       .evidence = {describe_owner(*owner)},
+       .fix = {kUseAnotherLocation,
+               "skep restore --from-cluster " + owner->cluster_name + "  # to copy its data",
+               remove_if_forged(*owner)}});
 }
 
 }  // namespace skep::backup

@@ -25,7 +25,7 @@ bool goes_on_after(const Catalog& catalog, const BackupRecord& backup,
                    const protocol::ListedRange& range) {
   const SegmentRecord* end = archive_end(catalog, backup.position.uuid);
   // After a gap, a new backup has no segments at first, and its number can be lower than theirs.
-  if (end == nullptr || backup.time >= end->snapshot.time) return false;
+  if (end == nullptr || backup.rank() >= end->snapshot.time) return false;
   return chain_of(*end) != chain_of(catalog, backup) || end->last > sequence_of(range.to_gtid);
 }
 
@@ -40,7 +40,7 @@ std::uint64_t sequence_of(std::string_view gtid) {
 }
 
 bool closes_gap(const BackupRecord& backup, const GapRecord& gap) {
-  return backup.time > gap.snapshot.time ||
+  return backup.rank() > gap.rank() ||
          (backup.position.uuid == gap.timeline && sequence_of(backup.gtid) >= gap.sequence);
 }
 
@@ -57,7 +57,7 @@ std::string gtid_after(const BackupRecord& backup, std::uint64_t sequence) {
 Chain chain_of(const Catalog& catalog, const BackupRecord& backup) {
   Chain chain{backup.position.uuid, {}};
   for (const SegmentRecord& segment : catalog.segments) {
-    if (segment.timeline == chain.timeline && segment.chain <= backup.time) {
+    if (segment.timeline == chain.timeline && segment.chain <= backup.rank()) {
       chain.start = std::max(chain.start, segment.chain);
     }
   }

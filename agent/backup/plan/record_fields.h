@@ -26,6 +26,7 @@ void fields(M& m, F&& f) {
   f("image", m.image);
   f("data_size", m.data_size);
   f("resync", m.resync);
+  f("min_rank", m.min_rank);
 }
 
 template <protocol::Is<SegmentRecord> M, typename F>
@@ -41,6 +42,7 @@ void fields(M& m, F&& f) {
   f("last_time", m.last_time);
   f("previous_fingerprint", m.previous_fingerprint);
   f("last_fingerprint", m.last_fingerprint);
+  f("digest", m.digest);
 }
 
 template <protocol::Is<GapRecord> M, typename F>
@@ -51,6 +53,7 @@ void fields(M& m, F&& f) {
   f("sequence", m.sequence);
   f("statement", m.statement);
   f("table", m.table);
+  f("min_rank", m.min_rank);
 }
 
 template <protocol::Is<VerificationRecord> M, typename F>

@@ -63,13 +63,13 @@ bool is_plausible_time(Utc time) {
 
 bool is_valid_record(const BackupRecord& backup) {
   return is_snapshot_id(backup.stream.id.value) && protocol::is_uuid(backup.position.uuid) &&
-         is_plausible_time(backup.time);
+         is_plausible_time(backup.time) && is_plausible_time(backup.min_rank);
 }
 bool is_valid_record(const SegmentRecord& segment) {
   // Skep 1.0 wrote segments that start at 0 when the GTIDs wrapped around.
   return protocol::is_uuid(segment.timeline) && segment.first > 0 &&
          segment.first <= segment.last && is_plausible_time(segment.first_time) &&
-         is_plausible_time(segment.last_time);
+         is_plausible_time(segment.last_time) && is_plausible_time(segment.chain);
 }
 bool is_valid_record(const StateRecord& state) {
   return is_plausible_time(state.time);
@@ -110,12 +110,16 @@ Snapshot& snapshot_of(Record& record) {
   return std::visit([](auto& held) -> Snapshot& { return held.snapshot; }, record);
 }
 
+std::string_view kind_tag(const Record& record) {
+  return kRecordKinds.at(record.index()).tag;
+}
+
 std::string content_name(const Record& record) {
   return std::string(kRecordKinds.at(record.index()).file);
 }
 
 std::vector<std::string> encode_tags(const Record& record) {
-  std::vector<std::string> tags{std::string(kRecordKinds.at(record.index()).tag)};
+  std::vector<std::string> tags{std::string(kind_tag(record))};
   const Json values = std::visit([](const auto& held) { return encode_json(held); }, record);
   for (const auto& [key, value] : values.items()) {
     tags.push_back(key + "=" + escape_tag(dump_json(printable_tag_value(value))));

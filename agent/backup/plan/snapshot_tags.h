@@ -17,6 +17,9 @@ namespace skep::backup {
 const Snapshot& snapshot_of(const Record& record);
 Snapshot& snapshot_of(Record& record);
 
+/// Returns the tag for the record's kind, such as "skep-backup".
+std::string_view kind_tag(const Record& record);
+
 /// Returns the name of the only file in the record's snapshot, such as "backup.mbstream".
 std::string content_name(const Record& record);
 

@@ -4,17 +4,21 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <set>
 
 #include "agent/backup/plan/evidence.h"
 #include "agent/backup/plan/ranges.h"
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
+#include "common/strings.h"
 #include "protocol/mariadb/binlog_settings.h"
 #include "protocol/mariadb/gtid.h"
 
 namespace skep::backup {
 namespace {
+
+constexpr std::size_t kMaxShownAlternatives = 10;
 
 struct TargetCandidate {
   const BackupRecord* backup;
@@ -65,6 +69,19 @@ Error no_such_backup(const Catalog& catalog, const protocol::RestoreTarget& targ
                  {"", {}, {"Name one of the backups that `skep backup list` shows."}});
 }
 
+void mention_hidden_segments(const Catalog& catalog, Explanation& explanation) {
+  for (const GapRecord& gap : catalog.gaps | std::views::take(kMaxShownAlternatives)) {
+    const auto hidden = std::ranges::count_if(
+        catalog.behind_gaps, [&](const SegmentRecord& segment) { return gap.hides(segment); });
+    if (hidden == 0) continue;
+    const std::string id = gap.snapshot.short_id();
+    explanation.evidence.push_back(
+        fmt::format("snapshot {} from {} says that transaction {} is missing, and hides {}", id,
+                    gap.snapshot.node.value, gap.sequence, plural(hidden, "binlog segment")));
+    explanation.fix.push_back("skep backup prune --remove " + id + "  # only if it is forged");
+  }
+}
+
 Error target_out_of_range(const Catalog& catalog, const protocol::RestoreTarget& target) {
   auto ranges = restorable_ranges(catalog);
   std::string message = "cannot restore to ";
@@ -89,6 +106,7 @@ Error target_out_of_range(const Catalog& catalog, const protocol::RestoreTarget&
     explanation.cause = "It is after the last archived transaction.";
     explanation.fix.emplace_back("For the latest restorable point, name no backup and no target.");
   }
+  mention_hidden_segments(catalog, explanation);
   return refusal(Reason::RestoreTargetOutOfRange, message, explanation);
 }
 
@@ -119,10 +137,17 @@ void disregard_failures(const Catalog& catalog, std::vector<TargetCandidate>& ca
   });
 }
 
-/// Keeps the candidates that reach the latest point.
+/// Keeps the candidates that reach the latest point. They come newest first.
 void keep_latest(std::vector<TargetCandidate>& candidates) {
-  TargetCandidate latest = *std::ranges::max_element(
-      candidates, {}, [](const TargetCandidate& candidate) { return candidate.range.to; });
+  const BackupRecord& newest = *candidates.front().backup;
+  TargetCandidate latest = candidates.front();
+  for (const TargetCandidate& candidate : candidates) {
+    // The times of such a backup cannot be compared with those of the newest.
+    const bool is_misdated = candidate.backup->time > newest.time;
+    if (candidate.chain == latest.chain && !is_misdated && candidate.range.to > latest.range.to) {
+      latest = candidate;
+    }
+  }
   // An earlier backup may get past the transaction at which that one stops, in the same second.
   for (const TargetCandidate& candidate : candidates) {
     const bool is_further =
@@ -135,6 +160,20 @@ void keep_latest(std::vector<TargetCandidate>& candidates) {
   });
 }
 
+Error ambiguous_backup(const std::vector<TargetCandidate>& candidates, const std::string& name) {
+  Explanation explanation{"All but one are probably forged. Name the one to restore.", {}, {}};
+  for (const TargetCandidate& candidate : candidates | std::views::take(kMaxShownAlternatives)) {
+    const BackupRecord& backup = *candidate.backup;
+    explanation.evidence.push_back(fmt::format("{}: of {} at {}, MariaDB {}", backup.id(),
+                                               format_rfc3339(backup.time),
+                                               to_string(backup.position), backup.series));
+    explanation.fix.push_back("skep restore " + backup.id());
+  }
+  explanation.fix.emplace_back("skep backup prune --dry-run  # shows which were added last");
+  return refusal(Reason::RestoreTargetAmbiguous,
+                 fmt::format("{} backups have the ID {}", candidates.size(), name), explanation);
+}
+
 }  // namespace
 
 Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
@@ -143,11 +182,14 @@ Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
   std::vector<TargetCandidate> candidates;
   for (const BackupRecord& backup : catalog.backups) {
     if (target.backup.empty() ? !catalog.failed_verification(backup)
-                              : backup.id() == target.backup) {
+                              : backup.is_named(target.backup)) {
       candidates.push_back({&backup, chain_of(catalog, backup), restorable_range(catalog, backup)});
     }
   }
   if (candidates.empty()) return no_such_backup(catalog, target);
+  if (!target.backup.empty() && candidates.size() > 1) {
+    return ambiguous_backup(candidates, target.backup);
+  }
   std::ranges::reverse(candidates);
 
   if (target.to_time || !target.to_gtid.empty()) {

@@ -47,6 +47,7 @@ class Archive : public ::testing::Test {
   std::string back_up(int time) {
     BackupRecord backup{
         .stream = *repository.add(StreamRecord{}), .time = second(time), .position = {timeline, 1}};
+    backup.min_rank = next_rank(catalog(), backup.time);
     const auto anchor = find_anchor(directory.path(), binlog_name(file), UINT64_MAX);
     EXPECT_TRUE(anchor);
     if (anchor) anchor->apply_to(backup);
