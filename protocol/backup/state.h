@@ -17,9 +17,10 @@ inline constexpr Bytes kMaxSealedStateSize = mib(16);
 
 struct SealedState {
   ClusterId cluster;
-  std::string key_id;  // Identifies the recovery key. It is a hash, and cannot seal or open.
-  Utc time{};          // When the state was exported.
-  std::string box;     // In base64.
+  std::string key_id;       // Identifies the recovery key. It is a hash, and cannot seal or open.
+  Utc time{};               // When the state was exported.
+  std::string box;          // In base64.
+  std::uint64_t newer = 0;  // For `get-state`: how many states in the repository are dated later.
   bool operator==(const SealedState&) const = default;
 };
 
@@ -29,6 +30,7 @@ void fields(M& m, F&& f) {
   f("key_id", m.key_id);
   f("time", m.time);
   f("box", m.box);
+  f("newer", m.newer);
 }
 
 }  // namespace skep::protocol

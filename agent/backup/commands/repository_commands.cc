@@ -7,6 +7,7 @@
 #include "agent/backup/repository/state_spool.h"
 #include "agent/backup/service/job_spool.h"
 #include "agent/backup/service/json_file.h"
+#include "common/strings.h"
 
 namespace skep::backup {
 namespace {
@@ -66,7 +67,9 @@ Result<void> put_state_command(const Invocation& invocation) {
 
 Result<void> get_state_command(const Invocation& invocation) {
   ASSIGN_OR_RETURN(const auto repository, open_repository(invocation.settings));
-  const auto state = fetch_state(*repository, invocation.argument);
+  const std::string& argument = invocation.argument;
+  const auto skip = parse_integer<std::uint64_t>(text_between(argument, ":", "\n")).value_or(0);
+  const auto state = fetch_state(*repository, argument.substr(0, argument.find(':')), skip);
   return state ? print_json(encode_json(*state)) : state.error();
 }
 

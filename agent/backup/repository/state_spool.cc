@@ -50,7 +50,8 @@ Result<void> upload_spooled_state(const std::string& directory, Repository& repo
   return added ? remove_file(path) : added.error();
 }
 
-Result<protocol::SealedState> fetch_state(Repository& repository, const std::string& key_id) {
+Result<protocol::SealedState> fetch_state(Repository& repository, const std::string& key_id,
+                                          std::uint64_t skip) {
   ASSIGN_OR_RETURN(const auto catalog, repository.catalog());
   const std::vector<std::string> alternatives{
       "skep state adopt  # rebuilds the state from the nodes instead",
@@ -59,16 +60,24 @@ Result<protocol::SealedState> fetch_state(Repository& repository, const std::str
     return refusal(Reason::StateNotInRepository, "the backup repository contains no saved state",
                    {.fix = alternatives});
   }
-  const StateRecord& newest = catalog.states.back();
-  if (newest.key_id != key_id) {
-    return refusal(Reason::RecoveryKeyMismatch, "the saved state needs another recovery key",
-                   {.cause = "This key is for another cluster, or has been replaced.",
-                    .evidence = {"the state of " + format_rfc3339(newest.time) +
-                                 " is sealed to key " + newest.key_id + ", not " + key_id},
-                    .fix = alternatives});
+  std::optional<Error> unreadable;
+  for (std::uint64_t newer = skip; newer < catalog.states.size(); ++newer) {
+    const StateRecord& state = catalog.states[catalog.states.size() - 1 - newer];
+    if (state.key_id != key_id) continue;
+    auto box = repository.read(state, protocol::kMaxSealedStateSize);
+    if (box) return protocol::SealedState{state.cluster, key_id, state.time, *box, newer};
+    const bool may_pass =
+        box.error().code == Code::Unavailable && box.error().reason != Reason::RepositoryFailed;
+    if (may_pass) return box.error();
+    if (!unreadable) unreadable = box.error();
   }
-  ASSIGN_OR_RETURN(auto box, repository.read(newest, protocol::kMaxSealedStateSize));
-  return protocol::SealedState{newest.cluster, newest.key_id, newest.time, std::move(box)};
+  if (unreadable) return *unreadable;
+  const StateRecord& newest = catalog.states.back();
+  return refusal(Reason::RecoveryKeyMismatch, "the saved state needs another recovery key",
+                 {.cause = "This key is for another cluster, or has been replaced.",
+                  .evidence = {"the state of " + format_rfc3339(newest.time) +
+                               " is sealed to key " + newest.key_id + ", not " + key_id},
+                  .fix = alternatives});
 }
 
 }  // namespace skep::backup

@@ -21,8 +21,10 @@ bool has_spooled_state(const std::string& directory);
 Result<void> upload_spooled_state(const std::string& directory, Repository& repository,
                                   const protocol::BackupSettings& settings);
 
-/// Returns the newest state. Fails with Reason::StateNotInRepository if there is none, and with
-/// Reason::RecoveryKeyMismatch if it is sealed to another key than `key_id`.
-Result<protocol::SealedState> fetch_state(Repository& repository, const std::string& key_id);
+/// Returns the newest readable state that claims to be sealed to `key_id`, apart from the `skip`
+/// newest of all. Only the coordinator can tell whether it is forged. Fails with
+/// Reason::StateNotInRepository if there is no state, and with RecoveryKeyMismatch if none fits.
+Result<protocol::SealedState> fetch_state(Repository& repository, const std::string& key_id,
+                                          std::uint64_t skip = 0);
 
 }  // namespace skep::backup

@@ -7,6 +7,7 @@
 #include "common/files.h"
 #include "common/json_codec.h"
 #include "common/reasons/backup.h"
+#include "common/reasons/state.h"
 #include "common/strings.h"
 #include "coordinator/context/backup_program.h"
 #include "coordinator/context/inputs/backup_inputs.h"
@@ -56,11 +57,27 @@ Result<void> ensure_recovery_key(const ClusterContext& context) {
 
 Result<StateFile> fetch_saved_state(const ClusterContext& context, const std::string& key_file) {
   ASSIGN_OR_RETURN(const auto key, read_recovery_key(key_file));
-  ASSIGN_OR_RETURN(
-      const auto output,
-      run_backup_here(context, {.arguments = {"get-state", recovery_key_id(key.sealing_key)}}));
-  ASSIGN_OR_RETURN(const auto sealed, decode_json<protocol::SealedState>(output));
-  return open_sealed_state(sealed, key);
+  // Any node can add states, but none that the key opens.
+  std::optional<Error> rejected;
+  for (std::uint64_t skip = 0;;) {
+    const std::string wanted = fmt::format("{}:{}", recovery_key_id(key.sealing_key), skip);
+    const auto output = run_backup_here(context, {.arguments = {"get-state", wanted}});
+    if (!output) {
+      const bool is_exhausted = rejected && output.error().reason == Reason::RecoveryKeyMismatch;
+      return is_exhausted ? *rejected : output.error();
+    }
+    ASSIGN_OR_RETURN(const auto sealed, decode_json<protocol::SealedState>(*output));
+    auto state = open_sealed_state(sealed, key);
+    if (state && sealed.newer > 0) {
+      print_stderr(fmt::format(
+          "skep: using the state of {}. This key does not open the {} after it: they are forged, "
+          "or the key has been replaced.\n",
+          format_rfc3339(state->at), plural(sealed.newer, "state")));
+    }
+    if (state || state.error().reason != Reason::DecryptionFailed) return state;
+    rejected = state.error();
+    skip = sealed.newer + 1;
+  }
 }
 
 Result<void> recover_credentials(const ClusterContext& context, const StateFile& saved) {

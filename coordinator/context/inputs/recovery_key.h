@@ -14,7 +14,7 @@ namespace skep::coordinator {
 /// one, generates it and prints what to keep off-site. Does nothing without backups.
 Result<void> ensure_recovery_key(const ClusterContext& context);
 
-/// Reads the newest state from the repository and opens it with the key in `key_file`. Changes
+/// Returns the newest state in the repository that the key in `key_file` opens. Changes
 /// nothing. Fails with Reason::RecoveryKeyInvalid, RecoveryKeyMismatch, StateNotInRepository,
 /// DecryptionFailed, or an error of the repository.
 Result<StateFile> fetch_saved_state(const ClusterContext& context, const std::string& key_file);

@@ -57,6 +57,18 @@ TEST(CatalogParserTest, ReadsOwnSnapshotsInAnyPiecesAndIgnoresOthers) {
   EXPECT_FALSE(CatalogParser().add(R"([{"id": "--all"}])"));
 }
 
+TEST(CatalogParserTest, SkipsHugeSnapshotsAndImpossibleOwners) {
+  const Json huge{{"id", std::string(64, 'a')}, {"hostname", std::string(mib(17).count, 'x')}};
+  const Json own{{"id", std::string(64, 'b')}, {"tags", encode_tags(StateRecord{})}};
+  const Json owner{{"id", std::string(64, 'c')},
+                   {"tags", encode_tags(OwnerRecord{.cluster_name = "x; reboot"})}};
+  CatalogParser parser;
+  ASSERT_TRUE(parser.add(dump_json(Json::array({huge, own, owner}))));
+  const Catalog catalog = std::move(parser).finish();
+  EXPECT_EQ(catalog.states.size(), 1U);
+  EXPECT_TRUE(catalog.owners.empty());
+}
+
 TEST(ResticErrorsTest, ToleratesShortOutagesOnly) {
   const char* failure = "Save(<data/1>) returned error, retrying after 1s: dial tcp: refused";
   ResticErrors errors(Tick{});
@@ -143,6 +155,18 @@ TEST(StateSpoolTest, UploadsTheNewestStateOnceTheClusterOwnsTheRepository) {
   EXPECT_FALSE(has_spooled_state(spool.path()));
   EXPECT_EQ(fetch_state(repository, "key").value(), state);
   EXPECT_EQ(reason_of(fetch_state(repository, "other")), Reason::RecoveryKeyMismatch);
+}
+
+TEST(StateSpoolTest, LaterStatesDoNotHideAnEarlierOne) {
+  FakeRepository repository;
+  ASSERT_TRUE(repository.add(StateRecord{.key_id = "key", .time = Utc(1s)}, "real"));
+  ASSERT_TRUE(repository.add(StateRecord{.key_id = "key", .time = Utc(2s)}, "forged"));
+  ASSERT_TRUE(repository.add(StateRecord{.key_id = "key", .time = Utc(3s)},
+                             std::string(protocol::kMaxSealedStateSize.count + 1, 'x')));
+  ASSERT_TRUE(repository.add(StateRecord{.key_id = "other", .time = Utc(4s)}, "forged"));
+  const auto first = fetch_state(repository, "key").value();
+  EXPECT_EQ(first.box, "forged");
+  EXPECT_EQ(fetch_state(repository, "key", first.newer + 1).value().box, "real");
 }
 
 }  // namespace skep::backup::repository_test
