@@ -20,6 +20,7 @@ REASON(RepositoryAccessDenied)  // The server or file system rejects the login o
 REASON(RepositoryPasswordWrong)  // The password does not decrypt the repository.
 REASON(RepositoryFull)  // The repository has no space left, or has reached its quota.
 REASON(RepositoryCorrupted)  // A file in the repository is damaged or missing.
+REASON(RepositoryTampered)  // Snapshots look forged, or come from a wrong clock.
 REASON(RepositoryLocked)  // Another process holds a conflicting restic lock.
 REASON(RepositoryAppendOnly)  // Nothing can be deleted from the repository.
 REASON(RepositoryOfOtherCluster)  // A cluster with another name owns the repository.
@@ -55,7 +56,7 @@ REASON(BackupQueueFull)  // Too many jobs are waiting on the node.
 REASON(BinlogGap)  // A member's binlogs do not continue the archive.
 REASON(BinlogArchiveMismatch)  // Archived binlogs are malformed, or do not continue the backup.
 REASON(RestoreTargetOutOfRange)  // No backup and archived binlogs lead to the time or GTID.
-REASON(RestoreTargetAmbiguous)  // The GTID occurs in more than one history.
+REASON(RestoreTargetAmbiguous)  // Several histories have the GTID, or several backups the ID.
 REASON(BackupNotFound)  // The repository has no usable backup, or none with the given ID.
 
 // Making backups, and restoring them into a scratch directory.
