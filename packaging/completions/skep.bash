@@ -85,7 +85,7 @@ _skep() {
     resync) choices="$(_skep_nodes) --from $global" ;;
     backup) choices='create list verify prune events' ;;
     'backup create'|'backup verify') choices="--node $global" ;;
-    'backup prune') choices="--dry-run $global" ;;
+    'backup prune') choices="--dry-run --remove --accept $global" ;;
     'backup events') choices="--match --since --until -n $global" ;;
     set-aside) choices='list export delete' ;;
     acknowledge|'set-aside list') choices="$(_skep_nodes) $global" ;;

@@ -46,6 +46,10 @@ struct BackupJobRequest {
   bool starts_archive = false;             // Create: a first backup, or one that closes a gap.
   bool after_damage = false;               // Create: first repairs the repository.
                                            // Read: a command has met damage at `target`.
+  /// Prune: IDs of snapshots, or the name that a stopped prune has printed. If either is set, the
+  /// job does nothing but remove or accept these.
+  std::vector<std::string> remove{};
+  std::vector<std::string> accept{};
   bool operator==(const BackupJobRequest&) const = default;
 };
 
@@ -58,6 +62,8 @@ void fields(Is<BackupJobRequest> auto& m, auto&& f) {
   f("database", m.database);
   f("as_name", m.as_name);
   f("dry_run", m.dry_run);
+  f("remove", m.remove);
+  f("accept", m.accept);
   f("starts_archive", m.starts_archive);
   f("checks_tables", m.checks_tables);
   f("after_damage", m.after_damage);

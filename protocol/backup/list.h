@@ -33,7 +33,7 @@ struct ListedReplay {
 };
 
 struct ListedBackup {
-  std::string id;  // Eight hex digits.
+  std::string id;  // Eight hex digits, and a suffix if another backup has the same ones.
   Utc time{};      // The moment at which the data is consistent.
   NodeId node;
   std::string timeline;  // The state UUID.
@@ -92,10 +92,22 @@ struct PrunedBackup {
   bool operator==(const PrunedBackup&) const = default;
 };
 
+/// Snapshots of one kind that are removed for the same cause.
+struct PrunedSnapshots {
+  std::string kind;              // Their tag, such as "skep-binlog".
+  std::string cause;             // Such as "expired" or "incomplete".
+  Utc from{};                    // The first upload.
+  Utc to{};                      // The last one.
+  std::vector<std::string> ids;  // Eight hex digits each, oldest first.
+  bool operator==(const PrunedSnapshots&) const = default;
+};
+
 struct PruneReport {
   bool dry_run = false;
-  std::vector<PrunedBackup> backups;  // All of them, oldest first.
-  std::uint64_t segments = 0;         // The number of binlog segments removed.
+  std::vector<PrunedBackup> backups;       // All of them, oldest first.
+  std::uint64_t segments = 0;              // The number of binlog segments removed.
+  std::vector<PrunedSnapshots> snapshots;  // Everything that is removed, including the above.
+  std::uint64_t accepted = 0;  // The number of snapshots that the operator has accepted.
   bool operator==(const PruneReport&) const = default;
 };
 
@@ -168,11 +180,22 @@ void fields(M& m, F&& f) {
   f("kept_as", m.kept_as);
 }
 
+template <Is<PrunedSnapshots> M, typename F>
+void fields(M& m, F&& f) {
+  f("kind", m.kind);
+  f("cause", m.cause);
+  f("from", m.from);
+  f("to", m.to);
+  f("ids", m.ids);
+}
+
 template <Is<PruneReport> M, typename F>
 void fields(M& m, F&& f) {
   f("dry_run", m.dry_run);
   f("backups", m.backups);
   f("segments", m.segments);
+  f("snapshots", m.snapshots);
+  f("accepted", m.accepted);
 }
 
 }  // namespace skep::protocol

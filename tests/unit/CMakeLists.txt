@@ -7,7 +7,8 @@ skep_test(sim_test sim/*.cc LIBRARIES skep_sim_storage)
 foreach(part clients core datadir failover health live_import reconcilers routing tasks)
   skep_test(agent_${part}_test agent/${part}/*.cc agent/${part}/*/*.cc LIBRARIES skep_host_fakes)
 endforeach()
-skep_test(agent_backup_test agent/backup/*.cc agent/backup/*/*.cc LIBRARIES skep_backup)
+skep_test(agent_backup_test agent/backup/*.cc agent/backup/*/*.cc
+  LIBRARIES skep_backup rapidcheck)
 skep_test(agent_runtime_test agent/runtime/*.cc LIBRARIES skep_agent_runtime)
 add_dependencies(agent_runtime_test wsrep-notify)
 

@@ -1,7 +1,6 @@
 #include "agent/backup/jobs/run_job.h"
 
 #include "agent/backup/archive/archiver.h"
-#include "agent/backup/archive/merge.h"
 #include "agent/backup/jobs/jobs.h"
 #include "agent/backup/jobs/prune.h"
 #include "agent/backup/member/member_sql.h"
@@ -19,15 +18,14 @@ Result<Catalog> own_catalog(Repository& repository, const protocol::BackupSettin
 
 Result<BackupJobResult> run_prune(const JobContext& job) {
   job.progress("pruning", {}, {});
-  ASSIGN_OR_RETURN(auto report, prune(job.repository, job.settings, SystemClock().now().utc,
-                                      job.request.dry_run));
+  ASSIGN_OR_RETURN(auto report,
+                   prune(job.repository, job.settings, SystemClock().now().utc, job.request));
   return BackupJobResult{.pruned = std::move(report)};
 }
 
 Result<BackupJobResult> run_merge(const JobContext& job) {
   job.progress("merging binlog segments", {}, {});
-  ASSIGN_OR_RETURN(const auto catalog, own_catalog(job.repository, job.settings));
-  RETURN_IF_ERROR(forget_merged_segments(job.repository, catalog, SystemClock().now().utc));
+  RETURN_IF_ERROR(merge(job.repository, job.settings, SystemClock().now().utc));
   return BackupJobResult{};
 }
 

@@ -25,7 +25,7 @@ bool goes_on_after(const Catalog& catalog, const BackupRecord& backup,
                    const protocol::ListedRange& range) {
   const SegmentRecord* end = archive_end(catalog, backup.position.uuid);
   // After a gap, a new backup has no segments at first, and its number can be lower than theirs.
-  if (end == nullptr || backup.rank() >= end->snapshot.time) return false;
+  if (end == nullptr || backup.time >= end->snapshot.time) return false;
   return chain_of(*end) != chain_of(catalog, backup) || end->last > sequence_of(range.to_gtid);
 }
 

@@ -89,7 +89,9 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const BackupPruneOptions& options) {
   const auto prune = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
     ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Prune,
-                                                    .dry_run = options.dry_run}));
+                                                    .dry_run = options.dry_run,
+                                                    .remove = options.remove,
+                                                    .accept = options.accept}));
     return BackupOutput{prune_text(result.pruned), render_json(prune_fields, result.pruned)};
   };
   return with_backup_client(invocation, context, "", prune);

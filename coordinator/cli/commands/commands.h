@@ -60,6 +60,8 @@ Result<int> execute(const Invocation&, const ClusterContext&, const BackupListOp
 
 struct BackupPruneOptions {
   bool dry_run = false;
+  std::vector<std::string> remove;
+  std::vector<std::string> accept;
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const BackupPruneOptions&);
 

@@ -66,6 +66,14 @@ void add_backup_commands(const CommandGroup& group) {
        .details = "The cluster also does this by itself. The last verified backup always stays.",
        .examples = {"backup prune --dry-run", "backup prune"}});
   prune.app.add_flag("--dry-run", prune.options.dry_run, "Show what would be removed");
+  prune.app
+      .add_option("--remove", prune.options.remove,
+                  "Only remove these snapshots, which a stopped prune has named")
+      ->option_text("ID...");
+  prune.app
+      .add_option("--accept", prune.options.accept,
+                  "Only record that these snapshots are genuine, so that pruning continues")
+      ->option_text("ID...");
 
   add_backup_events_command(backup);
 }

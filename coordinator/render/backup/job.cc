@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <span>
+
 #include "common/strings.h"
 #include "coordinator/render/status/transfer.h"
 #include "coordinator/render/text.h"
@@ -18,6 +21,19 @@ std::string job_summary(const char* verb, const NodeId& node,
   for (const std::string& note : result.notes) rows.push_back({"  Note", sanitize(note)});
   return fmt::format("{} backup {} on {} in {}.\n{}", verb, sanitize(result.backup), node.value,
                      long_age(elapsed), table_text(rows));
+}
+
+std::string pruned_snapshots_table(const std::vector<protocol::PrunedSnapshots>& groups) {
+  constexpr std::size_t kMaxShownIds = 4;
+  std::vector<TableRow> rows{{"SNAPSHOTS", "KIND", "CAUSE", "UPLOADED FROM", "TO", "IDS"}};
+  for (const protocol::PrunedSnapshots& group : groups) {
+    const std::size_t shown = std::min(group.ids.size(), kMaxShownIds);
+    const std::string ids = join(std::span(group.ids).first(shown), " ");
+    rows.push_back({std::to_string(group.ids.size()), sanitize(group.kind), sanitize(group.cause),
+                    format_rfc3339(group.from), format_rfc3339(group.to),
+                    sanitize(ids) + (shown < group.ids.size() ? " ..." : "")});
+  }
+  return table_text(rows);
 }
 
 }  // namespace
@@ -57,9 +73,17 @@ std::string prune_text(const protocol::PruneReport& report) {
     rows.push_back({sanitize(backup.id), format_rfc3339(backup.time),
                     kept ? "keep: " + sanitize(join(backup.kept_as, ", ")) : "remove"});
   }
-  return fmt::format("{}{} {} and {}.\n", report.backups.empty() ? "" : table_text(rows) + "\n",
-                     report.dry_run ? "Would remove" : "Removed", plural(removed, "backup"),
-                     plural(report.segments, "binlog segment"));
+  std::size_t snapshots = 0;
+  for (const protocol::PrunedSnapshots& group : report.snapshots) snapshots += group.ids.size();
+  std::string text = report.backups.empty() ? "" : table_text(rows) + "\n";
+  if (snapshots > 0) text += pruned_snapshots_table(report.snapshots) + "\n";
+  if (report.accepted > 0) {
+    text += fmt::format("{} {}.\n", report.dry_run ? "Would accept" : "Accepted",
+                        plural(report.accepted, "snapshot"));
+  }
+  return text + fmt::format("{} {} and {}.{}\n", report.dry_run ? "Would remove" : "Removed",
+                            plural(removed, "backup"), plural(report.segments, "binlog segment"),
+                            snapshots > 0 ? " In all: " + plural(snapshots, "snapshot") + "." : "");
 }
 
 void backup_job_fields(Fields& f, const NodeId& node, const protocol::BackupJobResult& result) {
@@ -90,6 +114,14 @@ void prune_fields(Fields& f, const protocol::PruneReport& report) {
     k("kept_as", backup.kept_as);
   });
   f("segments", report.segments);
+  f.nested("snapshots", report.snapshots, [](Fields& s, const protocol::PrunedSnapshots& group) {
+    s("kind", group.kind);
+    s("cause", group.cause);
+    s("from", group.from);
+    s("to", group.to);
+    s("ids", group.ids);
+  });
+  f("accepted", report.accepted);
 }
 
 }  // namespace skep::coordinator

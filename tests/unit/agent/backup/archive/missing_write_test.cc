@@ -83,10 +83,13 @@ TEST_F(MissingWriteTest, MaintenanceIsNotMissedAndHidesNoWrite) {
 TEST_F(MissingWriteTest, ItsRecordOutlivesTheSegmentsThatItHides) {
   check_on_peer(run(1, 6));
   back_up(7);
+  protocol::BackupSettings settings;
   const auto prune = [&] {
-    const Utc later = now.utc + std::chrono::days(3);
-    EXPECT_TRUE(repository.forget(plan_retention(catalog(), {}, later).snapshots));
+    EXPECT_TRUE(repository.forget(plan_retention(catalog(), settings, now.utc).snapshots));
   };
+  prune();
+  EXPECT_FALSE(catalog().behind_gaps.empty());
+  settings.backup.keep.binlogs = {};
   prune();
   EXPECT_EQ(catalog().gaps.size(), 1U);
   prune();
