@@ -1,4 +1,4 @@
-# Pure code: the classification of MariaDB's options.
+# Pure code: turns the operator's MariaDB options into those of the members.
 skep_library(skep_server_options options/*.cc)
 target_link_libraries(skep_server_options PUBLIC skep_messages)
 

@@ -5,8 +5,8 @@
 #include "common/strings.h"
 #include "coordinator/config/readers.h"
 #include "coordinator/options/resolve.h"
-#include "coordinator/options/spelling.h"
 #include "protocol/mariadb/server_settings.h"
+#include "protocol/options/spelling.h"
 
 namespace skep::coordinator::config {
 namespace {

@@ -13,11 +13,11 @@
 #include "coordinator/config/limits.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/model/ledger/cluster_state.h"
-#include "coordinator/options/rules.h"
 #include "coordinator/policy/security/security_settings.h"
 #include "coordinator/policy/swarm/swarm.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/version.h"
+#include "protocol/options/rules.h"
 
 namespace skep::coordinator {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "protocol/mariadb/binlog_settings.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 namespace {
 
 /// Seven days. MariaDB would keep the binary log until the volume is full.
@@ -84,4 +84,4 @@ void complete_binary_log(std::vector<Option>& server) {
     server.push_back({"binlog_expire_logs_seconds", kBinaryLogRetentionSeconds});
 }
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

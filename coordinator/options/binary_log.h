@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "common/units.h"
-#include "coordinator/options/option.h"
+#include "protocol/options/option.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 
 /// Adds to `server` the options that the binlog archive needs, and replaces those that conflict.
 /// A conflict is an error in skep.yaml, and a warning in an option file. `limit` is the total size
@@ -18,4 +18,4 @@ void require_archivable_log(Bytes limit, std::vector<Option>& server,
 /// If `server` has log_bin, gives the log a stable name, all members' writes and an expiry.
 void complete_binary_log(std::vector<Option>& server);
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

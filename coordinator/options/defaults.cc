@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <string>
 
-#include "coordinator/options/spelling.h"
+#include "protocol/options/spelling.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 namespace {
 
 bool has_option(const std::vector<Option>& options, const std::string& name) {
@@ -50,4 +50,4 @@ void add_lan_timers(std::vector<Option>& provider) {
                   provider);
 }
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

@@ -5,9 +5,9 @@
 
 #include <vector>
 
-#include "coordinator/options/option.h"
+#include "protocol/options/option.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 
 /// Adds what `skep queries` and the diagnosis of stalls need. An operator who sets
 /// performance_schema itself keeps MariaDB's defaults for its other options.
@@ -16,4 +16,4 @@ void add_monitoring_options(std::vector<Option>& server);
 /// Adds the provider options of `galera.timers: lan`. agent/failover/README.md has measurements.
 void add_lan_timers(std::vector<Option>& provider);
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

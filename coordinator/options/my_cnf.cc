@@ -4,7 +4,7 @@
 
 #include "common/strings.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 namespace {
 
 /// This limit also ends a cycle of includes.
@@ -139,4 +139,4 @@ Result<OptionFile> read_option_file(const std::string& path, const std::string& 
   return parser.take_result();
 }
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

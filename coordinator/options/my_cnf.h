@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "common/result.h"
-#include "coordinator/options/option.h"
+#include "protocol/options/option.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 
 /// Access to files. Both functions fail if the path does not exist.
 struct FileSource {
@@ -32,4 +32,4 @@ struct OptionFile {
 Result<OptionFile> read_option_file(const std::string& path, const std::string& series,
                                     const FileSource& files);
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

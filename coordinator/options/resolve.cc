@@ -6,11 +6,11 @@
 #include "common/strings.h"
 #include "coordinator/options/binary_log.h"
 #include "coordinator/options/defaults.h"
-#include "coordinator/options/rules.h"
-#include "coordinator/options/spelling.h"
 #include "protocol/mariadb/server_settings.h"
+#include "protocol/options/rules.h"
+#include "protocol/options/spelling.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 namespace {
 
 bool lists_only_current_tls(const std::string& versions) {
@@ -185,4 +185,4 @@ Resolved resolve(const std::vector<Option>& written, const RelatedKeys& keys) {
   return resolver.finish();
 }
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "common/units.h"
-#include "coordinator/options/option.h"
 #include "protocol/mariadb/server_settings.h"
+#include "protocol/options/option.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 
 /// The other keys of skep.yaml that concern the same options.
 struct RelatedKeys {
@@ -33,4 +33,4 @@ struct Resolved {
 /// option replaces an earlier one of the same name, and so does each single provider option.
 Resolved resolve(const std::vector<Option>& written, const RelatedKeys& keys);
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

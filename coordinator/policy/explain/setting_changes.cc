@@ -11,10 +11,10 @@
 #include "common/strings.h"
 #include "coordinator/config/period.h"
 #include "coordinator/model/nodes/servers.h"
-#include "coordinator/options/rules.h"
 #include "coordinator/policy/spec/backup_spec.h"
 #include "coordinator/policy/spec/server_settings.h"
 #include "protocol/encoding/enum_names.h"
+#include "protocol/options/rules.h"
 #include "protocol/spec/daemon_keys.h"
 
 namespace skep::coordinator {

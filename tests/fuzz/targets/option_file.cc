@@ -10,8 +10,6 @@
 namespace skep::fuzz {
 namespace {
 
-namespace options = coordinator::options;
-
 constexpr const char* kOptionFile = R"(# A comment
 [client]
 port = 3306

@@ -5,9 +5,9 @@
 #include <map>
 
 #include "common/strings.h"
-#include "coordinator/options/rules.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/render/errors.h"
+#include "protocol/options/rules.h"
 
 namespace skep::coordinator {
 namespace options_test {

@@ -1,11 +1,11 @@
-#include "coordinator/options/option.h"
+#include "protocol/options/option.h"
 
 #include <algorithm>
 
 #include "common/strings.h"
 #include "protocol/mariadb/server_settings.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 namespace {
 
 std::string normalize_value(std::string_view value) {
@@ -47,4 +47,4 @@ std::string to_line(const Option& option) {
   return line + '"';
 }
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

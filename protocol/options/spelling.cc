@@ -1,11 +1,11 @@
-#include "coordinator/options/spelling.h"
+#include "protocol/options/spelling.h"
 
 #include <string>
 
 #include "common/strings.h"
-#include "coordinator/options/rules.h"
+#include "protocol/options/rules.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 namespace {
 
 const Rule* find_abbreviated(std::string_view name) {
@@ -61,4 +61,4 @@ bool is_repeatable(std::string_view name) {
          contains(name, "ignore_db_dir");
 }
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

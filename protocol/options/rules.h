@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace skep::coordinator::options {
+namespace skep::options {
 
 /// What happens to an option that has none of its rule's safe values.
 enum class Treatment : std::uint8_t {
@@ -50,4 +50,4 @@ struct FixedChange {
 std::vector<FixedChange> fixed_changes(const std::vector<std::string>& from,
                                        const std::vector<std::string>& to);
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

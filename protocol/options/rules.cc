@@ -1,12 +1,12 @@
-#include "coordinator/options/rules.h"
+#include "protocol/options/rules.h"
 
 #include <algorithm>
 
 #include "common/strings.h"
-#include "coordinator/options/option.h"
 #include "protocol/mariadb/server_settings.h"
+#include "protocol/options/option.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 namespace {
 
 struct Row {
@@ -20,7 +20,7 @@ constexpr Row kRows[] = {
 #define SERVER(treatment, options, reason) {Scope::Server, Treatment::treatment, options, reason},
 #define PROVIDER(treatment, options, reason) \
   {Scope::Provider, Treatment::treatment, options, reason},
-#include "coordinator/options/rules.def"
+#include "protocol/options/rules.def"
 #undef PROVIDER
 #undef SERVER
 };
@@ -71,4 +71,4 @@ std::vector<FixedChange> fixed_changes(const std::vector<std::string>& from,
   return changes;
 }
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

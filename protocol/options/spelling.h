@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "common/result.h"
-#include "coordinator/options/option.h"
+#include "protocol/options/option.h"
 
-namespace skep::coordinator::options {
+namespace skep::options {
 
 /// Returns `option` with a normalized name. An option that has a rule also loses the prefixes that
 /// modify it: "skip-innodb-doublewrite" becomes "innodb_doublewrite=0".
@@ -19,4 +19,4 @@ Result<Option> canonical_option(Option option);
 /// Returns whether each occurrence of the option adds to the earlier ones, as for plugin_load_add.
 bool is_repeatable(std::string_view name);
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace skep::coordinator::options {
+namespace skep::options {
 
 /// Where an option was written. Lines and columns start at 1.
 struct Origin {
@@ -46,4 +46,4 @@ bool same_value(std::string_view a, std::string_view b);
 /// Returns the option as a line of an option file, with quotes only if they are needed.
 std::string to_line(const Option& option);
 
-}  // namespace skep::coordinator::options
+}  // namespace skep::options
