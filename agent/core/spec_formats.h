@@ -65,9 +65,10 @@ inline bool is_package(std::string_view text) {
   return is_alphanumeric_or("+._-", text) && !text.starts_with('-') && !text.ends_with('-');
 }
 
-/// A line of my.cnf that is neither a section nor an !include. Its value may contain tabs.
-inline bool is_option(std::string_view text) {
-  return is_alphanumeric_or("_-.", text.substr(0, 1)) && !contains(text, "\n");
+/// MariaDB would take the end of a very long line for another option.
+inline bool is_short_line(std::string_view text) {
+  constexpr std::size_t kMaxBytes = 255;
+  return is_line(text) && text.size() <= kMaxBytes;
 }
 
 /// A name or keyword of SQL.

@@ -7,6 +7,7 @@
 #include "agent/core/spec_formats.h"
 #include "common/explanation.h"
 #include "common/reasons/agent.h"
+#include "protocol/options/member_options.h"
 #include "protocol/report/set_aside.h"
 #include "protocol/spec/daemon_keys.h"
 
@@ -18,7 +19,15 @@ struct FieldChecker {
   using Format = bool (*)(std::string_view);
 
   void require(const char* field, bool valid) {
-    if (!valid && bad_field == nullptr) bad_field = field;
+    if (!valid && problem.empty()) problem = std::string(field) + " has an unsafe value";
+  }
+  void require_safe_options(const char* field, const std::vector<std::string>& lines) {
+    for (const std::string& line : lines) {
+      const auto usable = options::check_member_option(line);
+      if (usable || !problem.empty()) continue;
+      problem = std::string(field) + " has the unsafe option " +
+                options::printable_option_name(line) + " (" + usable.error().message + ")";
+    }
   }
   /// An empty value stands for a field that is not set.
   void operator()(const char* field, Format format, const std::string& value) {
@@ -28,7 +37,7 @@ struct FieldChecker {
     for (const std::string& value : values) (*this)(field, format, value);
   }
 
-  const char* bad_field = nullptr;
+  std::string problem;  // Empty if all checks have passed.
 };
 
 void check_host_fields(const protocol::NodeSpec& spec, FieldChecker& check) {
@@ -111,7 +120,7 @@ void check_database_fields(const protocol::NodeSpec& spec, FieldChecker& check) 
   const auto check_server = [&](const auto& server) {
     check("galera.image", is_word, server.image);
     check("galera.series", is_name, server.series);
-    check("galera.settings", is_option, server.settings);
+    check.require_safe_options("galera.settings", server.settings);
   };
   check_server(spec.galera);
   if (spec.task) {
@@ -123,9 +132,10 @@ void check_database_fields(const protocol::NodeSpec& spec, FieldChecker& check) 
     check("task.copy", is_copy, spec.task->copy);
     if (spec.task->job && spec.task->job->server) check_server(*spec.task->job->server);
   }
-  check("galera.cluster_name", is_line, spec.galera.cluster_name);
+  check("galera.cluster_name", is_short_line, spec.galera.cluster_name);
   for (const NodeId& donor : spec.galera.donors) check("galera.donors", is_name, donor.value);
   check("galera.required_donor", is_name, spec.galera.required_donor.value);
+  check("galera.required_donor", is_short_line, spec.galera.required_donor.value);
   check("galera.state_uuid", is_name, spec.galera.state_uuid);
   if (const auto& start = spec.galera.bootstrap_position)
     check("galera.bootstrap_position", is_name, start->uuid);
@@ -185,11 +195,10 @@ Result<void> validate_spec(const protocol::NodeSpec& spec) {
   check_backup_fields(spec, check);
   check_account_fields(spec.accounts, check);
   if (spec.live_import) check_import_fields(*spec.live_import, check);
-  if (check.bad_field == nullptr) return {};
-  return refusal(Reason::InvalidSpec,
-                 std::string(check.bad_field) +
-                     " has an unsafe value, so the node keeps its previous spec; correct "
-                     "skep.yaml, or else restore the state directory");
+  if (check.problem.empty()) return {};
+  return refusal(Reason::InvalidSpec, check.problem +
+                                          ", so the node keeps its previous spec; correct "
+                                          "skep.yaml, or else restore the state directory");
 }
 
 }  // namespace skep::agent

@@ -1,7 +1,7 @@
 // Checks the fields of a spec that end up in paths, units, configuration files or commands.
 //
-// The rules only keep a value from escaping the place where it is used. Each must accept all that
-// the parser of skep.yaml accepts.
+// The rules keep a value from escaping the place where it is used, and MariaDB's options from
+// switching off its protections. Each must accept all that the parser of skep.yaml accepts.
 
 #pragma once
 

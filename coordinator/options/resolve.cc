@@ -7,6 +7,7 @@
 #include "coordinator/options/binary_log.h"
 #include "coordinator/options/defaults.h"
 #include "protocol/mariadb/server_settings.h"
+#include "protocol/options/member_options.h"
 #include "protocol/options/rules.h"
 #include "protocol/options/spelling.h"
 
@@ -42,9 +43,15 @@ class Resolver {
     if (keys_.lan_timers) add_lan_timers(provider_);
     std::vector<std::string> provider_lines;
     for (const Option& option : provider_) provider_lines.push_back(to_line(option));
-    if (!provider_.empty())
-      server_.push_back({std::string(protocol::kProviderOptions), join(provider_lines, ";")});
-    for (const Option& option : server_) result_.lines.push_back(to_line(option));
+    if (!provider_.empty()) {
+      server_.push_back({std::string(protocol::kProviderOptions), join(provider_lines, ";"),
+                         provider_.back().origin});
+    }
+    for (const Option& option : server_) {
+      const std::string& line = result_.lines.emplace_back(to_line(option));
+      if (const auto usable = check_member_option(line); !usable)
+        report(Level::Error, option, "refused: " + usable.error().message);
+    }
     return std::move(result_);
   }
 

@@ -39,7 +39,9 @@ Result<Option> canonical_option(Option option) {
   if (option.loose) take_prefix(option.name);
 
   Option plain = option;
-  bool indirect = false;
+  // In "hot.key_buffer_size", "hot" names a key cache. MariaDB allows that before any option.
+  bool indirect = contains(plain.name, ".");
+  if (indirect) plain.name.erase(0, plain.name.rfind('.') + 1);
   const Rule* rule = nullptr;
   while ((rule = find_rule(Scope::Server, plain.name)) == nullptr) {
     if (const Rule* full = find_abbreviated(plain.name))

@@ -13,7 +13,7 @@ namespace skep::options {
 /// modify it: "skip-innodb-doublewrite" becomes "innodb_doublewrite=0".
 ///
 /// Fails with Code::Invalid if the name is malformed, or if it reaches an option that has a rule
-/// through an abbreviation, "maximum-" or "autoset-".
+/// through an abbreviation, "maximum-", "autoset-" or the name of a key cache.
 Result<Option> canonical_option(Option option);
 
 /// Returns whether each occurrence of the option adds to the earlier ones, as for plugin_load_add.

@@ -38,6 +38,27 @@ check_strict_mode() {
     CREATE USER u; GRANT ALL ON r.* TO u; ALTER TABLE old ENGINE=InnoDB; DROP DATABASE r"
 }
 
+# Asks the server which lines switch off authentication. Skep must refuse each of them.
+check_spellings() {
+  local file=$work/1/root/tmp/my.cnf prefix name line lines=() effective=0
+  for prefix in '' loose- enable_ hot. loose-hot. hot.enable-loose-; do
+    for name in skip-grant-tables SKIP_GRANT_TABLES skip-gr skip-skip-grant=0; do
+      lines+=("$prefix$name")
+    done
+  done
+  lines+=("loose_zz=$(printf '%04085d' 0)skip-grant-tables")
+  printf 'cluster: vega\nnodes: [sw1]\ngalera: {config_file: %s}\n' "$file" > "$work/skep.yaml"
+  for line in "${lines[@]}"; do
+    printf '[mariadb]\n%s\n' "$line" > "$file"
+    may_fail inside mariadbd --defaults-file=/tmp/my.cnf --help --verbose 2> /dev/null |
+      contains '^skip-grant-tables *TRUE' || continue
+    effective=$((effective + 1))
+    expect_exit "$series: ${line:0:40} is refused" 2 \
+      "${BUILD:-$root/build-tests}/bin/skep" -c "$work/skep.yaml" check --config-only
+  done
+  expect_success "$series: the server takes most of these spellings" test $effective -gt 15
+}
+
 for archive in "$cache"/images/mariadb-*.tar; do
   series=$(basename "${archive##*-}" .tar)
   work=$scratch/$series
@@ -52,6 +73,8 @@ for archive in "$cache"/images/mariadb-*.tar; do
   for option in no_such_option=1 sql_mode=WRONG innodb_flush_method=wrong; do
     expect_output "$series: $option is rejected" ERROR validation_errors "--$option"
   done
+
+  check_spellings
 
   inside mariadb-install-db --user=mysql --skip-test-db --force > /dev/null 2>&1
   may_fail inside mariadbd > /dev/null 2>&1 &

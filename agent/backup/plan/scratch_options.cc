@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "protocol/mariadb/server_settings.h"
+#include "protocol/options/member_options.h"
 
 namespace skep::backup {
 namespace {
@@ -83,7 +84,8 @@ std::string scratch_option_file(const std::vector<std::string>& member, const Sc
   text += fmt::format("innodb_buffer_pool_size={}M\ninnodb_log_file_size={}M\n",
                       sizes.buffer_pool.count / mib(1).count, sizes.redo_log.count / mib(1).count);
   for (const std::string& line : member) {
-    if (is_data_option(line)) text += line + "\n";
+    // The options of a job that was not sent in a spec have not been checked yet.
+    if (is_data_option(line) && options::check_member_option(line)) text += line + "\n";
   }
   return text;
 }

@@ -14,6 +14,7 @@
 #include "coordinator/policy/spec/backup_spec.h"
 #include "coordinator/policy/spec/server_settings.h"
 #include "protocol/encoding/enum_names.h"
+#include "protocol/options/member_options.h"
 #include "protocol/options/rules.h"
 #include "protocol/spec/daemon_keys.h"
 
@@ -56,16 +57,6 @@ std::string exact_size(Bytes size) {
   if (size.count % gib(1).count == 0) return std::to_string(size.count / gib(1).count) + " GiB";
   if (size.count % mib(1).count == 0) return std::to_string(size.count / mib(1).count) + " MiB";
   return std::to_string(size.count) + " B";
-}
-
-/// Guesses whether a MariaDB option, NAME=VALUE, contains a credential. Plugins define their own
-/// options, so there is no complete list.
-bool may_be_secret(const std::string& option) {
-  constexpr std::array kMarkers{"pass",       "pwd",  "secret",     "token", "auth",
-                                "credential", "key=", "identified", "://"};
-  const std::string lower = to_lower(option);
-  if (lower.starts_with("plugin_load")) return false;
-  return std::ranges::any_of(kMarkers, [&](const char* marker) { return contains(lower, marker); });
 }
 
 void add_ssh_settings(const Config& config, Settings& all) {
@@ -141,7 +132,7 @@ void add_database_settings(const Config& config, const protocol::ServerSettings&
     // Some options, such as plugin_load_add, can be repeated.
     Setting& setting = all["galera.settings." + option.substr(0, equals)];
     setting = {ApplyBy::RestartMariaDb, setting.value ? *setting.value + ", " + value : value,
-               setting.secret || may_be_secret(option)};
+               setting.secret || options::may_be_secret(option)};
   }
 
   const auto& client = config.client;

@@ -162,6 +162,7 @@ TEST(BackupFailure, NamesItsCause) {
 
 TEST(ScratchOptions, TakeOverOnlyWhatConcernsTheData) {
   EXPECT_EQ(scratch_option_file({"log_bin=mysql-bin", "event_scheduler=ON", "init_file=/x",
+                                 "ft_.skip_grant_tables", "plugin_load=a\nskip_grant_tables",
                                  "lower_case_table_names=1", "loose_innodb_page_size=8K"}),
             scratch_option_file({}) + "lower_case_table_names=1\nloose_innodb_page_size=8K\n");
   EXPECT_EQ(scratch_time_zone({"default_time_zone=+02:00"}), "LOCAL-02:00");

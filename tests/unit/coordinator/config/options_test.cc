@@ -92,6 +92,19 @@ TEST_F(OptionsTest, RefusesEverySpellingOfAnUnsafeOption) {
   }
 }
 
+TEST_F(OptionsTest, SettingsCannotSwitchOffAuthentication) {
+  for (const std::string& setting : std::vector<std::string>{
+           "hot.skip-grant-tables: ~", "loose-hot.skip-gr: ~", "handlersocket_port: 9998",
+           "init_file: a/b.CSV", "init_file: /tmp/a.sql", "init_slave: DO 1",
+           "loose_zz: " + std::string(4'085, 'a') + "skip-grant-tables"}) {
+    parse(setting);
+    EXPECT_EQ(split_lines(errors).size(), 1U) << setting;
+  }
+  EXPECT_THAT(parse("hot.key_buffer_size: 8M, init_file: /opt/init.sql"),
+              ElementsAre("hot.key_buffer_size=8M", "init_file=/opt/init.sql"));
+  EXPECT_EQ(errors, "");
+}
+
 TEST_F(OptionsTest, SettingsCannotWeakenTls) {
   for (const char* setting :
        {"skip-ssl: ~", "ssl_cert: /a", "ssl_cipher: eNULL", "loose-tls-version: 'TLSv1.1,TLSv1.2'",
@@ -178,12 +191,12 @@ TEST_F(OptionsTest, ReadsServerSectionsAndIncludes) {
 password = secret
 [mysqld]  # comment
 back_log = 1
-init-slave = 'SET @a="#"'  # comment
+report-host = 'SET @a="#"'  # comment
 plugin-load-add = a
 !includedir conf.d
 skip-external-locking
 )"),
-              ElementsAre("back_log=2", R"(init_slave="SET @a=\"#\"")", "plugin_load_add=a",
+              ElementsAre("back_log=2", R"(report_host="SET @a=\"#\"")", "plugin_load_add=a",
                           "plugin_load_add=b", "skip_external_locking"));
   EXPECT_EQ(errors + warnings, "");
 }
