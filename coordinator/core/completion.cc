@@ -371,6 +371,34 @@ std::optional<RunOutcome> CompletionChecker::check_pause() const {
                      Reason::NodeUnreachable});
 }
 
+/// The ledger says that the cluster is stopped, but it may be a copy from before a later `skep up`.
+/// So each node has to confirm it, unless this run has torn it down or its machine is off.
+std::optional<RunOutcome> CompletionChecker::check_still_down() const {
+  std::vector<NodeId> silent;
+  for (const NodeState& node : run_.fleet().nodes) {
+    if (!has_agent(run_.state(), node.name) || is_torn_down(node) || node.phase == Phase::Absent)
+      continue;
+    if (node.refused) return failed_run(*node.refused, node.name);
+    // The first sample of a restarted agent does not yet show whether MariaDB is running.
+    if (node.phase != Phase::Online || node.history.samples < 2) {
+      silent.push_back(node.name);
+    } else if (node.health->galera.container_running) {
+      return failed_run(
+          refusal(Reason::LedgerOutdated,
+                  "its member is running, although the ledger says that the cluster is stopped",
+                  {.fix = {"skep up", "skep down"}}),
+          node.name);
+    }
+  }
+  if (silent.empty()) return RunOutcome{};
+  if (run_.now().tick - run_.started_at().tick < kAckTimeout) return std::nullopt;
+  return failed_run({Code::Unavailable,
+                     "the ledger says that the cluster is stopped, but " + join_names(silent) +
+                         " cannot be reached to confirm it",
+                     Reason::NodeUnreachable},
+                    silent.front());
+}
+
 std::optional<RunOutcome> CompletionChecker::check_down() {
   if (auto outcome = check_unlisted_nodes()) return outcome;
   if (std::string message = describe_blocking_pause(run_.policy_input(), "`skep down`");
@@ -385,7 +413,7 @@ std::optional<RunOutcome> CompletionChecker::check_down() {
     if (!is_down_complete(run_.state())) run_.save(Put{{{fact::kDown, DownState::Done}}});
     return RunOutcome{};
   }
-  if (!is_tearing_down(run_.policy_input())) return RunOutcome{};
+  if (!is_tearing_down(run_.policy_input())) return check_still_down();
   if (stop_order(run_.policy_input(), run_.started_at().tick).step == StopStep::AwaitReports)
     return std::nullopt;
   std::optional<Error> error;

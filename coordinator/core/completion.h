@@ -51,6 +51,7 @@ class CompletionChecker {
   std::optional<RunOutcome> check_pause() const;
   std::optional<RunOutcome> check_recover();
   std::optional<RunOutcome> check_down();
+  std::optional<RunOutcome> check_still_down() const;
   std::optional<RunOutcome> check_unlisted_nodes() const;
   std::optional<RunOutcome> check_server_roles() const;
 

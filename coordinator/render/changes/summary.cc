@@ -203,7 +203,7 @@ std::string down_summary_text(const View& view, const DownSummary& summary, cons
 
 void down_fields(Fields& f, const View& view, const DownSummary& summary, int exit_code) {
   f.envelope("down", view.cluster, view.at);
-  f("down", view.down);
+  f("down", view.down && !view.error);
   f("duration_s", view.elapsed);
   f("changes", view.changes);
   f("last_stopped", summary.last_stopped);
