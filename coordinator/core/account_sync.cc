@@ -39,8 +39,7 @@ std::optional<RunOutcome> AccountSync::complete(RunOutcome outcome) {
 /// A problem of a single node does not keep the others from applying accounts.
 bool AccountSync::is_needed(const RunOutcome& outcome) const {
   const bool declared = run_.config().accounts.spec != protocol::AccountsSpec{};
-  return run_.request().kind() == RunKind::Up &&
-         (declared || run_.state().get(fact::kHasAccounts)) &&
+  return run_.request().applies_inputs() && (declared || run_.state().get(fact::kHasAccounts)) &&
          (!outcome.error || !outcome.node.empty()) &&
          current_node_operation(run_.state()) == nullptr &&
          operations::require_running_cluster(run_.policy_input()).has_value();

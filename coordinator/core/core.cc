@@ -17,6 +17,7 @@
 #include "coordinator/policy/plan.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/spec/live_import.h"
+#include "coordinator/policy/spec/server_settings.h"
 #include "coordinator/policy/standby/takeover.h"
 
 namespace skep::coordinator {
@@ -33,6 +34,13 @@ void record_request(RunState& run, const RecordRequest& record) {
   if (!record.uninstalled.empty()) return run.save(record_uninstall(run.policy_input()));
   if (record.live_import) return run.save(Put{record_import(*record.live_import)});
   if (record.data_check.empty()) run.save(Put{record_acknowledgement(run.state())});
+}
+
+void drop_unsafe_settings(RunState& run) {
+  auto decision = drop_unsafe_options(run.policy_input());
+  if (!decision) return;
+  run.save(std::move(decision->entries));
+  run.log_event({}, "", decision->event, decision->message);
 }
 
 }  // namespace
@@ -72,6 +80,7 @@ bool Core::dispatch(const Event& event) {
       if (core.finished()) return;
       // The configuration is part of the state too, and this run may apply a new one.
       if (core.run_.request().brings_up()) core.run_.raise_revision();
+      if (core.run_.may_write()) drop_unsafe_settings(core.run_);
       if (const auto* command = std::get_if<CommandRequest>(&core.run_.request())) {
         core.finish_on_error(core.operations_.accept(*command));
         if (!core.finished()) core.finish({});

@@ -35,6 +35,8 @@ struct UpRequest {
   std::vector<NodeId> confirmed_removals{};
   bool backup_confirmed = false;  // The operator has a backup, as a major upgrade requires.
   bool skip_checks = false;
+  /// Brings up the cluster as it was last applied. Settings and accounts stay as they are.
+  bool keeps_config = false;
   bool operator==(const UpRequest&) const = default;
 };
 
@@ -157,6 +159,10 @@ struct Request : std::variant<ObserveRequest, UpRequest, DownRequest, RecoverReq
 
   /// Returns whether the run provisions nodes and waits for them to come up.
   bool brings_up() const { return kind() == RunKind::Up || kind() == RunKind::Recover; }
+  /// Returns whether the run applies the current skep.yaml, with all of its edits.
+  bool applies_edits() const { return brings_up() && !options<UpRequest>().keeps_config; }
+  /// Returns whether it also applies the accounts, and the other files that skep.yaml names.
+  bool applies_inputs() const { return kind() == RunKind::Up && applies_edits(); }
   /// Returns whether the run looks after a running cluster, but does not bring up a stopped one.
   bool maintains() const { return kind() == RunKind::Watch || kind() == RunKind::Operate; }
   /// Returns whether unfinished operations make progress during the run.

@@ -152,6 +152,7 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
 }
 
 Result<std::optional<OperationParams>> implied_removal(const PolicyInput& input) {
+  if (input.request.options<UpRequest>().keeps_config) return std::optional<OperationParams>{};
   RemoveParams params{.lose_after = input.request.lose_after()};
   for (const NodeConfig& machine : input.config.nodes) {
     if (machine.listing != Listing::Deleted) continue;

@@ -42,6 +42,7 @@ Result<void> check_series_change(const PolicyInput& input, const std::string& to
 
 Result<std::optional<OperationParams>> implied_settings_change(const PolicyInput& input) {
   using Implied = std::optional<OperationParams>;
+  if (input.request.options<UpRequest>().keeps_config) return Implied{};
   const std::string series = data_series(input);
   const protocol::ServerSettings desired = desired_settings(input);
   if (series.empty() || is_rolled_out(input, desired)) return Implied{};

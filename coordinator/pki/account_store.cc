@@ -130,7 +130,7 @@ Result<void> load_accounts(const std::string& directory, const Facts& facts, con
                            Random& random, AccountsConfig& accounts) {
   const auto* rotation = find_pending<RotatePasswordParams>(facts, request);
   const auto* restore = find_pending<RestoreParams>(facts, request);
-  if (request.kind() != RunKind::Up && rotation == nullptr && restore == nullptr) return {};
+  if (!request.applies_inputs() && rotation == nullptr && restore == nullptr) return {};
   const bool inherits_users = restore != nullptr && restore->origin != facts.get(fact::kClusterId);
   RETURN_IF_ERROR(read_or_generate_password(directory + kPasswordSalt, random));
   for (protocol::UserSpec& user : accounts.spec.users) {
@@ -147,7 +147,7 @@ Result<void> load_accounts(const std::string& directory, const Facts& facts, con
     user.keep_existing_password =
         version == 0U && (inherits_users || !facts.has(fact::kAppliedPassword.of(user.name)));
   }
-  return request.kind() == RunKind::Up ? load_init_scripts(directory, accounts) : Result<void>{};
+  return request.applies_inputs() ? load_init_scripts(directory, accounts) : Result<void>{};
 }
 
 Result<std::optional<Secret>> read_applied_password(const std::string& directory,

@@ -1,8 +1,11 @@
 #include "coordinator/policy/spec/server_settings.h"
 
 #include <algorithm>
+#include <set>
 
+#include "common/strings.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "protocol/options/member_options.h"
 
 namespace skep::coordinator {
 namespace {
@@ -22,7 +25,7 @@ bool may_be_bootstrapping(const PolicyInput& input) {
 
 bool may_skip_rollout(const PolicyInput& input) {
   const ClusterState& state = input.state;
-  if (!input.request.brings_up() || is_gate_open(state, fact::kBootstrapGate)) return false;
+  if (!input.request.applies_edits() || is_gate_open(state, fact::kBootstrapGate)) return false;
   if (std::ranges::any_of(state.get(fact::kOperations), is_rollout)) return false;
   if (may_be_bootstrapping(input)) return false;
   const bool has_data = state.has(fact::kStateUuid);
@@ -83,6 +86,27 @@ Entry set_cluster_settings(const ClusterState& state, const protocol::ServerSett
   for (const NodeId& node : state.facts.nodes_with(fact::kNodeSettings))
     put.facts.unset(fact::kNodeSettings.of(node));
   return put;
+}
+
+std::optional<Decision> drop_unsafe_options(const PolicyInput& input) {
+  Put put;
+  std::set<std::string> dropped;
+  const auto drop_from = [&](Fact<protocol::ServerSettings> key) {
+    protocol::ServerSettings server = input.state.get(key);
+    const auto count = std::erase_if(server.settings, [&](const std::string& line) {
+      if (options::check_member_option(line)) return false;
+      dropped.insert(options::printable_option_name(line));
+      return true;
+    });
+    if (count > 0) put.facts.set(key, std::move(server));
+  };
+  drop_from(fact::kServerSettings);
+  for (const NodeId& node : input.state.facts.nodes_with(fact::kNodeSettings))
+    drop_from(fact::kNodeSettings.of(node));
+  if (dropped.empty()) return std::nullopt;
+  return Decision{.entries = {put},
+                  .event = EventKind::SettingsChanged,
+                  .message = "removed unsafe options of MariaDB: " + join(dropped, ", ")};
 }
 
 std::optional<Decision> apply_settings_while_stopped(const PolicyInput& input) {

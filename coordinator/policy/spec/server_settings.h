@@ -38,6 +38,11 @@ bool is_rolled_out(const PolicyInput& input, const protocol::ServerSettings& set
 /// Returns the entry that gives `settings` to the cluster and all of its nodes.
 Entry set_cluster_settings(const ClusterState& state, const protocol::ServerSettings& settings);
 
+/// Removes the options that agents refuse from the stored settings. Up to Skep 1.1, a request to
+/// the service could put them there. Without this, no spec would be accepted, not even one that
+/// starts their removal. The members then restart one at a time, under permits.
+std::optional<Decision> drop_unsafe_options(const PolicyInput& input);
+
 /// Applies skep.yaml without a rollout if the operator starts a cluster in which no member runs.
 /// Existing data keeps its series and image if skep.yaml has another series.
 std::optional<Decision> apply_settings_while_stopped(const PolicyInput& input);

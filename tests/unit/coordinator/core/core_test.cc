@@ -225,6 +225,67 @@ TEST_F(CoreTest, UpAfterDownBootstrapsFromLastStoppedMember) {
   EXPECT_EQ(bootstraps[1].as<BootstrapIntent>().from.value().uuid, harness.cluster.uuid);
 }
 
+TEST_F(CoreTest, DownWithALedgerFromBeforeTheLastUpFails) {
+  harness.up();
+  harness.down();
+  const Facts old = harness.ledger().facts();
+  expect_serving(harness.up());
+  ASSERT_TRUE(harness.ledger().put(old.to_updates()));
+
+  const View view = harness.down();
+
+  ASSERT_TRUE(view.error);
+  EXPECT_EQ(view.error->reason, Reason::LedgerOutdated);
+  EXPECT_TRUE(harness.agent(1).database.primary);
+}
+
+TEST_F(CoreTest, DownDoesNotTakeTheLedgersWordForIt) {
+  harness.up();
+  ASSERT_TRUE(harness.ledger().put({{fact::kDown, DownState::Done}}));
+  EXPECT_THAT(failure(harness.down()), HasSubstr("its member is running"));
+
+  for (int number = 1; number <= 3; ++number) harness.agent(number).drop_messages(1'000'000);
+  EXPECT_THAT(failure(harness.down()), HasSubstr("cannot be reached to confirm it"));
+}
+
+TEST_F(CoreTest, RepeatedDownSucceedsIfEachNodeIsStoppedOrOff) {
+  harness.up();
+  harness.down();
+  harness.power_off(3);
+  EXPECT_EQ(failure(harness.down()), "");
+}
+
+// Up to Skep 1.1, a request to the service could store it. Agents now refuse every spec with it.
+TEST_F(CoreTest, DropsAStoredOptionThatSwitchesOffAuthentication) {
+  harness.up();
+  protocol::ServerSettings server = harness.ledger().get(fact::kServerSettings);
+  server.settings = {"max_connections=9", "skip_grant_tables"};
+  ASSERT_TRUE(harness.ledger().put(
+      {{fact::kServerSettings, server}, {fact::kNodeSettings.of(node(2)), server}}));
+
+  harness.run(WatchRequest{}, Duration(10'000));
+
+  const NodeId second = node(2);  // A key refers to its node.
+  for (const auto key : {fact::kServerSettings, fact::kNodeSettings.of(second)})
+    EXPECT_THAT(harness.ledger().get(key).settings, testing::ElementsAre("max_connections=9"));
+  EXPECT_THAT(events(EventKind::SettingsChanged).back().message, HasSubstr("skip_grant_tables"));
+}
+
+TEST_F(CoreTest, UpThatKeepsTheConfigLeavesSettingsAndNodesAlone) {
+  harness.config().galera.settings = {"max_connections=9"};
+  harness.up();
+  // The applied configuration lacks the options of galera.config_file.
+  harness.config().galera.settings = {};
+  harness.config().nodes.pop_back();
+
+  expect_serving(harness.run(UpRequest{.keeps_config = true}));
+  harness.down();
+  expect_serving(harness.run(UpRequest{.keeps_config = true}));
+
+  EXPECT_THAT(harness.ledger().get(fact::kServerSettings).settings, SizeIs(1));
+  EXPECT_FALSE(harness.ledger().has(fact::kLastOperation));
+}
+
 TEST_F(CoreTest, DownNamesUnreachableNode) {
   harness.up();
   harness.power_off(3);
