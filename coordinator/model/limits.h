@@ -25,6 +25,8 @@ inline constexpr Duration kStallTimeout{360'000};
 inline constexpr std::int64_t kMaxServingLag = 1'000;
 /// Consecutive healthy samples before a member counts as serving (galera.md 0.7).
 inline constexpr std::uint32_t kMinGoodSamples = 2;
+/// The longest time for which `skep eject` may stop a member.
+inline constexpr Duration kMaxEjection = std::chrono::days(30);
 /// The event loop wakes at least this often, and publishes a status snapshot at most this often.
 inline constexpr Duration kLoopInterval{100};
 

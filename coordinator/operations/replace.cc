@@ -48,6 +48,7 @@ Result<void> check_new_hosts(const Config& config, const ReplaceParams& params) 
       if (same_endpoint || other.private_address == host.private_address)
         return invalid(params.addresses[i] + " is already used by " + other.name.value);
     }
+    RETURN_IF_ERROR(check_host_is_pinned(config, host.address, host.port));
     hosts.push_back(host);
   }
   return {};

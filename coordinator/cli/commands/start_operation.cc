@@ -4,14 +4,11 @@
 #include <utility>
 #include <vector>
 
-#include "common/explanation.h"
-#include "common/reasons/clients.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/cluster_reader.h"
-#include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/recovery/resync.h"
 
 namespace skep::coordinator {
@@ -43,27 +40,6 @@ Result<void> prepare_operation(const Invocation&, const ClusterContext& context,
   return {};
 }
 
-/// Returns `requested`, or refuses if its data differs from the other members'. An empty ID leaves
-/// the choice to the operation, which cannot see health conditions. It is resolved if needed.
-Result<NodeId> avoid_differing_members(const View& view, const NodeId& requested) {
-  std::vector<NodeId> differing;
-  NodeId alternative;
-  for (const NodeView& node : view.nodes) {
-    if (requested.empty() ? node.name == view.writer : node.name != requested) continue;
-    if (is_known_to_differ(node)) {
-      differing.push_back(node.name);
-    } else if (alternative.empty() && !node.arbitrator && serves_clients(node)) {
-      alternative = node.name;
-    }
-  }
-  if (differing.empty()) return requested;
-  if (!alternative.empty()) return alternative;
-  return refusal(Reason::CannotBeWriter,
-                 "a member whose data differs cannot become the writer. Nothing was changed",
-                 {.evidence = {"known to differ: " + join_names(differing)},
-                  .fix = {"skep why " + differing.front().value}});
-}
-
 Result<void> prepare_operation(const Invocation&, const ClusterContext& context,
                                SwitchoverParams& params) {
   if (!params.node.empty()) {
@@ -71,7 +47,7 @@ Result<void> prepare_operation(const Invocation&, const ClusterContext& context,
     params.node = node.name;
   }
   ASSIGN_OR_RETURN(const auto view, read_view(context));
-  ASSIGN_OR_RETURN(const auto target, avoid_differing_members(view, params.node));
+  ASSIGN_OR_RETURN(const auto target, avoid_differing_writer(view, params.node));
   params.node = target;
   return {};
 }

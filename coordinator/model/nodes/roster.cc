@@ -5,6 +5,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/commands.h"
 #include "common/reasons/policy.h"
 
 namespace skep::coordinator {
@@ -108,6 +109,14 @@ Result<void> check_roles_unchanged(const Config& roster) {
       Reason::RoleChanged, "cannot change the role of " + name + ". Nothing was changed",
       {.fix = {"Restore its role in " + roster.path + ".",
                "Or add a node with the new role under another name, and delete " + name + "."}});
+}
+
+Result<void> check_host_is_pinned(const Config& config, const std::string& address,
+                                  std::uint16_t port) {
+  if (config.host_keys.empty() || !find_host_key(config.host_keys, address, port).empty())
+    return {};
+  return refusal(Reason::SshHostKeyNotPinned, "no host key is pinned for " + address,
+                 {.fix = {"Add it to `host_keys` in " + config.path + ", then try again."}});
 }
 
 bool is_kept(const ClusterState& state, const NodeId& machine) {

@@ -33,6 +33,11 @@ NodeId host_owner(const ClusterState& state, const NodeConfig& node);
 /// keeps the recorded one, because a data node that turned arbitrator would hide its data.
 Result<void> check_roles_unchanged(const Config& roster);
 
+/// Refuses with Reason::SshHostKeyNotPinned if `host_keys` is in use, and lacks this new host. An
+/// operator who pins host keys does not want one to be trusted on first use.
+Result<void> check_host_is_pinned(const Config& config, const std::string& address,
+                                  std::uint16_t port);
+
 /// Returns whether the service has replaced the machine, and the operator has not discarded it yet.
 /// Such a machine is not in the roster.
 bool is_kept(const ClusterState& state, const NodeId& machine);

@@ -4,6 +4,7 @@
 
 #include "common/explanation.h"
 #include "common/reasons/health.h"
+#include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/model/nodes/serving.h"
@@ -154,6 +155,18 @@ std::vector<Entry> switch_to_staged_copy(const PolicyInput& input, const Restore
   entries.emplace_back(Put{std::move(facts)});
   entries.push_back(set_cluster_settings(state, params.server));
   return entries;
+}
+
+Result<void> check_no_suspended_restore(const Facts& facts) {
+  for (const Operation& operation : facts.get(fact::kOperations)) {
+    if (!std::holds_alternative<RestoreParams>(operation.params) || is_final(operation.state) ||
+        has_switched_data(operation.steps))
+      continue;
+    return refusal(Reason::OperationInProgress, "a restore was interrupted. Nothing was changed",
+                   {.fix = {"skep operation abort  # keeps the present data",
+                            "skep operation resume  # or replace it"}});
+  }
+  return {};
 }
 
 }  // namespace skep::coordinator

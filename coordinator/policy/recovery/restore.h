@@ -38,4 +38,8 @@ std::optional<Error> find_restore_obstacle(const PolicyInput& input);
 std::vector<Entry> switch_to_staged_copy(const PolicyInput& input, const RestoreParams& params,
                                          const NodeId& source);
 
+/// Refuses with Reason::OperationInProgress if a restore has yet to switch the data. Starting the
+/// cluster continues any suspended operation, but must not replace the data as a side effect.
+Result<void> check_no_suspended_restore(const Facts& facts);
+
 }  // namespace skep::coordinator

@@ -6,6 +6,7 @@
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
+#include "common/reasons/clients.h"
 #include "common/reasons/galera.h"
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
@@ -58,6 +59,25 @@ Result<void> check_no_unique_rows(const View& view, const std::vector<NodeId>& n
     }
   }
   return {};
+}
+
+Result<NodeId> avoid_differing_writer(const View& view, const NodeId& requested) {
+  std::vector<NodeId> differing;
+  NodeId alternative;
+  for (const NodeView& node : view.nodes) {
+    if (requested.empty() ? node.name == view.writer : node.name != requested) continue;
+    if (is_known_to_differ(node)) {
+      differing.push_back(node.name);
+    } else if (alternative.empty() && !node.arbitrator && serves_clients(node)) {
+      alternative = node.name;
+    }
+  }
+  if (differing.empty()) return requested;
+  if (!alternative.empty()) return alternative;
+  return refusal(Reason::CannotBeWriter,
+                 "a member whose data differs cannot become the writer. Nothing was changed",
+                 {.evidence = {"known to differ: " + join_names(differing)},
+                  .fix = {"skep why " + differing.front().value}});
 }
 
 std::tuple<bool, bool, bool> donor_drawbacks(const std::optional<protocol::Health>& health,

@@ -20,6 +20,10 @@ Error unique_rows_refusal(const NodeId& node, ReasonCode difference);
 /// that it differs. `view` must have verdicts.
 Result<void> check_no_unique_rows(const View& view, const std::vector<NodeId>& nodes);
 
+/// Returns `requested`, or refuses if its data differs from the other members'. An empty ID leaves
+/// the choice to the operation, which cannot see health conditions. It is resolved if needed.
+Result<NodeId> avoid_differing_writer(const View& view, const NodeId& requested);
+
 /// Returns a serving member that is not known to differ. Fails with Reason::NoResyncDonor if there
 /// is none, or if only other members differ, because the operator may then want their data.
 Result<NodeId> choose_resync_donor(const View& view, const NodeId& node);

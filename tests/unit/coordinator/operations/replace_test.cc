@@ -206,6 +206,8 @@ TEST_F(ReplaceTest, AnExistingHostNeedsAnUnusedAddressInThePrivateNetwork) {
   EXPECT_EQ(reason_of(replace(2)), Reason::InvalidNewHost);
   for (const char* host : {"10.77.0.13", "192.0.2.1", "d.example.com", "-oX=10.77.0.14"})
     EXPECT_EQ(reason_of(with(host)), Reason::InvalidNewHost) << host;
+  config.host_keys = {{"d.example.com", "ssh-ed25519 AAAA"}};
+  EXPECT_EQ(reason_of(with("e.example.com=10.77.0.14")), Reason::SshHostKeyNotPinned);
   const View view = with("d.example.com=10.77.0.14");
   ASSERT_EQ(error_of(view), "");
   EXPECT_EQ(view.nodes.back().new_address, "d.example.com");
