@@ -1,6 +1,7 @@
 #include "coordinator/cli/change.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -11,6 +12,7 @@
 #include "common/random.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
+#include "coordinator/api/control/request_text.h"
 #include "coordinator/cli/progress.h"
 #include "coordinator/cli/service_client.h"
 #include "coordinator/cli/terminal.h"
@@ -21,9 +23,11 @@
 #include "coordinator/context/inputs/console_certificate.h"
 #include "coordinator/context/inputs/image_inputs.h"
 #include "coordinator/context/inputs/manager_archive.h"
+#include "coordinator/context/inputs/option_file_inputs.h"
 #include "coordinator/context/inputs/recovery_key.h"
 #include "coordinator/context/inputs/service_inputs.h"
 #include "coordinator/context/state_directory.h"
+#include "coordinator/policy/recovery/restore.h"
 #include "coordinator/render/changes/summary.h"
 #include "coordinator/render/status/status.h"
 #include "coordinator/runtime/service/request_tracker.h"
@@ -44,20 +48,6 @@ constexpr Duration kCommandReportInterval{1'000};
 std::string resume_command(const Invocation& invocation, const Request& request) {
   if (request.kind() != RunKind::Operate) return retry_command(invocation);
   return retry_command({.command = "operation resume", .config = invocation.config});
-}
-
-/// A run continues any suspended operation, but must not replace the data as a side effect.
-Result<void> check_no_suspended_restore(const Ledger& ledger, const Request& request) {
-  if (!request.brings_up()) return {};
-  for (const Operation& operation : ledger.get(fact::kOperations)) {
-    if (!std::holds_alternative<RestoreParams>(operation.params) || is_final(operation.state) ||
-        has_switched_data(operation.steps))
-      continue;
-    return refusal(Reason::OperationInProgress, "a restore was interrupted. Nothing was changed",
-                   {.fix = {"skep operation abort  # keeps the present data",
-                            "skep operation resume  # or replace it"}});
-  }
-  return {};
 }
 
 std::vector<std::string> unfinished_commands(const Ledger& ledger, bool aborted_too) {
@@ -112,7 +102,11 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
                                            const ClusterContext& context, CoordinatorLock& lock,
                                            const Request& request) {
   ASSIGN_OR_RETURN(auto ledger, open_ledger(context));
-  RETURN_IF_ERROR(check_no_suspended_restore(*ledger, request));
+  if (request.brings_up()) RETURN_IF_ERROR(check_no_suspended_restore(ledger->facts()));
+  // A ledger that cannot be written fails the run itself, with a better message.
+  const Peer self{.pid = ::getpid(), .uid = ::getuid()};
+  if (const auto event = request_event(request, self, SystemClock().now().utc))
+    (void)ledger->record(*event);
   lock.publish(*ledger);
   catch_interrupts();
   ProgressDisplay progress(invocation, request.kind());
@@ -138,7 +132,8 @@ Result<ChangeResult> run_change(const Invocation& invocation, const ClusterConte
   const std::string& cluster = context.config.cluster;
   const std::vector<std::string> fix{
       request.kind() == RunKind::Operate ? "skep operation show" : retry_command(invocation)};
-  if (request.kind() == RunKind::Up) {
+  if (request.applies_edits()) RETURN_IF_ERROR(copy_option_files(context));
+  if (request.applies_inputs()) {
     copy_manager_archive(context);
     RETURN_IF_ERROR(copy_account_inputs(context));
     RETURN_IF_ERROR(copy_backup_inputs(context));
@@ -146,7 +141,7 @@ Result<ChangeResult> run_change(const Invocation& invocation, const ClusterConte
     RETURN_IF_ERROR(copy_console_certificate(context));
     RETURN_IF_ERROR(ensure_recovery_key(context));
   }
-  if (request.kind() == RunKind::Up || replaces_machines(request)) {
+  if (request.applies_inputs() || replaces_machines(request)) {
     RETURN_IF_ERROR(copy_registry_passwords(context));
     RETURN_IF_ERROR(refresh_provider_files(context));
   }

@@ -4,7 +4,6 @@
 #include <thread>
 
 #include "common/json.h"
-#include "common/reasons/commands.h"
 #include "common/sha256.h"
 #include "common/time.h"
 #include "coordinator/api/control/limits.h"
@@ -40,10 +39,8 @@ bool is_transient(const Error& error) {
 
 Result<Submission> submit_to_service(const ClusterContext& context, const Request& request) {
   ChangeRequest change{.request = request};
-  if ((request.kind() == RunKind::Up && request.options<UpRequest>().resume.empty()) ||
-      replaces_machines(request))
+  if (request.applies_inputs() || replaces_machines(request))
     change.config_sha256 = sha256(context.text);
-  if (!context.config.option_file.empty()) change.server_options = context.config.galera.settings;
   auto response = call_coordinator(context.state_dir, change, kControlTimeout);
   // No service is listening. The caller finds out from the lock whether another command is running.
   if (!response && response.error().code == Code::Unavailable) return Submission{};
@@ -54,8 +51,6 @@ Result<Submission> submit_to_service(const ClusterContext& context, const Reques
     submission.holder = decode_holder(json_at(*response, "held"));
   if (!json_at(*response, "failed").is_null())
     return Error{Code::Unavailable, json_string(*response, "failed")};
-  if (!json_at(*response, "refused").is_null())
-    return Error{Code::Refused, json_string(*response, "refused"), Reason::ServiceConfigDiffers};
   return submission;
 }
 

@@ -18,7 +18,7 @@ struct Submission {
 };
 
 /// Submits `request`. Fails with Reason::ServiceConfigDiffers if the service would use a different
-/// skep.yaml.
+/// skep.yaml, and with Reason::RootRequired if it takes this request only from root.
 Result<Submission> submit_to_service(const ClusterContext& context, const Request& request);
 
 /// Shows progress until the request ends. Ctrl-C asks the service to cancel it. Fails with

@@ -133,6 +133,17 @@ Config operating_config(const ClusterContext& context) {
   return config;
 }
 
+Config teardown_config(const ClusterContext& context) {
+  const Config& current = context.config;
+  Config config = operating_config(context);
+  if (config.provider != current.provider) return current;
+  config.nodes = current.nodes;
+  config.provider_settings = current.provider_settings;
+  config.jump_host = current.jump_host;
+  config.host_keys = current.host_keys;
+  return config;
+}
+
 Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger,
                                  bool rebuilds) {
   // open_ledger() checks this too, but the service opened its ledger before the file was edited.

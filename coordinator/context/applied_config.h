@@ -40,6 +40,10 @@ Result<void> save_machine_settings(const ClusterContext& context);
 /// machine settings.
 Config operating_config(const ClusterContext& context);
 
+/// Returns the configuration for `skep down`: operating_config(), with the nodes of the current
+/// skep.yaml and the ways to reach them. No node may be left running because it has moved.
+Config teardown_config(const ClusterContext& context);
+
 /// Checks that skep.yaml can be applied to the existing cluster.
 ///
 /// Fails with Reason::ImmutableSetting if it changes a value that all nodes must share, because the

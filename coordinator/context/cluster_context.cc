@@ -52,22 +52,29 @@ Result<T> require_found(Result<std::optional<T>> found, const std::string& path)
 }
 
 /// skep.yaml names programs to run and files to read. Whoever can edit it acts as the user who runs
-/// `skep`, and neither the service nor the members of its group may become root that way.
-Result<void> check_root_may_trust(const fs::path& config) {
+/// `skep`. Neither the service nor the members of its group may become root that way, and the
+/// members may not become the service.
+Result<void> check_config_is_trusted(const fs::path& config) {
   struct stat file {};
-  if (::geteuid() != 0 || ::stat(config.c_str(), &file) != 0) return {};
   const auto service = find_service_account();
-  if (!service || !service->can_edit(file.st_uid, file.st_gid, file.st_mode)) return {};
+  if (!service || ::stat(config.c_str(), &file) != 0) return {};
+  const bool endangers_root =
+      ::geteuid() == 0 && service->can_edit(file.st_uid, file.st_gid, file.st_mode);
+  const bool endangers_service =
+      ::geteuid() == service->user && service->members_can_edit(file.st_gid, file.st_mode);
+  if (!endangers_root && !endangers_service) return {};
   std::error_code ec;
   const std::string path = fs::canonical(config, ec).string();
   const std::string cluster = fs::path(path).parent_path().filename().string();
   return refusal(
       Reason::ConfigNotTrusted,
-      "the user or the group skep can edit " + path + ", so root does not act on it",
+      "the user or the group skep can edit " + path + ", so Skep does not act on it",
       {.fix = {"Check each command and each path that the file names. Then:",
                "sudo systemctl stop " + service_unit_name(cluster), "sudo chown root " + path,
                "sudo chmod 640 " + path, "sudo skep serve --install"}});
 }
+
+}  // namespace
 
 options::FileSource files_relative_to(const fs::path& directory) {
   const auto read = [directory](const std::string& path) {
@@ -78,8 +85,6 @@ options::FileSource files_relative_to(const fs::path& directory) {
   };
   return {.read = read, .list = list};
 }
-
-}  // namespace
 
 Result<NodeConfig> ClusterContext::node(const std::string& name) const {
   if (const NodeConfig* found = find_in_roster(roster, NodeId(name))) return *found;
@@ -148,7 +153,7 @@ void resolve_paths(Config& config, const fs::path& directory) {
 }
 
 Result<ClusterContext> load_context(const std::string& config, ConfigFindings* findings,
-                                    const std::optional<std::vector<std::string>>& server_options) {
+                                    const std::optional<options::FileSource>& option_files) {
   const std::string found = config.empty() ? find_config(".") : config;
   if (found.empty()) {
     return with_fix({Code::Invalid, "no skep.yaml in this directory or its parents"},
@@ -166,15 +171,14 @@ Result<ClusterContext> load_context(const std::string& config, ConfigFindings* f
   }
   if (!text) return Error{Code::Invalid, text.error().message};
   if (!*text) return with_fix({Code::Invalid, found + ": no such file"}, {"skep init"});
-  RETURN_IF_ERROR(check_root_may_trust(path));
+  RETURN_IF_ERROR(check_config_is_trusted(path));
 
   ClusterContext context;
   context.file = fs::proximate(path, fs::current_path(ec), ec).string();
   if (context.file.empty()) context.file = found;
   const fs::path directory = path.lexically_normal().parent_path();
-  ParsedConfig parsed = parse_config(
-      context.file, **text, server_options ? options::FileSource{} : files_relative_to(directory));
-  if (server_options) parsed.config.galera.settings = *server_options;
+  ParsedConfig parsed =
+      parse_config(context.file, **text, option_files.value_or(files_relative_to(directory)));
   if (findings != nullptr) *findings = {context.file, parsed.errors, parsed.warnings};
   if (!parsed.errors.empty())
     return Error{Code::Invalid, context.file + " is invalid; run `skep check`",

@@ -12,6 +12,7 @@
 
 #include "common/result.h"
 #include "coordinator/config/config.h"
+#include "coordinator/options/my_cnf.h"
 
 namespace skep::coordinator {
 
@@ -39,10 +40,13 @@ struct ConfigFindings {
 /// Parses the skep.yaml at `config`. If that is empty, searches from the current directory upwards.
 /// Fails with Reason::ConfigInvalid if the file has errors, which `findings` then lists.
 ///
-/// The service passes the `server_options` of its client instead of reading galera.config_file.
+/// `option_files` replaces the files of galera.config_file. If it has no functions, none is read.
 Result<ClusterContext> load_context(
     const std::string& config, ConfigFindings* findings = nullptr,
-    const std::optional<std::vector<std::string>>& server_options = std::nullopt);
+    const std::optional<options::FileSource>& option_files = std::nullopt);
+
+/// Returns access to the files that a skep.yaml in `directory` names.
+options::FileSource files_relative_to(const std::filesystem::path& directory);
 
 /// Returns the cluster's machines (model/nodes/roster.h). A user who may not read the ledger gets
 /// only their names, from the service. If neither is available, returns the nodes of skep.yaml.

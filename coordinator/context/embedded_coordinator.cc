@@ -41,6 +41,20 @@ Result<void> put_state(const ClusterContext& context, Provider& provider, const 
   return spooled ? Result<void>{} : spooled.error();
 }
 
+/// Monitoring, operations, `pause` and `resume` concern the cluster as it was last applied.
+bool uses_operating_config(const Request& request) {
+  const RecordRequest& record = request.options<RecordRequest>();
+  return request.maintains() || request.kind() == RunKind::Pause ||
+         request.options<UpRequest>().keeps_config || !record.data_check.empty() ||
+         record.live_import;
+}
+
+/// The remaining requests either apply skep.yaml, or send no specs.
+Config config_for(const ClusterContext& context, const Request& request) {
+  if (uses_operating_config(request)) return operating_config(context);
+  return request.kind() == RunKind::Down ? teardown_config(context) : context.config;
+}
+
 }  // namespace
 
 /// The size tells a complete copy from one that a lost connection has cut short.
@@ -115,22 +129,23 @@ bool replaces_machines(const Request& request) {
   return request.operation<ReplaceParams>() != nullptr;
 }
 
+bool reads_current_config(const Request& request) {
+  return !uses_operating_config(request) || replaces_machines(request);
+}
+
 bool applies_config(const Request& request, const View& view) {
+  if (!request.applies_edits()) return false;
   return view.recovering || (request.kind() == RunKind::Up && !view.error && !view.rebuild.pending);
 }
 
 Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
                              const Request& request, const RunHooks& hooks) {
-  Result<void> prepared;
-  if (request.brings_up())
-    prepared = check_config_change(context, ledger, request.options<UpRequest>().rebuild);
-  if (replaces_machines(request)) prepared = save_machine_settings(context);
-  if (prepared) prepared = check_needed_archives(context, ledger, request);
-  if (!prepared) return std::move(prepared).error();
+  if (request.applies_edits())
+    RETURN_IF_ERROR(check_config_change(context, ledger, request.options<UpRequest>().rebuild));
+  if (replaces_machines(request)) RETURN_IF_ERROR(save_machine_settings(context));
   ClusterContext effective = context;
-  const RecordRequest& record = request.options<RecordRequest>();
-  if (request.maintains() || !record.data_check.empty() || record.live_import)
-    effective.config = operating_config(context);
+  effective.config = config_for(context, request);
+  RETURN_IF_ERROR(check_needed_archives(effective, ledger, request));
   ASSIGN_OR_RETURN(effective.config.image_sources, load_image_sources(effective));
 
   std::optional<Result<void>> saved;

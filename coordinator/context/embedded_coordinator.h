@@ -26,10 +26,13 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
 /// Runs `request` in this process, which must hold `lock`, and publishes its status there. Commands
 /// and the service both use this, so a request has the same effect in either.
 ///
-/// Monitoring and operations use operating_config(), and other requests the current skep.yaml.
+/// Nodes get the settings of the current skep.yaml only if Request::applies_edits().
 /// Fails with Reason::OperationAborted if `skep operation abort` takes over.
 Result<View> execute_request(const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
                              const Request& request, const RunHooks& hooks);
+
+/// Returns whether execute_request() needs the context of the current skep.yaml for anything.
+bool reads_current_config(const Request& request);
 
 /// Returns whether the request takes machine settings from the current skep.yaml.
 bool replaces_machines(const Request& request);

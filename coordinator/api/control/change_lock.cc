@@ -1,6 +1,5 @@
 #include "coordinator/api/control/change_lock.h"
 
-#include <pwd.h>
 #include <unistd.h>
 
 #include <array>
@@ -11,6 +10,7 @@
 #include "common/reasons/commands.h"
 #include "common/time.h"
 #include "coordinator/api/control/limits.h"
+#include "coordinator/api/control/request_text.h"
 #include "protocol/encoding/fields.h"
 
 namespace skep::coordinator {
@@ -26,11 +26,6 @@ std::string holder_path(const std::string& directory) {
 
 std::string serialize_holder(const LockHolder& holder) {
   return dump_json(encode_holder(holder)) + "\n";
-}
-
-std::string user_name() {
-  const passwd* entry = ::getpwuid(::getuid());
-  return entry != nullptr ? entry->pw_name : std::to_string(::getuid());
 }
 
 }  // namespace
@@ -92,7 +87,7 @@ LockHolder current_process_holder(const std::string& command, Utc now) {
   std::array<char, 256> host{};
   if (::gethostname(host.data(), host.size() - 1) != 0) host[0] = '\0';
   return {.pid = ::getpid(),
-          .user = user_name(),
+          .user = user_name(::getuid()),
           .host = host.data(),
           .command = command,
           .since = now,

@@ -7,7 +7,6 @@
 
 #include "common/json.h"
 #include "common/json_codec.h"
-#include "common/strings.h"
 #include "coordinator/api/control/limits.h"
 #include "coordinator/model/ledger/ledger.h"
 #include "protocol/encoding/fields.h"
@@ -27,6 +26,7 @@ void fields(protocol::Is<UpRequest> auto& m, auto&& f) {
   f("confirmed_removals", m.confirmed_removals);
   f("backup_confirmed", m.backup_confirmed);
   f("skip_checks", m.skip_checks);
+  f("keeps_config", m.keeps_config);
 }
 
 void fields(protocol::Is<DownRequest> auto& m, auto&& f) {
@@ -99,13 +99,8 @@ constexpr std::array kRequestCodecs{
 };
 
 Json change_to_json(const ChangeRequest& change) {
-  Json document{{"kind", ""}, {"until", "serving"}, {"config_sha256", change.config_sha256}};
-  const auto* codec = std::ranges::find(kRequestCodecs, change.request.kind(), &RequestCodec::kind);
-  if (codec != kRequestCodecs.end()) {
-    document["kind"] = codec->name;
-    document.update(codec->encode(change.request));
-  }
-  if (change.server_options) document["server_options"] = join(*change.server_options, "\n");
+  Json document = encode_request(change.request);
+  document["config_sha256"] = change.config_sha256;
   return document;
 }
 
@@ -116,9 +111,17 @@ Result<ChangeRequest> change_from_json(const Json& document) {
     return Error{Code::Invalid, "the request must name a known kind and a target stage"};
   ChangeRequest change{.config_sha256 = json_string(document, "config_sha256")};
   ASSIGN_OR_RETURN(change.request, codec->decode(document));
-  if (document.contains("server_options"))
-    change.server_options = split_lines(json_string(document, "server_options"));
   return change;
+}
+
+/// `known` is `sent` after decoding and encoding it, which drops what is unknown.
+Result<void> check_fields_are_known(const Json& sent, const Json& known) {
+  if (!sent.is_object()) return {};
+  for (const auto& [key, value] : sent.items()) {
+    if (!known.contains(key)) return Error{Code::Invalid, "unknown field " + key};
+    RETURN_IF_ERROR(check_fields_are_known(value, known.at(key)));
+  }
+  return {};
 }
 
 Result<std::uint64_t> parse_request_number(const Json& document) {
@@ -173,6 +176,7 @@ Result<ControlRequest> decode_control_request(std::string_view line) {
   }
   if (method == "change") {
     ASSIGN_OR_RETURN(auto change, change_from_json(json_at(document, "request")));
+    RETURN_IF_ERROR(check_fields_are_known(json_at(document, "request"), change_to_json(change)));
     return change;
   }
   if (method == "progress" || method == "interrupt") {
@@ -181,6 +185,16 @@ Result<ControlRequest> decode_control_request(std::string_view line) {
     return InterruptRequest{number};
   }
   return Error{Code::NotFound, "unknown method: " + method};
+}
+
+Json encode_request(const Request& request) {
+  Json document{{"kind", ""}, {"until", "serving"}};
+  const auto* codec = std::ranges::find(kRequestCodecs, request.kind(), &RequestCodec::kind);
+  if (codec != kRequestCodecs.end()) {
+    document["kind"] = codec->name;
+    document.update(codec->encode(request));
+  }
+  return document;
 }
 
 std::string encode_change_request(const ChangeRequest& change) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/json.h"
 #include "common/result.h"
 #include "coordinator/model/request.h"
 
@@ -36,8 +37,6 @@ struct ChangeRequest {
   Request request;  // Any kind but Observe and Watch.
   /// The SHA-256 of skep.yaml as the client read it, or empty to skip the comparison.
   std::string config_sha256;
-  /// All of MariaDB's options, if some come from galera.config_file, which only the client reads.
-  std::optional<std::vector<std::string>> server_options{};
   bool operator==(const ChangeRequest&) const = default;
 };
 /// Asks the service for the status or the outcome of request `number`.
@@ -68,8 +67,12 @@ using ControlRequest =
 std::string encode(const ControlRequest& control_request);
 
 /// Fails with Code::Invalid if `line` is too long or malformed, and with Code::NotFound if the
-/// method is unknown. The error message is meant for the client.
+/// method is unknown. A change must have only the fields of its kind, so that none is silently
+/// ignored. The error message is meant for the client.
 Result<ControlRequest> decode_control_request(std::string_view line);
+
+/// Returns an object with the kind of `request`, and all of its fields that a client may set.
+Json encode_request(const Request& request);
 
 /// Convert a request to and from the JSON that the ledger stores. Decoding fails with
 /// Code::Invalid if `text` is malformed.

@@ -11,6 +11,7 @@
 #include "common/json.h"
 #include "common/time.h"
 #include "coordinator/api/control/limits.h"
+#include "coordinator/api/control/permissions.h"
 #include "coordinator/api/control/view_codec.h"
 #include "coordinator/model/ledger/event_json.h"
 #include "coordinator/model/limits.h"
@@ -164,8 +165,20 @@ void CoordinatorLock::pump(Tick now) {
   if (change_lock_ && view_ && !request_handler_)
     change_lock_->set_activity(describe_activity(*view_), now);
   server_->pump(
-      [this](const ControlRequest& request, const Peer& peer) { return handle(request, peer); },
+      [this](const ControlRequest& request, const Peer& peer) {
+        return peer.is_owner ? handle(request, peer) : handle_member(request, peer);
+      },
       now);
+}
+
+std::optional<Json> CoordinatorLock::handle_member(const ControlRequest& request,
+                                                   const Peer& peer) {
+  if (!authorizer_) return refusal_response({Code::Refused, "only the service serves its group"});
+  if (const auto allowed = authorizer_(request, peer); !allowed)
+    return refusal_response(allowed.error());
+  std::optional<Json> response = handle(request, peer);
+  if (response) hide_secrets_from_member(*response);
+  return response;
 }
 
 std::optional<Json> CoordinatorLock::handle(const ControlRequest& request, const Peer& peer) {

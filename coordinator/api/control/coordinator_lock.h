@@ -45,6 +45,10 @@ class CoordinatorLock {
   using RequestHandler = std::function<Json(const ControlRequest& request, const Peer& peer)>;
   void set_request_handler(RequestHandler handler) { request_handler_ = std::move(handler); }
 
+  /// Decides about every request of a peer that is not an owner. Without one, all are refused.
+  using Authorizer = std::function<Result<void>(const ControlRequest& request, const Peer& peer)>;
+  void set_authorizer(Authorizer authorizer) { authorizer_ = std::move(authorizer); }
+
   /// Serves waiting clients without blocking. Call it on every iteration of the event loop.
   void pump(Tick now);
   /// Returns a descriptor that becomes readable when pump() has work to do.
@@ -62,6 +66,7 @@ class CoordinatorLock {
         server_(std::move(server)) {}
   static Result<CoordinatorLock> acquire(const std::string& directory, const LockHolder& holder,
                                          const SocketAccess& access);
+  std::optional<Json> handle_member(const ControlRequest& request, const Peer& peer);
   std::optional<Json> handle(const ControlRequest& request, const Peer& peer);
 
   std::optional<ChangeLock> change_lock_;
@@ -70,6 +75,7 @@ class CoordinatorLock {
   std::optional<View> view_;
   const Ledger* ledger_ = nullptr;
   RequestHandler request_handler_;
+  Authorizer authorizer_;
   bool yield_requested_ = false;
   OperationId hand_over_ = 0;
 };

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "common/json.h"
+#include "common/json_codec.h"
 #include "common/spawn.h"
 #include "coordinator/api/control/limits.h"
 
@@ -26,11 +27,18 @@ namespace skep::coordinator {
 namespace {
 
 /// Further clients wait in the listen backlog.
-constexpr std::size_t kMaxClients = 32;
+constexpr std::size_t kMaxClients = 64;
+/// Further connections are closed at once, so that the group cannot keep root waiting, nor one
+/// member the others.
+constexpr std::ptrdiff_t kMaxClientsOfGroup = 32;
+constexpr std::ptrdiff_t kMaxClientsOfMember = 16;
+/// Keeps a flood of connections from starving the event loop.
+constexpr int kMaxAcceptsPerPump = 256;
 /// The kernel allows 65,536 groups per user, but about ten is typical.
 constexpr std::size_t kMaxPeerGroups = 1'024;
 
 constexpr const char* kSocketName = "control.sock";
+constexpr const char* kRefusalKey = "refusal";
 
 Error socket_error(const std::string& what) {
   return Error{Code::Unavailable, what + ": " + std::strerror(errno)};
@@ -57,8 +65,8 @@ const sockaddr* as_sockaddr(const sockaddr_un& name) {
   return reinterpret_cast<const sockaddr*>(&name);
 }
 
-Descriptor make_socket() {
-  return Descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+Descriptor make_socket(int flags) {
+  return Descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | flags, 0));
 }
 
 /// One connection, with its partly read request or partly written response.
@@ -86,8 +94,10 @@ std::optional<Peer> authorize_peer(int socket, const SocketAccess& access) {
   ucred credentials{};
   socklen_t size = sizeof credentials;
   if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &credentials, &size) != 0) return std::nullopt;
-  const Peer peer{.pid = credentials.pid, .uid = credentials.uid};
-  if (credentials.uid == 0 || credentials.uid == ::geteuid()) return peer;
+  const Peer peer{.pid = credentials.pid,
+                  .uid = credentials.uid,
+                  .is_owner = credentials.uid == 0 || credentials.uid == ::geteuid()};
+  if (peer.is_owner) return peer;
   if (!access.group) return std::nullopt;
   const auto groups = peer_groups(socket);
   const bool member =
@@ -134,12 +144,19 @@ class UnixServer : public ControlServer {
         ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, socket.get(), &event);
   }
 
+  bool is_within_limits(const Peer& peer) const {
+    const auto of_group = [](const Client& client) { return !client.peer.is_owner; };
+    const auto of_member = [&](const Client& client) { return client.peer.uid == peer.uid; };
+    return peer.is_owner || (std::ranges::count_if(clients_, of_group) < kMaxClientsOfGroup &&
+                             std::ranges::count_if(clients_, of_member) < kMaxClientsOfMember);
+  }
+
   void accept_clients(Tick now) {
-    while (clients_.size() < kMaxClients) {
+    for (int i = 0; i < kMaxAcceptsPerPump && clients_.size() < kMaxClients; ++i) {
       Descriptor socket(::accept4(socket_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
       if (!socket.is_open()) return;
       const auto peer = authorize_peer(socket.get(), access_);
-      if (!peer) continue;
+      if (!peer || !is_within_limits(*peer)) continue;
       watch(socket);
       clients_.push_back(Client{.socket = std::move(socket), .peer = *peer, .connected_at = now});
     }
@@ -201,6 +218,18 @@ bool wait_until_ready(int socket, short events, Tick deadline) {
   return left.count() > 0 && ::poll(&entry, 1, static_cast<int>(left.count())) > 0;
 }
 
+/// Waits while the listen backlog is full, which would otherwise look like an absent server.
+Result<Descriptor> connect_control(const std::string& directory, Duration timeout) {
+  ASSIGN_OR_RETURN(auto address, socket_address(directory));
+  Descriptor socket = make_socket(0);
+  if (!socket.is_open()) return socket_error("cannot create a socket");
+  const timeval limit{.tv_sec = timeout.count() / 1000, .tv_usec = timeout.count() % 1000 * 1000};
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+  if (::connect(socket.get(), as_sockaddr(address.name), sizeof address.name) == 0) return socket;
+  if (errno == EAGAIN || errno == EINTR) return coordinator_timeout_error();
+  return socket_error("cannot connect to " + directory + "/" + kSocketName);
+}
+
 Result<void> restrict_access(const std::string& socket, const std::string& directory,
                              const SocketAccess& access) {
   if (!access.group) {
@@ -222,7 +251,7 @@ Result<std::unique_ptr<ControlServer>> listen_control(const std::string& directo
   ASSIGN_OR_RETURN(auto address, socket_address(directory));
   const std::string path = directory + "/" + kSocketName;
   ::unlink(path.c_str());
-  Descriptor socket = make_socket();
+  Descriptor socket = make_socket(SOCK_NONBLOCK);
   if (!socket.is_open()) return socket_error("cannot create a socket");
   // Code::Unavailable would mean that another process holds the coordinator lock.
   if (::bind(socket.get(), as_sockaddr(address.name), sizeof address.name) != 0) {
@@ -241,15 +270,14 @@ Error coordinator_timeout_error() {
           "terminate it and retry. A service can be busy for up to two minutes between operations"};
 }
 
+Json refusal_response(const Error& error) {
+  return {{kRefusalKey, encode_json(error)}};
+}
+
 Result<Json> call_coordinator(const std::string& directory, const ControlRequest& request,
                               Duration timeout) {
   const Tick deadline = SystemClock().now().tick + timeout;
-  ASSIGN_OR_RETURN(auto address, socket_address(directory));
-  const Descriptor socket = make_socket();
-  if (!socket.is_open()) return socket_error("cannot create a socket");
-  if (::connect(socket.get(), as_sockaddr(address.name), sizeof address.name) != 0) {
-    return socket_error("cannot connect to " + directory + "/" + kSocketName);
-  }
+  ASSIGN_OR_RETURN(const Descriptor socket, connect_control(directory, timeout));
   const std::string line = encode(request) + "\n";  // Always fits in the socket buffer.
   if (::send(socket.get(), line.data(), line.size(), MSG_NOSIGNAL) < 0)
     return socket_error("cannot send the request to the coordinator");
@@ -269,7 +297,10 @@ Result<Json> call_coordinator(const std::string& directory, const ControlRequest
   }
   if (text.empty())
     return Error{Code::Unavailable, "the coordinator closed the connection without responding"};
-  return parse_json(text);
+  ASSIGN_OR_RETURN(Json response, parse_json(text));
+  if (!response.contains(kRefusalKey)) return response;
+  ASSIGN_OR_RETURN(auto refused, decode_json<std::optional<Error>>(response.at(kRefusalKey)));
+  return refused.value_or(Error{Code::Internal, "the coordinator has given no reason"});
 }
 
 }  // namespace skep::coordinator

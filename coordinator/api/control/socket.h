@@ -21,6 +21,8 @@ namespace skep::coordinator {
 struct Peer {
   int pid = 0;
   std::uint32_t uid = 0;
+  /// It is root or the server's own user. Any other peer is a member of SocketAccess::group.
+  bool is_owner = false;
 };
 
 /// Root and the server's own user may always connect. Members of `group`, a GID, may as well.
@@ -52,8 +54,12 @@ Result<std::unique_ptr<ControlServer>> listen_control(const std::string& directo
 /// Returns the Code::TimedOut error for a coordinator that is running but does not respond.
 Error coordinator_timeout_error();
 
+/// Returns the response with which a server turns down a request.
+Json refusal_response(const Error& error);
+
 /// Sends `request` and waits for the response. Fails with Code::Unavailable if no coordinator is
 /// listening or it closes the connection, and with coordinator_timeout_error() after `timeout`.
+/// A refusal_response() is returned as its error.
 Result<Json> call_coordinator(const std::string& directory, const ControlRequest& request,
                               Duration timeout);
 

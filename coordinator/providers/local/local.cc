@@ -188,7 +188,8 @@ Result<Machine> LocalProvider::order(const NodeConfig& wanted, const std::string
   RETURN_IF_ERROR(require_root());
   ASSIGN_OR_RETURN(const auto environment, environment_with(wanted));
   const NodeId& node = wanted.name;
-  RETURN_IF_ERROR(make_directory(paths_.machine(node)));
+  // It has the machine's files, and the service lets its group into the state directory.
+  RETURN_IF_ERROR(make_directory(paths_.machine(node), 0700));
   ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(paths_.machine(node) + "/lock"));
   ASSIGN_OR_RETURN(auto record, local::load_machine(paths_, node));
   const auto driver = make_driver(environment);

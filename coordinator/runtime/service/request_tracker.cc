@@ -8,38 +8,10 @@
 #include "common/json_codec.h"
 #include "common/strings.h"
 #include "coordinator/api/control/change_lock.h"
+#include "coordinator/api/control/request_text.h"
 #include "coordinator/api/control/view_codec.h"
 
 namespace skep::coordinator {
-namespace {
-
-struct CommandName {
-  std::string operator()(const UpRequest& up) const {
-    return up.rebuild ? "rebuild" : up.resume.empty() ? "up" : "resume";
-  }
-  std::string operator()(const DownRequest&) const { return "down"; }
-  std::string operator()(const RecoverRequest&) const { return "recover"; }
-  std::string operator()(const PauseRequest&) const { return "pause"; }
-  std::string operator()(const OperateRequest& operate) const {
-    if (operate.abort_operation) return "operation abort";
-    const std::optional<OperationParams>& params = operate.operation;
-    if (!params) return "operation resume";
-    if (std::holds_alternative<RemoveParams>(*params)) return "machine cancel";
-    if (std::holds_alternative<GiveDiskParams>(*params)) return "disk give";
-    if (std::holds_alternative<RotatePasswordParams>(*params)) return "credentials";
-    return std::string(operation_kind(*params));
-  }
-  std::string operator()(const RecordRequest& record) const {
-    if (record.live_import) return "import";
-    if (record.promote_to != 0) return "promote";
-    return record.data_check.empty() ? "acknowledge" : "verify --data";
-  }
-  std::string operator()(const CommandRequest&) const { return "operation"; }
-  std::string operator()(const ObserveRequest&) const { return "status"; }
-  std::string operator()(const WatchRequest&) const { return "serve"; }
-};
-
-}  // namespace
 
 RequestTracker::RequestTracker(const Facts& facts) {
   last_number_ = facts.get(fact::kRequestNumber);
@@ -54,7 +26,7 @@ RequestTracker::RequestTracker(const Facts& facts) {
 Result<FactUpdates> RequestTracker::prepare(const ChangeRequest& params, const LockHolder& holder) {
   if (current_) return Error{Code::Unavailable, "another request is in progress"};
   prepared_ = SubmittedRequest{.number = last_number_ + 1, .params = params, .holder = holder};
-  prepared_->holder.command = "skep " + std::visit(CommandName{}, params.request);
+  prepared_->holder.command = command_name(params.request);
   return FactUpdates{
       {fact::kRequestNumber, prepared_->number},
       {fact::kSubmittedRequest, JsonObject{encode_change_request(params)}},

@@ -1,7 +1,5 @@
 #include "coordinator/runtime/service/service.h"
 
-#include <pwd.h>
-
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -17,14 +15,20 @@
 #include "common/reasons/health.h"
 #include "common/reasons/state.h"
 #include "common/sha256.h"
+#include "common/strings.h"
+#include "coordinator/api/control/permissions.h"
+#include "coordinator/api/control/request_text.h"
 #include "coordinator/api/http/metrics.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/embedded_coordinator.h"
+#include "coordinator/context/inputs/option_file_inputs.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/view/status_summary.h"
+#include "coordinator/pki/repository_access.h"
 #include "coordinator/render/text.h"
 #include "coordinator/runtime/alerts/receivers.h"
+#include "coordinator/runtime/service/request_validation.h"
 #include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
@@ -37,6 +41,11 @@ constexpr Duration kWatchStableAfter{20'000};
 /// How long a new run needs to rediscover trends, such as how fast a volume is filling.
 constexpr Duration kHealthWarmUp{600'000};
 
+/// One user's refused requests are logged at most this often, so that they cannot push the other
+/// events out of the log.
+constexpr Duration kRefusalLogInterval{60'000};
+constexpr std::size_t kMaxLoggedRefusalBytes = 300;
+
 /// Leaves time to restart the standby's machine.
 constexpr Duration kStandbyMissingAfter{300'000};
 
@@ -45,11 +54,6 @@ Problem standby_missing_problem() {
           .message = "no standby is watching the cluster",
           .explanation = {.fix = {"Start `skep serve --standby` on another machine, or remove "
                                   "watch.standby from skep.yaml."}}};
-}
-
-std::string user_name(std::uint32_t user) {
-  const passwd* entry = ::getpwuid(user);
-  return entry != nullptr ? entry->pw_name : std::to_string(user);
 }
 
 bool has_exited(int pid) {
@@ -69,6 +73,17 @@ std::optional<Error> find_missing_key(const ClusterContext& context, const Ledge
         {.fix = {"Stop the service and run `sudo skep serve --install`, which copies the key."}}};
   }
   return std::nullopt;
+}
+
+/// A member of the group cannot copy the login of a new repository. Its `up` would record that
+/// repository as applied, while the nodes kept the old one.
+Result<void> check_repository_is_copied(const ClusterContext& context) {
+  const BackupConfig& backup = context.config.backup;
+  if (!backup.enabled || backup.repository.empty()) return {};
+  ASSIGN_OR_RETURN(const auto copy, read_repository_access(context.state_dir));
+  if (copy.location == backup.repository) return {};
+  return refusal(Reason::RootRequired, "the service has no login for the new backup.repository",
+                 {.fix = {"sudo skep up"}});
 }
 
 }  // namespace
@@ -91,6 +106,8 @@ Service::Service(std::string config, const ClusterContext& context, CoordinatorL
   lock_.set_request_handler([this](const ControlRequest& request, const Peer& peer) {
     return handle_request(request, peer);
   });
+  lock_.set_authorizer(
+      [this](const ControlRequest& request, const Peer& peer) { return authorize(request, peer); });
   lock_.publish(ledger_);
   configure_outputs(applied_config(context).watch);
   console_.configure(applied_config(context).console);
@@ -113,7 +130,7 @@ Json Service::handle_request(const ControlRequest& request, const Peer& peer) {
   if (const auto* query = std::get_if<ProgressRequest>(&request))
     return tracker_.progress(query->number);
   if (const auto* query = std::get_if<InterruptRequest>(&request)) {
-    tracker_.interrupt(query->number);
+    interrupt(query->number, peer);
     return {{"accepted", true}};
   }
   if (std::holds_alternative<ConsoleRequest>(request)) {
@@ -122,38 +139,85 @@ Json Service::handle_request(const ControlRequest& request, const Peer& peer) {
   }
   const auto* submitted = std::get_if<ChangeRequest>(&request);
   if (submitted == nullptr) return {{"error", "unknown request"}};
+  return submit(*submitted, peer);
+}
+
+Json Service::submit(const ChangeRequest& change, const Peer& peer) {
   if (tracker_.current() != nullptr) {
     LockHolder holder = tracker_.current()->holder;
     if (view_) holder.activity = describe_activity(*view_);
     return {{"held", encode_holder(holder)}};
   }
-  if (std::string message = describe_config_mismatch(*submitted); !message.empty()) {
-    return {{"refused", message}};
+  auto valid = check_same_config(change);
+  if (valid) {
+    valid = validate_request(change.request, operating_config(context_), ledger_.facts(),
+                             view_.value_or(View{}));
+  }
+  if (!valid) {
+    audit_refusal(peer, valid.error());
+    return refusal_response(valid.error());
   }
   LockHolder holder = current_process_holder("", SystemClock().now().utc);
   holder.pid = peer.pid;
   holder.user = user_name(peer.uid);
-  auto facts = tracker_.prepare(*submitted, holder);
+  auto facts = tracker_.prepare(change, holder);
   if (!facts) return {{"failed", facts.error().message}};
   const auto synced = ledger_.put(*facts);
   tracker_.commit(synced.has_value());
   if (!synced) return {{"failed", "cannot write the ledger: " + synced.error().message}};
-  log::info("request_accepted", {{"number", tracker_.current()->number},
-                                 {"command", tracker_.current()->holder.command},
-                                 {"user", holder.user}});
+  if (const auto event = request_event(change.request, peer, holder.since)) audit(*event);
   return {{"number", tracker_.current()->number}};
 }
 
-/// The service applies its own skep.yaml. Returns "" if the client read the same contents.
-std::string Service::describe_config_mismatch(const ChangeRequest& submitted) const {
+void Service::interrupt(std::uint64_t number, const Peer& peer) {
+  if (tracker_.interrupted()) return;
+  tracker_.interrupt(number);
+  if (!tracker_.interrupted()) return;
+  audit({.at = SystemClock().now().utc,
+         .kind = EventKind::RequestInterrupted,
+         .message =
+             describe_peer(peer) + " interrupted `" + tracker_.current()->holder.command + "`"});
+}
+
+Result<void> Service::authorize(const ControlRequest& request, const Peer& peer) {
+  const SubmittedRequest* current = tracker_.current();
+  // Without a change, there is nothing that the peer could take from another user.
+  const bool owns_current = current == nullptr || current->holder.user == user_name(peer.uid);
+  auto allowed = authorize_member(request, ledger_.facts(), owns_current);
+  if (!allowed) audit_refusal(peer, allowed.error());
+  return allowed;
+}
+
+/// The service applies its own skep.yaml. Fails unless the client has read the same contents.
+Result<void> Service::check_same_config(const ChangeRequest& submitted) const {
+  if (submitted.config_sha256.empty()) return {};
   std::error_code ec;
   const std::string file = std::filesystem::absolute(context_.file, ec).string();
   const auto text = read_file(file, kMaxConfigSize);
-  const bool same = text && *text && sha256(**text) == submitted.config_sha256;
-  if (submitted.config_sha256.empty() || same) return {};
-  return "your configuration differs from " + file +
-         ", which the service uses; edit that file, or stop the service and run "
-         "`sudo skep serve --install` here to replace it";
+  if (text && *text && sha256(**text) == submitted.config_sha256) return {};
+  return refusal(Reason::ServiceConfigDiffers,
+                 "your configuration differs from " + file +
+                     ", which the service uses; edit that file, or stop the service and run "
+                     "`sudo skep serve --install` here to replace it");
+}
+
+/// The journal gets the event too, because the ledger keeps only the latest ones.
+void Service::audit(const LedgerEvent& event) {
+  log::info(protocol::to_string(event.kind), {{"message", event.message}});
+  if (const auto recorded = ledger_.record(event); !recorded)
+    log::error("event_not_recorded", {{"error", recorded.error().message}});
+}
+
+void Service::audit_refusal(const Peer& peer, const Error& error) {
+  const Now now = SystemClock().now();
+  const auto [last, is_first] = refusal_logged_at_.try_emplace(peer.uid, now.tick);
+  if (!is_first && now.tick - last->second < kRefusalLogInterval) return;
+  last->second = now.tick;
+  // The message may quote the request.
+  audit({.at = now.utc,
+         .kind = EventKind::RequestRefused,
+         .message = describe_peer(peer) + " was refused: " +
+                    sanitize(truncated(first_line(error.message), kMaxLoggedRefusalBytes))});
 }
 
 /// Sets up alerts and metrics. A failure is logged and does not stop the service.
@@ -344,6 +408,20 @@ Result<void> Service::run_request(const SubmittedRequest& submitted) {
       tracker_.finish({.view = std::move(*view), .last_stopped = describe_last_stopped(ledger_)}));
 }
 
+/// Only a request that applies skep.yaml needs galera.config_file, which root must have copied.
+Result<ClusterContext> Service::load_current_context(const Request& request) const {
+  ConfigFindings findings;
+  auto context = load_context(
+      config_, &findings,
+      request.applies_edits() ? copied_option_files(context_.state_dir) : options::FileSource{});
+  // The client has found no error, or it would not have asked. The service may read other files.
+  if (!context && !findings.errors.empty()) {
+    const Diagnostic& first = findings.errors.front();
+    context.error().message = findings.file + ": " + first.key + ": " + first.message;
+  }
+  return context;
+}
+
 Result<View> Service::load_and_run(const SubmittedRequest& submitted) {
   const Request& request = submitted.params.request;
   const auto should_stop = [&] {
@@ -351,12 +429,11 @@ Result<View> Service::load_and_run(const SubmittedRequest& submitted) {
     return tracker_.interrupted() ||
            (request.kind() == RunKind::Operate && following_ && has_exited(submitted.holder.pid));
   };
-  if (request.maintains() && !replaces_machines(request))
-    return run_once(context_, request, should_stop);
+  if (!reads_current_config(request)) return run_once(context_, request, should_stop);
 
-  ASSIGN_OR_RETURN(const auto context,
-                   load_context(config_, nullptr, submitted.params.server_options));
-  if (request.kind() == RunKind::Up) {
+  ASSIGN_OR_RETURN(const auto context, load_current_context(request));
+  if (request.applies_inputs()) {
+    RETURN_IF_ERROR(check_repository_is_copied(context));
     if (auto missing = find_missing_key(context, ledger_)) return std::move(*missing);
   }
   return run_once(context, request, should_stop);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,7 +42,12 @@ class Service {
  private:
   // Clients.
   Json handle_request(const ControlRequest& request, const Peer& peer);
-  std::string describe_config_mismatch(const ChangeRequest& submitted) const;
+  Json submit(const ChangeRequest& change, const Peer& peer);
+  void interrupt(std::uint64_t number, const Peer& peer);
+  Result<void> authorize(const ControlRequest& request, const Peer& peer);
+  Result<void> check_same_config(const ChangeRequest& submitted) const;
+  void audit(const LedgerEvent& event);
+  void audit_refusal(const Peer& peer, const Error& error);
   HttpResponse handle_http(const HttpRequest& request) const;
   void show_last_view();
   void poll();
@@ -61,6 +67,7 @@ class Service {
                         const std::function<bool()>& should_stop);
   void watch();
   Result<void> run_request(const SubmittedRequest& submitted);
+  Result<ClusterContext> load_current_context(const Request& request) const;
   Result<View> load_and_run(const SubmittedRequest& submitted);
 
   std::string config_;
@@ -68,6 +75,7 @@ class Service {
   CoordinatorLock& lock_;
   Ledger& ledger_;
   RequestTracker tracker_;
+  std::map<std::uint32_t, Tick> refusal_logged_at_;  // By user ID.
   AlertTracker alerts_;
   FactUpdates unsaved_alerts_;  // Written to the ledger after delivery.
   SystemdNotifier notify_;

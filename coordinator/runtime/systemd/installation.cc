@@ -43,6 +43,10 @@ bool ServiceAccount::can_edit(uid_t file_user, gid_t file_group, mode_t mode) co
   return file_user == user || (file_group == group && (mode & (S_IWGRP | S_IWOTH)) != 0);
 }
 
+bool ServiceAccount::members_can_edit(gid_t file_group, mode_t mode) const {
+  return (mode & S_IWOTH) != 0 || (file_group == group && (mode & S_IWGRP) != 0);
+}
+
 std::optional<ServiceAccount> find_service_account() {
   const passwd* entry = ::getpwnam("skep");
   if (entry == nullptr) return std::nullopt;

@@ -33,6 +33,8 @@ struct ServiceAccount {
 
   /// Returns whether the user, or a member of the group, can change a file with these attributes.
   bool can_edit(uid_t file_user, gid_t file_group, mode_t mode) const;
+  /// Returns whether every member of the group can.
+  bool members_can_edit(gid_t file_group, mode_t mode) const;
 };
 
 /// Returns nullopt if the account has not been created on this computer.
