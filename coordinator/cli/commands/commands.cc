@@ -18,8 +18,9 @@ bool uses_applied_config(const CommandOptions& options) {
   // Only --listen can need a certificate that has not been applied.
   if (const auto* ui = std::get_if<UiOptions>(&options)) return !ui->listen;
   return is_any_of<CredentialsOptions, DiscardOptions, OperationAbortOptions, OperationListOptions,
-                   OperationResumeOptions, OperationShowOptions, RepairOptions, ResyncOptions,
-                   RotateOptions, SchedulerOptions, StartOperationOptions>(options);
+                   OperationResumeOptions, OperationShowOptions, PauseOptions, RepairOptions,
+                   ResumeOptions, ResyncOptions, RotateOptions, SchedulerOptions,
+                   StartOperationOptions>(options);
 }
 
 Result<ClusterContext> context_for(const Invocation& invocation, const CommandOptions& options) {

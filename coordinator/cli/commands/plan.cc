@@ -5,21 +5,14 @@
 #include <algorithm>
 
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/edits.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/cluster_reader.h"
 #include "coordinator/context/embedded_coordinator.h"
-#include "coordinator/context/inputs/account_inputs.h"
-#include "coordinator/context/inputs/backup_setup.h"
-#include "coordinator/context/inputs/certificate_inputs.h"
-#include "coordinator/context/inputs/image_inputs.h"
-#include "coordinator/context/inputs/manager_archive.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/explain/pending_changes.h"
-#include "coordinator/policy/explain/setting_changes.h"
-#include "coordinator/policy/security/accounts.h"
-#include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator {
 
@@ -36,21 +29,9 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
         "Run `sudo skep plan`.\n");
   }
   View priced = observed;
-  Config applied = applied_config(context);
-  // The last `up` may have rejected or rolled back MariaDB's settings.
-  if (priced.server_settings)
-    protocol::set_server_settings(applied.galera, *priced.server_settings);
-  applied.swarm = priced.swarm_kind;
   add_node_changes(context.config, priced);
   add_agent_upgrades(agent_version(), priced);
-  add_setting_changes(applied, context.config, priced.plan, priced.writer,
-                      !priced.state_uuid.empty());
-  add_account_changes(priced.accounts.applied, context.config.accounts, priced.plan);
-  RETURN_IF_ERROR(add_password_changes(context, priced.plan));
-  RETURN_IF_ERROR(add_certificate_change(context, applied.client_tls, priced.plan));
-  RETURN_IF_ERROR(add_backup_input_changes(context, priced.plan));
-  add_manager_archive_change(context, priced.plan);
-  RETURN_IF_ERROR(add_registry_changes(context, priced.plan));
+  RETURN_IF_ERROR(add_edits_to_plan(context, priced));
   RETURN_IF_ERROR(add_prices_to_plan(invocation, context, priced));
   const View view = sanitize_view(priced);
   if (invocation.json) {

@@ -7,6 +7,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/edits.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/cluster_reader.h"
 #include "coordinator/render/changes/summary.h"
@@ -43,6 +44,9 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(const auto assume_off, context.machines(options.assume_off));
   ASSIGN_OR_RETURN(const auto observed, read_view(context));
   const View before = sanitize_view(observed);
+  // A setting may be what keeps the members from starting, so a recovery applies the edits.
+  if (const std::string edits = edits_text(invocation, context, observed); !edits.empty())
+    print_stderr(edits + "Warning: the recovered members will run with these settings.\n\n");
   if (options.dry_run) {
     return print_result(
         invocation, render_json(recover_fields, before, missing, false, 0),

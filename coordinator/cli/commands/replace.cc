@@ -12,12 +12,14 @@
 #include "common/strings.h"
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/edits.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/parser/command_line.h"
 #include "coordinator/cli/preflight.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/cluster_reader.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/maintenance/removal.h"
 #include "coordinator/policy/recovery/resync.h"
@@ -25,17 +27,6 @@
 
 namespace skep::coordinator {
 namespace {
-
-/// An operator who pins host keys does not want a new host to be trusted on first use.
-Result<void> check_new_host_is_pinned(const ClusterContext& context, const NodeId& machine,
-                                      const std::string& host) {
-  const HostKeys& keys = context.config.host_keys;
-  const std::string address = host.substr(0, host.find('='));
-  ASSIGN_OR_RETURN(const auto node, context.node(machine.value));
-  if (keys.empty() || !find_host_key(keys, address, node.port).empty()) return {};
-  return refusal(Reason::SshHostKeyNotPinned, "no host key is pinned for " + address,
-                 {.fix = {"Add it to `host_keys` in " + context.file + ", then try again."}});
-}
 
 Result<ReplaceParams> replace_params(const ClusterContext& context, const ReplaceOptions& options) {
   std::vector<std::string> names = options.nodes.names;
@@ -50,7 +41,10 @@ Result<ReplaceParams> replace_params(const ClusterContext& context, const Replac
   if (!options.addresses.empty() && options.addresses.size() != machines.size())
     return Error{Code::Invalid, "give --with once for each node, in the same order"};
   for (std::size_t i = 0; i < options.addresses.size(); ++i) {
-    RETURN_IF_ERROR(check_new_host_is_pinned(context, machines[i], options.addresses[i]));
+    const std::string& host = options.addresses[i];
+    ASSIGN_OR_RETURN(const auto node, context.node(machines[i].value));
+    RETURN_IF_ERROR(
+        check_host_is_pinned(context.config, host.substr(0, host.find('=')), node.port));
   }
   return ReplaceParams{.nodes = std::move(machines),
                        .addresses = options.addresses,
@@ -137,14 +131,18 @@ Result<void> confirm_replace(const Invocation& invocation, const ReplaceOptions&
 
 /// Without a serving member, the operation only removes the old machine. `skep up` does the rest.
 Result<int> bring_up_replacement(const Invocation& invocation, const ReplaceOptions& options,
-                                 const ClusterContext& context, const OrderApproval& approved) {
+                                 const ClusterContext& context, const View& view,
+                                 const OrderApproval& approved) {
+  if (const std::string edits = edits_text(invocation, context, view); !edits.empty())
+    print_stderr(edits + kEditsNotAppliedWarning);
   Invocation up = invocation;
   up.command = "up";
   up.retry_arguments = retry_arguments(UpOptions{.lose_after = options.lose_after});
   ASSIGN_OR_RETURN(const auto result, run_change(up, context,
                                                  UpRequest{.lose_after = options.lose_after,
                                                            .approved_orders = approved,
-                                                           .skip_checks = options.skip_checks}));
+                                                           .skip_checks = options.skip_checks,
+                                                           .keeps_config = true}));
   return print_up_result(up, result);
 }
 
@@ -162,7 +160,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   const bool has_new_machine =
       context.config.capabilities.manages_machines || !options.addresses.empty();
   if (!result.view.error && !before.serving && !result.view.serving && has_new_machine)
-    return bring_up_replacement(invocation, options, context, request.approved_orders);
+    return bring_up_replacement(invocation, options, context, result.view, request.approved_orders);
   return print_operation_result(invocation, result, before);
 }
 

@@ -149,7 +149,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     return print_state_result(invocation, "", cluster, message, "skep status");
   message += "\nWarning: " + context.file +
              " differs from the cluster's settings. Bring it up to date before you run `skep up` "
-             "or `skep resume`, which would apply it.";
+             "or `skep recover`, which would apply it.";
   return print_state_result(invocation, "", cluster, message,
                             "diff " + context.file + " " + applied_config_path(context));
 }

@@ -3,6 +3,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/parser/command_table.h"
 #include "coordinator/config/period.h"
+#include "coordinator/model/limits.h"
 
 namespace skep::coordinator {
 namespace {
@@ -62,7 +63,7 @@ void add_rolling_commands(const CommandGroup& group) {
   eject.app.add_option("NODE", ejection.node.value, "Node name from skep.yaml")->required();
   const auto check_period = [](const std::string& text) -> std::string {
     const auto period = parse_period(text);
-    return period > Duration{0} && period <= std::chrono::days(30) ? "" : "expected 1m to 30d";
+    return period > Duration{0} && period <= kMaxEjection ? "" : "expected 1m to 30d";
   };
   eject.app
       .add_option_function<std::string>(
@@ -156,10 +157,12 @@ void add_node_commands(const CommandGroup& group) {
        .examples = {"pause sw2", "pause --all"}});
   add_selection(pause.app, pause.options.nodes);
 
-  auto resume = group.add<ResumeOptions>({.name = "resume",
-                                          .summary = "Take nodes out of maintenance mode",
-                                          .details = "Then applies skep.yaml, as `skep up` does.",
-                                          .examples = {"resume sw2", "resume --all"}});
+  auto resume = group.add<ResumeOptions>(
+      {.name = "resume",
+       .summary = "Take nodes out of maintenance mode",
+       .details = "If skep.yaml has been edited, shows the edits and asks whether to apply them. "
+                  "Without a terminal, or with --yes, keeps the applied settings.",
+       .examples = {"resume sw2", "resume --all"}});
   add_selection(resume.app, resume.options.nodes);
 
   const CommandGroup disk = group.add_parent("disk", "Manage data disks");

@@ -2,11 +2,15 @@
 
 #include "coordinator/render/changes/operation.h"
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 #include <thread>
 
+#include "common/descriptor.h"
 #include "common/files.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
@@ -150,6 +154,73 @@ class OperationCommandTest : public testing::Test {
   std::vector<Request> submitted;
   std::string output;
 };
+
+class ResumeCommandTest : public OperationCommandTest {
+ protected:
+  ResumeCommandTest() {
+    const ClusterContext applied = write_config("sw1, sw2, sw3");
+    EXPECT_TRUE(open_ledger(applied));
+    EXPECT_TRUE(save_applied_config(applied));
+  }
+  void edit(const std::string& lines) {
+    EXPECT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\n" + lines));
+  }
+  /// Runs `skep resume sw2`. Its input is a terminal on which `typed` waits, or else no terminal.
+  int resume(const std::string& typed = "", std::vector<std::string> arguments = {}) {
+    const Descriptor keyboard(::posix_openpt(O_RDWR | O_NOCTTY));
+    EXPECT_EQ(::unlockpt(keyboard.get()), 0);
+    const char* path = typed.empty() ? "/dev/null" : ::ptsname(keyboard.get());
+    const Descriptor input(::open(path, O_RDWR | O_NOCTTY));
+    const Descriptor original(::dup(STDIN_FILENO));
+    ::dup2(input.get(), STDIN_FILENO);
+    EXPECT_EQ(::write(keyboard.get(), typed.data(), typed.size()), std::ssize(typed));
+    arguments.insert(arguments.end(), {"resume", "sw2"});
+    const int status = run_with_service(sample::healthy(), arguments);
+    ::dup2(original.get(), STDIN_FILENO);
+    return status;
+  }
+  bool has_applied_edits() const { return submitted.back().applies_edits(); }
+};
+
+TEST_F(ResumeCommandTest, SaysNothingAboutAnUneditedFile) {
+  EXPECT_EQ(resume(), 0);
+  EXPECT_THAT(output, testing::Not(HasSubstr("applied")));
+  EXPECT_FALSE(has_applied_edits());
+}
+
+TEST_F(ResumeCommandTest, WithoutATerminalWarnsAndKeepsTheAppliedSettings) {
+  edit("nodes: [sw1, sw2, sw4]\ngalera: {settings: {max_connections: 9}}\n");
+  EXPECT_EQ(resume(), 0);
+  EXPECT_THAT(output, testing::AllOf(HasSubstr("+ galera.settings.max_connections"),
+                                     HasSubstr("+ sw4"), HasSubstr("- sw3"),
+                                     HasSubstr("continuing with the applied settings")));
+  EXPECT_FALSE(has_applied_edits());
+}
+
+TEST_F(ResumeCommandTest, AppliesEditsOnlyIfTheOperatorSaysSo) {
+  edit("nodes: [sw1, sw2, sw3]\nconsole: {listen: off}\n");
+  EXPECT_EQ(resume("\n"), 0);
+  EXPECT_THAT(output, HasSubstr("Apply them now?"));
+  EXPECT_FALSE(has_applied_edits());
+  EXPECT_EQ(resume("y\n", {"--yes"}), 0);
+  EXPECT_FALSE(has_applied_edits());
+  EXPECT_EQ(resume("y\n"), 0);
+  EXPECT_TRUE(has_applied_edits());
+}
+
+TEST_F(ResumeCommandTest, WorksWhileTheFileIsHalfEdited) {
+  edit("nodes: [sw1, ");
+  EXPECT_EQ(resume(), 0);
+  EXPECT_THAT(output, HasSubstr("skep.yaml is invalid"));
+  EXPECT_FALSE(has_applied_edits());
+}
+
+TEST_F(ResumeCommandTest, DownTakesOnlyTheNodesFromAnEditedFile) {
+  edit("nodes: [sw1, sw2, sw3, sw4]\ndisks: {data_path: /srv/elsewhere}\n");
+  const Config config = teardown_config(load_context(directory / "skep.yaml").value());
+  EXPECT_EQ(config.nodes.size(), 4U);
+  EXPECT_THAT(config.disk.mysql_path, testing::Not(HasSubstr("elsewhere")));
+}
 
 TEST_F(OperationCommandTest, ReplaceSubmitsNothingWithoutThePhrase) {
   EXPECT_EQ(run_with_service(sample::healthy(), {"replace", "--all", "--yes", "--confirm", "y"}),
