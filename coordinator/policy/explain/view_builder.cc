@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/explanation.h"
+#include "common/reasons/policy.h"
 #include "coordinator/model/nodes/report.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/routing.h"
@@ -216,6 +217,14 @@ NodeView node_view(const PolicyInput& input, const NodeState& node) {
   return view;
 }
 
+/// An old copy of the ledger says that the cluster is stopped, whatever has happened since.
+bool is_known_down(const PolicyInput& input) {
+  const auto knows_more = [](const NodeState& node) {
+    return node.refused && node.refused->reason == Reason::LedgerOutdated;
+  };
+  return is_down_complete(input.state) && std::ranges::none_of(input.fleet.nodes, knows_more);
+}
+
 }  // namespace
 
 Stage displayed_stage(const PolicyInput& input, const NodeState& node) {
@@ -243,7 +252,7 @@ View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events
             .state_uuid = input.state.get(fact::kStateUuid),
             .highest_seqno = input.state.get(fact::kHighestSeqno),
             .elapsed = input.now.tick - started.tick,
-            .down = is_down_complete(input.state)};
+            .down = is_known_down(input)};
   const NodeSpans timelines = build_spans(events, started.utc, started.utc + view.elapsed);
   std::vector<NodeId> names;
   for (const NodeState& node : input.fleet.nodes) {

@@ -237,6 +237,7 @@ TEST_F(CoreTest, DownWithALedgerFromBeforeTheLastUpFails) {
   ASSERT_TRUE(view.error);
   EXPECT_EQ(view.error->reason, Reason::LedgerOutdated);
   EXPECT_TRUE(harness.agent(1).database.primary);
+  EXPECT_FALSE(harness.observe().down);
 }
 
 TEST_F(CoreTest, DownDoesNotTakeTheLedgersWordForIt) {
