@@ -30,7 +30,7 @@ WHERE PLUGIN_TYPE = 'AUTHENTICATION' GROUP BY PLUGIN_NAME HAVING SUM(PLUGIN_STAT
 struct RelayApplier {
   ScratchServer& server;
   std::string directory;  // Of the relay log.
-  unsigned threads;
+  bool is_parallel;
   std::function<void()> on_progress;
   std::optional<protocol::Gtid>& last_applied;
 
@@ -38,20 +38,19 @@ struct RelayApplier {
 
   /// Leaves the replication threads stopped, unless it fails.
   Result<void> apply(const RelayLog& relay) const {
-    const bool is_parallel = threads > 1 && relay.has_one_domain();
     // Without the name of a source's log, parallel replication crashes the server (11.8.10).
     RETURN_IF_ERROR(query(fmt::format(
-        "SET GLOBAL slave_parallel_threads={}; CHANGE MASTER TO MASTER_LOG_FILE='none.000001',"
-        " MASTER_LOG_POS=4, RELAY_LOG_FILE='{}', RELAY_LOG_POS=4",
-        is_parallel ? threads : 0, kRelayLogName)));
-    const auto applied = run_threads(relay, is_parallel);
+        "CHANGE MASTER TO MASTER_LOG_FILE='none.000001', MASTER_LOG_POS=4, RELAY_LOG_FILE='{}',"
+        " RELAY_LOG_POS=4",
+        kRelayLogName)));
+    const auto applied = run_threads(relay);
     const std::uint64_t offset = applied ? relay.size : committed_offset();
     if (const auto gtid = relay.cluster_gtid_before(offset)) last_applied = gtid;
     if (applied) return {};
     return explain_replay_failure(applied.error(), relay.gtid_from(offset), last_applied);
   }
 
-  Result<void> run_threads(const RelayLog& relay, bool is_parallel) const {
+  Result<void> run_threads(const RelayLog& relay) const {
     using enum ReplayStallDetector::Verdict;
     const SystemClock clock;
     ReplayStallDetector detector(is_parallel, clock.now().tick);
@@ -179,10 +178,13 @@ std::vector<std::string> replay_server_options() {
 Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan,
                                   const ReplayTarget& target) {
   ScratchServer& server = target.server;
-  // This leaves the first relay log listed but closed, so that it can be replaced.
+  const bool is_parallel = target.threads > 1;
+  // Without GTIDs, the workers keep one commit order across all domains, such as that of a live
+  // import. The flush leaves the first relay log listed but closed, so that it can be replaced.
   RETURN_IF_ERROR(server.query(
-      "SET GLOBAL gtid_slave_pos=''; CHANGE MASTER TO MASTER_HOST='none', MASTER_USE_GTID=no;"
-      "FLUSH RELAY LOGS"));
+      fmt::format("SET GLOBAL gtid_slave_pos='', GLOBAL slave_parallel_threads={};"
+                  "CHANGE MASTER TO MASTER_HOST='none', MASTER_USE_GTID=no; FLUSH RELAY LOGS",
+                  is_parallel ? target.threads : 0)));
   ASSIGN_OR_RETURN(const auto plugins, install_login_plugins(server));
   std::atomic<Bytes> downloaded;
   const auto report = [&, total = plan.binlog_size()] {
@@ -197,9 +199,9 @@ Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan
           report();
         });
       }).share();
-  const auto applied = apply_binlog(
-      pipe.read.get(), [&] { return written.get().value_or(0) > 0; },
-      {server, target.scratch.temporary(), target.threads, report, target.last_applied});
+  const auto applied =
+      apply_binlog(pipe.read.get(), [&] { return written.get().value_or(0) > 0; },
+                   {server, target.scratch.temporary(), is_parallel, report, target.last_applied});
   pipe.read.close();
   written.wait();
   RETURN_IF_ERROR(applied);

@@ -48,12 +48,6 @@ Error replay_failed(std::string cause, std::vector<std::string> evidence) {
 
 }  // namespace
 
-bool RelayLog::has_one_domain() const {
-  return std::ranges::all_of(transactions, [&](const Transaction& each) {
-    return each.gtid.domain == transactions.front().gtid.domain;
-  });
-}
-
 std::optional<protocol::Gtid> RelayLog::cluster_gtid_before(std::uint64_t offset) const {
   std::optional<protocol::Gtid> last;
   for (const Transaction& each : transactions) {

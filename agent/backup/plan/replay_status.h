@@ -29,10 +29,6 @@ struct RelayLog {
   std::uint64_t size = 0;
   bool is_last = false;  // The input has ended, possibly within a transaction.
 
-  /// Returns whether parallel workers would commit the transactions in their order. They keep it
-  /// only within a GTID domain, and those of a live import have another domain than the cluster's.
-  bool has_one_domain() const;
-
   /// Returns the last of the cluster's own transactions that begins before `offset`.
   std::optional<protocol::Gtid> cluster_gtid_before(std::uint64_t offset) const;
 

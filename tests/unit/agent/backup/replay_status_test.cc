@@ -47,11 +47,6 @@ TEST(ReplayStatus, IsFinishedOnlyOnceTheLastTransactionIsCommitted) {
   EXPECT_FALSE(parse_replay_status({}).has_applied({}));
 }
 
-TEST(RelayLog, IsNotForParallelWorkersIfItMixesDomains) {
-  EXPECT_FALSE(sample_relay_log().has_one_domain());
-  EXPECT_TRUE((RelayLog{.transactions = {{kFirst, 256}, {kLast, 400}}}).has_one_domain());
-}
-
 TEST(RelayLog, NamesTheTransactionsAroundAnOffset) {
   const RelayLog relay = sample_relay_log();
   EXPECT_EQ(relay.cluster_gtid_before(4), std::nullopt);
