@@ -10,6 +10,7 @@
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/restore/params.h"
+#include "coordinator/cli/commands/restore/space.h"
 #include "coordinator/cli/commands/restore/target.h"
 #include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/commands/up.h"
@@ -138,26 +139,29 @@ struct ClusterRestore {
 
   Result<int> dry_run() const {
     RETURN_IF_ERROR(check_recovery_key());
-    ASSIGN_OR_RETURN(const auto point, resolve());
+    ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
+    ASSIGN_OR_RETURN(const auto point, resolve(client));
     const auto params = restoring::make_params(context.config, view, point, options);
     if (!params && options.database.empty()) return params.error();
+    const NodeId job_node = client.has_nodes() ? client.node() : NodeId{};
+    ASSIGN_OR_RETURN(const auto space, restoring::check_space(view, point, options, job_node));
     if (!invocation.json) {
-      return print_or_fail("Restore point:\n" + restoring::target_text(point, view.copy_time) +
-                           "\n" + (params && params->discards ? kDiscardWarning : "") +
-                           "Nothing was changed.\n");
+      return print_or_fail(
+          "Restore point:\n" + restoring::target_text(point, view.copy_time) + "\n" + space + "\n" +
+          (params && params->discards ? kDiscardWarning : "") + "Nothing was changed.\n");
     }
     print_json(command_json(invocation, cluster, restore_point_fields, point));
     return 0;
   }
 
-  Result<protocol::ResolvedTarget> resolve() const {
-    ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
+  Result<protocol::ResolvedTarget> resolve(const BackupClient& client) const {
     return restoring::resolve_target(client, target, cluster, options.from_cluster);
   }
 
   /// Finds the target in the repository and prints it.
   Result<RestoreParams> plan() const {
-    ASSIGN_OR_RETURN(const auto point, resolve());
+    ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
+    ASSIGN_OR_RETURN(const auto point, resolve(client));
     print_stderr("Restore point:\n" + restoring::target_text(point, view.copy_time) + "\n");
     return restoring::make_params(context.config, view, point, options);
   }

@@ -119,7 +119,7 @@ void add_restore_command(const CommandGroup& group) {
       .add_flag("--discard-old-data", options.discard_old_data,
                 "Delete the present data, if there is no space for both")
       ->excludes(database);
-  restore.app.add_flag("--dry-run", options.dry_run, "Show the restore point, but change nothing");
+  restore.app.add_flag("--dry-run", options.dry_run, "Only show the point and check the space");
   add_order(restore.app, options.order);
   restore.app.add_flag("--skip-checks", options.skip_checks, "Do not check new hosts first");
 }

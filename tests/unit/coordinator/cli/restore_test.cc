@@ -1,7 +1,10 @@
 #include <gtest/gtest.h>
 
 #include "common/reasons/backup.h"
+#include "common/reasons/galera.h"
+#include "common/strings.h"
 #include "coordinator/cli/commands/restore/params.h"
+#include "coordinator/cli/commands/restore/space.h"
 #include "coordinator/cli/commands/restore/target.h"
 
 namespace skep::coordinator::restoring {
@@ -39,6 +42,50 @@ TEST(RestoreCommandTest, ResumesOnlyForTheSameTarget) {
   EXPECT_TRUE(repeats_target({.to_gtid = "700-7000-9"}, unfinished));
   EXPECT_FALSE(repeats_target({.to_gtid = "700-7000-8"}, unfinished));
   EXPECT_FALSE(repeats_target({.backup = "b1"}, unfinished));
+}
+
+/// Each node has a volume of 100 GiB, of which its data takes `used`.
+View view_with_used_space(const std::vector<Bytes>& used) {
+  View view;
+  for (const Bytes bytes : used) {
+    NodeView& node = view.nodes.emplace_back();
+    node.name = NodeId{"sw" + std::to_string(view.nodes.size())};
+    node.health.emplace().volumes["mysql"] = {gib(100), bytes};
+    node.health->galera.transfer.bytes = bytes;
+  }
+  return view;
+}
+
+TEST(RestoreDryRun, RefusesIfAnyDataNodeLacksSpace) {
+  const protocol::ResolvedTarget point{.data_size = gib(40)};
+  View view = view_with_used_space({gib(40), gib(40), gib(45)});
+  const auto checked = check_space(view, point, {}, {});
+  ASSERT_FALSE(checked);
+  EXPECT_EQ(checked.error().reason, Reason::NoSpaceToSetAside);
+  EXPECT_TRUE(checked.error().message.starts_with("sw3"));
+  EXPECT_TRUE(check_space(view, point, {.discard_old_data = true}, {}));
+  view.nodes[2].arbitrator = true;
+  EXPECT_TRUE(contains(check_space(view, point, {}, {}).value(), "It fits on sw1, sw2."));
+}
+
+TEST(RestoreDryRun, NeedsOnlyTheJobsNodeForOneDatabase) {
+  const protocol::ResolvedTarget point{.data_size = gib(40)};
+  const View view = view_with_used_space({gib(40), gib(50)});
+  EXPECT_TRUE(check_space(view, point, {.database = "shop"}, NodeId{"sw1"}));
+  const auto checked = check_space(view, point, {.database = "shop"}, NodeId{"sw2"});
+  ASSERT_FALSE(checked);
+  EXPECT_FALSE(contains(join(checked.error().explanation.fix, "\n"), "--discard-old-data"));
+}
+
+TEST(RestoreDryRun, SaysWhatItCannotKnow) {
+  const protocol::ResolvedTarget point{.data_size = gib(30), .binlog_size = gib(20)};
+  View view = view_with_used_space({gib(40), gib(80), gib(40)});
+  view.nodes[1].health->backup.emplace().job = {.kind = protocol::BackupJobKind::Verify};
+  view.nodes[2].health.reset();
+  const std::string text = check_space(view, point, {}, {}).value();
+  EXPECT_TRUE(contains(text, "It fits on sw1 unless the binlogs"));
+  EXPECT_TRUE(contains(text, "sw2, sw3 is not known"));
+  EXPECT_TRUE(contains(check_space({}, point, {}, {}).value(), "no node yet"));
 }
 
 }  // namespace restore_test
