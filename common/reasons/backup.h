@@ -36,6 +36,7 @@ REASON(StateNotInRepository)  // The repository contains no state of the coordin
 REASON(StagedCopyLost)  // The restored copy is no longer on the node that prepared it.
 REASON(AwaitingRestoredData)  // The node has not joined since the cluster was restored.
 REASON(RestoreNeedsOtherSeries)  // skep.yaml names another release series than the backup has.
+REASON(RestoreNeedsOtherSettings)  // The backup needs another value of a fixed server setting.
 REASON(BackupSettingsNotApplied)  // The nodes do not use the repository of skep.yaml yet.
 
 // The backup service.

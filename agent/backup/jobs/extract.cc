@@ -1,15 +1,15 @@
-// Dumps one database of a restored copy, and loads it into the live cluster under a new name.
+// Loads one database of a restored copy into the live cluster, under a new name.
 
+#include <algorithm>
 #include <filesystem>
+#include <iterator>
 
 #include "agent/backup/jobs/jobs.h"
+#include "agent/backup/jobs/member_loader.h"
 #include "agent/backup/jobs/restored_copy.h"
-#include "agent/backup/member/member_sql.h"
 #include "agent/backup/plan/extraction.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "common/explanation.h"
-#include "common/job_account.h"
-#include "common/load_grants.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup {
@@ -17,24 +17,6 @@ namespace {
 
 /// The comment of the new database until all rows are loaded.
 constexpr const char* kIncompleteComment = "incomplete skep restore";
-constexpr Duration kSchemaChangeTimeout{600'000};
-
-/// The dump has no header, which would change sql_mode and so turn invalid dates into zero dates.
-std::string load_settings_option() {
-  return "--init-command=SET autocommit = 1, max_statement_time = 0, time_zone = '+00:00', " +
-         std::string(kLoadRowsUnchanged);
-}
-
-Result<std::vector<SqlRow>> run_on_member(const JobContext& job, const std::string& statement) {
-  auto rows = run_sql(job.settings.paths.socket,
-                      {"SET NAMES utf8mb4, sql_mode='', max_statement_time=0", statement},
-                      kSchemaChangeTimeout);
-  if (rows) return rows;
-  return Error{rows.error().code,
-               "cannot restore into " + job.request.as_name + ": " + rows.error().message,
-               Reason::BackupToolFailed,
-               {.fix = {"Check the name and `skep status`, then run the command again."}}};
-}
 
 Result<void> check_name_unused(const JobContext& job) {
   const std::string& name = job.request.as_name;
@@ -54,14 +36,18 @@ Result<void> check_name_unused(const JobContext& job) {
   return refusal(Reason::DatabaseExists, "the database " + name + " already exists", explanation);
 }
 
-Result<Extraction> isolate_database(RestoredCopy& copy, const std::string& database) {
+Result<Extraction> isolate_database(const JobContext& job, RestoredCopy& copy) {
+  const std::string& database = job.request.database;
+  // With any other value, inserting history takes a global privilege.
+  ASSIGN_OR_RETURN(const auto secure_timestamp, run_on_member(job, "SELECT @@secure_timestamp"));
+  const bool accepts_history = secure_timestamp == std::vector<SqlRow>{{"NO"}};
   RETURN_IF_ERROR(copy.start_server());
   ScratchServer& server = copy.server.value();
   ASSIGN_OR_RETURN(const auto views, server.query(view_query(database)));
   ASSIGN_OR_RETURN(auto objects,
                    server.query(drop_views(database, views) + extraction_queries(database)));
   objects.insert(objects.end(), views.begin(), views.end());
-  Extraction extraction = plan_extraction(database, objects);
+  Extraction extraction = plan_extraction(database, objects, accepts_history);
   if (extraction.collation.empty()) {
     return refusal(Reason::DatabaseNotInBackup,
                    "there was no database " + database + " at " + format_rfc3339(copy.result.time),
@@ -72,65 +58,59 @@ Result<Extraction> isolate_database(RestoredCopy& copy, const std::string& datab
   return extraction;
 }
 
-/// Each INSERT is a transaction of about 1 MiB. The dump does not name its database.
-std::vector<std::string> dump_command(const std::string& database, const char* part) {
-  return {"mariadb-dump",
-          part,
-          "--compact",
-          "--complete-insert",
-          "--skip-triggers",
-          "--skip-lock-tables",
-          "--no-autocommit=0",
-          "--dump-history",
-          "--max-allowed-packet=1G",
-          "--default-character-set=utf8mb4",
-          "--",
-          database};
+std::string use_database(const JobContext& job) {
+  return "USE " + quote_identifier(job.request.database) + ";\n";
 }
 
-/// `part` is the option of mariadb-dump that selects either the definitions or the rows.
-/// An application has made the tables, so the client has rights only on the new database.
-Result<void> load_dump(const JobContext& job, RestoredCopy& copy, Container& client,
-                       const char* part) {
-  auto load_command = client_command();
-  load_command.emplace_back(load_settings_option());
-  load_command.push_back("--database=" + job.request.as_name);
-  const JobCommand restricted =
-      with_job_account(load_command, {grant_on_database(kLoadPrivileges, job.request.as_name)});
-  ASSIGN_OR_RETURN(const auto load, client.launch(restricted.argv));
-  (void)write_fully(load->input(), restricted.input);  // If it has exited, wait() says why.
-  ASSIGN_OR_RETURN(const auto dump,
-                   copy.container->launch(dump_command(job.request.database, part)));
-  auto moved = move_stream(dump->output(), load->input(),
-                           [&](Bytes done) { job.progress("loading", done, {}); });
-  RETURN_IF_ERROR(moved ? dump->wait() : Result<void>{});
-  if (auto loaded = load->wait(); !loaded) {
-    // The tool is the shell that creates the job account, but the error is the client's.
-    loaded.error().message.replace(0, restricted.argv.front().size(), "loading the tables");
-    return loaded;
+Result<void> create_tables(const JobContext& job, RestoredCopy& copy, Container& client,
+                           const std::vector<SourceTable>& tables) {
+  ASSIGN_OR_RETURN(const auto definitions,
+                   copy.server.value().query(use_database(job) + definition_queries(tables)));
+  ASSIGN_OR_RETURN(const auto statements, create_statements(tables, definitions));
+  MemberLoader loader(job, client);
+  for (const std::string& statement : statements) {
+    RETURN_IF_ERROR(loader.run(statement));
+    job.progress("loading", {}, {});
   }
-  return moved;
+  return loader.close();
+}
+
+Result<void> insert_rows(const JobContext& job, RestoredCopy& copy, Container& client,
+                         Extraction& extraction) {
+  MemberLoader loader(job, client, kInsertSettings);
+  Bytes loaded;
+  InsertWriter writer(extraction.tables, [&](std::string_view statement) {
+    loaded.count += statement.size();
+    job.progress("loading", loaded, {});
+    return loader.run(statement);
+  });
+  auto reader = client_command();
+  reader.insert(reader.end(), {"--skip-column-names", "--raw", "--quick"});
+  RETURN_IF_ERROR(copy.container->stream(
+      reader, use_database(job) + row_queries(extraction.tables), [&](int output) {
+        return read_chunks(output, [&](std::string_view text) { return writer.add(text); });
+      }));
+  RETURN_IF_ERROR(writer.finish());
+  extraction.differences[kEmptyPeriodsLeftOut] = writer.tables_with_empty_periods();
+  return loader.close();
 }
 
 /// The client has its own container, so that the scratch server cannot reach the member.
-Result<void> load_tables(const JobContext& job, RestoredCopy& copy, const Extraction& extraction) {
+Result<void> load_tables(const JobContext& job, RestoredCopy& copy, Extraction& extraction) {
   ASSIGN_OR_RETURN(
-      const auto container,
+      const auto client,
       Container::start(
           *copy.scratch,
           {.name = "skep-load",
            .image = job.settings.server.image,
            .member_socket = std::filesystem::path(job.settings.paths.socket).parent_path()}));
-  RETURN_IF_ERROR(load_dump(job, copy, *container, "--no-data"));
-  RETURN_IF_ERROR(copy.server.value().query(extraction.widen_floats));
-  return load_dump(job, copy, *container, "--no-create-info");
+  RETURN_IF_ERROR(create_tables(job, copy, *client, extraction.tables));
+  return insert_rows(job, copy, *client, extraction);
 }
 
 Result<void> copy_database(const JobContext& job, RestoredCopy& copy) {
-  ASSIGN_OR_RETURN(const auto extraction, isolate_database(copy, job.request.database));
+  ASSIGN_OR_RETURN(auto extraction, isolate_database(job, copy));
   RETURN_IF_ERROR(copy.scratch->check_fits(extraction.size));
-  copy.result.tables = extraction.tables;
-  std::ranges::copy(extraction.notes, std::back_inserter(copy.result.notes));
 
   const std::string database = "DATABASE " + quote_identifier(job.request.as_name);
   RETURN_IF_ERROR(run_on_member(job, "CREATE " + database + " COLLATE " +
@@ -140,8 +120,11 @@ Result<void> copy_database(const JobContext& job, RestoredCopy& copy) {
     (void)run_on_member(job, "DROP " + database);  // Otherwise the comment marks it.
     return loaded;
   }
-  const auto completed = run_on_member(job, "ALTER " + database + " COMMENT ''");
-  return completed ? Result<void>{} : completed.error();
+  RETURN_IF_ERROR(run_on_member(job, "ALTER " + database + " COMMENT ''"));
+  copy.result.tables = extraction.tables.size();
+  std::ranges::copy(describe_differences(extraction.differences),
+                    std::back_inserter(copy.result.notes));
+  return {};
 }
 
 }  // namespace

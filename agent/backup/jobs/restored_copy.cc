@@ -1,11 +1,13 @@
 #include "agent/backup/jobs/restored_copy.h"
 
+#include <filesystem>
 #include <thread>
 #include <utility>
 
 #include "agent/backup/archive/read_back.h"
 #include "agent/backup/jobs/relay_replay.h"
 #include "agent/backup/plan/backup_files.h"
+#include "agent/backup/plan/fixed_settings.h"
 #include "agent/backup/plan/ownership.h"
 #include "agent/backup/plan/ranges.h"
 #include "agent/backup/plan/tool_errors.h"
@@ -17,12 +19,10 @@
 #include "common/processes.h"
 #include "common/reasons/backup.h"
 #include "common/strings.h"
+#include "protocol/backup/copy_size.h"
 
 namespace skep::backup {
 namespace {
-
-/// For the scratch server's temporary tablespace and relay log.
-constexpr Bytes kServerFilesSize = mib(96);
 
 /// Returns a row for each table that is partitioned by SYSTEM_TIME. Parallel workers deadlock when
 /// one of them adds a partition to it, so trying would only cost a second download. This opens only
@@ -69,6 +69,19 @@ Result<void> download_backup(const JobContext& job, const BackupRecord& backup,
   // An interrupted download also makes mbstream fail, which says nothing about the backup.
   if (downloaded) downloaded = tool->wait();
   return downloaded ? downloaded : blame_backup(downloaded.error());
+}
+
+Result<void> check_fixed_settings(const std::string& data, const std::vector<std::string>& member) {
+  const auto options = read_file(data + "/backup-my.cnf", kib(64));
+  if (options && *options) RETURN_IF_ERROR(check_page_size(**options, member));
+  if (!folds_table_names(member)) return {};
+  std::error_code ec;
+  for (std::filesystem::recursive_directory_iterator entry(data, ec); !ec && entry != end(entry);
+       entry.increment(ec)) {
+    if (entry->path().extension() == ".frm")
+      RETURN_IF_ERROR(check_name_is_folded(entry->path().lexically_relative(data).string()));
+  }
+  return {};
 }
 
 /// Applies the redo log. If galera_info is missing, this also writes InnoDB's position to it.
@@ -144,7 +157,7 @@ Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan
   const BackupRecord& backup = plan.backup;
   const ScratchSizes sizes = restore_sizes(backup.data_size, plan.binlog_size(), available_memory(),
                                            std::thread::hardware_concurrency());
-  const Bytes needed{backup.data_size.count + sizes.redo_log.count + kServerFilesSize.count};
+  const Bytes needed = protocol::restored_copy_size(backup.data_size, plan.binlog_size());
   const auto server = job.request.server.value_or(job.settings.server);
   ASSIGN_OR_RETURN(const auto image, choose_image(server, backup));
   ASSIGN_OR_RETURN(auto scratch, ScratchDirectory::create(job.settings.paths.volume, needed));
@@ -160,6 +173,7 @@ Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan
   job.progress("downloading", {}, backup.stream.size);
   const auto downloaded = download_backup(job, backup, copy);
   if (!downloaded) return copy.scratch->explain(downloaded.error());
+  RETURN_IF_ERROR(check_fixed_settings(copy.scratch->data(), server.settings));
   job.progress("preparing", {}, {});
   if (auto done = prepare_backup(copy); !done) return copy.scratch->explain(done.error());
   copy.restore_time = SystemClock().now().tick - started;

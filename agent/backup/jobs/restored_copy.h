@@ -35,8 +35,8 @@ Findings findings_of(const JobContext& job);
 /// Resolves the job's target, after checking that this cluster may restore from the repository.
 Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog);
 
-/// Downloads and prepares the plan's backup. Fails with Reason::BackupImageMissing or
-/// Reason::BackupDamaged.
+/// Downloads and prepares the plan's backup. Fails with Reason::BackupImageMissing,
+/// Reason::RestoreNeedsOtherSettings or Reason::BackupDamaged.
 Result<RestoredCopy> restore_copy(const JobContext& job, const RestorePlan& plan);
 
 /// Replays the plan's segments on a copy of its backup. If that fails in parallel, it replaces

@@ -5,26 +5,28 @@
 #include <algorithm>
 #include <string_view>
 
+#include "protocol/backup/copy_size.h"
 #include "protocol/mariadb/server_settings.h"
 #include "protocol/options/member_options.h"
 
 namespace skep::backup {
 namespace {
 
-constexpr Bytes kMaxScratchRedoLog = gib(4);
 constexpr unsigned kMaxScratchThreads = 16;
 
 // clang-format off
 constexpr std::string_view kDataOptionPrefixes[] = {
-    "aria_block_size", "aria_encrypt", "character_set_", "collation_",
+    "aria_block_size", "aria_encrypt", "block_encryption_mode", "character_set_", "collation_",
+    "column_compression_", "default_regex_flags", "default_week_format", "div_precision_increment",
     "explicit_defaults_", "file_key_management", "ft_", "innodb_compression_",
     "innodb_data_file_path", "innodb_default_", "innodb_encrypt", "innodb_file_per_table",
     "innodb_ft_", "innodb_page_size", "innodb_undo_tablespaces", "lower_case_table_names",
-    "mysql56_temporal_format", "old_mode", "plugin_load", "plugin_maturity", "provider_",
-    "system_versioning_", "thread_stack"};
+    "mhnsw_default_", "mysql56_temporal_format", "old_mode", "old_passwords",
+    "password_reuse_check", "plugin_load", "plugin_maturity", "provider_", "thread_stack"};
 // clang-format on
 
 // A failed job starts again from the download, so only the clean shutdown has to reach the disk.
+// What is in the binlog was accepted once, so checks that depend on settings are off.
 // SQL can use files only in /dev/pts, which every container has, and where none can be created.
 constexpr std::string_view kScratchOptions = R"([client]
 user=mysql
@@ -49,6 +51,9 @@ net_write_timeout=86400
 character_set_server=utf8mb4
 loose_character_set_collations=
 strict_password_validation=OFF
+loose_simple_password_check=OFF
+loose_cracklib_password_check=OFF
+system_versioning_alter_history=KEEP
 aria_pagecache_buffer_size=8M
 key_buffer_size=1M
 innodb_buffer_pool_load_at_startup=OFF
@@ -74,9 +79,10 @@ ScratchSizes restore_sizes(Bytes data, Bytes binlogs, Bytes available, unsigned 
   const Bytes buffer_pool = std::max(useful, least.buffer_pool);
   // With a small redo log, a replay would mostly wait for checkpoints.
   const Bytes redo_log{std::min(binlogs.count, buffer_pool.count) / 2};
-  return {.buffer_pool = buffer_pool,
-          .redo_log = std::clamp(redo_log, least.redo_log, kMaxScratchRedoLog),
-          .threads = std::clamp(cores, 1U, kMaxScratchThreads)};
+  return {
+      .buffer_pool = buffer_pool,
+      .redo_log = std::clamp(redo_log, protocol::kMinScratchRedoLog, protocol::kMaxScratchRedoLog),
+      .threads = std::clamp(cores, 1U, kMaxScratchThreads)};
 }
 
 std::string scratch_option_file(const std::vector<std::string>& member, const ScratchSizes& sizes) {

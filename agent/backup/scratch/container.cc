@@ -97,20 +97,25 @@ Result<std::unique_ptr<Tool>> Container::launch(const std::vector<std::string>& 
   return Tool::start({"docker", "exec", name_, "sh"}, scratch_.control(), argv);
 }
 
-Result<std::string> Container::run(const std::vector<std::string>& argv, std::string_view input) {
+Result<void> Container::stream(const std::vector<std::string>& argv, std::string_view input,
+                               const std::function<Result<void>(int)>& read_output) {
   ASSIGN_OR_RETURN(const auto launched, launch(argv));
   Tool& tool = *launched;
   const auto writer = std::async(std::launch::async, [&] {
     (void)write_fully(tool.input(), input);  // A program that stops reading reports why.
     tool.close_input();
   });
-  std::string output;
-  if (auto read = collect_into(output, kMaxToolOutput)(tool.output()); !read) {
+  if (auto read = read_output(tool.output()); !read) {
     kill();
-    return read.error();
+    return read;
   }
   writer.wait();
-  RETURN_IF_ERROR(tool.wait());
+  return tool.wait();
+}
+
+Result<std::string> Container::run(const std::vector<std::string>& argv, std::string_view input) {
+  std::string output;
+  RETURN_IF_ERROR(stream(argv, input, collect_into(output, kMaxToolOutput)));
   return output;
 }
 

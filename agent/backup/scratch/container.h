@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -44,6 +45,11 @@ class Container {
   void kill();
 
   Result<std::unique_ptr<Tool>> launch(const std::vector<std::string>& argv);
+
+  /// Runs a program to its end, and lets `read_output` read its output to the end. If that fails,
+  /// it kills the container.
+  Result<void> stream(const std::vector<std::string>& argv, std::string_view input,
+                      const std::function<Result<void>(int)>& read_output);
 
   /// Runs a program to its end and returns its output, which must be small.
   Result<std::string> run(const std::vector<std::string>& argv, std::string_view input = {});

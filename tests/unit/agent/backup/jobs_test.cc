@@ -7,7 +7,7 @@
 
 #include "agent/backup/jobs/mbstream.h"
 #include "agent/backup/jobs/upload_spool.h"
-#include "agent/backup/plan/extraction.h"
+#include "agent/backup/plan/fixed_settings.h"
 #include "agent/backup/plan/scratch_options.h"
 #include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/plan/verification.h"
@@ -184,20 +184,17 @@ TEST(StagedCopy, KeepsOnlyTheDatabase) {
   }
 }
 
-TEST(Extraction, RemovesLinksToLiveData) {
-  const Extraction plan = plan_extraction("shop", {{"database", "shop", "utf8mb4_bin"},
-                                                   {"table", "t", "16384"},
-                                                   {"view", "v`", "NULL"},
-                                                   {"external foreign key", "t", "fk"},
-                                                   {"sequence default", "t", "id"},
-                                                   {"trigger", "audited", "0"}});
-  EXPECT_EQ(plan.tables, 1U);
-  EXPECT_TRUE(
-      plan.statements.ends_with("ALTER TABLE `t` DROP FOREIGN KEY `fk`;\n"
-                                "ALTER TABLE `t` ALTER `id` DROP DEFAULT;\n"));
-  EXPECT_TRUE(contains(plan.notes.at(0), "1 trigger, 1 view"));
-  EXPECT_EQ(drop_views("shop", {{"view", "v`", "0"}}), "DROP VIEW `shop`.`v```;\n");
-  EXPECT_EQ(plan_extraction("shop", {}).collation, "");
+TEST(FixedSettings, ABackupThatNeedsOthersIsRefusedButNotBlamed) {
+  const std::string options = "[mysqld]\ninnodb_page_size=8192\n";
+  EXPECT_TRUE(check_page_size(options, {"innodb_page_size=8K"}));
+  const auto checked = check_page_size(options, {});
+  ASSERT_FALSE(checked);
+  EXPECT_EQ(checked.error().reason, Reason::RestoreNeedsOtherSettings);
+  EXPECT_TRUE(folds_table_names({"lower_case_table_names=1"}));
+  EXPECT_FALSE(folds_table_names({}));
+  EXPECT_TRUE(check_name_is_folded("shop/order@0020items@G0.frm"));
+  EXPECT_FALSE(check_name_is_folded("shop/order@0020Items.frm"));
+  EXPECT_FALSE(check_name_is_folded("Shop/orders.frm"));
 }
 
 }  // namespace
