@@ -64,9 +64,13 @@ Result<RestorePlan> Findings::resolve(const Catalog& catalog,
 Error Findings::backup_failed(const BackupRecord& backup, Error error) {
   if (error.reason != Reason::BackupDamaged && error.reason != Reason::RepositoryCorrupted)
     return error;
-  if (const auto catalog = repository_.catalog(); !catalog || !may_record(*catalog)) return error;
-  log_unless_recorded(repository_.add(VerificationRecord{
-      .backup = backup.id(), .message = with_first_evidence(error), .reason = error.reason}));
+  const auto catalog = repository_.catalog();
+  if (!catalog || !may_record(*catalog)) return error;
+  log_unless_recorded(
+      repository_.add(VerificationRecord{.backup = backup.id(),
+                                         .message = with_first_evidence(error),
+                                         .reason = error.reason,
+                                         .min_rank = next_rank(*catalog, clock_.now().utc)}));
   return error;
 }
 
@@ -116,6 +120,7 @@ Result<void> Findings::replay_passed(const Catalog& catalog, const RestorePlan& 
 Result<void> Findings::verification_passed(const Catalog& catalog, VerificationRecord record) {
   if (!may_record(catalog)) return {};
   record.passed = true;
+  record.min_rank = next_rank(catalog, clock_.now().utc);
   RETURN_IF_ERROR(repository_.add(record));
   return {};
 }

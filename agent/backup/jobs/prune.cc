@@ -21,6 +21,7 @@ std::string known_snapshots_path(const protocol::BackupSettings& settings) {
 }
 
 Result<KnownSnapshots> load_known(const protocol::BackupSettings& settings) {
+  if (settings.paths.spool.empty()) return Error{Code::Invalid, "a prune needs a state directory"};
   ASSIGN_OR_RETURN(const auto text,
                    read_file(known_snapshots_path(settings), kMaxKnownSnapshotsSize));
   KnownSnapshots known;

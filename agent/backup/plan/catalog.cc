@@ -33,6 +33,7 @@ Utc next_rank(const Catalog& catalog, Utc now) {
   };
   for (const BackupRecord& backup : catalog.backups) follow(backup.rank());
   for (const GapRecord& gap : catalog.gaps) follow(gap.rank());
+  for (const VerificationRecord& each : catalog.verifications) follow(each.rank());
   for (const SegmentRecord& segment : catalog.segments) {
     follow(segment.chain);
     follow(segment.end_time());
@@ -54,6 +55,12 @@ const VerificationRecord* Catalog::last_verification(const BackupRecord& backup)
 
 const OwnerRecord* Catalog::owner() const {
   return owners.empty() ? nullptr : &owners.back();
+}
+
+bool Catalog::is_misdated(const BackupRecord& backup) const {
+  return std::ranges::any_of(backups, [&](const BackupRecord& other) {
+    return other.rank() > backup.rank() && other.time < backup.time;
+  });
 }
 
 bool Catalog::verified(const BackupRecord& backup) const {

@@ -113,6 +113,9 @@ struct VerificationRecord {
   std::string message;      // What was checked, or what is wrong.
   Duration restore_time{};  // For the download and the preparation. Skep 1.0 did not record it.
   ReasonCode reason{};      // Of a failure. Skep 1.1 did not record it.
+  Utc min_rank{};           // See next_rank().
+
+  Utc rank() const { return std::max(snapshot.time, min_rank); }
   bool operator==(const VerificationRecord&) const = default;
 };
 
@@ -174,7 +177,7 @@ struct TaggedSnapshot {
 struct Catalog {
   std::vector<BackupRecord> backups;              // By rank, oldest first.
   std::vector<SegmentRecord> segments;            // By timeline, `first`, `last`. They may overlap.
-  std::vector<VerificationRecord> verifications;  // Oldest first.
+  std::vector<VerificationRecord> verifications;  // By rank, oldest first.
   std::vector<OwnerRecord> owners;                // The current owner is the last.
   std::vector<StateRecord> states;                // Oldest first.
   std::vector<GapRecord> gaps;
@@ -190,6 +193,9 @@ struct Catalog {
   const VerificationRecord* last_verification(const BackupRecord& backup) const;
   const OwnerRecord* owner() const;
 
+  /// Returns whether a backup that was taken after `backup` has an earlier time.
+  bool is_misdated(const BackupRecord& backup) const;
+
   /// Return whether the last verification of `backup` passed, or failed. Without one, neither did.
   bool verified(const BackupRecord& backup) const;
   bool failed_verification(const BackupRecord& backup) const;
@@ -198,7 +204,7 @@ struct Catalog {
 /// Returns a suffix that tells `backup` from all others with the same short ID.
 std::string unique_id_suffix(const BackupRecord& backup);
 
-/// Returns the `min_rank` for a backup or gap that begins at `now`: just after all that `catalog`
+/// Returns the `min_rank` for a record that is begun at `now`: just after all that `catalog`
 /// contains, whatever the clocks showed. Source: Lamport's logical clocks.
 Utc next_rank(const Catalog& catalog, Utc now);
 

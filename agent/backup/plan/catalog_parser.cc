@@ -117,6 +117,7 @@ Catalog make_catalog(std::vector<Record> records) {
   make_ids_unique(catalog.backups);
 
   std::ranges::stable_sort(catalog.backups, {}, &BackupRecord::rank);
+  std::ranges::stable_sort(catalog.verifications, {}, &VerificationRecord::rank);
   std::ranges::stable_sort(catalog.owners, {}, &OwnerRecord::number);
   std::ranges::stable_sort(catalog.readings, {}, &ReadingRecord::number);
   std::ranges::stable_sort(catalog.states, {}, &StateRecord::time);

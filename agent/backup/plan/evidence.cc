@@ -30,7 +30,7 @@ void add_unless_closed(const Catalog& catalog, protocol::ListedFailure failure,
                        const IsUnaffected& is_unaffected,
                        std::vector<protocol::ListedFailure>& failures) {
   for (const BackupRecord& backup : catalog.backups) {
-    if (!is_unaffected(backup)) continue;
+    if (!is_unaffected(backup) || catalog.is_misdated(backup)) continue;
     failure.has_new_backup = true;
     if (catalog.verified(backup) && catalog.last_verification(backup)->snapshot.time > failure.time)
       return;

@@ -63,6 +63,7 @@ void fields(M& m, F&& f) {
   f("passed", m.passed);
   f("message", m.message);
   f("restore_ms", m.restore_time);
+  f("min_rank", m.min_rank);
   f("reason", m.reason);
 }
 

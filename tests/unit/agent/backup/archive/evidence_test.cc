@@ -376,5 +376,20 @@ TEST_F(Evidence, BackupsThatKeepFailingAreTakenLessAndLessOften) {
   EXPECT_THAT(delays, ElementsAre(0min, 2min, 4min, 8min));
 }
 
+TEST_F(Evidence, WhatAWrongClockHasDatedAheadHidesNoLaterFailure) {
+  Findings recorder(repository, settings, *this, [](Bytes) {});
+  wait(std::chrono::days(9));
+  const std::string ahead = back_up_now();
+  ASSERT_TRUE(recorder.verification_passed(catalog(), {.backup = ahead}));
+  wait(-std::chrono::days(9));
+  const std::string later = back_up_now();
+
+  recorder.backup_failed(backup(later), {Code::Corrupt, "damaged", Reason::BackupDamaged});
+  ASSERT_EQ(open_failures(catalog()).size(), 1U);
+  EXPECT_FALSE(open_failures(catalog()).front().has_new_backup);
+  recorder.backup_failed(backup(ahead), {Code::Corrupt, "damaged", Reason::BackupDamaged});
+  EXPECT_TRUE(catalog().failed_verification(backup(ahead)));
+}
+
 }  // namespace evidence_test
 }  // namespace skep::backup::binlog::sample
