@@ -36,7 +36,7 @@ bool takes_over(const Catalog& catalog, const BackupRecord& backup) {
 
 const BackupRecord* successor_of(const Catalog& catalog, const BackupRecord& backup) {
   const auto found = std::ranges::find_if(catalog.backups, [&](const BackupRecord& later) {
-    return later.time > backup.time && takes_over(catalog, later);
+    return later.rank() > backup.rank() && takes_over(catalog, later);
   });
   return found == catalog.backups.end() ? nullptr : &*found;
 }
@@ -52,11 +52,15 @@ bool leads_into_window(const Catalog& catalog, const BackupRecord& backup, Utc w
 std::optional<Utc> replay_time(const Catalog& catalog, const BackupRecord& backup,
                                Duration verify_interval, Utc now) {
   if (failed_replay(catalog, backup) != nullptr) return std::nullopt;
-  const Duration delay = std::min(kReplayDelay, verify_interval);
+  // A backup from a clock that was ahead does not wait until its time has come.
+  const auto soon_after = [&](const BackupRecord& made) {
+    const bool is_ahead = made.time > now + kMaxClockDifference;
+    return is_ahead ? now : made.time + std::min(kReplayDelay, verify_interval);
+  };
   const ReplayRecord* furthest = furthest_replay(catalog, backup);
-  if (furthest == nullptr) return backup.time + delay;
+  if (furthest == nullptr) return soon_after(backup);
   if (furthest->reached >= sequence_of(trial_target(catalog, backup).to_gtid)) return std::nullopt;
-  if (const BackupRecord* successor = successor_of(catalog, backup)) return successor->time + delay;
+  if (const BackupRecord* successor = successor_of(catalog, backup)) return soon_after(*successor);
   // The next backup may be far off, or none may be scheduled.
   return std::min(furthest->snapshot.time, now) + verify_interval;
 }

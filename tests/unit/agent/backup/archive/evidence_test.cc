@@ -326,6 +326,13 @@ TEST_F(Evidence, EachBackupIsReplayedSoonAndThenToTheNextOne) {
   EXPECT_EQ(due_replay(), "");
 }
 
+TEST_F(Evidence, ABackupFromTheFutureIsReplayedNow) {
+  commit_until(3);
+  const std::string ahead = back_up(1'000'000);
+  commit_until(4);
+  EXPECT_EQ(due_replay(), ahead);
+}
+
 TEST_F(Evidence, AnEarlierBackupIsTriedWhereALaterOneFails) {
   commit_until(3);
   const std::string broken = back_up_now();
