@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/tasks/fence.h"
 #include "common/explanation.h"
 #include "common/job_account.h"
 #include "common/reasons/operations.h"
@@ -38,13 +39,18 @@ RunInSession as_inspector(std::string sql) {
   return in_long_session("inspector", std::move(sql), {kDescribeTables, "TRIGGER ON *.*"});
 }
 
-RunInSession as_repairer(std::string sql) {
+const RepairRequest& repair_request(const TaskInput& input) {
+  return *input.context.spec.task->repair;
+}
+
+RunInSession in_repair_session(std::string sql) {
   return in_long_session("repairer", std::move(sql),
                          {"SELECT, INSERT, CREATE, DROP, ALTER, TRIGGER, SET USER ON *.*"});
 }
 
-const RepairRequest& repair_request(const TaskInput& input) {
-  return *input.context.spec.task->repair;
+/// Makes all changes, unless another member has taken the repair over.
+RunInSession as_repairer(const TaskInput& input, const std::string& sql) {
+  return in_repair_session(check_fence(input.context.spec, repair_request(input).id) + sql);
 }
 
 std::string rename_table(const TableName& from, const TableName& to) {
@@ -83,7 +89,13 @@ Error altered_error(const RepairRequest& request) {
 
 Result<Step> RepairTableTask::start(const TaskInput& input, const Result<Rows>& /*rows*/) {
   if (!input.context.spec.task->repair) return Error{Code::Invalid, "the task names no table"};
-  return send(as_repairer(kRepairSettings), &RepairTableTask::on_connected);
+  return send(in_long_session("root", raise_fence(input.context.spec, repair_request(input).id)),
+              &RepairTableTask::on_fenced);
+}
+
+Result<Step> RepairTableTask::on_fenced(const TaskInput& /*input*/, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  return send(in_repair_session(kRepairSettings), &RepairTableTask::on_connected);
 }
 
 Result<Step> RepairTableTask::on_connected(const TaskInput& input, const Result<Rows>& rows) {
@@ -131,9 +143,10 @@ Result<Step> RepairTableTask::on_description(const TaskInput& input, const Resul
       return protocol::repair_refusal(request.table, request.source,
                                       "its foreign keys lead into a cycle");
     }
-    return send(as_repairer(paused(input, repair::guard_table(request, request.table, "table") +
-                                              repair::guard_parents(request, keys_))),
-                &RepairTableTask::finish);
+    return send(
+        as_repairer(input, paused(input, repair::guard_table(request, request.table, "table") +
+                                             repair::guard_parents(request, keys_))),
+        &RepairTableTask::finish);
   }
   if (table_.columns.empty() || rows->rows.empty()) return dropped_error(request);
   next_id_ = rows->rows[0].back();
@@ -146,6 +159,7 @@ Result<Step> RepairTableTask::on_description(const TaskInput& input, const Resul
   const NodeId& node = input.context.spec.node;
   const TableName saved = protocol::saved_rows(request.id, node);
   return copy_rows(
+      input,
       fmt::format("CREATE DATABASE IF NOT EXISTS {0}; CREATE OR REPLACE TABLE {1} LIKE {2};"
                   " ALTER TABLE {1} COMMENT {3};{4}",
                   saved.database, qualified_name(saved), qualified_name(request.table),
@@ -169,8 +183,9 @@ Result<Step> RepairTableTask::on_progress(const TaskInput& input, const Result<R
                            rename_table(request.table, repair::original_table(request)) + ", " +
                            rename_table(stand_in, request.table) + ";";
   return send(
-      as_repairer((has_stand_in ? "" : "RENAME TABLE " + rename_table(saved, stand_in) + ";") +
-                  repair::guard_table(request, stand_in, "stand_in") + paused(input, swap)),
+      as_repairer(input,
+                  (has_stand_in ? "" : "RENAME TABLE " + rename_table(saved, stand_in) + ";") +
+                      repair::guard_table(request, stand_in, "stand_in") + paused(input, swap)),
       &RepairTableTask::on_swapped);
 }
 
@@ -190,7 +205,8 @@ Result<Step> RepairTableTask::on_original_guards(const TaskInput& input, const R
   const TableName original = repair::original_table(request);
   protocol::Tables tables = protocol::parse_tables(rows->rows);
   if (tables[original].columns != tables[request.table].columns) return altered_error(request);
-  return copy_rows(paused(input, repair::drop_guards(rows->rows) + "TRUNCATE TABLE " +
+  return copy_rows(input,
+                   paused(input, repair::drop_guards(rows->rows) + "TRUNCATE TABLE " +
                                      qualified_name(original) + ";"),
                    request.table, original, &RepairTableTask::on_refilled);
 }
@@ -209,14 +225,14 @@ Result<Step> RepairTableTask::swap_back(const TaskInput& input, const Result<Row
     return altered_error(request);
   // The stand-in has taken writes, which the copy may have missed.
   if (!repair::is_guarded(rows->rows)) {
-    return send(as_repairer(repair::guard_table(request, request.table, "stand_in")),
+    return send(as_repairer(input, repair::guard_table(request, request.table, "stand_in")),
                 &RepairTableTask::on_swapped);
   }
   const TableName original = repair::original_table(request);
   const std::string swap = "RENAME TABLE " +
                            rename_table(request.table, repair::stand_in_table(request)) + ", " +
                            rename_table(original, request.table) + ";";
-  return send(as_repairer(paused(input, set_next_id(original, next_id_) + swap)),
+  return send(as_repairer(input, paused(input, set_next_id(original, next_id_) + swap)),
               &RepairTableTask::finish);
 }
 
@@ -237,22 +253,24 @@ Result<Step> RepairTableTask::on_guards(const TaskInput& input, const Result<Row
            ? "DROP TABLE IF EXISTS " + join(saved, ", ")
            : "RENAME TABLE IF EXISTS " +
                  rename_table(stand_in, protocol::saved_rows(request.id, request.source)));
-  return send(as_repairer(sql), &RepairTableTask::finish);
+  return send(as_repairer(input, sql), &RepairTableTask::finish);
 }
 
+/// Pausing can take long, so the fence is checked again afterwards.
 std::string RepairTableTask::paused(const TaskInput& input, const std::string& ddl) const {
-  return repair::with_inserts_paused(repair_request(input),
-                                     ancestors_.value_or(std::vector<TableName>{}), ddl);
+  const RepairRequest& request = repair_request(input);
+  return repair::with_inserts_paused(request, ancestors_.value_or(std::vector<TableName>{}),
+                                     check_fence(input.context.spec, request.id) + ddl);
 }
 
-Result<Step> RepairTableTask::copy_rows(const std::string& prepare, TableName from, TableName to,
-                                        Handler then) {
+Result<Step> RepairTableTask::copy_rows(const TaskInput& input, const std::string& prepare,
+                                        TableName from, TableName to, Handler then) {
   from_ = std::move(from);
   to_ = std::move(to);
   after_copy_ = then;
   chunk_rows_ = 0;
   copied_rows_ = 0;
-  return send(as_repairer(prepare + "SELECT TRUE, 0"), &RepairTableTask::next_chunk);
+  return send(as_repairer(input, prepare + "SELECT TRUE, 0"), &RepairTableTask::next_chunk);
 }
 
 Result<Step> RepairTableTask::next_chunk(const TaskInput& input, const Result<Rows>& rows) {
@@ -268,7 +286,7 @@ Result<Step> RepairTableTask::next_chunk(const TaskInput& input, const Result<Ro
                                           kMaxCopyChunkRows);
   set_activity(fmt::format("copied {} of about {} rows", copied_rows_,
                            std::max(copied_rows_, table_.estimated_rows)));
-  return send(as_repairer(repair::copy_chunk(from_, to_, table_, first, chunk_rows_)),
+  return send(as_repairer(input, repair::copy_chunk(from_, to_, table_, first, chunk_rows_)),
               &RepairTableTask::next_chunk);
 }
 

@@ -17,6 +17,7 @@ class RepairTableTask final : public SessionTask<RepairTableTask> {
   Result<Step> start(const TaskInput& input, const Result<Rows>& rows);
 
  private:
+  Result<Step> on_fenced(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_connected(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_parent_keys(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_columns(const TaskInput& input, const Result<Rows>& rows);
@@ -36,8 +37,8 @@ class RepairTableTask final : public SessionTask<RepairTableTask> {
   std::string paused(const TaskInput& input, const std::string& ddl) const;
 
   /// Runs `prepare`, copies all rows, and continues with `then`.
-  Result<Step> copy_rows(const std::string& prepare, protocol::TableName from,
-                         protocol::TableName to, Handler then);
+  Result<Step> copy_rows(const TaskInput& input, const std::string& prepare,
+                         protocol::TableName from, protocol::TableName to, Handler then);
   Result<Step> next_chunk(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> finish(const TaskInput& input, const Result<Rows>& rows);
 
