@@ -4,6 +4,8 @@ skep_test_program(agent_real_test agent_test.cc ../support/chroot_agent.cc
 foreach(name dial disks units)
   skep_test_program(${name}_real_test ${name}_test.cc LIBRARIES skep_agent_runtime)
 endforeach()
+# table_tasks_test.sh runs this one.
+skep_test_program(table_tasks table_tasks.cc LIBRARIES skep_agent_runtime)
 skep_test_program(repository_real_test repository_test.cc LIBRARIES skep_backup)
 
 # Runs the disk conformance scenarios on a real machine, with the agent's bundled libraries.

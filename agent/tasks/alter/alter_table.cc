@@ -9,6 +9,7 @@
 #include "agent/clients/docker.h"
 #include "agent/tasks/alter/rules.h"
 #include "agent/tasks/alter/statements.h"
+#include "agent/tasks/fence.h"
 #include "common/explanation.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
@@ -47,9 +48,14 @@ RunInSession as_cleaner(const TaskInput& input, std::string sql) {
   return session;
 }
 
-/// Root manages the account, and touches no table.
-RunInSession as_account_manager(std::string sql) {
+/// Root manages the account, and opens no table of an application.
+RunInSession as_administrator(std::string sql) {
   return in_long_session("root", std::move(sql));
+}
+
+/// For whatever must not happen once a later task has begun to clean up.
+std::string unless_taken_over(const TaskInput& input, const std::string& sql) {
+  return check_fence(input.context.spec, alter_request(input).id) + sql;
 }
 
 Error alter_refusal(const TaskInput& input, const std::string& objection,
@@ -76,6 +82,36 @@ Error uncertain_result(const TaskInput& input, const std::string& cause) {
       cause + ". The table is intact, but may have been changed",
       Reason::AlterInterrupted,
       {.fix = {"skep sql -e 'SHOW CREATE TABLE " + to_string(alter_request(input).table) + "'"}}};
+}
+
+Error overtaken_copy() {
+  return abandoned_copy("someone else has run DDL on the table, or changed its triggers");
+}
+
+std::string original_name(const TaskInput& input) {
+  return to_string(alter::scratch_table(alter_request(input), Role::Old));
+}
+
+/// Swapping back would lose the writes that the new table has taken since.
+Error kept_original(const TaskInput& input, const std::string& cause) {
+  const std::string table = to_string(alter_request(input).table);
+  const std::string original = original_name(input);
+  return {
+      Code::Unavailable,
+      cause + ". " + table + " is now the changed copy, and the original is kept as " + original,
+      Reason::AlterInterrupted,
+      {.fix = {"Compare the two, and repeat on " + table + " any DDL that only the original has.",
+               "skep sql -e 'DROP TABLE " + original + "'  # afterwards"}}};
+}
+
+/// The tool gives each named constraint another number of leading underscores.
+alter::Definition with_plain_constraint_names(alter::Definition table) {
+  constexpr std::string_view kConstraint = "\n  CONSTRAINT `";
+  for (std::size_t at = 0; (at = table.text.find(kConstraint, at)) != std::string::npos;) {
+    at += kConstraint.size();
+    table.text.erase(at, table.text.find_first_not_of('_', at) - at);
+  }
+  return table;
 }
 
 RunTool run_tool_detached(const AlterRequest& request) {
@@ -120,13 +156,22 @@ Result<Step> AlterTableTask::start(const TaskInput& input, const Result<Rows>&) 
   if (const std::string objection = alter::object_to_text(request.change); !objection.empty())
     return alter_refusal(input, objection);
   set_activity("trying the change on an empty copy");
-  return send(as_changer(input, alter::prepare_session() + alter::describe(request.table)),
-              &AlterTableTask::on_described);
+  return send(as_administrator(raise_fence(input.context.spec, request.id) +
+                               alter::prepare_session() + alter::identify_storage(request.table)),
+              &AlterTableTask::on_fenced);
 }
 
 std::vector<Effect> AlterTableTask::cleanup() const {
   return {docker::remove_container(kToolContainer), RemoveFile{.path = kToolLoginPath},
           CloseSessions{}};
+}
+
+Result<Step> AlterTableTask::on_fenced(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  storage_ = rows->rows;
+  return send(
+      as_changer(input, alter::prepare_session() + alter::describe(alter_request(input).table)),
+      &AlterTableTask::on_described);
 }
 
 Result<Step> AlterTableTask::on_described(const TaskInput& input, const Result<Rows>& rows) {
@@ -136,8 +181,9 @@ Result<Step> AlterTableTask::on_described(const TaskInput& input, const Result<R
   if (before_.type != "BASE TABLE" && before_.type != "SYSTEM VERSIONED")
     return alter_refusal(input, "it is a " + to_lower(before_.type));
   if (before_.engine != "InnoDB") return alter_refusal(input, "its engine is " + before_.engine);
-  return send(as_changer(input, alter::create_trial_table(alter_request(input))),
-              &AlterTableTask::on_trial_created);
+  return send(
+      as_changer(input, unless_taken_over(input, alter::create_trial_table(alter_request(input)))),
+      &AlterTableTask::on_trial_created);
 }
 
 Result<Step> AlterTableTask::on_trial_created(const TaskInput& input, const Result<Rows>& rows) {
@@ -179,7 +225,20 @@ Result<Step> AlterTableTask::on_trial_described(const TaskInput& input, const Re
     return run_statement(
         input, "with ALGORITHM=INSTANT. That needs no space, and pauses writes for a moment");
   if (before_.size > kMaxSmallTable) return choose_copy(input, rows);
-  return send(as_changer(input, alter::time_copy(request, before_, after_)),
+  const auto trimmed = alter::trimmed_columns(request.change, before_, after_);
+  return send(as_changer(input, alter::find_trailing_space(request.table, trimmed)),
+              &AlterTableTask::on_searched_for_space);
+}
+
+/// A value that is written after this search loses its spaces, as it would after the change.
+Result<Step> AlterTableTask::on_searched_for_space(const TaskInput& input,
+                                                   const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  if (!rows->rows.empty()) {
+    return alter_refusal(input, "MariaDB could silently drop the trailing spaces of values in " +
+                                    rows->rows[0].at(0));
+  }
+  return send(as_changer(input, alter::time_copy(alter_request(input), before_, after_)),
               &AlterTableTask::on_timed);
 }
 
@@ -227,12 +286,12 @@ Result<Step> AlterTableTask::run_statement(const TaskInput& input, const std::st
   method_ = method;
   if (request.phase == AlterPhase::Plan) return Step{Succeeded{"It would be changed " + method_}};
   set_activity("running ALTER TABLE");
-  return send(as_changer(input, alter::alter_table(request.table, request.change, instant_)),
-              &AlterTableTask::on_altered);
+  const std::string sql = alter::alter_table(request.table, request.change, instant_);
+  return send(as_changer(input, unless_taken_over(input, sql)), &AlterTableTask::on_altered);
 }
 
 Result<Step> AlterTableTask::on_altered(const TaskInput& input, const Result<Rows>& rows) {
-  if (rows) return Step{Succeeded{"It was changed " + method_.substr(0, method_.find(". "))}};
+  if (rows) return succeed(input, rows);
   const std::string& message = rows.error().message;
   // The real table can rule out what worked on the empty one, for example after many such changes.
   if (std::exchange(instant_, false) &&
@@ -249,8 +308,9 @@ Result<Step> AlterTableTask::load_tool(const TaskInput& input, const Result<Rows
   if (!std::holds_alternative<Succeeded>(step))
     return take(std::move(step), &AlterTableTask::load_tool);
   set_activity("starting pt-online-schema-change");
-  return send(as_account_manager(alter::create_copy_account(alter_request(input))),
-              &AlterTableTask::on_account_created);
+  return send(
+      as_administrator(unless_taken_over(input, alter::create_copy_account(alter_request(input)))),
+      &AlterTableTask::on_account_created);
 }
 
 Result<Step> AlterTableTask::on_account_created(const TaskInput& input, const Result<Rows>& rows) {
@@ -311,21 +371,9 @@ Result<Step> AlterTableTask::on_compared(const TaskInput& input, const Result<Ro
   if (rows->rows.size() != 2 || rows->rows[0] != rows->rows[1]) {
     return abandoned_copy(
         "the copy differs from the table",
-        {"That can follow from TRUNCATE, or from writes through another member."});
+        {"That can follow from DDL, from writes through another member, or from a value that is "
+         "not valid for its column."});
   }
-  return send(as_changer(input, alter::describe(alter_request(input).table)),
-              &AlterTableTask::on_described_again);
-}
-
-Result<Step> AlterTableTask::on_described_again(const TaskInput& input, const Result<Rows>& rows) {
-  if (!rows) return abandoned_copy(rows.error().message);
-  alter::Definition now = alter::parse_definition(rows->rows);
-  const std::size_t own = std::erase_if(now.triggers, [&](const auto& trigger) {
-    return trigger.second == alter::copy_user(alter_request(input)) + "@localhost";
-  });
-  now.size = before_.size;
-  if (own != kToolTriggers || now != before_)
-    return abandoned_copy("someone else has changed the table's definition or triggers");
   return send(
       as_changer(input, alter::describe(alter::scratch_table(alter_request(input), Role::Shadow))),
       &AlterTableTask::on_copy_described);
@@ -333,21 +381,87 @@ Result<Step> AlterTableTask::on_described_again(const TaskInput& input, const Re
 
 Result<Step> AlterTableTask::on_copy_described(const TaskInput& input, const Result<Rows>& rows) {
   if (!rows) return abandoned_copy(rows.error().message);
-  alter::Definition copy = alter::parse_definition(rows->rows);
-  copy.size = after_.size;
-  if (copy != after_)
-    return abandoned_copy("someone else has changed the copy's definition or triggers");
-  return send(as_changer(input, alter::swap_tables(alter_request(input))),
+  if (!is_same_definition(with_plain_constraint_names(alter::parse_definition(rows->rows)),
+                          with_plain_constraint_names(after_))) {
+    return abandoned_copy(
+        "someone else has changed the copy's definition or triggers, or the table's");
+  }
+  return send(as_changer(input, alter::describe(alter_request(input).table)),
+              &AlterTableTask::on_described_again);
+}
+
+Result<Step> AlterTableTask::on_described_again(const TaskInput& input, const Result<Rows>& rows) {
+  if (!rows) return abandoned_copy(rows.error().message);
+  const alter::Definition now = alter::parse_definition(rows->rows);
+  // The time reveals a change that was undone, which may have changed rows without a trigger.
+  if (!is_unchanged(input, now) || now.altered_at != before_.altered_at) return overtaken_copy();
+  return send(as_administrator(alter::identify_storage(alter_request(input).table)),
+              &AlterTableTask::on_identified_again);
+}
+
+Result<Step> AlterTableTask::on_identified_again(const TaskInput& input, const Result<Rows>& rows) {
+  if (!rows) return abandoned_copy(rows.error().message);
+  if (rows->rows != storage_) return overtaken_copy();
+  return send(as_changer(input, unless_taken_over(input, alter::swap_tables(alter_request(input)))),
               &AlterTableTask::on_swapped);
 }
 
+/// No lock holds off DDL in Galera, so some may have come between the checks and the swap. Under
+/// its new name the original gets no more, so checking it again is conclusive.
 Result<Step> AlterTableTask::on_swapped(const TaskInput& input, const Result<Rows>& rows) {
-  return rows ? on_altered(input, rows) : uncertain_result(input, rows.error().message);
+  if (!rows) return uncertain_result(input, rows.error().message);
+  set_activity("dropping the original");
+  return send(
+      as_changer(input, alter::describe(alter::scratch_table(alter_request(input), Role::Old))),
+      &AlterTableTask::on_original_described);
+}
+
+Result<Step> AlterTableTask::on_original_described(const TaskInput& input,
+                                                   const Result<Rows>& rows) {
+  if (!rows) return kept_original(input, rows.error().message);
+  if (!is_unchanged(input, alter::parse_definition(rows->rows)))
+    return kept_original(input, "someone else changed the table just before the swap");
+  const auto original = alter::scratch_table(alter_request(input), Role::Old);
+  return send(as_administrator(alter::identify_storage(original)),
+              &AlterTableTask::on_original_identified);
+}
+
+Result<Step> AlterTableTask::on_original_identified(const TaskInput& input,
+                                                    const Result<Rows>& rows) {
+  if (!rows) return kept_original(input, rows.error().message);
+  if (rows->rows != storage_) {
+    return kept_original(input,
+                         "someone else truncated or rebuilt the table, or exchanged a partition, "
+                         "just before the swap");
+  }
+  // If this fails, cleaning up reports the table that is left.
+  return send(as_changer(input, alter::drop_original(alter_request(input))),
+              &AlterTableTask::succeed);
+}
+
+Result<Step> AlterTableTask::succeed(const TaskInput&, const Result<Rows>&) {
+  return Step{Succeeded{"It was changed " + method_.substr(0, method_.find(". "))}};
+}
+
+bool AlterTableTask::is_unchanged(const TaskInput& input, alter::Definition now) const {
+  const std::size_t own = std::erase_if(now.triggers, [&](const auto& trigger) {
+    return trigger.second == alter::copy_user(alter_request(input)) + "@localhost";
+  });
+  return own == kToolTriggers && is_same_definition(now, before_);
 }
 
 Result<Step> AlterCleanUpTask::start(const TaskInput& input, const Result<Rows>&) {
   set_activity("dropping the scratch tables");
-  return send(as_cleaner(input, alter::prevent_swap(alter_request(input))),
+  return send(as_administrator(raise_fence(input.context.spec, alter_request(input).id)),
+              &AlterCleanUpTask::on_fenced);
+}
+
+Result<Step> AlterCleanUpTask::on_fenced(const TaskInput& input, const Result<Rows>& rows) {
+  RETURN_IF_ERROR(rows);
+  const AlterRequest& request = alter_request(input);
+  return send(as_cleaner(input, alter::prepare_session() +
+                                    unless_taken_over(input, alter::prevent_swap(request)) +
+                                    alter::select_tool_triggers(request)),
               &AlterCleanUpTask::on_triggers);
 }
 
@@ -361,13 +475,21 @@ Result<Step> AlterCleanUpTask::on_triggers(const TaskInput& input, const Result<
 
 Result<Step> AlterCleanUpTask::on_dropped(const TaskInput& input, const Result<Rows>& rows) {
   RETURN_IF_ERROR(rows);
-  return send(as_account_manager(alter::drop_copy_account(alter_request(input))),
-              &AlterCleanUpTask::finish);
+  if (!std::exchange(has_dropped_account_, true)) {
+    return send(as_administrator(alter::drop_copy_account(alter_request(input))),
+                &AlterCleanUpTask::on_account_dropped);
+  }
+  if (rows->rows.empty()) return Step{Succeeded{}};
+  return Step{Succeeded{"The changed copy has taken the table's place. The original is kept as " +
+                        original_name(input) + " until you drop it"}};
 }
 
-Result<Step> AlterCleanUpTask::finish(const TaskInput&, const Result<Rows>& rows) {
+/// Until now, a tool that is still starting on another node could create its table and triggers.
+Result<Step> AlterCleanUpTask::on_account_dropped(const TaskInput& input,
+                                                  const Result<Rows>& rows) {
   RETURN_IF_ERROR(rows);
-  return Step{Succeeded{}};
+  return send(as_cleaner(input, alter::select_tool_triggers(alter_request(input))),
+              &AlterCleanUpTask::on_triggers);
 }
 
 }  // namespace skep::agent::tasks

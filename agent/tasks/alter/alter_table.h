@@ -18,11 +18,13 @@ class AlterTableTask final : public SessionTask<AlterTableTask> {
 
  private:
   // Trying the change, and choosing the method.
+  Result<Step> on_fenced(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_described(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_trial_created(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_tried_instantly(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_tried(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_trial_described(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> on_searched_for_space(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_timed(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> choose_copy(const TaskInput& input, const Result<Rows>&);
 
@@ -40,11 +42,21 @@ class AlterTableTask final : public SessionTask<AlterTableTask> {
   Result<Step> on_tool_inspected(const TaskInput& input, const Result<Rows>&);
   Result<Step> on_tool_log(const TaskInput& input, const Result<Rows>&);
   Result<Step> on_compared(const TaskInput& input, const Result<Rows>& rows);
-  Result<Step> on_described_again(const TaskInput& input, const Result<Rows>& rows);
+
+  // The swap.
   Result<Step> on_copy_described(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> on_described_again(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> on_identified_again(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_swapped(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> on_original_described(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> on_original_identified(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> succeed(const TaskInput&, const Result<Rows>&);
+
+  /// Returns whether `now` is `before_` with nothing but the tool's triggers added.
+  bool is_unchanged(const TaskInput& input, alter::Definition now) const;
 
   alter::Definition before_;
+  std::vector<SqlRow> storage_;  // The table's result of identify_storage() at the start.
   alter::Definition after_;
   bool instant_ = false;
   std::string method_;  // For display: "with ALGORITHM=INSTANT".
@@ -58,9 +70,12 @@ class AlterCleanUpTask final : public SessionTask<AlterCleanUpTask> {
   Result<Step> start(const TaskInput& input, const Result<Rows>&);
 
  private:
+  Result<Step> on_fenced(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_triggers(const TaskInput& input, const Result<Rows>& rows);
   Result<Step> on_dropped(const TaskInput& input, const Result<Rows>& rows);
-  Result<Step> finish(const TaskInput& input, const Result<Rows>& rows);
+  Result<Step> on_account_dropped(const TaskInput& input, const Result<Rows>& rows);
+
+  bool has_dropped_account_ = false;
 };
 
 }  // namespace skep::agent::tasks

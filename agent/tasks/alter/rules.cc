@@ -1,10 +1,10 @@
 #include "agent/tasks/alter/rules.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
-#include <utility>
+#include <map>
 
+#include "agent/tasks/alter/conversion.h"
 #include "agent/workload/redact.h"
 #include "common/strings.h"
 
@@ -35,9 +35,9 @@ std::vector<std::string> words_of(std::string_view sql) {
   return words;
 }
 
-/// Returns the columns that `change` drops or renames. The definitions do not show that if another
-/// column then takes the name.
-std::vector<std::string> vacated_names(std::string_view change) {
+/// Returns the columns that `change` drops or renames, each with its new name or "". The
+/// definitions do not show which column a new name belongs to.
+std::map<std::string, std::string> vacated_names(std::string_view change) {
   const std::vector<std::string> words = words_of(change);
   std::size_t at = 0;
   const auto accept = [&](std::string_view word) {
@@ -51,7 +51,7 @@ std::vector<std::string> vacated_names(std::string_view change) {
     } while (accept("."));
     return name.substr(name.starts_with('`') ? 1 : 0);
   };
-  std::vector<std::string> names;
+  std::map<std::string, std::string> names;
   while (at < words.size()) {
     const std::string& verb = words[at++];
     if (!contains({"drop", "change", "rename"}, verb)) continue;
@@ -62,9 +62,41 @@ std::vector<std::string> vacated_names(std::string_view change) {
     if (accept("if")) accept("exists");
     const std::string name = take_name();
     accept("to");
-    if (verb == "drop" || take_name() != name) names.push_back(name);
+    const std::string new_name = verb == "drop" ? "" : take_name();
+    if (new_name != name) names[name] = new_name;
   }
   return names;
+}
+
+/// Returns the old column whose values `name` has after the change, or none if it is new. If the
+/// text does not tell, because of an unusual name, returns all that it could be.
+std::map<std::string, Column> sources_of(const std::string& name, std::string_view change,
+                                         const Definition& before, const Definition& after) {
+  if (before.columns.contains(name)) return {*before.columns.find(name)};
+  const std::map<std::string, std::string> vacated = vacated_names(change);
+  std::map<std::string, Column> sources;
+  for (const auto& [old_name, column] : before.columns) {
+    if (after.columns.contains(old_name)) continue;
+    const auto renamed = vacated.find(old_name);
+    const bool is_understood = renamed != vacated.end() &&
+                               (renamed->second.empty() || after.columns.contains(renamed->second));
+    if (!is_understood || renamed->second == name) sources[old_name] = column;
+  }
+  return sources;
+}
+
+std::string object_to_new_values(const std::string& name, const Column& column,
+                                 const std::map<std::string, Column>& sources) {
+  const auto counts = [](const auto& source) { return source.second.is_auto_increment(); };
+  if (column.is_auto_increment() && (sources.empty() || !std::ranges::all_of(sources, counts)))
+    return "each member could number the rows differently in a new AUTO_INCREMENT column";
+  for (const auto& [old_name, source] : sources) {
+    if (column.is_generated() && !source.is_generated())
+      return "MariaDB would replace the values of " + name + " with generated ones";
+    if (!column.is_generated() && classify_conversion(source, column) == Conversion::Lossy)
+      return "MariaDB could silently round or otherwise change the values of " + name;
+  }
+  return "";
 }
 
 /// Returns whether the default is missing or a literal, as information_schema prints them.
@@ -73,84 +105,6 @@ bool is_constant(const std::string& default_value) {
   return std::ranges::all_of(words, [](const std::string& word) {
     return contains({"?", "null", "-", ".", "b", "x"}, word);
   });
-}
-
-/// A column type such as "decimal(10,2) unsigned".
-struct Type {
-  explicit Type(const std::string& text)
-      : name(text.substr(0, text.find_first_of("( "))),
-        is_unsigned(text.find("unsigned", text.rfind(')') + 1) != std::string::npos) {
-    const std::vector<std::string> sizes = split(text_between(text, "(", ")"), ',');
-    if (!sizes.empty()) parse_integer_into(sizes[0], length);
-    if (sizes.size() > 1) parse_integer_into(sizes[1], scale);
-  }
-
-  /// Returns the size of an integer in bytes, or 0 for any other type.
-  int integer_size() const {
-    constexpr auto kSizes = std::to_array<std::pair<std::string_view, int>>(
-        {{"tinyint", 1}, {"smallint", 2}, {"mediumint", 3}, {"int", 4}, {"bigint", 8}});
-    const auto* found = std::ranges::find(kSizes, name, &decltype(kSizes)::value_type::first);
-    return found == kSizes.end() ? 0 : found->second;
-  }
-  bool is_text() const { return name == "varchar" || name.ends_with("text"); }
-  bool is_date_and_time() const { return name == "datetime" || name == "timestamp"; }
-  bool is_blob() const { return name == "varbinary" || name.ends_with("blob"); }
-
-  std::string name;
-  bool is_unsigned;
-  int length = 0;
-  int scale = 0;
-};
-
-std::string character_set(const Column& column) {
-  return column.collation.substr(0, column.collation.find('_'));
-}
-
-/// The length of a TEXT type is in bytes, of which a character can then take four.
-bool holds_all_strings(const Column& from, const Column& to) {
-  if (character_set(from) == character_set(to)) {
-    const bool changes_unit = Type(from.type).name == "varchar" && Type(to.type).name != "varchar";
-    return to.max_length >= (changes_unit ? 4 : 1) * from.max_length;
-  }
-  const bool counts_characters =
-      Type(to.type).name == "varchar" || Type(to.type).name == "longtext";
-  return character_set(to) == "utf8mb4" &&
-         to.max_length >= (counts_characters ? 1 : 4) * from.max_length;
-}
-
-/// Returns whether `to` can store every value of `from`. In doubt, it cannot.
-bool holds_all_values(const Column& from, const Column& to) {
-  if (from.nullable && !to.nullable) return false;
-  if (from.type == to.type && character_set(from) == character_set(to)) return true;
-  const Type a(from.type);
-  const Type b(to.type);
-  if (a.integer_size() > 0 && b.integer_size() > 0) {
-    return a.is_unsigned == b.is_unsigned ? b.integer_size() >= a.integer_size()
-                                          : a.is_unsigned && b.integer_size() > a.integer_size();
-  }
-  if ((a.is_text() || a.name == "char") && b.is_text()) return holds_all_strings(from, to);
-  if (a.is_blob() && b.is_blob()) return to.max_length >= from.max_length;
-  if (a.name != b.name || a.is_unsigned != b.is_unsigned) return false;
-  if (a.name == "decimal") return b.scale >= a.scale && b.length - b.scale >= a.length - a.scale;
-  if (contains({"datetime", "timestamp", "time"}, a.name)) return b.length >= a.length;
-  if (character_set(from) != character_set(to) && character_set(to) != "utf8mb4") return false;
-  if (a.name == "char") return b.length >= a.length;
-  const std::string values = from.type.substr(0, from.type.size() - 1);
-  return (a.name == "enum" || a.name == "set") &&
-         (to.type == from.type || to.type.starts_with(values + ","));
-}
-
-/// Strict mode refuses a value that is too large or too long, but rounds one that is too precise.
-bool may_round(const Column& from, const Column& to) {
-  const Type a(from.type);
-  const Type b(to.type);
-  if (from.type == to.type || (a.name == "float" && to.type == "double")) return false;
-  if (a.name == "decimal" && b.name == "decimal") return b.scale < a.scale;
-  if (a.is_date_and_time() && b.is_date_and_time()) return b.length < a.length;
-  if (a.name == "time" && b.name == "time") return b.length < a.length;
-  const bool has_fraction =
-      contains({"decimal", "float", "double", "datetime", "timestamp", "time"}, a.name);
-  return (has_fraction && !b.is_text()) || b.name == "float" || b.name == "double";
 }
 
 /// The tool takes names from its arguments and from SHOW CREATE TABLE, and mistakes some others.
@@ -178,7 +132,7 @@ std::string object_to_copied_columns(const Definition& before, const Definition&
                " needs a DEFAULT for the rows that are written meanwhile";
     } else if (old->second.is_generated() != column.is_generated()) {
       return "a copy would lose the values of " + name + ", which starts or stops being generated";
-    } else if (!holds_all_values(old->second, column)) {
+    } else if (classify_conversion(old->second, column) != Conversion::Widening) {
       return "a copy would silently change the values that no longer fit into " + name;
     } else if (is_in_unique_key(name, after) &&
                (old->second.collation != column.collation || column.is_generated())) {
@@ -216,40 +170,38 @@ std::string object_to_any_method(std::string_view change, const Definition& befo
                                  const Definition& after) {
   if (after.engine != "InnoDB") return "Galera replicates only InnoDB tables";
   if (after.primary_key.empty() && !before.primary_key.empty()) return "Galera needs a primary key";
-  for (const std::string& name : vacated_names(change)) {
+  if (after.type != before.type) return "it would become a " + to_lower(after.type);
+  for (const auto& [name, new_name] : vacated_names(change)) {
     if (before.columns.contains(name) && after.columns.contains(name))
       return "the name " + name + " would pass to another column. Make that two changes";
   }
   for (const auto& [name, column] : after.columns) {
-    const auto old = before.columns.find(name);
-    if (old != before.columns.end() && !column.is_generated() && may_round(old->second, column))
-      return "MariaDB would silently round the values of " + name;
+    std::string objection =
+        object_to_new_values(name, column, sources_of(name, change, before, after));
+    if (!objection.empty()) return objection;
   }
-  const auto counts = [](const auto& entry) {
-    return contains(entry.second.extra, "auto_increment");
-  };
-  const auto counter = std::ranges::find_if(after.columns, counts);
-  if (counter == after.columns.end()) return "";
-  const auto old = before.columns.find(counter->first);
-  const bool is_renamed = old == before.columns.end() &&
-                          before.columns.size() == after.columns.size() &&
-                          std::ranges::any_of(before.columns, counts);
-  if (is_renamed || (old != before.columns.end() && counts(*old))) return "";
-  return "each member could number the rows differently in a new AUTO_INCREMENT column";
+  return "";
 }
 
 std::string object_to_statement(std::string_view change, const Definition& before,
                                 const Definition& after) {
   const bool adds = contains(words_of(change), "add");
   for (const auto& [name, column] : after.columns) {
-    const auto old = before.columns.find(name);
-    const bool is_new = old == before.columns.end();
-    const bool fills_nulls =
-        !is_new && old->second.nullable && !column.nullable && column.type.starts_with("timestamp");
-    if (fills_nulls || (is_new && adds && !is_constant(column.default_value)))
+    if (!before.columns.contains(name) && adds && !is_constant(column.default_value))
       return "each member would compute other values for " + name;
   }
   return "";
+}
+
+std::vector<std::string> trimmed_columns(std::string_view change, const Definition& before,
+                                         const Definition& after) {
+  std::vector<std::string> names;
+  for (const auto& [name, column] : after.columns) {
+    for (const auto& [old_name, source] : sources_of(name, change, before, after)) {
+      if (classify_conversion(source, column) == Conversion::Trimming) names.push_back(old_name);
+    }
+  }
+  return names;
 }
 
 std::string object_to_copy(const protocol::TableName& table, const Definition& before,

@@ -7,6 +7,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "agent/tasks/alter/definition.h"
 
@@ -21,6 +22,11 @@ std::string object_to_any_method(std::string_view change, const Definition& befo
 /// For a statement that each member runs by itself.
 std::string object_to_statement(std::string_view change, const Definition& before,
                                 const Definition& after);
+
+/// Returns the old names of the columns that a statement changes safely only if none of their
+/// values ends with white space.
+std::vector<std::string> trimmed_columns(std::string_view change, const Definition& before,
+                                         const Definition& after);
 
 /// For pt-online-schema-change.
 std::string object_to_copy(const protocol::TableName& table, const Definition& before,

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/tasks/fence.h"
 #include "common/strings.h"
 #include "protocol/mariadb/tables.h"
 
@@ -17,6 +18,8 @@ constexpr const char* kSession =
     "SET NAMES utf8mb4, sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', autocommit = 1,"
     " wsrep_OSU_method = TOI, wsrep_sync_wait = 1, max_statement_time = 0, wait_timeout = 31536000,"
     " sql_big_selects = 1, sql_select_limit = DEFAULT, group_concat_max_len = 65536;\n";
+/// Tells the table that prevent_swap() creates from an original of the same name.
+constexpr const char* kPlaceholderComment = "Skep: placeholder";
 
 std::string scratch_name(const AlterRequest& request, Role role) {
   return qualified_name(scratch_table(request, role));
@@ -31,6 +34,17 @@ std::vector<std::string> copied_columns(const Definition& before, const Definiti
   return names;
 }
 
+/// Returns an expression that is equal for both columns if a widening has kept the value.
+std::string comparable_value(const std::string& name, const Column& from, const Column& to) {
+  std::string column = quote_identifier(name);
+  // A byte that is no character in the old set has become "?".
+  if (from.character_set() != to.character_set())
+    return fmt::format("CONVERT({} USING {})", column, from.character_set());
+  if (from.type == to.type || from.max_length > 0) return column;
+  // A number or a time may have gained zeros.
+  return fmt::format("TRIM('0' FROM IF(LOCATE('.', {0}), {0}, CONCAT({0}, '.')))", column);
+}
+
 }  // namespace
 
 protocol::TableName scratch_table(const AlterRequest& request, Role role) {
@@ -39,7 +53,8 @@ protocol::TableName scratch_table(const AlterRequest& request, Role role) {
 }
 
 Grants job_grants(const AlterRequest& request) {
-  Grants grants{kDescribeTables, kTableRights + (" ON " + qualified_name(request.table))};
+  Grants grants{kDescribeTables, kReadFence,
+                kTableRights + (" ON " + qualified_name(request.table))};
   for (const Role role : {Role::Trial, Role::Shadow, Role::Old})
     grants.push_back(kTableRights + (" ON " + scratch_name(request, role)));
   return grants;
@@ -58,6 +73,18 @@ std::string create_trial_table(const AlterRequest& request) {
 std::string alter_table(const protocol::TableName& table, const std::string& change, bool instant) {
   return fmt::format("ALTER TABLE {} {}{}", qualified_name(table),
                      instant ? "ALGORITHM=INSTANT, " : "", change);
+}
+
+std::string find_trailing_space(const protocol::TableName& table,
+                                const std::vector<std::string>& columns) {
+  std::string sql = "DO 0;\n";
+  for (const std::string& name : columns) {
+    sql += fmt::format(
+        "SELECT {} FROM {} WHERE CONVERT(RIGHT({}, 1) USING utf8mb4) RLIKE '[[:space:]]' LIMIT "
+        "1;\n",
+        quote_string(name), qualified_name(table), quote_identifier(name));
+  }
+  return sql;
 }
 
 /// At this isolation level, reading the rows locks none of them.
@@ -80,11 +107,11 @@ std::string copy_user(const AlterRequest& request) {
 /// writer.
 std::string create_copy_account(const AlterRequest& request) {
   return fmt::format(
-      "{0}SET old_passwords = OFF, @password = HEX(RANDOM_BYTES(24));\n"
-      "EXECUTE IMMEDIATE CONCAT('CREATE OR REPLACE USER {1}@localhost IDENTIFIED BY PASSWORD ',"
+      "SET old_passwords = OFF, @password = HEX(RANDOM_BYTES(24));\n"
+      "EXECUTE IMMEDIATE CONCAT('CREATE OR REPLACE USER {0}@localhost IDENTIFIED BY PASSWORD ',"
       " QUOTE(PASSWORD(@password)));\n"
-      "GRANT {2} ON {3} TO {1}@localhost; GRANT {2} ON {4} TO {1}@localhost; SELECT @password;\n",
-      kSession, copy_user(request), kTableRights, qualified_name(request.table),
+      "GRANT {1} ON {2} TO {0}@localhost; GRANT {1} ON {3} TO {0}@localhost; SELECT @password;\n",
+      copy_user(request), kTableRights, qualified_name(request.table),
       scratch_name(request, Role::Shadow));
 }
 
@@ -109,11 +136,8 @@ std::string compare_copy(const AlterRequest& request, const Definition& before,
                          const Definition& after) {
   std::string cells = "''";
   for (const std::string& name : copied_columns(before, after)) {
-    const Column& from = before.columns.at(name);
-    const Column& to = after.columns.at(name);
-    const bool same_bytes = from.type == to.type && from.collation == to.collation;
-    cells += fmt::format(fmt::runtime(same_bytes ? ", IFNULL(CRC32({}), '-')" : ", ISNULL({})"),
-                         quote_identifier(name));
+    cells += fmt::format(", IFNULL(CRC32({}), '-')",
+                         comparable_value(name, before.columns.at(name), after.columns.at(name)));
   }
   const std::string select = "SELECT COUNT(*), SUM(CRC32(CONCAT_WS(',', " + cells + "))) FROM ";
   return select + qualified_name(request.table) + " UNION ALL " + select +
@@ -125,13 +149,21 @@ std::string swap_tables(const AlterRequest& request) {
                      scratch_name(request, Role::Old), scratch_name(request, Role::Shadow));
 }
 
+std::string drop_original(const AlterRequest& request) {
+  return "DROP TABLE IF EXISTS " + scratch_name(request, Role::Old) + ";\n";
+}
+
 std::string prevent_swap(const AlterRequest& request) {
   return fmt::format(
-      "{}CREATE TABLE IF NOT EXISTS {} (id INT PRIMARY KEY) ENGINE=InnoDB;\n"
+      "CREATE TABLE IF NOT EXISTS {} (id INT PRIMARY KEY) ENGINE=InnoDB COMMENT '{}';\n",
+      scratch_name(request, Role::Old), kPlaceholderComment);
+}
+
+std::string select_tool_triggers(const AlterRequest& request) {
+  return fmt::format(
       "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = {}"
       " AND DEFINER = '{}@localhost';\n",
-      kSession, scratch_name(request, Role::Old), quote_string(request.table.database),
-      copy_user(request));
+      quote_string(request.table.database), copy_user(request));
 }
 
 /// Without the shadow, the triggers would make every write fail.
@@ -140,9 +172,14 @@ std::string drop_scratch_objects(const AlterRequest& request, const std::vector<
   for (const SqlRow& trigger : triggers)
     sql +=
         "DROP TRIGGER IF EXISTS " + qualified_name({request.table.database, trigger.at(0)}) + ";\n";
-  for (const Role role : {Role::Shadow, Role::Trial, Role::Old})
+  for (const Role role : {Role::Shadow, Role::Trial})
     sql += "DROP TABLE IF EXISTS " + scratch_name(request, role) + ";\n";
-  return sql;
+  const protocol::TableName old = scratch_table(request, Role::Old);
+  return sql + fmt::format("IF ({0} AND TABLE_COMMENT = '{1}') THEN {2} END IF;\n{0};\n",
+                           fmt::format("SELECT 1 FROM information_schema.TABLES"
+                                       " WHERE TABLE_SCHEMA = {} AND TABLE_NAME = {}",
+                                       quote_string(old.database), quote_string(old.table)),
+                           kPlaceholderComment, drop_original(request));
 }
 
 std::string drop_copy_account(const AlterRequest& request) {

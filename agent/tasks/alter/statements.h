@@ -28,12 +28,17 @@ std::string prepare_session();
 /// Fails if the table exists, which means that the task has been interrupted.
 std::string create_trial_table(const AlterRequest& request);
 std::string alter_table(const protocol::TableName& table, const std::string& change, bool instant);
+/// Selects the name of each of `columns` that has a value which ends with white space. The script
+/// is never empty.
+std::string find_trailing_space(const protocol::TableName& table,
+                                const std::vector<std::string>& columns);
 /// Copies the rows into the trial table and rolls back. Selects the milliseconds that this took, or
 /// fails after a second.
 std::string time_copy(const AlterRequest& request, const Definition& before,
                       const Definition& after);
 
-/// For root. Creates the account of the tool and of its triggers, and selects its password.
+/// For root, after prepare_session(). Creates the account of the tool and of its triggers, and
+/// selects its password.
 std::string create_copy_account(const AlterRequest& request);
 /// Returns the user name of that account, whose host is localhost.
 std::string copy_user(const AlterRequest& request);
@@ -44,9 +49,12 @@ std::vector<std::string> copy_arguments(const AlterRequest& request,
 std::string compare_copy(const AlterRequest& request, const Definition& before,
                          const Definition& after);
 std::string swap_tables(const AlterRequest& request);
+std::string drop_original(const AlterRequest& request);
 
-/// Makes swap_tables() fail from now on, and selects the names of the tool's triggers.
+/// Makes swap_tables() fail from now on.
 std::string prevent_swap(const AlterRequest& request);
+std::string select_tool_triggers(const AlterRequest& request);
+/// Takes the result of select_tool_triggers(). Spares the original, and selects a row if it exists.
 std::string drop_scratch_objects(const AlterRequest& request, const std::vector<SqlRow>& triggers);
 /// For root.
 std::string drop_copy_account(const AlterRequest& request);

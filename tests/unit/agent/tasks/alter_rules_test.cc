@@ -32,7 +32,7 @@ class AlterRules : public testing::Test {
     return {.type = type, .collation = std::string(set) + "_bin", .max_length = length};
   }
 
-  Definition before = parse_definition({{"table", "BASE TABLE", "InnoDB", "16384"},
+  Definition before = parse_definition({{"table", "BASE TABLE", "InnoDB", "16384", ""},
                                         {"column", "id", "int(11)", "NO", "", "", "", ""},
                                         {"column", "c", "int(11)", "YES", "NULL", "", "", ""},
                                         {"primary", "`id`"}});
@@ -114,20 +114,63 @@ TEST_F(AlterRules, NoMethodGivesAColumnsNameToAnother) {
   }
 }
 
-TEST_F(AlterRules, NoMethodRoundsValuesOrDropsThePrimaryKey) {
-  const auto rounds = [&](const char* from, const char* to) {
-    before.columns["c"].type = from;
-    after.columns["c"].type = to;
+// tests/integration/table_tasks.cc checks on a real server that what is allowed keeps all values.
+TEST_F(AlterRules, NoMethodChangesValues) {
+  const auto is_refused = [&](Column from, Column to) {
+    before.columns["c"] = std::move(from);
+    after.columns["c"] = std::move(to);
     return !object_to_any_method("", before, after).empty();
   };
-  EXPECT_TRUE(rounds("decimal(10,4)", "decimal(12,1)"));
-  EXPECT_TRUE(rounds("datetime(6)", "timestamp"));
-  EXPECT_TRUE(rounds("datetime", "date"));
-  EXPECT_TRUE(rounds("double", "int(11)"));
-  EXPECT_TRUE(rounds("bigint(20)", "float"));
-  EXPECT_FALSE(rounds("float", "double"));
-  EXPECT_FALSE(rounds("decimal(10,4)", "decimal(8,4)"));
-  EXPECT_FALSE(rounds("bigint(20)", "int(11)"));
+  const Column word = text("varchar(9)", 9);
+  const std::vector<std::pair<Column, Column>> lossy{
+      {{"decimal(10,4)"}, {"decimal(12,1)"}},
+      {{"datetime(6)"}, {"timestamp"}},
+      {{"datetime"}, {"date"}},
+      {{"double"}, {"int(11)"}},
+      {{"bigint(20)"}, {"float"}},
+      {{"float"}, {"double"}},
+      {{"int(11)"}, {"year(4)"}},
+      {{"binary(4)"}, {"binary(8)"}},
+      {{"timestamp", true}, {"timestamp"}},
+      {{"int(11)"}, {.type = "int(11)", .extra = "STORED GENERATED"}},
+      {word, {"decimal(10,2)"}},
+      {word, {"datetime"}},
+      {word, text("enum('a')", 1)},
+      {text("enum('a')", 1), text("enum('A')", 1)},
+      {text("set('a','b')", 3), text("set('b','a')", 3)}};
+  for (const auto& [from, to] : lossy)
+    EXPECT_TRUE(is_refused(from, to)) << from.type << " to " << to.type;
+  const std::vector<std::pair<Column, Column>> checked{
+      {{"decimal(10,4)"}, {"decimal(8,4)"}},
+      {{"bigint(20)"}, {"int(11)"}},
+      {{"int(11)", true}, {"int(11)"}},
+      {{"int(11)"}, word},
+      {word, text("varchar(5)", 5)},
+      {text("enum('a','b,''c')", 4), text("enum('b,''c','d','a')", 4)}};
+  for (const auto& [from, to] : checked)
+    EXPECT_FALSE(is_refused(from, to)) << from.type << " to " << to.type;
+}
+
+TEST_F(AlterRules, AShorterTextDependsOnItsTrailingSpaces) {
+  before.columns["c"] = text("varchar(300)", 300);
+  for (const Column& shorter : {text("varchar(9)", 9), text("char(255)", 255)}) {
+    after.columns["c"] = shorter;
+    EXPECT_THAT(trimmed_columns("", before, after), testing::ElementsAre("c"));
+  }
+  after.columns["c"] = text("text", 65'535);
+  EXPECT_THAT(trimmed_columns("", before, after), testing::IsEmpty());
+}
+
+TEST_F(AlterRules, ARenamedColumnIsComparedWithWhatItWas) {
+  after.columns.erase("c");
+  after.columns["d"] = {"float", true};
+  EXPECT_THAT(object_to_any_method("CHANGE c d FLOAT", before, after), HasSubstr("round"));
+  EXPECT_EQ(object_to_any_method("DROP c, ADD d FLOAT", before, after), "");
+  before.columns["1c"] = before.columns["c"];
+  EXPECT_THAT(object_to_any_method("DROP c, CHANGE 1c d FLOAT", before, after), HasSubstr("round"));
+}
+
+TEST_F(AlterRules, NoMethodDropsThePrimaryKey) {
   after.primary_key.clear();
   EXPECT_THAT(object_to_any_method("", before, after), HasSubstr("primary key"));
 }
@@ -137,6 +180,9 @@ TEST_F(AlterRules, NoMethodNumbersTheRows) {
   EXPECT_THAT(object_to_any_method("", before, after), HasSubstr("AUTO_INCREMENT"));
   before = after;
   EXPECT_EQ(object_to_any_method("", before, after), "");
+  after.columns["n"] = after.columns.extract("id").mapped();
+  EXPECT_EQ(object_to_any_method("RENAME COLUMN id TO n", before, after), "");
+  EXPECT_NE(object_to_any_method("DROP id, ADD n INT AUTO_INCREMENT KEY", before, after), "");
 }
 
 }  // namespace alter_rules_test

@@ -12,7 +12,7 @@ using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
 
-/// Runs the task against scripted answers. The scenario `alter` runs its SQL on real members.
+/// Runs the task against scripted answers. tests/integration/table_tasks.cc runs its SQL.
 class AlterTableTest : public testing::Test {
  protected:
   /// Returns the message of the success or of the error, and sets `reason`.
@@ -54,13 +54,15 @@ class AlterTableTest : public testing::Test {
     }
     if (contains(statements, "SELECT 'table'"))
       return describe(contains(statements, "_skep_7_new") ? added_to_copy : added_to_table);
+    if (contains(statements, "INNODB_SYS_TABLES")) return Rows{{{"1", "77"}}};
+    if (contains(statements, "TABLE_COMMENT") || statements.starts_with("DO 0")) return Rows{};
     if (contains(statements, "SUM(CRC32")) return Rows{{{"9", "1234"}, {"9", shadow_checksum}}};
     if (contains(statements, "SELECT TRIGGER_NAME")) return Rows{{{"pt_osc_ins"}}};
     return Rows{{{"200"}}};  // Milliseconds, or a password.
   }
 
   Rows describe(const std::vector<SqlRow>& added) const {
-    Rows table{{{"table", "BASE TABLE", "InnoDB", std::to_string(size.count)},
+    Rows table{{{"table", "BASE TABLE", "InnoDB", std::to_string(size.count), ""},
                 {"column", "id", "int(11)", "NO", "", "", "", ""},
                 {"primary", "`id`"}}};
     if (tool_started) table.rows.insert(table.rows.end(), added.begin(), added.end());
@@ -86,10 +88,10 @@ class AlterTableTest : public testing::Test {
 
 TEST_F(AlterTableTest, TakesTheFirstMethodThatApplies) {
   EXPECT_THAT(run(), HasSubstr("by a copy"));
-  EXPECT_THAT(sql, HasSubstr("RENAME TABLE"));
+  EXPECT_THAT(sql, HasSubstr("RENAME TABLE `shop`"));
   size = mib(1);
   EXPECT_THAT(run(), HasSubstr("plain ALTER"));
-  errors["max_statement_time = 1"] = "1969 Query execution was interrupted";
+  errors["max_statement_time = 1 FOR"] = "1969 Query execution was interrupted";
   EXPECT_THAT(run(), HasSubstr("by a copy"));
   errors.clear();
   EXPECT_THAT(run(), HasSubstr("INSTANT"));
@@ -119,34 +121,34 @@ TEST_F(AlterTableTest, RefusesACopyThatDoesNotFit) {
 TEST_F(AlterTableTest, DoesNotSwapInACopyThatDiffers) {
   shadow_checksum = "4321";
   EXPECT_THAT(run(), HasSubstr("differs"));
-  EXPECT_THAT(sql, Not(HasSubstr("RENAME")));
+  EXPECT_THAT(sql, Not(HasSubstr("RENAME TABLE `shop`")));
 }
 
 TEST_F(AlterTableTest, DoesNotSwapAfterOtherDdl) {
-  added_to_table.push_back({"key", "`id`"});
+  added_to_table.push_back({"t", "CREATE TABLE `t` (\n) ENGINE=InnoDB COMMENT='new'"});
   EXPECT_THAT(run(), HasSubstr("someone else"));
   added_to_table.pop_back();
   added_to_table.back()[2] = "app@%";
   EXPECT_THAT(run(), HasSubstr("someone else"));
-  EXPECT_THAT(sql, Not(HasSubstr("RENAME")));
+  EXPECT_THAT(sql, Not(HasSubstr("RENAME TABLE `shop`")));
 }
 
 TEST_F(AlterTableTest, DoesNotSwapInACopyThatHasGainedATrigger) {
   added_to_copy = {{"trigger", "planted", "app@%"}};
   EXPECT_THAT(run(), HasSubstr("the copy's definition or triggers"));
-  EXPECT_THAT(sql, Not(HasSubstr("RENAME")));
+  EXPECT_THAT(sql, Not(HasSubstr("RENAME TABLE `shop`")));
 }
 
 TEST_F(AlterTableTest, DoesNotSwapAfterTheToolHasFailed) {
   tool_status = 11;
   EXPECT_THAT(run(), HasSubstr("exited with 11. The table was not changed"));
-  EXPECT_THAT(sql, Not(HasSubstr("RENAME")));
+  EXPECT_THAT(sql, Not(HasSubstr("RENAME TABLE `shop`")));
 }
 
 TEST_F(AlterTableTest, AdmitsWhenItCannotKnowTheResult) {
-  errors["RENAME"] = "2013 Lost connection to server during query";
+  errors["RENAME TABLE `shop`"] = "2013 Lost connection to server during query";
   EXPECT_THAT(run(), HasSubstr("may have been changed"));
-  errors["CREATE TABLE"] = "1050 Table '_skep_7_trial' already exists";
+  errors["LIKE `shop`"] = "1050 Table '_skep_7_trial' already exists";
   EXPECT_THAT(run(), HasSubstr("may have been changed"));
   EXPECT_EQ(reason, Reason::AlterInterrupted);
 }
