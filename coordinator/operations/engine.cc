@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "common/explanation.h"
 #include "common/reasons/operations.h"
@@ -63,6 +64,7 @@ class Transition {
     if (!done.summary.empty()) operation_.summary = std::move(done.summary);
     const Step completed = step();
     end_step(done.state);
+    if (done.drops_later_steps) operation_.steps.resize(operation_.current);
     std::string message(step_title(completed.kind));
     if (done.state != StepState::Done)
       message += fmt::format(" ({}: {})", protocol::to_string(done.state), done.cause);
@@ -82,6 +84,15 @@ class Transition {
     end_maintenance(node);
     clear_obstacle();
     return commit(EventKind::NodeReleased, node, cause);
+  }
+
+  Decision reassign(const NodeId& node, const std::string& cause) {
+    const NodeId previous = std::exchange(step().node, node);
+    if (!previous.empty()) facts_.unset(fact::kTask.of(previous));
+    clear_obstacle();
+    return commit(
+        EventKind::StepProgressed, previous,
+        fmt::format("{} (continues on {}: {})", step_title(step().kind), node.value, cause));
   }
 
   Result<Decision> start_unwinding(Error cause) {
@@ -181,6 +192,9 @@ struct OutcomeHandler {
   }
   Progress operator()(const Release& release) const {
     return {transition().release(step.node, release.cause)};
+  }
+  Progress operator()(const Reassign& reassign) const {
+    return {transition().reassign(reassign.node, reassign.cause)};
   }
   Progress operator()(Wait wait) const {
     if (operation.obstacle) return {transition().resume()};

@@ -2,16 +2,16 @@
 // that agent/tasks/repair/README.md describes.
 
 #include <algorithm>
+#include <span>
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
 #include "common/reasons/operations.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/operations/definitions.h"
+#include "coordinator/operations/steps/any_member.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
-#include "coordinator/policy/maintenance/pause.h"
-#include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::operations {
@@ -22,7 +22,6 @@ using protocol::RepairPhase;
 
 /// The task copies a table of any size. It fails by itself if a statement hangs.
 constexpr Duration kRepairTaskTimeout = std::chrono::days(30);
-constexpr Duration kRepairRetryDelay{30'000};
 /// Members read their catalogs at different times, and a large one only every few minutes.
 constexpr Duration kCatalogAgreementTimeout = std::chrono::minutes(15);
 
@@ -42,7 +41,7 @@ bool has_other_definition(const NodeState& a, const NodeState& b,
   return checksum(first->schemas) != checksum(second->schemas);
 }
 
-Outcome run_phase(const StepInput& input, RepairPhase phase) {
+protocol::TaskSpec repair_task(const StepInput& input, RepairPhase phase) {
   const auto& params = std::get<RepairParams>(input.operation.params);
   protocol::RepairRequest request{.id = input.operation.id,
                                   .phase = phase,
@@ -52,29 +51,24 @@ Outcome run_phase(const StepInput& input, RepairPhase phase) {
   for (const NodeState& node : input.fleet.nodes) {
     if (!node.arbitrator) request.members.push_back(node.name);
   }
-  return run_task(input, {.kind = protocol::TaskKind::RepairTable, .repair = std::move(request)},
-                  kRepairTaskTimeout);
+  return {.kind = protocol::TaskKind::RepairTable, .repair = std::move(request)};
 }
 
 Outcome run_on_own_node(const StepInput& input, RepairPhase phase) {
-  if (input.node != nullptr) return run_phase(input, phase);
-  return Failed{refusal(Reason::RepairOvertaken, input.name.value + " was removed meanwhile")};
+  if (input.node == nullptr)
+    return Failed{refusal(Reason::RepairOvertaken, input.name.value + " was removed meanwhile")};
+  return run_on_own_member(input, repair_task(input, phase), kRepairTaskTimeout);
 }
 
-/// Writes stay blocked until these phases have run, so they are retried. They need only replicated
-/// tables, so another member runs them if the step's own has been removed.
+/// Writes stay blocked until these phases have run. They read only replicated tables, so they do
+/// not wait for the source.
 Outcome run_until_done(const StepInput& input, RepairPhase phase) {
-  const NodeState* node = input.node;
-  if (node == nullptr) node = &*std::ranges::find(input.fleet.nodes, false, &NodeState::arbitrator);
-  const Entry withdrawal = Put{{{fact::kTask.of(node->name), kUnset}}};
-  Outcome outcome = run_phase({input, input.operation, node->name, node, input.elapsed}, phase);
-  if (std::holds_alternative<Done>(outcome)) return Done{{withdrawal}};
-  auto* failed = std::get_if<Failed>(&outcome);
-  if (failed == nullptr || failed->error.reason == Reason::RepairOvertaken) return outcome;
-  if (input.elapsed > kRepairRetryDelay) return Record{{withdrawal}};
-  failed->error.explanation.cause =
-      "Writes to the table are blocked until the repair has finished.";
-  return Blocked{std::move(failed->error)};
+  Outcome outcome = run_on_any_member(input, repair_task(input, phase), Reason::RepairOvertaken);
+  if (auto* blocked = std::get_if<Blocked>(&outcome)) {
+    blocked->error.explanation.cause =
+        "Writes to the table are blocked until the repair has finished.";
+  }
+  return outcome;
 }
 
 bool has_rewritten(const Operation& operation) {
@@ -100,7 +94,7 @@ Result<Plan> plan(const PolicyInput& input, const RepairParams& params) {
               .steps = {{StepKind::BlockWrites, params.source}}};
   for (const NodeState& node : input.fleet.nodes) {
     if (node.arbitrator) continue;
-    if (is_paused(input.state, node.name) || !is_known_serving(input, node)) {
+    if (!can_run_task(input, node)) {
       return refusal(Reason::TableNotRepairable,
                      node.name.value + " is paused or not serving, so its rows cannot be saved",
                      {.fix = {"skep why " + configured_name(node.name).value}});
@@ -117,12 +111,16 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
   const NodeState* node = input.fleet.find(step.node);
   const bool overtaken = node != nullptr && node->health && node->health->task &&
                          node->health->task->reason == Reason::RepairOvertaken;
-  if ((is_committed(step) && !overtaken) || has_rewritten(operation)) {
-    return refusal(Reason::TableNotRepairable,
-                   "the rows are being replaced, so the repair has to finish",
-                   {.fix = {"skep operation resume"}});
+  const bool must_finish = (is_committed(step) && !overtaken) || has_rewritten(operation);
+  if (!must_finish) return Steps{{StepKind::UnblockWrites, params.source}};
+  // Without the service, a refusal would leave the table blocked with nobody working on it.
+  if (node == nullptr || !can_run_task(input, *node)) {
+    const auto rest = std::span(operation.steps).subspan(operation.current);
+    return Steps(rest.begin(), rest.end());
   }
-  return Steps{{StepKind::UnblockWrites, params.source}};
+  return refusal(Reason::TableNotRepairable,
+                 "the rows are being replaced, so the repair has to finish",
+                 {.fix = {"skep operation resume"}});
 }
 
 Outcome block_writes(const StepInput& input) {
@@ -150,6 +148,10 @@ Outcome save_rows(const StepInput& input) {
 
 Outcome rewrite_rows(const StepInput& input) {
   Outcome outcome = run_until_done(input, RepairPhase::Rewrite);
+  // An operation unwinds only once, and its next step unblocks the table in any case.
+  if (const auto* failed = std::get_if<Failed>(&outcome);
+      failed != nullptr && input.operation.failure)
+    return Done{.state = StepState::Failed, .cause = failed->error.message};
   if (auto* done = std::get_if<Done>(&outcome)) {
     TableDifferences differences = recorded_differences(input.state);
     std::erase_if(differences, [&](const TableDifference& difference) {
@@ -161,8 +163,13 @@ Outcome rewrite_rows(const StepInput& input) {
 }
 
 Outcome unblock_writes(const StepInput& input) {
-  return run_until_done(input,
-                        has_rewritten(input.operation) ? RepairPhase::Unblock : RepairPhase::Undo);
+  if (!has_rewritten(input.operation)) return run_until_done(input, RepairPhase::Undo);
+  Outcome outcome = run_until_done(input, RepairPhase::Unblock);
+  if (auto* done = std::get_if<Done>(&outcome); done != nullptr && input.operation.failure) {
+    done->summary = std::string("It was too late to stop, so the table was repaired. ") +
+                    "Each member's old rows are in the database " + protocol::kRepairDatabase;
+  }
+  return outcome;
 }
 
 }  // namespace skep::coordinator::operations

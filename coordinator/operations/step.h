@@ -43,6 +43,7 @@ struct Done {
   StepState state = StepState::Done;      // Failed or Skipped if the operation can do without it.
   std::string cause{};                    // Of that state, for the event log.
   std::string summary{};                  // If not empty, it becomes Operation::summary.
+  bool drops_later_steps = false;
 };
 /// Write `entries` to the ledger, then call the step again.
 struct Record {
@@ -66,12 +67,17 @@ struct Blocked {
 struct Release {
   std::string cause;
 };
+/// Withdraw the task of the step's node, and continue the step on `node`, which may be the same.
+struct Reassign {
+  NodeId node;
+  std::string cause;
+};
 /// The step cannot succeed. The operation unwinds.
 struct Failed {
   Error error;
 };
 
-using Outcome = std::variant<Done, Record, Wait, Perform, Blocked, Release, Failed>;
+using Outcome = std::variant<Done, Record, Wait, Perform, Blocked, Release, Reassign, Failed>;
 
 // The steps. Each is documented at its definition in steps/.
 #define STEP(kind, function, title, reversibility) Outcome function(const StepInput& input);

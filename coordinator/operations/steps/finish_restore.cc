@@ -8,6 +8,7 @@
 #include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"
+#include "coordinator/operations/steps/any_member.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/bringup/gate_join.h"
@@ -93,6 +94,7 @@ Outcome start_restored(const StepInput& input) {
 /// The backup has the users and passwords of its time. Clients already connect, so this does not
 /// wait for the other members.
 Outcome reapply_accounts(const StepInput& input) {
+  if (auto reassigned = reassign_if_lost(input)) return *std::move(reassigned);
   if (input.node == nullptr) return Done{};
   if (auto stopped = await_restart_after_down(input)) return *std::move(stopped);
   if (!accepts_queries(*input.node, input.state.get(fact::kStateUuid))) {

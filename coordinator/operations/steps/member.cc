@@ -110,7 +110,7 @@ Outcome reserve_node(const StepInput& input) {
     if (auto stall = find_stall(input, node); stall && (!worst || stall->code == Code::Refused))
       worst = std::move(stall);
   }
-  if (worst) return Blocked{*std::move(worst)};
+  if (worst) return block_or_end_rollback(input, *std::move(worst));
   if (!all_serving || !has_waited_too_long(input)) return Wait{obstacle};
   return Blocked{cannot_be_spared(input, obstacle)};
 }

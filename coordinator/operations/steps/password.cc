@@ -1,5 +1,6 @@
 // The step that rotates a password. See pki/account_store.h for how passwords are stored.
 
+#include "coordinator/operations/steps/any_member.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
 
@@ -13,6 +14,7 @@ constexpr Duration kSetPasswordTimeout{300'000};
 /// Switches to the new version first. From then on `skep credentials` prints no password until a
 /// member has confirmed the new one, and any later `skep up` completes the change.
 Outcome set_password(const StepInput& input) {
+  if (auto reassigned = reassign_if_lost(input)) return *std::move(reassigned);
   if (input.node == nullptr) return Failed{unknown_node_error(input.name)};
   if (auto waiting = await_serving(input)) return *std::move(waiting);
   const auto& params = std::get<RotatePasswordParams>(input.operation.params);

@@ -113,8 +113,14 @@ Outcome apply_online(const StepInput& input) {
                   kApplyStepTimeout);
 }
 
-/// A member that is not running will read the restored values from its configuration file.
+/// A member that is not running will read the restored values from its configuration file. One that
+/// is unreachable may be running, so the ledger must keep saying that it has the new ones.
 Outcome restore_online(const StepInput& input) {
+  if (input.node != nullptr && input.node->phase != Phase::Online) {
+    if (auto stall = find_stall(input, *input.node))
+      return block_or_end_rollback(input, *std::move(stall));
+    return Wait{describe_node(*input.node)};
+  }
   Outcome outcome = apply_online(input);
   if (!std::holds_alternative<Failed>(outcome)) return outcome;
   const NodeState& node = *input.node;

@@ -123,6 +123,20 @@ std::optional<Outcome> await_restart_after_down(const StepInput& input) {
   return Blocked{require_running_cluster(input).error()};
 }
 
+Outcome block_or_end_rollback(const StepInput& input, Error obstacle) {
+  const bool is_rollback =
+      input.operation.failure && std::holds_alternative<ReconfigureParams>(input.operation.params);
+  const bool is_abort = input.request.options<OperateRequest>().abort_operation.has_value();
+  if (!is_rollback || !is_abort || obstacle.reason != Reason::NodeUnreachable)
+    return Blocked{std::move(obstacle)};
+  return Done{.state = StepState::Skipped,
+              .cause = obstacle.message,
+              .summary = obstacle.message +
+                         ", so some members keep the new settings. Once it is back or replaced, "
+                         "`skep up` gives all members those of skep.yaml",
+              .drops_later_steps = true};
+}
+
 OtherNodes check_other_nodes(const StepInput& input) {
   OtherNodes others;
   for (const NodeState& node : input.fleet.nodes) {

@@ -30,6 +30,10 @@ std::optional<Outcome> await_serving(const StepInput& input);
 /// command starts its nodes again, and Blocked if it does not. Only for the steps of a restore.
 std::optional<Outcome> await_restart_after_down(const StepInput& input);
 
+/// Returns Blocked, unless a lost node is holding up the rollback of settings and this command is
+/// an abort. That ends the operation: the ledger has each node's settings, so `skep up` can finish.
+Outcome block_or_end_rollback(const StepInput& input, Error obstacle);
+
 /// Describes the nodes, other than the step's own, that are not serving.
 struct OtherNodes {
   const NodeState* coming_up = nullptr;  // One that is making progress.

@@ -69,10 +69,11 @@ void BringUp::start_core(const Request& request) {
 
 View BringUp::run(Request request, Duration limit) {
   writes_ = 0;
+  killed_ = false;
   start_core(request);
   bool alive = dispatch(Started{});
   const Tick started = now_.tick;
-  while (now_.tick - started < limit) {
+  while (!killed_ && now_.tick - started < limit) {
     if (!alive) {
       crash_after_write_ = 0;
       ++restarts_;
@@ -163,7 +164,8 @@ bool BringUp::execute(const Action& action) {
   if (const auto* call = std::get_if<Save>(&action)) {
     const auto written = write(*ledger_, call->entries);
     (void)written;
-    return ++writes_ != crash_after_write_;
+    killed_ = kills_after_write && kills_after_write();
+    return ++writes_ != crash_after_write_ && !killed_;
   }
   if (const auto* call = std::get_if<LogEvent>(&action)) {
     const auto recorded = ledger_->record(call->event);

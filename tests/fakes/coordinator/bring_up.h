@@ -42,6 +42,8 @@ class BringUp {
   std::function<void(Duration)> on_step;
   /// Crashes the coordinator after this many ledger writes of the next run(), and restarts it.
   void crash_after_write(std::uint64_t write) { crash_after_write_ = write; }
+  /// Called after each ledger write. If it returns true, the coordinator is killed and run() ends.
+  std::function<bool()> kills_after_write;
 
   fakes::FakeAgent& agent(int number) { return agent(node(number)); }
   /// Returns the agent of any machine, which need not exist yet. Valid until it is destroyed.
@@ -87,6 +89,7 @@ class BringUp {
   std::vector<ScheduledEvent> scheduled_;
   Now now_;
   bool listening_ = false;
+  bool killed_ = false;
   std::uint64_t writes_ = 0;  // In this run.
   std::uint64_t crash_after_write_ = 0;
   std::uint64_t restarts_ = 0;
