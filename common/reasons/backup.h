@@ -15,6 +15,7 @@ REASON(NoBackupNode)  // No node is able to run a backup job.
 REASON(RepositoryNotFound)  // The location contains no repository.
 REASON(RepositoryNotMounted)  // A repository path is not on a file system of its own.
 REASON(RepositoryUnreachable)  // The repository's server does not answer.
+REASON(RepositoryStalled)  // restic made no progress, and reported no error.
 REASON(RepositoryUntrusted)  // The server's certificate or SSH host key is not the expected one.
 REASON(RepositoryAccessDenied)  // The server or file system rejects the login or the request.
 REASON(RepositoryPasswordWrong)  // The password does not decrypt the repository.
@@ -27,6 +28,8 @@ REASON(RepositoryOfOtherCluster)  // A cluster with another name owns the reposi
 REASON(RepositoryAwaitsRestore)  // An earlier cluster with the same name owns the repository.
 REASON(RepositoryTakenOver)  // A cluster that was restored from the repository now owns it.
 REASON(RepositoryFailed)  // restic failed, and no more specific reason is known.
+REASON(PruneOverdue)  // The coordinator has not pruned the repository for two days.
+REASON(PruneLoginOnNode)  // The login that may delete backups would be on a node.
 REASON(SshClientMissing)  // An SFTP repository needs the ssh program.
 REASON(RecoveryKeyInvalid)  // The file is not a recovery key.
 REASON(RecoveryKeyMismatch)  // No state in the repository is sealed to this recovery key.
@@ -46,10 +49,12 @@ REASON(LastBackupUnusable)  // The newest backup has failed its verification.
 REASON(BinlogArchiveDamaged)  // Archived binlogs could not be read back.
 REASON(BinlogArchiveLagging)  // Commits have been waiting for minutes to be archived.
 REASON(BackupServiceDown)  // skep-backup.service is not running on a data member.
+REASON(BackupServiceStalled)  // The backup service runs, but its work makes no progress.
 REASON(BackupNodeUnknown)  // The table that names the backup node cannot be read or written.
 REASON(BackupJobNotFound)  // The node has no job with this ID.
 REASON(BackupJobCanceled)  // The job was canceled before it finished.
 REASON(BackupJobInterrupted)  // The job's process was killed, or its service or machine restarted.
+REASON(BackupJobStalled)  // The job was ended because it made no progress.
 REASON(BackupJobFailed)  // Work of the backup service failed, and no more specific reason is known.
 REASON(BackupQueueFull)  // Too many jobs are waiting on the node.
 

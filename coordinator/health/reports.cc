@@ -91,21 +91,23 @@ void check_reports(const NodeState& node, Conditions& conditions) {
 
 void check_backup_reports(const PolicyInput& input, Conditions& conditions) {
   if (!input.config.backup.enabled || current_node_operation(input.state) != nullptr) return;
-  bool expected = false;
+  NodeId expected;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || !node.health || node.arbitrator) continue;
     const auto& status = node.health->backup;
     if (status && (status->is_backup_node || !status->problems.empty())) return;
     if (serving_time(*node.health) >= kMaxReportAge && !is_paused(input.state, node.name))
-      expected = true;
+      expected = node.name;
   }
-  if (!expected) return;
+  if (expected.empty()) return;
   // The role is vacant for a moment whenever it moves.
   Condition& condition = conditions.warn(
       Reason::ReportMissing, "no node reports that it is making the backups", kMaxReportAge);
   condition.subject = "backup";
-  condition.explanation = {.cause = "Backups may not be made, and binlogs not archived.",
-                           .fix = {"skep up  # starts the backup services", "skep backup list"}};
+  condition.explanation = {
+      .cause = "Backups may not be made, and binlogs not archived.",
+      .fix = {"skep logs " + expected.value + " --container backup",
+              "skep ssh " + expected.value + " -- systemctl restart skep-backup"}};
 }
 
 }  // namespace skep::coordinator

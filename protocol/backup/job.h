@@ -10,6 +10,7 @@
 
 #include "common/result.h"
 #include "protocol/backup/list.h"
+#include "protocol/backup/repair.h"
 #include "protocol/backup/target.h"
 #include "protocol/encoding/enum_names.h"
 #include "protocol/spec/galera.h"
@@ -26,10 +27,12 @@ enum class BackupJobKind : std::uint8_t {
   Extract,  // Restores one database into the live cluster, under a new name.
   Replay,   // Restores a backup into a scratch container, and rolls it forward to the next one.
   Read,     // Reads a part of the binlog archive back.
+  Repair,   // Removes what blocks the repository. It does not wait for other jobs.
 };
 
-constexpr EnumNames<9> enum_names(BackupJobKind) {
-  return {"create", "verify", "prune", "merge", "flush", "stage", "extract", "replay", "read"};
+constexpr EnumNames<10> enum_names(BackupJobKind) {
+  return {"create", "verify",  "prune",  "merge", "flush",
+          "stage",  "extract", "replay", "read",  "repair"};
 }
 
 struct BackupJobRequest {
@@ -50,6 +53,7 @@ struct BackupJobRequest {
   /// job does nothing but remove or accept these.
   std::vector<std::string> remove{};
   std::vector<std::string> accept{};
+  RepositoryRepairRequest repair{};
   bool operator==(const BackupJobRequest&) const = default;
 };
 
@@ -64,6 +68,7 @@ void fields(Is<BackupJobRequest> auto& m, auto&& f) {
   f("dry_run", m.dry_run);
   f("remove", m.remove);
   f("accept", m.accept);
+  f("repair", m.repair);
   f("starts_archive", m.starts_archive);
   f("checks_tables", m.checks_tables);
   f("after_damage", m.after_damage);
@@ -113,6 +118,7 @@ struct BackupJobResult {
   std::uint64_t transactions = 0;  // The number replayed.
   ClusterId owner{};               // The cluster that owns the repository.
   PruneReport pruned{};
+  RepositoryRepairReport repaired{};
   std::vector<BackupJobPhase> phases{};  // Measured from the job's progress reports.
   std::vector<std::string> notes{};      // For display.
   bool operator==(const BackupJobResult&) const = default;
@@ -131,6 +137,7 @@ void fields(Is<BackupJobResult> auto& m, auto&& f) {
   f("transactions", m.transactions);
   f("owner", m.owner);
   f("pruned", m.pruned);
+  f("repaired", m.repaired);
   f("phases", m.phases);
   f("notes", m.notes);
 }

@@ -23,6 +23,7 @@ void fields(Is<BackupSettings> auto& m, auto&& f) {
   f("server", m.server);
   f("standby", m.standby);
   f("members", m.members);
+  f("on_coordinator", m.on_coordinator);
   f("proxy_environment", m.proxy_environment);
   f("user", m.user);
   f("paths", m.paths);

@@ -39,6 +39,9 @@ struct BackupSettings {
   ServerSettings server{};    // What the member runs with.
   std::uint32_t members = 1;  // The number of data members in the cluster.
   bool standby = false;       // The node is drained or paused, or its rows differ from the others'.
+  /// The job runs on the coordinator's computer. `paths.spool`, if set, is then a directory that
+  /// lasts, and that no node can read or write.
+  bool on_coordinator = false;
   std::map<std::string, Secret> proxy_environment{};  // http_proxy, https_proxy and no_proxy.
   std::optional<std::uint32_t> user{};  // restic's uid and gid. Unset on the operator's computer.
   BackupPaths paths{};

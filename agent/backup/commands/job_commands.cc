@@ -2,8 +2,10 @@
 #include <thread>
 
 #include "agent/backup/commands/commands.h"
+#include "agent/backup/commands/watchdog.h"
 #include "agent/backup/jobs/run_job.h"
 #include "agent/backup/plan/restic_setup.h"
+#include "agent/backup/repository/leftover_locks.h"
 #include "agent/backup/repository/restic_repository.h"
 #include "agent/backup/repository/retrying_repository.h"
 #include "agent/backup/service/job_spool.h"
@@ -24,6 +26,8 @@ constexpr Duration kFollowRepeatInterval{5'000};
 constexpr Duration kServiceStartTimeout{15'000};
 constexpr Duration kJobProgressInterval{500};
 constexpr std::size_t kMaxJobPhases = 32;
+/// mariadb-backup keeps reading the redo log while it waits for a lock, so it never looks idle.
+constexpr Duration kMaxTimeWithoutStream = std::chrono::minutes(30);
 
 Result<void> await_service(const protocol::BackupSettings& settings) {
   for (Duration waited{0}; !is_service_alive(settings.paths); waited += kFollowInterval) {
@@ -48,14 +52,27 @@ ResticCache cache_for(protocol::BackupJobKind kind) {
 /// Prints a job's progress at a limited rate, and times its phases. Thread-safe.
 class ProgressPrinter {
  public:
-  void report(std::string_view phase, Bytes done, Bytes total) {
+  /// Returns whether the progress differs from the last one.
+  bool report(std::string_view phase, Bytes done, Bytes total) {
     const std::lock_guard lock(mutex_);
     const Tick now = update_elapsed();
-    const bool is_new = phases_.empty() || phases_.back().name != phase;
+    const bool is_new = current_.phase != phase;
+    const bool has_changed = is_new || current_.done != done;
+    current_ = {std::string(phase), done, total};
     if (is_new && phases_.size() < kMaxJobPhases) phases_.push_back({std::string(phase)});
-    if (!is_new && now < printed_at_ + kJobProgressInterval) return;
-    printed_at_ = now;
-    (void)print_json(encode_json(BackupJobStatus{.progress = {std::string(phase), done, total}}));
+    if (is_new || now >= printed_at_ + kJobProgressInterval) print(now);
+    return has_changed;
+  }
+
+  /// Shows the service that the job's process is not frozen.
+  void repeat() {
+    const std::lock_guard lock(mutex_);
+    print(SystemClock().now().tick);
+  }
+
+  std::string phase() {
+    const std::lock_guard lock(mutex_);
+    return current_.phase;
   }
 
   std::vector<protocol::BackupJobPhase> phases() {
@@ -65,6 +82,11 @@ class ProgressPrinter {
   }
 
  private:
+  void print(Tick now) {
+    printed_at_ = now;
+    (void)print_json(encode_json(BackupJobStatus{.progress = current_}));
+  }
+
   Tick update_elapsed() {
     const Tick now = SystemClock().now().tick;
     if (!phases_.empty()) phases_.back().elapsed += now - updated_at_;
@@ -73,10 +95,42 @@ class ProgressPrinter {
   }
 
   std::mutex mutex_;
+  protocol::BackupJobProgress current_{"starting"};
   std::vector<protocol::BackupJobPhase> phases_;
   Tick updated_at_{};
   Tick printed_at_{};
 };
+
+Result<protocol::BackupJobResult> run_watched_job(const protocol::BackupSettings& settings,
+                                                  const BackupJobRequest& request,
+                                                  ProgressPrinter& progress) {
+  const bool is_create = request.kind == protocol::BackupJobKind::Create;
+  Watchdog watchdog(
+      {.has_containers = !settings.on_coordinator && !runs_beside_others(request.kind),
+       .max_unreported = is_create ? std::optional(kMaxTimeWithoutStream) : std::nullopt,
+       .on_alive = [&] { progress.repeat(); },
+       .on_stall = [&](const std::string& seen) { exit_as_stalled(progress.phase(), seen); }});
+  const bool is_long = copies_backup(request.kind);
+  ASSIGN_OR_RETURN(const auto repository,
+                   open_repository(settings, is_long ? kLongOutageLimit : Duration{},
+                                   cache_for(request.kind), [&] { watchdog.note_progress(); }));
+  const SystemClock clock;
+  RetryingRepository retrying(*repository, clock, [&](Duration time) {
+    watchdog.note_progress();
+    std::this_thread::sleep_for(time);
+  });
+  const auto report = [&](std::string_view phase, Bytes done, Bytes total) {
+    const bool has_changed = progress.report(phase, done, total);
+    if (has_changed || !is_create) watchdog.note_progress();
+  };
+  auto result = run_job({.settings = settings,
+                         .request = request,
+                         .repository = is_long ? retrying : *repository,
+                         .progress = report});
+  // On a node, the service does this.
+  if (settings.on_coordinator) remove_leftover_locks(make_restic_setup(settings));
+  return result;
+}
 
 }  // namespace
 
@@ -111,19 +165,8 @@ Result<void> cancel_command(const Invocation& invocation) {
 
 Result<void> run_job_command(const Invocation& invocation) {
   ASSIGN_OR_RETURN(const auto request, decode_json_text<BackupJobRequest>(invocation.input));
-  const bool is_long = copies_backup(request.kind);
-  ASSIGN_OR_RETURN(const auto repository,
-                   open_repository(invocation.settings, is_long ? kLongOutageLimit : Duration{},
-                                   cache_for(request.kind)));
-  const SystemClock clock;
-  RetryingRepository retrying(*repository, clock,
-                              [](Duration time) { std::this_thread::sleep_for(time); });
   ProgressPrinter progress;
-  ASSIGN_OR_RETURN(auto result,
-                   run_job({.settings = invocation.settings,
-                            .request = request,
-                            .repository = is_long ? retrying : *repository,
-                            .progress = std::bind_front(&ProgressPrinter::report, &progress)}));
+  ASSIGN_OR_RETURN(auto result, run_watched_job(invocation.settings, request, progress));
   result.phases = progress.phases();
   return print_json(encode_json(BackupJobStatus{.result = result}));
 }

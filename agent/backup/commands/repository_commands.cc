@@ -2,6 +2,7 @@
 #include "agent/backup/archive/read_back.h"
 #include "agent/backup/archive/resolve.h"
 #include "agent/backup/commands/commands.h"
+#include "agent/backup/commands/watchdog.h"
 #include "agent/backup/plan/listing.h"
 #include "agent/backup/repository/restic_repository.h"
 #include "agent/backup/repository/state_spool.h"
@@ -12,11 +13,21 @@
 namespace skep::backup {
 namespace {
 
+Result<void> with_repository(const Invocation& invocation,
+                             const std::function<Result<void>(Repository&)>& use) {
+  Watchdog watchdog({.on_stall = std::bind_front(exit_as_stalled, "reading the repository")});
+  ASSIGN_OR_RETURN(const auto repository,
+                   open_repository(invocation.settings, {}, ResticCache::Shared,
+                                   [&] { watchdog.note_progress(); }));
+  return use(*repository);
+}
+
 Result<void> with_catalog(const Invocation& invocation,
                           const std::function<Result<void>(Repository&, const Catalog&)>& use) {
-  ASSIGN_OR_RETURN(const auto repository, open_repository(invocation.settings));
-  const auto catalog = repository->catalog();
-  return catalog ? use(*repository, *catalog) : catalog.error();
+  return with_repository(invocation, [&](Repository& repository) {
+    const auto catalog = repository.catalog();
+    return catalog ? use(repository, *catalog) : catalog.error();
+  });
 }
 
 /// Has the service confirm and record the damage that a command may have met on the way to
@@ -66,11 +77,12 @@ Result<void> put_state_command(const Invocation& invocation) {
 }
 
 Result<void> get_state_command(const Invocation& invocation) {
-  ASSIGN_OR_RETURN(const auto repository, open_repository(invocation.settings));
   const std::string& argument = invocation.argument;
   const auto skip = parse_integer<std::uint64_t>(text_between(argument, ":", "\n")).value_or(0);
-  const auto state = fetch_state(*repository, argument.substr(0, argument.find(':')), skip);
-  return state ? print_json(encode_json(*state)) : state.error();
+  return with_repository(invocation, [&](Repository& repository) {
+    const auto state = fetch_state(repository, argument.substr(0, argument.find(':')), skip);
+    return state ? print_json(encode_json(*state)) : state.error();
+  });
 }
 
 }  // namespace skep::backup

@@ -16,7 +16,8 @@ struct JobContext {
   const protocol::BackupJobRequest& request;
   Repository& repository;
   /// Reports the current phase, such as "downloading". `total` is 0 if it is not known. It is cheap
-  /// and thread-safe. The caller of the job derives BackupJobResult::phases from it.
+  /// and thread-safe. The caller of the job derives BackupJobResult::phases from it. A job that
+  /// neither calls it nor uses CPU time or I/O for minutes is ended: see commands/watchdog.h.
   std::function<void(std::string_view phase, Bytes done, Bytes total)> progress;
 };
 

@@ -50,13 +50,16 @@ constexpr const char* kShowMembership =
     " 'wsrep_local_index')";
 
 /// The limit is above what an intact table can have, so that no row hides another. The sum changes
-/// with each gap, also if several members record the same one.
+/// with each gap, also if several members record the same one. A negative `job_until` is a
+/// heartbeat, which Skep 1.1 takes for a job that has ended.
 constexpr const char* kSelectRoles =
     "SELECT 'holder', node, '', 0, 0, 0 FROM {0} WHERE cluster = {2}"
     " UNION ALL SELECT 'candidate', node, address, no_repository, cannot_archive, standby"
     " FROM {1} WHERE cluster = {2}"
     " UNION ALL SELECT 'job', node, '', 0, 0, 0 FROM {3} WHERE cluster = {2}"
     " AND job_until BETWEEN UNIX_TIMESTAMP() AND UNIX_TIMESTAMP() + 2 * {4}"
+    " UNION ALL SELECT 'heartbeat', node, '', ~job_until, 0, 0 FROM {3} WHERE cluster = {2}"
+    " AND job_until < 0"
     " UNION ALL (SELECT 'archive', '', SUM(CRC32(gap)) OVER (), since, archived, transactions"
     " FROM {3} WHERE cluster = {2} ORDER BY archived DESC LIMIT 1) LIMIT 4096";
 
@@ -74,6 +77,8 @@ void add_roles(const std::vector<SqlRow>& rows, const std::vector<std::string>& 
       };
       view.gap = number(2);
       view.archived = {.since = number(3), .last = number(4), .transactions = number(5)};
+    } else if (row[0] == "heartbeat") {
+      if (node == view.holder) view.heartbeat = parse_integer<std::uint64_t>(row[3]).value_or(0);
     } else if (row[0] == "job") {
       if (node != self && view.find(node) != nullptr) view.has_job_elsewhere = true;
     } else if (address == view.address && node != self) {
@@ -113,6 +118,8 @@ std::vector<std::string> role_statements(RoleChange change, const std::string& c
       for (const NodeId& absent : view.absent) names.push_back(quote_string(absent.value));
       return {remove(kCandidateTable, "node IN (" + join(names, ", ") + ")")};
     }
+    case RoleChange::RemoveHolder:
+      return {remove(kCandidateTable, "node = " + quote_string(view.holder.value))};
     case RoleChange::Withdraw:
       break;
   }
@@ -176,8 +183,9 @@ Result<void> SqlRoleTables::write(RoleChange change, const MemberView& view,
 
 Result<void> SqlRoleTables::publish(const Progress& progress) {
   const std::string cluster = quote_string(state_uuid_);
-  const std::string until =
-      progress.has_job ? fmt::format("UNIX_TIMESTAMP() + {}", kJobLeaseSeconds) : "0";
+  const std::string until = progress.has_job
+                                ? fmt::format("UNIX_TIMESTAMP() + {}", kJobLeaseSeconds)
+                                : "-UNIX_TIMESTAMP()";
   const std::string row = fmt::format("{}, {}, {}, {}, 0, 0, 0", cluster, quote_string(node_.value),
                                       until, progress.gap);
   std::vector statements{fmt::format("INSERT {} ON DUPLICATE KEY UPDATE job_until = {}, gap = {}",

@@ -25,7 +25,8 @@ class RoleTables {
   /// Only the next read() shows whether a RoleChange::Take has won.
   virtual Result<void> write(RoleChange change, const MemberView& view, const Candidate& self) = 0;
 
-  /// Progress::has_job counts only for kJobLease, in case the service dies.
+  /// Progress::has_job counts only for kJobLease, in case the service dies. Without a job, each
+  /// call also changes MemberView::heartbeat.
   virtual Result<void> publish(const Progress& progress) = 0;
 };
 

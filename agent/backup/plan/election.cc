@@ -27,6 +27,15 @@ const Candidate* MemberView::find(const NodeId& node) const {
   return found == candidates.end() ? nullptr : &*found;
 }
 
+bool Election::is_holder_silent(const MemberView& view, Tick now) {
+  const std::pair heartbeat(view.holder, view.heartbeat);
+  // A member that is not Synced may not have applied the latest one.
+  if (std::exchange(heartbeat_, heartbeat) != heartbeat || !view.synced) heartbeat_at_ = now;
+  if (view.heartbeat == 0 || now - heartbeat_at_ < kHeartbeatTimeout) return false;
+  heartbeat_at_ = now;  // If the cause is that all commits wait, so does the removal.
+  return true;
+}
+
 std::optional<RoleChange> Election::next(const MemberView& view, const Candidate& self, bool busy,
                                          Tick now) {
   const Candidate* stored = view.find(self.node);
@@ -49,9 +58,12 @@ std::optional<RoleChange> Election::next(const MemberView& view, const Candidate
     return view.absent.empty() ? std::nullopt : std::optional(RoleChange::RemoveAbsent);
   }
   if (view.find(view.holder) != nullptr) {
-    *this = {};
-    return std::nullopt;
+    vacant_since_.reset();
+    keep_until_ = {};
+    fallbacks_ = 0;
+    return is_holder_silent(view, now) ? std::optional(RoleChange::RemoveHolder) : std::nullopt;
   }
+  heartbeat_ = {};
   if (!vacant_since_) vacant_since_ = now;
   const auto ahead = std::ranges::count_if(view.candidates, [&](const Candidate& other) {
     return std::pair(drawbacks_of(other, view), other.node) < std::pair(own, self.node);

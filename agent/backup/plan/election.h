@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/ids.h"
@@ -43,6 +44,7 @@ struct MemberView {
   bool synced = true;
   bool has_binlog = true;
   bool has_job_elsewhere = false;  // Another candidate is running a job.
+  std::uint64_t heartbeat = 0;     // The holder keeps changing it. 0 if it is too old for that.
   ArchivedRun archived{};
   std::uint64_t gap = 0;               // Changes when a service has recorded a gap.
   bool is_first = false;               // No other data member precedes it in the view.
@@ -67,10 +69,16 @@ enum class RoleChange : std::uint8_t {
   Take,          // Becomes the backup node, unless the holder has changed since the view.
   Resign,        // Leaves the role to a better candidate.
   RemoveAbsent,  // Keeps the others from waiting for members that are still rejoining.
+  RemoveHolder,  // Removes the Candidate of a holder that hangs, which leaves the role vacant.
 };
 
 class Election {
  public:
+  /// The holder publishes its Progress at least this often, unless an upload takes longer.
+  static constexpr Duration kHeartbeatInterval{30'000};
+  /// Above the time after which the holder itself gives up on a restic that hangs.
+  static constexpr Duration kHeartbeatTimeout{90'000};
+
   /// Returns what `self` should write, if anything. A node that is `busy` resigns only to one that
   /// can archive when it cannot.
   ///
@@ -80,6 +88,11 @@ class Election {
                                  Tick now);
 
  private:
+  /// Only this node's monotonic clock counts, so a wrong clock removes no holder.
+  bool is_holder_silent(const MemberView& view, Tick now);
+
+  std::pair<NodeId, std::uint64_t> heartbeat_;
+  Tick heartbeat_at_{};
   std::optional<Tick> vacant_since_;
   Tick keep_until_{};
   std::uint32_t fallbacks_ = 0;  // How often in a row a better candidate did not take the role.

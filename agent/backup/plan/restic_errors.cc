@@ -45,12 +45,24 @@ ReasonCode classify_restic_text(std::string_view text) {
   }
   if (mentions_any(text, {"ciphertext verification", "invalid data returned", "too short", "(416)",
                           "not found in repository", "not found in the index", "already contains",
-                          "index is not complete", "packs from index missing", "readfull(<"}) ||
+                          "index is not complete", "packs from index missing", "readfull(<",
+                          "failed loading snapshot", "decodeindex", "does not match real size",
+                          "pack size does not match", "fatal: unmarshal", "maximum number of keys",
+                          "only supported kdf", "invalid crypto params", "config or key"}) ||
       (mentions_any(text, {"load(<"}) && mentions_missing_file(text))) {
     return RepositoryCorrupted;
   }
   return RepositoryFailed;
 }
+
+/// The rest of such a message can quote the lock, which anyone may have written. A failed request
+/// has a line of its own.
+bool is_about_unreadable_lock(std::string_view text) {
+  return text.starts_with("unable to create lock in backend") ||
+         text.starts_with("invalid lock file");
+}
+
+constexpr const char* kRepairCommand = "skep backup repair";
 
 struct RepositoryProblem {
   Code code;
@@ -71,6 +83,13 @@ RepositoryProblem describe_repository_problem(ReasonCode reason) {
               "the backup repository is unreachable",
               "Its server is down, or the network does not let the connection through.",
               {"Check the server, DNS, firewalls and http_proxy. Backups resume by themselves."}};
+    case Reason::RepositoryStalled:
+      return {Code::Unavailable,
+              "restic hung while it used the backup repository, and was stopped",
+              "A mount or the server does not respond, or the node's system disk is full.",
+              {"Check the repository's mount or server, and `df -h /` on the node. The work is "
+               "retried, on another node if one can do it.",
+               "skep backup list  # shows whether the repository answers again"}};
     case Reason::RepositoryUntrusted:
       return {Code::Refused,
               "the server of the backup repository is not trusted",
@@ -95,28 +114,30 @@ RepositoryProblem describe_repository_problem(ReasonCode reason) {
               {"Add space. Even pruning needs a little.",
                "Lower backup.keep and backup.binlog.keep, then: skep up && skep backup prune"}};
     case Reason::RepositoryCorrupted:
-      return {Code::Corrupt,
-              "the backup repository is corrupted",
-              "One of its files is damaged or missing. New backups could reuse damaged data.",
-              {"Set backup.repository to an empty location and run `skep up`, or repair it:",
-               "restic check --read-data  # names the damaged files and the repair commands"}};
-    case Reason::RepositoryLocked:
       return {
-          Code::Unavailable,
-          "the backup repository is locked",
-          "Pruning cannot overlap with other work on the repository.",
-          {"Retry when that work has ended. The lock of a dead node expires within 20 minutes."}};
+          Code::Corrupt,
+          "the backup repository is corrupted",
+          "One of its files is damaged, missing or forged. New backups could reuse damaged data.",
+          {kRepairCommand}};
+    case Reason::RepositoryLocked:
+      return {Code::Unavailable,
+              "the backup repository is locked",
+              "A prune is running, or a lock is left over, damaged or forged.",
+              {"If a prune or a backup is running, retry when it has ended. Otherwise:",
+               kRepairCommand}};
     case Reason::RepositoryAppendOnly:
       return {Code::Refused,
               "the backup repository does not allow deleting",
               "It is append-only, or the login may not delete.",
-              {"If that is intended, set `backup.append_only: true` and run `skep up`.",
-               "To prune, allow deleting for as long as `skep backup prune` runs."}};
+              {"Set backup.prune in skep.yaml to an address or a login that may delete, and that "
+               "no node has (see `man skep.yaml`).",
+               "Then run `skep up`, and repeat the command."}};
     default:
       return {Code::Unavailable,
               "restic could not use the backup repository",
               "",
-              {"Check the log and the free space of the repository's server and of the node."}};
+              {"Check the log and the free space of the repository's server and of the node.",
+               std::string(kRepairCommand) + "  # if they show nothing"}};
   }
 }
 
@@ -161,20 +182,22 @@ void ResticErrors::add(std::string_view line, Tick now) {
   lines_.push_back(trim(text));
 }
 
-void ResticErrors::add_stall() {
+void ResticErrors::add_stall(std::string evidence) {
   if (give_up_) return;
-  give_up_ = true;
-  lines_.emplace_back("the upload timed out; a full root disk on the node also causes this");
+  give_up_ = stalled_ = true;
+  lines_.push_back(std::move(evidence));
 }
 
 Result<void> ResticErrors::outcome(int exit_status) const {
   if (exit_status == 0 && !skipped_ && !give_up_) return {};
   const std::string text = join(lines_, "\n");
   ReasonCode reason = classify_restic_text(text);
+  if (stalled_ && reason == Reason::RepositoryFailed) reason = Reason::RepositoryStalled;
   if (exit_status == kExitNoRepository || contains(text, "bucket does not exist")) {
     reason = Reason::RepositoryNotFound;
   }
-  if (exit_status == kExitLocked) reason = Reason::RepositoryLocked;
+  if (exit_status == kExitLocked || is_about_unreadable_lock(text))
+    reason = Reason::RepositoryLocked;
   if (exit_status == kExitWrongPassword) reason = Reason::RepositoryPasswordWrong;
   if (contains(text, "failed to load snapshot") && mentions_missing_file(text)) {
     return Error{Code::NotFound,

@@ -29,8 +29,8 @@ class ResticErrors {
 
   void add(std::string_view line, Tick now);
 
-  /// Records that an upload hangs.
-  void add_stall();
+  /// Records that restic hangs, and how.
+  void add_stall(std::string evidence);
 
   /// Returns true if restic should be stopped. Left alone, it retries any error for 15 minutes.
   bool should_give_up() const { return give_up_; }
@@ -45,6 +45,7 @@ class ResticErrors {
   Duration outage_limit_;
   std::optional<Tick> failing_since_;
   bool give_up_ = false;
+  bool stalled_ = false;
   bool skipped_ = false;
   std::vector<std::string> lines_;  // The last few.
 };

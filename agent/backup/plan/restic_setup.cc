@@ -63,6 +63,12 @@ void add_sftp_access(ResticSetup& setup, const RepositoryAccess& access) {
       key, known_hosts, std::max<std::int64_t>(3, setup.outage_limit / std::chrono::seconds(5))));
 }
 
+std::string many_connections_option(const std::string& location) {
+  const std::string backend =
+      location.starts_with('/') ? "local" : location.substr(0, location.find(':'));
+  return "--option=" + backend + ".connections=32";
+}
+
 MountEntry mount_containing(const std::vector<MountEntry>& mounts, const std::string& path) {
   MountEntry best{.target = "/"};
   for (const MountEntry& mount : mounts) {
@@ -86,6 +92,7 @@ ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration
       .environment = {std::string("PATH=") + kResticSearchPath, "TZ=UTC", "GODEBUG=netdns=go"},
       .user = settings.user,
       .cache = settings.paths.cache,
+      .many_connections = many_connections_option(access.location),
       .outage_limit = outage_limit};
   setup.argv.push_back("--repository-file=" + add_restic_file(setup, location_with_login(access)));
   setup.argv.push_back("--password-file=" + add_restic_file(setup, access.password.reveal()));
@@ -104,12 +111,6 @@ ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration
     setup.environment.push_back("TMPDIR=" + setup.cache);
   }
   return setup;
-}
-
-std::string many_connections_option(const std::string& location) {
-  const std::string backend =
-      location.starts_with('/') ? "local" : location.substr(0, location.find(':'));
-  return "--option=" + backend + ".connections=32";
 }
 
 Result<void> check_own_mount(const std::string& path, const std::string& data_path,

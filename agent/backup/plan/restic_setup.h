@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,7 +33,16 @@ struct ResticSetup {
   std::vector<Secret> files;             // Numbered from kFirstFile.
   std::optional<std::uint32_t> user;     // The uid and gid. Unset on the operator's computer.
   std::string cache;                     // The directory for the cache and temporary files, if any.
+  /// The option that lets a command read many files at once. Each snapshot and each index is a
+  /// small file, so a distant repository would otherwise deliver only a hundred a second.
+  std::string many_connections;
   Duration outage_limit{};  // Replaces the usual limits on failing and hanging requests.
+  /// Called on another thread, again and again, while restic works or waits for the repository.
+  /// restic's own limits then apply, so the caller's need not.
+  std::function<void()> on_busy{};
+  /// Sees each line of restic's standard error, and returns true if that is no sign of a failure.
+  std::function<bool(std::string_view)> accepts_error{};
+  std::string directory{};  // An empty one in which restic runs, if it writes files there.
 };
 
 /// restic does not read a file again that it has in its cache, and so does not notice its loss.
@@ -44,10 +54,6 @@ inline constexpr const char* kEmptyCacheName = "trial";
 
 ResticSetup make_restic_setup(const protocol::BackupSettings& settings, Duration outage_limit = {},
                               ResticCache cache = ResticCache::Shared);
-
-/// Returns the option that lets a command read many files at once. Each snapshot and each index is
-/// a small file, so a distant repository would otherwise deliver only a hundred a second.
-std::string many_connections_option(const std::string& location);
 
 /// Fails with Reason::RepositoryNotMounted if `path` is on the root file system or on that of
 /// `data_path`. Otherwise a share that failed to mount would be replaced by a local repository.

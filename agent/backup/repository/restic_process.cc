@@ -20,57 +20,29 @@
 
 #include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/repository/pipe_io.h"
+#include "agent/backup/repository/process_usage.h"
 #include "common/bounded_output.h"
 #include "common/check.h"
 #include "common/descriptor.h"
-#include "common/files.h"
 #include "common/spawn.h"
-#include "common/strings.h"
 #include "common/time.h"
 
 namespace skep::backup {
 namespace {
 
-// Notices an upload that hangs without printing an error.
-//
-// That happens on a dead network mount, and when restic cannot write its temporary files: it then
-// waits for the end of the content, which it has stopped reading.
+/// restic can hang without printing an error: on a dead network mount, and when it cannot write
+/// its temporary files. The limit is above the 35 s for which it retries a lock that it cannot
+/// read.
+constexpr Duration kResticStallTime{45'000};
 
-class StallDetector {
- public:
-  /// `content` is the read end of the upload's pipe. If it is not open, nothing counts as a stall.
-  StallDetector(pid_t restic, Descriptor content, Duration limit, Tick now)
-      : restic_(restic), content_(std::move(content)), limit_(limit), progress_at_(now) {}
-
-  /// Returns true if restic has neither done I/O nor waited for content for `limit`.
-  bool is_stalled(Tick now);
-
- private:
-  pid_t restic_;
-  Descriptor content_;
-  Duration limit_;
-  Tick progress_at_;
-  std::uint64_t bytes_read_ = 0;
-};
-
-constexpr Duration kUploadStallLimit{25'000};
-/// Even an idle Go program reads a few bytes. To send a pack file, restic has to read it.
-constexpr Bytes kMinUploadProgress = kib(16);
-
-bool StallDetector::is_stalled(Tick now) {
-  if (!content_.is_open()) return false;
-  const auto counters = read_file("/proc/" + std::to_string(restic_) + "/io").value_or("");
-  const auto bytes =
-      parse_integer<std::uint64_t>(text_between(counters.value_or(""), "rchar: ", "\n"));
-  pollfd pending{.fd = content_.get(), .events = POLLIN, .revents = 0};
-  if (!bytes || *bytes >= bytes_read_ + kMinUploadProgress.count || ::poll(&pending, 1, 0) == 0) {
-    bytes_read_ = bytes.value_or(0);
-    progress_at_ = now;
-  }
-  return now - progress_at_ >= limit_;
+StallLimits restic_stall_limits(const ResticSetup& setup) {
+  const Duration time = std::max(kResticStallTime, setup.outage_limit);
+  // An idle Go program still collects garbage, and reads a few bytes.
+  return {.time = time, .cpu = time / 200, .io = kib(16)};
 }
 
 constexpr Duration kUnlockGracePeriod{5'000};
+constexpr Duration kResticProgressInterval{1'000};
 constexpr int kInterruptCheckMs = 100;
 
 Result<Descriptor> make_memory_file(const Secret& content, std::optional<std::uint32_t> user) {
@@ -89,10 +61,25 @@ std::vector<char*> null_terminated(std::vector<std::string>& texts) {
   return pointers;
 }
 
+/// Changes to a directory in which "fd" has the descriptors of this process. Async-signal-safe.
+bool enter_directory(const std::string& directory) {
+  if (directory.empty()) return ::chdir("/proc/self") == 0;
+  // A link to /proc/self would lead restic's ssh to its own descriptors.
+  constexpr std::string_view kProc = "/proc/";
+  constexpr std::string_view kDescriptors = "/fd";
+  constexpr std::size_t kMaxPidDigits = 10;
+  std::array<char, 32> target{};
+  char* const pid = std::ranges::copy(kProc, target.data()).out;
+  const ssize_t digits = ::readlink("/proc/self", pid, kMaxPidDigits);
+  if (digits < 0) return false;
+  std::ranges::copy(kDescriptors, pid + digits);
+  return ::chdir(directory.c_str()) == 0 && ::symlink(target.data(), "fd") == 0;
+}
+
 /// Gives each of `descriptors` its index as its number. Runs between fork() and exec in a threaded
 /// program, so it must be async-signal-safe.
-bool prepare_restic_child(std::vector<int>& descriptors, std::optional<std::uint32_t> user,
-                          pid_t parent) {
+bool prepare_restic_child(std::vector<int>& descriptors, const ResticSetup& setup, pid_t parent) {
+  const auto user = setup.user;
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
@@ -106,7 +93,7 @@ bool prepare_restic_child(std::vector<int>& descriptors, std::optional<std::uint
   for (const int source : descriptors) {
     if (::dup2(source, number++) < 0) return false;
   }
-  if (::setsid() < 0 || ::chdir("/proc/self") != 0) return false;
+  if (::setsid() < 0 || !enter_directory(setup.directory)) return false;
   if (user && (::setgroups(0, nullptr) != 0 || ::setgid(*user) != 0 || ::setuid(*user) != 0)) {
     return false;
   }
@@ -152,11 +139,10 @@ Result<std::unique_ptr<ResticProcess>> ResticProcess::start(
   const pid_t child = ::fork();
   if (child < 0) return errno_error("cannot start restic");
   if (child > 0) {
-    Descriptor content(streams.content < 0 ? -1 : ::fcntl(streams.content, F_DUPFD_CLOEXEC, 0));
-    return std::make_unique<ResticProcess>(child, std::move(errors.read), std::move(content),
-                                           setup.outage_limit);
+    return std::make_unique<ResticProcess>(setup, child, std::move(errors.read),
+                                           std::move(streams.waits_for_caller));
   }
-  if (prepare_restic_child(descriptors, setup.user, parent)) {
+  if (prepare_restic_child(descriptors, setup, parent)) {
     ::execve(argv[0], argv.data(), environment.data());
   }
   constexpr std::string_view kFailure = "cannot execute restic from Skep's bundle\n";
@@ -164,29 +150,46 @@ Result<std::unique_ptr<ResticProcess>> ResticProcess::start(
   ::_exit(127);
 }
 
-ResticProcess::ResticProcess(pid_t pid, Descriptor errors, Descriptor content,
-                             Duration outage_limit)
-    : errors_(std::move(errors)),
-      content_(std::move(content)),
-      outage_limit_(outage_limit),
+ResticProcess::ResticProcess(const ResticSetup& setup, pid_t pid, Descriptor errors,
+                             std::function<bool()> waits_for_caller)
+    : setup_(setup),
+      errors_(std::move(errors)),
+      waits_for_caller_(std::move(waits_for_caller)),
       outcome_(std::async(std::launch::async, [this, pid] { return supervise(pid); })) {}
 
 Result<void> ResticProcess::supervise(pid_t pid) {
   const SystemClock clock;
-  ResticErrors errors(clock.now().tick, outage_limit_);
-  StallDetector stalls(pid, std::move(content_), std::max(kUploadStallLimit, outage_limit_),
-                       clock.now().tick);
+  ResticErrors errors(clock.now().tick, setup_.outage_limit);
+  StallDetector stalls(restic_stall_limits(setup_), clock.now().tick);
+  const auto check_progress = [&](Tick now) {
+    if (waits_for_caller_()) {
+      stalls.note_progress(now);
+    } else if (setup_.on_busy) {
+      setup_.on_busy();
+    }
+    auto usage = read_process_usage(std::to_string(pid));
+    if (!usage) return;
+    usage->name = "restic";  // The kernel has the name of the bundle's loader.
+    if (const auto stall = stalls.observe({*usage}, now)) errors.add_stall(*stall);
+  };
   LineSplitter lines;
-  const auto add_line = [&](std::string_view line) { errors.add(line, clock.now().tick); };
+  const auto add_line = [&](std::string_view line) {
+    if (!setup_.accepts_error || !setup_.accepts_error(line)) errors.add(line, clock.now().tick);
+  };
   std::optional<Tick> kill_at;
   std::array<char, 4096> buffer{};
-  while (true) {
-    if (stalls.is_stalled(clock.now().tick)) errors.add_stall();
+  for (Tick check_at{};;) {
+    const Tick now = clock.now().tick;
+    if (!kill_at && now >= check_at) {
+      check_at = now + kResticProgressInterval;
+      check_progress(now);
+    }
     if (!kill_at && (interrupted_ || errors.should_give_up())) {
       ::kill(-pid, SIGINT);
-      kill_at = clock.now().tick + kUnlockGracePeriod;
+      ::kill(-pid, SIGCONT);  // A stopped process could not remove its lock.
+      kill_at = now + kUnlockGracePeriod;
     }
-    if (kill_at && clock.now().tick >= *kill_at) ::kill(pid, SIGKILL);
+    if (killed_ || (kill_at && now >= *kill_at)) ::kill(pid, SIGKILL);
     pollfd readable{.fd = errors_.get(), .events = POLLIN, .revents = 0};
     if (::poll(&readable, 1, kInterruptCheckMs) <= 0) continue;
     const ssize_t count = ::read(errors_.get(), buffer.data(), buffer.size());

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/backup/plan/listing.h"
+#include "agent/backup/plan/restic_reports.h"
 #include "agent/backup/plan/retention.h"
 #include "agent/backup/plan/summary.h"
 #include "common/reasons/backup.h"
@@ -132,6 +133,15 @@ void BackupNode::add_status(protocol::BackupStatus& status) const {
     status.archive_lag = std::max(Duration{0}, clock_.now().utc - complete_until);
   }
   std::ranges::copy(scheduler_.problems(), std::back_inserter(status.problems));
+  if (catalog_.unreadable.empty()) return;
+  // All other work goes on with the records that can be read.
+  const Error error = unreadable_snapshots_error(catalog_.unreadable);
+  status.problems.push_back({.activity = BackupActivity::Prune,
+                             .since = clock_.now().utc,
+                             .failures = 2,
+                             .reason = error.reason,
+                             .message = error.message,
+                             .explanation = error.explanation});
 }
 
 }  // namespace skep::backup

@@ -24,7 +24,7 @@ bool depends_on_node(ReasonCode reason) {
   using namespace Reason;
   return reason == RepositoryUnreachable || reason == RepositoryNotMounted ||
          reason == RepositoryUntrusted || reason == RepositoryAccessDenied ||
-         reason == RepositoryFailed;
+         reason == RepositoryFailed || reason == RepositoryStalled;
 }
 
 Error table_error(const NodeId& node, const Error& cause) {
@@ -52,6 +52,7 @@ void Candidacy::step(bool busy) {
   table_problems_.record(BackupActivity::Service,
                          settled ? Result<void>{} : table_error(settings_.node, settled.error()),
                          clock_.now());
+  publish_heartbeat();
   // Archiving needs only files, so it continues while the member does not answer.
   if (backup_node_) backup_node_->archive(*view_);
   if (!self().no_repository) {
@@ -89,6 +90,18 @@ void Candidacy::publish_progress(bool busy) {
   if (backup_node_) backup_node_->start_next_run();
   progress_ = progress;
   progress_published_at_ = clock_.now().tick;
+  if (backup_node_) heartbeat_at_ = progress_published_at_;
+}
+
+/// It comes before the work with the repository, so that even a new holder has one to fall silent.
+/// On a busy cluster, publish_progress() gets there first.
+void Candidacy::publish_heartbeat() {
+  if (!backup_node_) return heartbeat_at_.reset();
+  const Tick now = clock_.now().tick;
+  if (view_->table_error || (heartbeat_at_ && now - *heartbeat_at_ < Election::kHeartbeatInterval))
+    return;
+  heartbeat_at_ = now;
+  (void)tables_.publish({.gap = progress_.gap});
 }
 
 Result<bool> Candidacy::update_role(bool busy) {

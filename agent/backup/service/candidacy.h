@@ -41,6 +41,7 @@ class Candidacy {
   void reassess_drawbacks();
   void look_for_missing_write();
   void publish_progress(bool busy);
+  void publish_heartbeat();
 
   const protocol::BackupSettings& settings_;
   RoleTables& tables_;
@@ -59,6 +60,7 @@ class Candidacy {
   std::uint64_t gap_ = 0;
   Progress progress_;  // What was last published.
   Tick progress_published_at_{};
+  std::optional<Tick> heartbeat_at_;  // Set while the node has the role.
   /// Reported while the repository is out of reach, because the successor may never have read it.
   std::optional<protocol::RepositorySummary> last_summary_;
 };

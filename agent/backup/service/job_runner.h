@@ -18,12 +18,15 @@ struct FinishedJob {
   Result<void> outcome;
 };
 
-/// Jobs run one at a time in the order of their arrival, except that a flush waits only for other
-/// flushes. A job that was running when the service ended fails with Reason::BackupJobInterrupted.
-/// Not thread-safe.
+/// Jobs run one at a time in the order of their arrival, except for runs_beside_others(). A job
+/// that was running when the service ended fails with Reason::BackupJobInterrupted. Not
+/// thread-safe.
 class JobRunner {
  public:
-  explicit JobRunner(JobSpool spool) : spool_(std::move(spool)) {}
+  /// A job prints a line every few seconds, and ends itself if it makes no progress. One that
+  /// prints nothing during `max_silent_polls` calls of poll() fails with Reason::BackupJobStalled.
+  JobRunner(JobSpool spool, int max_silent_polls)
+      : spool_(std::move(spool)), max_silent_polls_(max_silent_polls) {}
   JobRunner(const JobRunner&) = delete;
   JobRunner& operator=(const JobRunner&) = delete;
   /// Kills the running jobs, and waits until they have been cleaned up.
@@ -35,7 +38,7 @@ class JobRunner {
             const std::function<void(FinishedJob)>& on_finished);
 
   bool idle() const { return processes_.empty(); }
-  /// Returns the running job, unless it is a flush.
+  /// Returns the running job, unless it runs beside others.
   std::optional<protocol::RunningBackupJob> running() const;
 
  private:
@@ -43,9 +46,16 @@ class JobRunner {
     protocol::BackupJobRequest request;
     Utc started{};
     std::atomic<bool> cancel = false;
+    std::atomic<bool> has_exited = false;
+    std::atomic<int> silent_polls = 0;
     std::shared_future<protocol::BackupJobStatus>
         outcome;  // Last, because it waits when destroyed.
+
+    bool has_outcome() const { return outcome.wait_for(Duration{0}) == std::future_status::ready; }
   };
+
+  static protocol::BackupJobStatus run_process(const protocol::BackupSettings& settings,
+                                               Process& process);
 
   /// Returns the job's final status if it has one.
   std::optional<protocol::BackupJobStatus> advance(const protocol::BackupJobRequest& request,
@@ -53,7 +63,9 @@ class JobRunner {
                                                    Utc now);
 
   JobSpool spool_;
+  int max_silent_polls_;
   std::list<Process> processes_;
+  std::list<Process> ended_;  // Their jobs have finished, but they may still be dying.
 };
 
 }  // namespace skep::backup

@@ -49,6 +49,10 @@ bool displaces(const BackupJobRequest& request, const BackupJobRequest& earlier)
 
 }  // namespace
 
+bool runs_beside_others(BackupJobKind kind) {
+  return kind == BackupJobKind::Flush || kind == BackupJobKind::Repair;
+}
+
 JobSpool::JobSpool(const protocol::BackupPaths& paths)
     : queue_(paths.spool + "/queue/"),
       results_(paths.spool + "/results/"),
@@ -81,7 +85,7 @@ Result<BackupJobStatus> JobSpool::status(const std::string& id) const {
   if (!queued) return unknown;
   if (progress) return BackupJobStatus{.progress = *progress};
   for (const BackupJobRequest& other : unfinished()) {
-    if (other.id == id || other.kind == BackupJobKind::Flush || !is_started(other.id)) continue;
+    if (other.id == id || runs_beside_others(other.kind) || !is_started(other.id)) continue;
     return BackupJobStatus{
         .progress = {"waiting for the running " + std::string(to_string(other.kind)) + " job"}};
   }

@@ -17,6 +17,9 @@
 
 namespace skep::backup {
 
+/// Returns whether a job waits only for others of its kind. A repair may be what another job needs.
+bool runs_beside_others(protocol::BackupJobKind kind);
+
 /// Any number of threads and processes may use the same spool.
 class JobSpool {
  public:

@@ -15,6 +15,7 @@ namespace {
 
 /// How soon a job starts after it is submitted.
 constexpr Duration kSpoolPollInterval{200};
+constexpr Duration kMaxJobSilence{60'000};
 constexpr Duration kStatusInterval{1'000};
 /// An unreachable repository delays `skep down` by no more than this.
 constexpr unsigned kMaxStopSeconds = 20;
@@ -64,7 +65,7 @@ Result<void> serve(const std::string& settings_path, protocol::BackupSettings se
   build_id.has_changed();
   bool upgraded = false;
   Workers workers(settings);
-  JobRunner jobs{JobSpool(settings.paths)};
+  JobRunner jobs(JobSpool(settings.paths), kMaxJobSilence / kSpoolPollInterval);
   for (Tick report_at{}; !stop_requested && !(upgraded && jobs.idle());) {
     std::this_thread::sleep_for(kSpoolPollInterval);
     if (settings_file.has_changed()) {

@@ -19,6 +19,21 @@ using protocol::BackupSettings;
 
 constexpr Duration kWorkerTick{1'000};
 constexpr Duration kCleanupInterval{10'000};
+/// Each of the candidacy's waits has a shorter limit, except for one on a disk or a mount.
+constexpr Duration kMaxCandidacySilence{90'000};
+
+protocol::BackupProblem stalled_service_problem(const NodeId& node, Utc since) {
+  const std::string ssh = "skep ssh " + node.value + " -- ";
+  return {.activity = BackupActivity::Service,
+          .since = since,
+          .failures = 2,
+          .reason = Reason::BackupServiceStalled,
+          .message = "its backup service hangs",
+          .explanation = {
+              .cause = "It probably waits for a disk or a mount. Another node takes over.",
+              .fix = {ssh + "dmesg  # names the disk or the mount, which needs fixing first",
+                      ssh + "systemctl restart skep-backup"}}};
+}
 
 auto fixed_settings(const BackupSettings& settings) {
   return std::tie(settings.backup.repository, settings.proxy_environment, settings.cluster,
@@ -36,7 +51,8 @@ void Workers::run_candidacies(const std::stop_token& stop) {
   Problems problems;
   do {
     const BackupSettings settings = current_settings();
-    const auto repository = open_repository(settings);
+    const auto repository = open_repository(settings, {}, ResticCache::Shared,
+                                            [this] { active_at_ = clock_.now().tick; });
     problems.record(BackupActivity::Repository, repository ? Result<void>{} : repository.error(),
                     clock_.now());
     publish({.problems = problems.list()});
@@ -113,14 +129,17 @@ BackupSettings Workers::current_settings() const {
 void Workers::publish(protocol::BackupStatus status) {
   const std::lock_guard lock(mutex_);
   status_ = std::move(status);
-  published_at_ = clock_.now().tick;
+  active_at_ = published_at_ = clock_.now().tick;
 }
 
 protocol::BackupStatus Workers::status() const {
   const std::lock_guard lock(mutex_);
   protocol::BackupStatus current = status_;
+  const Now now = clock_.now();
+  if (const Duration silence = now.tick - active_at_.load(); silence >= kMaxCandidacySilence)
+    return {.problems = {stalled_service_problem(settings_.node, now.utc - silence)}};
   // The lag keeps growing while an upload hangs.
-  if (current.archive_lag) *current.archive_lag += clock_.now().tick - published_at_;
+  if (current.archive_lag) *current.archive_lag += now.tick - published_at_;
   current.problems.insert(current.problems.end(), state_problems_.begin(), state_problems_.end());
   return current;
 }

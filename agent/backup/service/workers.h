@@ -46,6 +46,8 @@ class Workers {
   const SystemClock clock_{};
   Mailbox<FinishedJob> finished_{kMaxFinishedJobs};
   std::atomic<bool> state_uploaded_ = false;
+  /// When the candidacy last finished a step, or had a restic that was within its limits.
+  std::atomic<Tick> active_at_ = clock_.now().tick;
 
   mutable std::mutex mutex_;  // Guards the members up to the threads.
   std::condition_variable_any stopping_;

@@ -99,6 +99,15 @@ TEST_F(CandidacyTest, AnnouncesAJobThatItRunsWithoutTheRole) {
   EXPECT_FALSE(tables.published.back().has_job);
 }
 
+TEST_F(CandidacyTest, TheHolderOfAnIdleClusterHasAHeartbeat) {
+  settings.standby = true;
+  tables.view = {.holder = settings.node,
+                 .candidates = {{.node = settings.node, .standby = true}},
+                 .synced = false};
+  run(Election::kHeartbeatTimeout);
+  EXPECT_EQ(tables.published.size(), 3U);
+}
+
 TEST_F(CandidacyTest, StartsNoJobWhileAnotherNodeHasOne) {
   settings.paths.run = settings.paths.spool = directory.path();
   tables.view = {

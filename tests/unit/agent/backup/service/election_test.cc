@@ -35,6 +35,7 @@ class ElectionTest : public testing::Test {
     }
     if (change == RoleChange::Take && view.holder == seen.holder) view.holder = self.node;
     if (change == RoleChange::Resign) view.holder = {};
+    if (change == RoleChange::RemoveHolder) remove_candidate(seen.holder);
     if (change == RoleChange::RemoveAbsent) view.absent.clear();
   }
 
@@ -109,6 +110,21 @@ TEST_F(ElectionTest, DoesNotKeepWaitingForADeadService) {
   writes = 0;
   EXPECT_EQ(run(1h), "sw1");
   EXPECT_LT(writes, 16);
+}
+
+TEST_F(ElectionTest, AHolderWhoseHeartbeatStopsLosesTheRole) {
+  ASSERT_EQ(run(10s), "sw2");
+  for (view.heartbeat = 1; view.heartbeat < 20; ++view.heartbeat)
+    ASSERT_EQ(run(Election::kHeartbeatInterval * 2), "sw2");
+  services.erase("sw2");
+  EXPECT_EQ(run(Election::kHeartbeatTimeout + 5s), "sw3");
+}
+
+TEST_F(ElectionTest, AHolderOfAnEarlierVersionNeedsNoHeartbeat) {
+  ASSERT_EQ(run(10s), "sw2");
+  writes = 0;
+  EXPECT_EQ(run(1h), "sw2");
+  EXPECT_EQ(writes, 0);
 }
 
 }  // namespace election_test

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <climits>
 #include <thread>
 
 #include "common/files.h"
@@ -50,7 +51,7 @@ class JobRunnerTest : public testing::Test {
                                               .run = directory / "run",
                                               .volume = directory.path()}};
   JobSpool spool{settings.paths};
-  std::optional<JobRunner> runner{std::in_place, spool};
+  std::optional<JobRunner> runner{std::in_place, spool, INT_MAX};
 };
 
 TEST_F(JobRunnerTest, RunsAnIdOnce) {
@@ -89,6 +90,20 @@ TEST_F(JobRunnerTest, AnyJobCancelsABackgroundTrial) {
   EXPECT_TRUE(await("backup").result);
 }
 
+TEST_F(JobRunnerTest, ARepairPassesTheJobThatNeedsIt) {
+  submit("endless");
+  await("endless", "copying");
+  submit("second", Kind::Repair);
+  EXPECT_TRUE(await("second").result);
+}
+
+TEST_F(JobRunnerTest, ASilentJobGivesUpItsSlotWithoutWaitingForItsProcess) {
+  runner.emplace(spool, /*max_silent_polls=*/3);
+  submit("endless");
+  EXPECT_EQ(await("endless").error.value().reason, Reason::BackupJobStalled);
+  EXPECT_TRUE(runner->idle());
+}
+
 TEST_F(JobRunnerTest, AKilledJobFails) {
   submit("crashing");
   EXPECT_EQ(await("crashing").error.value().reason, Reason::BackupJobInterrupted);
@@ -98,7 +113,7 @@ TEST_F(JobRunnerTest, ARestartFailsTheRunningJobAndKeepsTheQueue) {
   submit("endless");
   await("endless", "copying");
   submit("second");
-  runner.emplace(spool);
+  runner.emplace(spool, INT_MAX);
   EXPECT_EQ(await("endless").error.value().reason, Reason::BackupJobInterrupted);
   EXPECT_TRUE(await("second").result);
 }
