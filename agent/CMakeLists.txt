@@ -41,7 +41,7 @@ skep_library(skep_backup
   runtime/executor/abandoned_sql.cc runtime/executor/damaged_status.cc
   runtime/executor/hangups.cc runtime/executor/pinned_path.cc runtime/executor/sql.cc)
 target_link_libraries(skep_backup PUBLIC skep_backup_core skep_common
-  PRIVATE OpenSSL::Crypto PkgConfig::MARIADB)
+  PRIVATE skep_curl OpenSSL::Crypto PkgConfig::MARIADB)
 add_executable(skep-backup cmd/skep_backup.cc)
 target_link_libraries(skep-backup PRIVATE skep_backup)
 skep_link_for_bundle(skep-backup)

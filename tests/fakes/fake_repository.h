@@ -89,6 +89,10 @@ class FakeRepository : public Repository {
 
   Result<void> free_space() override { return status(); }
   Result<void> compact_index() override { return status(); }
+  Result<RepairOutcome> repair(const RepairOptions& /*options*/) override {
+    if (failure) return *failure;
+    return RepairOutcome{};
+  }
 
  private:
   Result<void> status() const { return failure ? *failure : Result<void>{}; }

@@ -4,11 +4,13 @@
 #include <sys/wait.h>
 
 #include <csignal>
+#include <future>
 
 #include "agent/backup/repository/leftover_locks.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/restic_repository.h"
 #include "common/explanation.h"
+#include "common/files.h"
 #include "common/processes.h"
 #include "common/reasons/agent.h"
 #include "tests/support/temp_directory.h"
@@ -55,7 +57,7 @@ class ResticTest : public testing::Test {
     return {.backup = {.repository = access},
             .node = NodeId("sw1"),
             .user = 65534,
-            .paths = {.bundle = work.path(), .cache = work / "cache"}};
+            .paths = {.bundle = work.path(), .cache = work / "cache", .spool = work / "spool"}};
   }
   std::unique_ptr<Repository> repository() { return open_repository(settings()).value(); }
   bool can_restore() { return repository()->read(stream, mib(16)).value_or("") == content; }
@@ -136,7 +138,7 @@ TEST_F(ResticTest, EachFaultHasItsReason) {
   shell("truncate -s 10 repo/data/*/*");
   EXPECT_EQ(outcome(repository()->read(stream, mib(16))), "RepositoryCorrupted");
   shell("truncate -s 100 repo/snapshots/*; rm -r cache");
-  EXPECT_EQ(outcome(repository()->catalog()), "RepositoryCorrupted");
+  EXPECT_EQ(repository()->catalog().value().unreadable.size(), 3U);
 
   access.password = Secret("wrong");
   EXPECT_EQ(outcome(repository()->catalog()), "RepositoryPasswordWrong");
@@ -144,6 +146,162 @@ TEST_F(ResticTest, EachFaultHasItsReason) {
   EXPECT_EQ(outcome(repository()->catalog()), "RepositoryAccessDenied");
   stop_server();
   EXPECT_EQ(outcome(repository()->catalog()), "RepositoryUnreachable");
+}
+
+TEST_F(ResticTest, ACallThatHangsIsEnded) {
+  // The server accepts the connection and then says nothing, so restic is sure to be running.
+  shell("kill -STOP $(cat pid)");
+  auto listed = std::async(std::launch::async, [&] { return repository()->catalog(); });
+  shell("until pkill -STOP -P $PPID -u 65534; do sleep 0.1; done");
+  EXPECT_EQ(outcome(listed.get()), "RepositoryStalled");
+}
+
+/// Its repository has a second stream, with random content in a pack of its own.
+class RepairTest : public ResticTest {
+ protected:
+  void SetUp() override {
+    ResticTest::SetUp();
+    shell("cp -a repo clone; head -c 6M /dev/urandom > random");
+    random = read_file(work / "random").value().value();
+    second.snapshot = repository()->add(second, random).value();
+  }
+
+  /// Runs `script` with the shell functions that add files as a hostile node could.
+  void tamper(const std::string& script) {
+    shell(R"sh(export RESTIC_PASSWORD=right
+      large_pack() { find "$1"/data -type f -size +1M; }
+      add() { # DIRECTORY FILE
+        name=$(sha256sum < "$2" | cut -c1-64)
+        [ "$1" = data ] && directory=data/$(echo "$name" | cut -c1-2) || directory=$1
+        install -D "$2" "repo/$directory/$name"
+      }
+      add_noise() { head -c 200 /dev/urandom > noise; add "$1" noise; }
+      add_lock() { # COMMAND...
+        mkfifo fifo; unshare --uts sh -c 'hostname other; exec "$@"' - "$@" 0<> fifo 1<> fifo &
+        until ls clone/locks | grep -qx '[0-9a-f]*'; do sleep 0.01; done
+        kill -KILL $!; rm fifo; mv clone/locks/* repo/locks
+      }
+      copy_to_clone() { bin/restic -q --no-cache -r clone backup --stdin < random; }
+      )sh" +
+          script);
+  }
+
+  RepairOutcome repair() {
+    const auto repaired = repository()->repair({.by_operator = true});
+    EXPECT_EQ(outcome(repaired), "ok");
+    for (const std::string& action : repaired.value_or(RepairOutcome{}).actions)
+      std::cout << action << "\n";
+    return repaired.value_or(RepairOutcome{});
+  }
+
+  bool can_restore_both() {
+    return can_restore() && repository()->read(second, mib(16)).value_or("") == random;
+  }
+
+  void expect_all_works() {
+    EXPECT_TRUE(can_restore_both());
+    EXPECT_EQ(outcome(repository()->add(StreamRecord{})), "ok");
+    access.append_only = true;
+    EXPECT_EQ(outcome(repository()->free_space()), "ok");
+    EXPECT_TRUE(can_restore_both());
+  }
+
+  StreamRecord second;
+  std::string random;
+};
+
+TEST_F(RepairTest, ChangesNothingInASoundRepository) {
+  const std::string before = shell("find repo -type f | sort");
+  EXPECT_TRUE(repair().actions.empty());
+  EXPECT_EQ(shell("find repo -type f | sort"), before);
+}
+
+TEST_F(RepairTest, NoLockPreventsARestoreAndTheRepairRemovesAll) {
+  tamper("add_lock bin/restic --no-cache -r clone key add");     // Shared, of another host.
+  tamper("add_lock bin/restic --no-cache -r clone key passwd");  // Exclusive.
+  EXPECT_TRUE(can_restore_both());
+  tamper("mkdir valid; mv repo/locks/* valid; add_noise locks");
+  auto restored = std::async(std::launch::async, [&] { return can_restore(); });
+  EXPECT_EQ(outcome(repository()->add(stream)), "RepositoryLocked");
+  EXPECT_TRUE(restored.get());
+  tamper("mv valid/* repo/locks");
+  EXPECT_EQ(repair().actions, std::vector<std::string>{"Removed 3 locks."});
+  expect_all_works();
+}
+
+TEST_F(RepairTest, KeepsTheSharedLockOfARunningJob) {
+  tamper("add_lock bin/restic --no-cache -r clone key add");
+  const std::string locks = shell("ls repo/locks");
+  EXPECT_EQ(
+      repository()->repair({.by_operator = true, .has_other_jobs = true}).value().actions.size(),
+      1U);
+  EXPECT_EQ(shell("ls repo/locks"), locks);
+}
+
+TEST_F(RepairTest, RemovesFilesThatResticCannotDecode) {
+  tamper("add_noise snapshots");
+  const auto listing = repository();
+  EXPECT_EQ(listing->catalog().value().unreadable.size(), 1U);
+  EXPECT_TRUE(can_restore_both());
+  EXPECT_EQ(outcome(listing->forget({stream.snapshot.id})), "RepositoryCorrupted");
+  tamper("add_noise index");
+  EXPECT_EQ(outcome(repository()->add(stream)), "RepositoryCorrupted");
+  // restic tries the keys in the order of their names, in which this one is first.
+  tamper("echo noise > repo/keys/$(printf %064d 0)");
+  EXPECT_EQ(outcome(repository()->catalog()), "RepositoryCorrupted");
+
+  serve("--append-only");
+  EXPECT_EQ(outcome(repository()->repair({.by_operator = true})), "RepositoryAppendOnly");
+  serve("");
+  EXPECT_EQ(repair().actions.size(), 3U);
+  EXPECT_EQ(shell("find spool/set-aside -type f | wc -l"), "2\n");
+  expect_all_works();
+}
+
+TEST_F(RepairTest, NamesWhatIsLostAndLetsANewUploadReplaceIt) {
+  for (const char* damage : {"rm", "truncate -s 3M", "shred --exact -n 1 -s 1K"}) {
+    tamper(damage + std::string(" $(large_pack repo | xargs ls -S | head -n 1)"));
+    EXPECT_EQ(outcome(repository()->read(second, mib(16))), "RepositoryCorrupted") << damage;
+    access.append_only = true;
+    EXPECT_EQ(outcome(repository()->repair({})), "RepositoryAppendOnly");
+    access.append_only = false;
+    const auto lost = repair().lost;
+    EXPECT_EQ(lost, std::vector{SnapshotId(second.snapshot.id.value.substr(0, 8))}) << damage;
+    EXPECT_EQ(outcome(repository()->forget(lost)), "ok");
+    second.snapshot = repository()->add(second, random).value();
+    EXPECT_TRUE(can_restore_both()) << damage;
+  }
+  expect_all_works();
+}
+
+TEST_F(RepairTest, AForgedSnapshotCannotHaveARealOneCalledLost) {
+  const std::string real = second.snapshot.id.value.substr(0, 8);
+  tamper("echo other | bin/restic -q --no-cache -r clone backup --stdin --host 'a\nsnapshot " +
+         real + " of b\nwould save new snapshot\n'; cp -n clone/snapshots/* repo/snapshots");
+  const auto repaired = repository()->repair({.by_operator = true});
+  EXPECT_EQ(std::ranges::count(repaired.value_or(RepairOutcome{}).lost, SnapshotId(real)), 0);
+}
+
+TEST_F(RepairTest, AForgedCopyOfDataStopsAPrune) {
+  access.append_only = true;
+  const char* forged_index = "copy_to_clone; cp -n clone/index/* repo/index";
+  const char* forged_pack =
+      "cp $(large_pack clone) forged; chmod u+w forged; "
+      "dd if=/dev/zero of=forged bs=1M count=5 conv=notrunc status=none; add data forged";
+  for (const char* forgery : {forged_index, forged_pack}) {
+    tamper(forgery);
+    const std::string packs = shell("find repo/data -type f | sort");
+    EXPECT_EQ(outcome(repository()->free_space()), "RepositoryCorrupted") << forgery;
+    EXPECT_EQ(shell("find repo/data -type f | sort; ls repo/locks"), packs);
+    EXPECT_TRUE(repair().lost.empty());
+    expect_all_works();
+  }
+}
+
+TEST_F(RepairTest, AnHonestCopyOfDataIsPruned) {
+  tamper("copy_to_clone; add data $(large_pack clone)");
+  expect_all_works();
+  EXPECT_LT(std::stoi(shell("du -sm --apparent-size repo/data")), 10);
 }
 
 }  // namespace

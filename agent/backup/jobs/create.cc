@@ -16,6 +16,7 @@
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/scratch/container.h"
 #include "agent/clients/server_state.h"
+#include "common/explanation.h"
 #include "common/files.h"
 #include "common/log.h"
 #include "common/reasons/backup.h"
@@ -159,6 +160,15 @@ Result<Catalog> await_repository(const JobContext& job) {
   return job.repository.claim(claimant);
 }
 
+/// restic does not upload what its index lists, so a new backup would share the damaged data.
+Result<void> repair_first(const JobContext& job) {
+  const auto on_phase = [&](std::string_view phase) { job.progress(phase, {}, {}); };
+  const auto repaired = job.repository.repair({.on_phase = on_phase});
+  if (repaired) return {};
+  log::warn("repair_failed", {{"error", one_line(repaired.error())}});
+  return repaired.error();
+}
+
 }  // namespace
 
 Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
@@ -167,6 +177,7 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   job.progress("connecting", {}, {});
   RETURN_IF_ERROR(check_member_synced(settings));
   ASSIGN_OR_RETURN(const auto catalog, await_repository(job));
+  const Result<void> repaired = job.request.after_damage ? repair_first(job) : Result<void>{};
   // The backup is valid without this. Other members may then be unable to continue its archive.
   if (const auto aligned = align_gtids(settings, catalog); !aligned)
     log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
@@ -199,6 +210,11 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   if (anchor) anchor->apply_to(backup);
   RETURN_IF_ERROR(job.repository.add(backup));
   auto result = describe_backup(backup);
+  if (!repaired) {
+    result.notes.push_back(
+        "It may share damaged data. Run `skep backup repair`, which failed here: " +
+        repaired.error().message);
+  }
   if (!anchor)
     result.notes.push_back("Binlogs cannot be replayed on this backup: " + anchor.error().message);
   return result;

@@ -32,4 +32,7 @@ Result<protocol::BackupJobResult> stage_restore(const JobContext& job);
 /// cluster. Fails with Reason::DatabaseExists or Reason::DatabaseNotInBackup.
 Result<protocol::BackupJobResult> extract_database(const JobContext& job);
 
+/// Runs Repository::repair() for the operator. Only on request does it remove what is lost.
+Result<protocol::BackupJobResult> repair_repository(const JobContext& job);
+
 }  // namespace skep::backup

@@ -58,6 +58,8 @@ Result<BackupJobResult> run_job(const JobContext& job) {
       return stage_restore(job);
     case Extract:
       return extract_database(job);
+    case Repair:
+      return repair_repository(job);
     case Flush:
       break;
   }

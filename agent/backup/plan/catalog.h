@@ -187,6 +187,8 @@ struct Catalog {
   std::vector<Snapshot> incomplete;        // Streams without a record, and the reverse.
   std::vector<Snapshot> rewritten;  // Their originals are still there, and count in their place.
   std::vector<TaggedSnapshot> snapshots;  // Of all of the above, oldest first.
+  /// Files that restic cannot decode. Any record may be among them.
+  std::vector<SnapshotId> unreadable{};
 
   /// These return null if there is no such record.
   const BackupRecord* find_backup(std::string_view id) const;

@@ -13,6 +13,8 @@ namespace skep::backup {
 
 /// How much the first step may copy out of files that are only partly unused.
 inline constexpr Bytes kFirstRepackSize = gib(1);
+/// The same if each step has to rebuild the index first, so that there should be few of them.
+inline constexpr Bytes kFirstGuardedRepackSize = gib(8);
 
 /// Returns the limit for the next step, or nullopt if the prune is complete. The last step had
 /// `limit`, printed `report` and took `duration`. Each step reads the whole index, so the steps

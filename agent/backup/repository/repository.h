@@ -21,6 +21,22 @@ using Producer = std::function<Result<void>(int pipe)>;
 /// pipe does not mean that the content is complete: only the result of the download does.
 using Consumer = std::function<Result<void>(int pipe)>;
 
+struct RepairOptions {
+  /// Downloads everything, which is the only way to find files that have the right size but the
+  /// wrong content.
+  bool reads_data = true;
+  /// Also removes locks that may be alive, and files that restic cannot decode. Tries to delete
+  /// even if the settings say that the repository is append-only.
+  bool by_operator = false;
+  bool has_other_jobs = false;  // Shared locks then stay, if they block only deleting.
+  std::function<void(std::string_view phase)> on_phase = [](std::string_view) {};
+};
+
+struct RepairOutcome {
+  std::vector<std::string> actions;  // What was changed, for display.
+  std::vector<SnapshotId> lost;      // The short IDs of the snapshots that lack data. They stay.
+};
+
 /// Every call blocks and costs about half a second of CPU time. Errors have one of the reasons
 /// Repository* and a remedy, and contain no secrets. Calls do not check ownership: see claim().
 class Repository {
@@ -43,7 +59,8 @@ class Repository {
   /// repository is full or read-only. Fails with Code::NotFound if the snapshot is gone.
   virtual Result<void> download(const Record& record, const Consumer& consume) = 0;
 
-  /// Removes snapshots from the catalog, in no particular order. This frees no space.
+  /// Removes snapshots from the catalog, in no particular order. This frees no space. Fails with
+  /// Reason::RepositoryCorrupted if the last catalog had unreadable snapshots.
   virtual Result<void> forget(const std::vector<SnapshotId>& snapshots) = 0;
 
   /// Deletes the data that no snapshot uses, in steps between which uploads get their turn.
@@ -51,6 +68,11 @@ class Repository {
 
   /// Merges the index files, of which every upload adds one and reads all.
   virtual Result<void> compact_index() = 0;
+
+  /// Salvages damaged files and makes the index match the data, so that later uploads do not rely
+  /// on what is gone. It deletes nothing that can still be read, and nothing from a sound
+  /// repository. Fails with Reason::RepositoryAppendOnly if there is damage and it may not delete.
+  virtual Result<RepairOutcome> repair(const RepairOptions& options) = 0;
 
   /// Like upload(), for content that is in memory or for a record without content.
   Result<Snapshot> add(const Record& record, std::string_view content = {});

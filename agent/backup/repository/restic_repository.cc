@@ -1,7 +1,5 @@
 #include "agent/backup/repository/restic_repository.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -11,10 +9,13 @@
 #include "agent/backup/plan/catalog_parser.h"
 #include "agent/backup/plan/prune_steps.h"
 #include "agent/backup/plan/restic_errors.h"
+#include "agent/backup/plan/restic_reports.h"
 #include "agent/backup/plan/snapshot_tags.h"
+#include "agent/backup/repository/integrity.h"
 #include "agent/backup/repository/leftover_locks.h"
 #include "agent/backup/repository/locks.h"
 #include "agent/backup/repository/pipe_io.h"
+#include "agent/backup/repository/repair.h"
 #include "agent/backup/repository/restic_calls.h"
 #include "common/explanation.h"
 #include "common/files.h"
@@ -30,36 +31,37 @@ namespace {
 constexpr int kUnlockedReadAttempts = 3;
 /// Keeps the command line, and the time that uploads have to wait, short.
 constexpr std::size_t kMaxSnapshotsPerCall = 2'000;
+constexpr Duration kPauseCheckInterval{500};
 
 bool may_be_concurrent_removal(const Error& error) {
   return error.code == Code::NotFound || error.reason == Reason::RepositoryCorrupted;
 }
 
-Result<void> make_directory_for(const std::string& path, std::optional<std::uint32_t> user) {
-  RETURN_IF_ERROR(make_directory(path, 0700));
-  if (user && ::lchown(path.c_str(), *user, *user) != 0) return errno_error(path);
-  return {};
-}
-
 class ResticRepository : public Repository {
  public:
-  ResticRepository(const protocol::BackupSettings& settings, Duration outage_limit,
-                   ResticCache cache)
-      : setup_(make_restic_setup(settings, outage_limit, cache)),
+  ResticRepository(const protocol::BackupSettings& settings, ResticSetup setup)
+      : settings_(settings),
+        setup_(std::move(setup)),
         location_(settings.backup.repository.location),
-        volume_(settings.paths.volume),
         node_(settings.node) {}
 
   Result<Catalog> catalog() override {
     RETURN_IF_ERROR(check_mounted());
-    const std::vector<std::string> list{"snapshots", "--no-lock",
-                                        many_connections_option(location_)};
+    const std::vector<std::string> list{"snapshots", "--no-lock", setup_.many_connections};
     for (int attempt = 1;; ++attempt) {
       CatalogParser parser;
-      const auto listed = read_from_restic(setup_, list, [&](int pipe) {
+      // Anyone who may append can add an undecodable file. That must not prevent a restore.
+      UnreadableSnapshots unreadable;
+      ResticSetup listing = setup_;
+      listing.accepts_error = [&](std::string_view line) { return unreadable.add(line); };
+      const auto listed = read_from_restic(listing, list, [&](int pipe) {
         return read_chunks(pipe, [&](std::string_view chunk) { return parser.add(chunk); });
       });
-      if (listed) return std::move(parser).finish();
+      if (listed) {
+        Catalog parsed = std::move(parser).finish();
+        parsed.unreadable = unreadable_ = unreadable.ids();
+        return parsed;
+      }
       if (listed.error().code != Code::NotFound || attempt == kUnlockedReadAttempts) {
         return listed.error();
       }
@@ -72,7 +74,7 @@ class ResticRepository : public Repository {
       const auto entries = list_directory(location_);
       // A share may deny this to root and still let restic write.
       if (entries && (!*entries || (*entries)->empty())) {
-        std::ignore = make_directory_for(location_, setup_.user);
+        std::ignore = make_restic_directory(location_, setup_.user);
       }
     }
     RETURN_IF_ERROR(run_restic(setup_, {"init"}));
@@ -93,8 +95,7 @@ class ResticRepository : public Repository {
                                      "--tag=" + join(tags, ","),
                                      "--stdin-filename=" + content_name(record)};
     // A new node has to fetch the whole index. In a long upload, each connection takes 16 MiB.
-    if (!std::holds_alternative<StreamRecord>(record))
-      command.push_back(many_connections_option(location_));
+    if (!std::holds_alternative<StreamRecord>(record)) command.push_back(setup_.many_connections);
     Json summary;
     RETURN_IF_ERROR(with_repository_lock(setup_, LockMode::Shared, [&]() -> Result<void> {
       ASSIGN_OR_RETURN(const auto output, write_to_restic(setup_, command, produce));
@@ -110,7 +111,7 @@ class ResticRepository : public Repository {
 
   Result<void> download(const Record& record, const Consumer& consume) override {
     std::vector<std::string> dump{"dump", snapshot_of(record).id.value, content_name(record),
-                                  many_connections_option(location_)};
+                                  setup_.many_connections};
     bool started = false;
     const Consumer consume_once = [&](int pipe) {
       started = true;
@@ -123,7 +124,8 @@ class ResticRepository : public Repository {
       // The lock keeps pruning from moving the data. A full or read-only repository has none.
       auto result =
           with_lock_marker(setup_, [&] { return read_from_restic(setup_, dump, consume_once); });
-      if (started || result.error().reason == Reason::RepositoryUnreachable) return result;
+      // No other failure ends the download here, because a forged lock may have caused it.
+      if (started) return result;
       if (result.error().reason == Reason::RepositoryLocked) locked_out = result.error();
     }
     dump.emplace_back("--no-lock");
@@ -137,8 +139,10 @@ class ResticRepository : public Repository {
   }
 
   Result<void> forget(const std::vector<SnapshotId>& snapshots) override {
+    // The choice was made without these records.
+    if (!unreadable_.empty()) return unreadable_snapshots_error(unreadable_);
     for (auto next = snapshots.begin(); next != snapshots.end();) {
-      std::vector<std::string> command{"forget", many_connections_option(location_)};
+      std::vector<std::string> command{"forget", setup_.many_connections};
       for (; next != snapshots.end() && command.size() < kMaxSnapshotsPerCall; ++next) {
         command.push_back(next->value);
       }
@@ -149,8 +153,12 @@ class ResticRepository : public Repository {
   }
 
   Result<void> free_space() override {
-    for (Bytes limit = kFirstRepackSize;;) {
-      const auto report = prune(limit);
+    const bool distrusts_nodes =
+        settings_.on_coordinator || settings_.backup.repository.append_only;
+    // A rebuilt index would no longer know the blobs of a truncated pack.
+    if (distrusts_nodes) RETURN_IF_ERROR(require_sound(CheckDepth::Structure));
+    for (Bytes limit = distrusts_nodes ? kFirstGuardedRepackSize : kFirstRepackSize;;) {
+      const auto report = distrusts_nodes ? prune_without_trust(limit) : prune(limit);
       if (!report && report.error().reason == Reason::RepositoryFull && limit.count > 0) {
         limit = {};  // Deleting whole files needs almost no space.
         continue;
@@ -163,8 +171,13 @@ class ResticRepository : public Repository {
   }
 
   Result<void> compact_index() override {
-    RETURN_IF_ERROR(run_exclusively({"repair", "index", many_connections_option(location_)}));
+    RETURN_IF_ERROR(run_exclusively({"repair", "index", setup_.many_connections}));
     return {};
+  }
+
+  Result<RepairOutcome> repair(const RepairOptions& options) override {
+    RETURN_IF_ERROR(check_mounted());
+    return repair_restic(*this, setup_, settings_, options);
   }
 
  private:
@@ -173,33 +186,78 @@ class ResticRepository : public Repository {
   Result<void> check_mounted() const {
     if (!is_path_on_node()) return {};
     const auto mounts = read_file("/proc/self/mountinfo");
-    return mounts ? check_own_mount(location_, volume_, mounts->value_or("")) : mounts.error();
+    return mounts ? check_own_mount(location_, settings_.paths.volume, mounts->value_or(""))
+                  : mounts.error();
+  }
+
+  static std::string repack_option(Bytes limit) {
+    return "--max-repack-size=" + std::to_string(limit.count);
   }
 
   Result<std::string> prune(Bytes repack_limit) {
-    return run_exclusively(
-        {"prune", "--quiet=false", "--max-repack-size=" + std::to_string(repack_limit.count)});
+    return run_exclusively({"prune", "--quiet=false", repack_option(repack_limit)});
   }
 
-  /// Returns the command's output. It first lets the uploads catch up after the previous command.
+  /// Duplicates are normal after an interrupted backup, and are safe to remove once they have been
+  /// read. Appending can only add to their number, so an equal number means the same ones. They are
+  /// then all removed in one step, or the next prune would have to read everything again.
+  Result<std::string> prune_without_trust(Bytes repack_limit) {
+    GuardedPrune step;
+    const auto prune_with = [&](const std::string& option, std::uint64_t allowed_duplicates) {
+      return exclusively([&]() -> Result<void> {
+        ASSIGN_OR_RETURN(step, prune_guarded(setup_, {option}, allowed_duplicates));
+        return {};
+      });
+    };
+    RETURN_IF_ERROR(prune_with(repack_option(repack_limit), 0));
+    const std::uint64_t verified = step.duplicates;
+    if (verified == 0) return step.report;
+    RETURN_IF_ERROR(require_sound(CheckDepth::Data));
+    RETURN_IF_ERROR(prune_with("--max-unused=0", verified));
+    if (step.duplicates <= verified) return std::string();
+    return repository_error(Reason::RepositoryFailed,
+                            {"copies of existing data were added during the prune, which stopped"});
+  }
+
+  Result<void> require_sound(CheckDepth depth) const {
+    ASSIGN_OR_RETURN(const auto found, check_repository(setup_, depth));
+    if (found.errors == 0) return {};
+    return repository_error(
+        Reason::RepositoryCorrupted,
+        {"a check found " + plural(found.errors, "error") + ", so no data was deleted"});
+  }
+
+  /// Returns the command's output.
   Result<std::string> run_exclusively(const std::vector<std::string>& command) {
-    const SystemClock clock;
-    const Tick resume_at = last_exclusive_.end + pause_after_exclusive(last_exclusive_.duration);
-    std::this_thread::sleep_for(resume_at - clock.now().tick);
     std::string output;
-    RETURN_IF_ERROR(with_repository_lock(setup_, LockMode::Exclusive, [&]() -> Result<void> {
-      const Tick start = clock.now().tick;
+    RETURN_IF_ERROR(exclusively([&]() -> Result<void> {
       ASSIGN_OR_RETURN(output, run_restic(setup_, command));
-      last_exclusive_ = {.end = clock.now().tick, .duration = clock.now().tick - start};
       return {};
     }));
     return output;
   }
 
+  /// First lets the uploads catch up after the previous exclusive command.
+  Result<void> exclusively(const std::function<Result<void>()>& command) {
+    const SystemClock clock;
+    const Tick resume_at = last_exclusive_.end + pause_after_exclusive(last_exclusive_.duration);
+    while (clock.now().tick < resume_at) {
+      if (setup_.on_busy) setup_.on_busy();
+      std::this_thread::sleep_for(kPauseCheckInterval);
+    }
+    return with_repository_lock(setup_, LockMode::Exclusive, [&]() -> Result<void> {
+      const Tick start = clock.now().tick;
+      RETURN_IF_ERROR(command());
+      last_exclusive_ = {.end = clock.now().tick, .duration = clock.now().tick - start};
+      return {};
+    });
+  }
+
+  protocol::BackupSettings settings_;
   ResticSetup setup_;
   std::string location_;
-  std::string volume_;
   NodeId node_;
+  std::vector<SnapshotId> unreadable_;  // As of the last catalog.
   struct {
     Tick end{};
     Duration duration{};
@@ -209,7 +267,8 @@ class ResticRepository : public Repository {
 }  // namespace
 
 Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettings& settings,
-                                                    Duration outage_limit, ResticCache cache) {
+                                                    Duration outage_limit, ResticCache cache,
+                                                    std::function<void()> on_busy) {
   if (settings.backup.repository.location.starts_with("sftp:") &&
       !find_program("ssh", kResticSearchPath)) {
     return refusal(Reason::SshClientMissing, "an SFTP repository needs the ssh program",
@@ -217,13 +276,15 @@ Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettin
                             "every data node."}});
   }
   if (!settings.paths.cache.empty()) {
-    RETURN_IF_ERROR(make_directory_for(settings.paths.cache, settings.user));
+    RETURN_IF_ERROR(make_restic_directory(settings.paths.cache, settings.user));
     std::error_code ignored;
     if (cache == ResticCache::Empty)
       std::filesystem::remove_all(settings.paths.cache + "/" + kEmptyCacheName, ignored);
   }
+  ResticSetup setup = make_restic_setup(settings, outage_limit, cache);
+  setup.on_busy = std::move(on_busy);
   return std::unique_ptr<Repository>(
-      std::make_unique<ResticRepository>(settings, outage_limit, cache));
+      std::make_unique<ResticRepository>(settings, std::move(setup)));
 }
 
 }  // namespace skep::backup

@@ -12,9 +12,10 @@ namespace skep::backup {
 
 /// Prepares the cache directory, but does not contact the repository. Uploads and downloads
 /// may overlap. The process must ignore SIGPIPE. Fails with Reason::SshClientMissing.
-/// `outage_limit` is as in ResticSetup, and must not exceed kLongOutageLimit.
+/// `outage_limit` and `on_busy` are as in ResticSetup. The limit must not exceed kLongOutageLimit.
 Result<std::unique_ptr<Repository>> open_repository(const protocol::BackupSettings& settings,
                                                     Duration outage_limit = {},
-                                                    ResticCache cache = ResticCache::Shared);
+                                                    ResticCache cache = ResticCache::Shared,
+                                                    std::function<void()> on_busy = {});
 
 }  // namespace skep::backup

@@ -32,8 +32,9 @@ bool RetryingRepository::wait_after(const Error& error, Tick last_progress) cons
   const bool may_pass = error.reason == Reason::RepositoryUnreachable ||
                         error.reason == Reason::RepositoryNotMounted ||
                         error.reason == Reason::RepositoryLocked;
-  if (!may_pass || !has_answered_ || clock_.now().tick - last_progress >= kRetryTimeout)
-    return false;
+  const bool has_nothing_to_lose = error.reason == Reason::RepositoryLocked && !has_transferred_;
+  const Duration limit = has_nothing_to_lose ? kFirstLockTimeout : kRetryTimeout;
+  if (!may_pass || !has_answered_ || clock_.now().tick - last_progress >= limit) return false;
   log::warn("waiting_for_repository", {{"error", one_line(error)}});
   sleep_(kRepositoryRetryInterval);
   return true;
@@ -50,7 +51,7 @@ Result<Catalog> RetryingRepository::catalog() {
 Result<Snapshot> RetryingRepository::upload(const Record& record, const Producer& produce) {
   bool started = false;
   const Producer produce_once = [&](int pipe) {
-    started = true;
+    started = has_transferred_ = true;
     return produce(pipe);
   };
   for (const Tick start = clock_.now().tick;;) {
@@ -67,6 +68,7 @@ Result<void> RetryingRepository::copy_to(const Record& record, int output) {
     auto copied = inner_.download(record, [&](int pipe) -> Result<void> {
       RETURN_IF_ERROR(skip_bytes(pipe, resumed_at));
       auto moved = move_stream(pipe, output, [&](Bytes done) {
+        has_transferred_ = true;
         delivered = resumed_at + done.count;
         last_progress = clock_.now().tick;
       });

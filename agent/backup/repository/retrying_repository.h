@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <functional>
 
 #include "agent/backup/repository/repository.h"
@@ -18,6 +19,9 @@ class RetryingRepository final : public Repository {
  public:
   /// How long the repository may fail without any progress in between.
   static constexpr Duration kRetryTimeout = std::chrono::hours(6);
+  /// Before any data has been transferred, a lock gets only the time that a step of a prune takes.
+  /// One that nobody removes would otherwise occupy the node for hours, without a warning.
+  static constexpr Duration kFirstLockTimeout{90'000};
 
   /// `sleep` blocks between attempts. `inner` and `clock` must outlive the object.
   RetryingRepository(Repository& inner, const Clock& clock, std::function<void(Duration)> sleep)
@@ -31,6 +35,9 @@ class RetryingRepository final : public Repository {
   Result<void> forget(const std::vector<SnapshotId>& ids) override { return inner_.forget(ids); }
   Result<void> free_space() override { return inner_.free_space(); }
   Result<void> compact_index() override { return inner_.compact_index(); }
+  Result<RepairOutcome> repair(const RepairOptions& options) override {
+    return inner_.repair(options);
+  }
 
  private:
   /// Returns false if `error` is final, and otherwise waits before the next attempt.
@@ -41,6 +48,7 @@ class RetryingRepository final : public Repository {
   const Clock& clock_;
   std::function<void(Duration)> sleep_;
   bool has_answered_ = false;
+  std::atomic<bool> has_transferred_ = false;
 };
 
 }  // namespace skep::backup
