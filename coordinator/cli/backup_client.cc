@@ -15,6 +15,7 @@
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/cluster_reader.h"
 #include "coordinator/context/inputs/backup_inputs.h"
+#include "coordinator/context/pruning.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/render/backup/job.h"
@@ -47,6 +48,56 @@ Error no_backup_node(const std::string& message) {
           {.cause = "It runs on each reachable data node, once `skep up` has applied `backup`.",
            .fix = {"skep status", "skep up"}}};
 }
+
+/// Shows a job's progress, and cancels the call that follows it after Ctrl-C or an error of
+/// `may_continue`.
+class JobDisplay {
+ public:
+  JobDisplay(const Invocation& invocation, NodeId place, std::function<Result<void>()> may_continue)
+      : place_(std::move(place)),
+        line_(progress_style(invocation)),
+        watcher_([this, check = std::move(may_continue)](const std::stop_token& done) {
+          while (!done.stop_requested() && !interrupted() && allowed_) {
+            std::this_thread::sleep_for(kProcessPollInterval);
+            if (check) allowed_ = check();
+          }
+          stop_ = true;
+        }) {}
+
+  BackupCall call() {
+    return {.timeout = kFollowJobTimeout,
+            .on_document = std::bind_front(&JobDisplay::show, this),
+            .cancel = &stop_};
+  }
+
+  /// Returns the last result of `may_continue`.
+  Result<void> finish() {
+    line_.clear();
+    watcher_.request_stop();
+    watcher_.join();
+    return allowed_;
+  }
+
+ private:
+  void show(const Json& document) {
+    const auto status = decode_json<protocol::BackupJobStatus>(document);
+    if (!status || status->finished() || status->progress.phase.empty()) return;
+    const Tick now = SystemClock().now().tick;
+    if (std::exchange(phase_, status->progress.phase) != status->progress.phase) {
+      phase_started_ = now;
+      line_.clear();
+    }
+    line_.callback()(job_progress_text(place_, status->progress, now - phase_started_));
+  }
+
+  NodeId place_;
+  ProgressLine line_;
+  std::string phase_;
+  Tick phase_started_{};
+  std::atomic<bool> stop_ = false;
+  Result<void> allowed_;
+  std::jthread watcher_;  // Last, because it uses the others.
+};
 
 }  // namespace
 
@@ -151,38 +202,39 @@ Result<protocol::BackupJobResult> BackupClient::run(
   if (auto started = start_or_join(request); !started)
     return interrupted() ? interruption(started.error().message) : started.error();
 
-  std::atomic<bool> stop = false;
-  Result<void> allowed;
-  std::jthread watcher([&](const std::stop_token& done) {
-    while (!done.stop_requested() && !interrupted() && allowed) {
-      std::this_thread::sleep_for(kProcessPollInterval);
-      if (may_continue) allowed = may_continue();
-    }
-    stop = true;
-  });
-  ProgressLine line(progress_style(*invocation_));
-  std::string phase;
-  Tick phase_started{};
-  const auto show = [&](const Json& document) {
-    const auto status = decode_json<protocol::BackupJobStatus>(document);
-    if (!status || status->finished() || status->progress.phase.empty()) return;
-    const Tick now = SystemClock().now().tick;
-    if (std::exchange(phase, status->progress.phase) != status->progress.phase) {
-      phase_started = now;
-      line.clear();
-    }
-    line.callback()(job_progress_text(node(), status->progress, now - phase_started));
-  };
-  auto result =
-      follow(request.id, {.timeout = kFollowJobTimeout, .on_document = show, .cancel = &stop});
-  line.clear();
-  watcher.request_stop();
-  watcher.join();
+  JobDisplay display(*invocation_, node(), may_continue);
+  auto result = follow(request.id, display.call());
+  const Result<void> allowed = display.finish();
   if (result || (allowed && !interrupted())) return result;
   auto canceled = query({.arguments = {"cancel", request.id}, .timeout = kJobControlTimeout});
   if (!canceled) return interruption("the job may still be running: " + canceled.error().message);
   RETURN_IF_ERROR(allowed);
   return interruption("interrupted; the job on " + node().value + " was canceled");
+}
+
+Result<protocol::BackupJobResult> BackupClient::run_deleting(
+    const protocol::BackupJobRequest& request) const {
+  const bool repairs_without_nodes =
+      request.kind == protocol::BackupJobKind::Repair && !has_nodes();
+  if (!deletes_on_coordinator(context_->config.backup) && !repairs_without_nodes)
+    return run(request);
+  ASSIGN_OR_RETURN(const auto access, read_prune_inputs(*context_));
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(*context_));
+  catch_interrupts();
+  JobDisplay display(*invocation_, NodeId("this computer"), {});
+  auto result = run_job_here(*context_, prune_settings(*context_, ledger->facts(), access), request,
+                             display.call());
+  RETURN_IF_ERROR(display.finish());
+  if (!result && interrupted()) return interruption("interrupted; the job was canceled");
+  return result;
+}
+
+std::vector<protocol::BackupJobKind> BackupClient::running_jobs() const {
+  std::vector<protocol::BackupJobKind> kinds;
+  for (const Node& each : nodes_) {
+    if (each.status.job) kinds.push_back(each.status.job->kind);
+  }
+  return kinds;
 }
 
 }  // namespace skep::coordinator

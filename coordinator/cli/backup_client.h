@@ -39,6 +39,13 @@ class BackupClient {
       protocol::BackupJobRequest request,
       const std::function<Result<void>()>& may_continue = {}) const;
 
+  /// Like run(), for a Prune, a Merge or a Repair. It runs on this computer if
+  /// deletes_on_coordinator(), and a Repair also does if no node can run it.
+  Result<protocol::BackupJobResult> run_deleting(const protocol::BackupJobRequest& request) const;
+
+  /// Returns the kinds of job that the nodes are running.
+  std::vector<protocol::BackupJobKind> running_jobs() const;
+
  private:
   struct Node {
     Machine machine;

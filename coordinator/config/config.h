@@ -27,6 +27,16 @@ namespace skep::coordinator {
 inline constexpr std::array<std::string_view, 7> kScheduleDays{
     "thursday", "friday", "saturday", "sunday", "monday", "tuesday", "wednesday"};
 
+/// `backup.prune`: how the coordinator reaches the repository with the right to delete. The members
+/// are like those of BackupConfig.
+struct PruneConfig {
+  std::string repository{};  // By default that of the nodes.
+  std::string environment_file{};
+  std::string ssh_key_file{};
+  std::string known_hosts_file{};
+  std::string ca_file{};
+};
+
 struct BackupConfig {
   bool enabled = false;
   bool declined = false;  // `backup: false`: the operator knows that Skep makes no backups.
@@ -40,7 +50,8 @@ struct BackupConfig {
   std::string known_hosts_file{};
   std::string ca_file{};
 
-  bool append_only = false;
+  bool append_only = false;  // Always true with `prune`.
+  std::optional<PruneConfig> prune{};
   protocol::BackupSchedule schedule{};
   bool replay = true;  // See protocol::BackupSpec::replays.
   protocol::BackupRetention keep{};

@@ -39,19 +39,17 @@ std::string find_location_defect(const std::string& location) {
   return "";
 }
 
-void read_backup_repository(Section& section, const Tree& whole, Config& config) {
-  BackupConfig& backup = config.backup;
+/// Reads a location and the files of its login into a BackupConfig or a PruneConfig.
+void read_location_and_login(Section& section, const Tree& whole, bool has_default, auto& backup) {
   const auto reject = [&](const char* key, const std::string& message) {
     const Tree* value = section.find(key);
     section.add_error(value == nullptr ? whole : *value, key, message);
   };
   section.read_string("repository", backup.repository);
-  section.read_string("password_file", backup.password_file);
-  section.read_bool("append_only", backup.append_only);
   std::string defect;
   if (section.find("repository") != nullptr) {
     defect = find_location_defect(backup.repository);
-  } else if (!config.capabilities.on_this_computer) {
+  } else if (!has_default) {
     defect = "missing; say where backups go, such as s3:https://s3.example.com/BUCKET";
   }
   if (!defect.empty()) reject("repository", defect);
@@ -68,6 +66,22 @@ void read_backup_repository(Section& section, const Tree& whole, Config& config)
   read_path("ca_file", backup.ca_file, http);
   read_path("ssh_key_file", backup.ssh_key_file, sftp);
   read_path("known_hosts_file", backup.known_hosts_file, sftp);
+}
+
+void read_prune(Section& parent, BackupConfig& backup) {
+  const Tree* value = parent.find("prune");
+  if (value == nullptr) return;
+  Section section = parent.section("prune");
+  PruneConfig& prune = backup.prune.emplace(PruneConfig{.repository = backup.repository});
+  read_location_and_login(section, *value, /*has_default=*/true, prune);
+  section.report_unknown_keys();
+  const bool has_own_login = !prune.environment_file.empty() || !prune.ssh_key_file.empty();
+  // The playground's nodes use a server, and the coordinator uses its directory.
+  if (!backup.repository.empty() && prune.repository == backup.repository && !has_own_login)
+    parent.add_error(*value, "prune", "needs a `repository` or a login that the nodes do not have");
+  if (const Tree* flag = parent.find("append_only"); flag != nullptr && !backup.append_only)
+    parent.add_error(*flag, "append_only", "must be true if backup.prune is set");
+  backup.append_only = true;
 }
 
 void read_retention(Section section, protocol::BackupRetention& keep) {
@@ -114,7 +128,10 @@ void read_backup(Section& top, Config& config) {
   backup.binlog.enabled = backup.enabled;
   if (value == nullptr) return;
   Section section = top.section("backup");
-  read_backup_repository(section, *value, config);
+  read_location_and_login(section, *value, config.capabilities.on_this_computer, backup);
+  section.read_string("password_file", backup.password_file);
+  section.read_bool("append_only", backup.append_only);
+  read_prune(section, backup);
   read_backup_schedule(section, backup.schedule);
   section.read_bool("replay", backup.replay);
   read_retention(section.section("keep"), backup.keep);

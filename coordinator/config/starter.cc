@@ -51,6 +51,7 @@ constexpr const char* kStarterBackups = R"(
 #   repository: s3:https://s3.example.com/bucket/vega   # example
 #   environment_file: backup.env   # example; sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
 #   password_file: my.password     # example; by default Skep generates backup.password
+#   prune: {environment_file: prune.env}   # example; only this computer may delete backups
 #   schedule: daily 02:00          # in UTC; or sunday 02:00, every 6h, off
 #   verify: weekly                 # how often a backup is restored as a test
 #   replay: true                   # roll every backup forward through its binlogs, as a test

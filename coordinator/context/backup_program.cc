@@ -1,5 +1,8 @@
 #include "coordinator/context/backup_program.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -11,9 +14,9 @@
 #include "coordinator/context/inputs/backup_inputs.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/providers/machine_control.h"
+#include "coordinator/runtime/systemd/installation.h"
 #include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/host_output.h"
-#include "protocol/backup/settings.h"
 #include "protocol/backup/state.h"
 
 namespace skep::coordinator {
@@ -57,17 +60,21 @@ Result<Json> last_backup_document(const ProcessResult& result, const std::string
                {.evidence = split_lines(last_bytes(result.err, kQuotedBytes))}};
 }
 
-Result<protocol::BackupSettings> backup_settings_here(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(auto access, read_backup_inputs(context));
-  if (access.location.empty()) access.location = backup_directory(context.state_dir);
-  protocol::BackupSettings settings{.backup = {.repository = access},
-                                    .cluster_name = context.config.cluster};
+void add_proxy_variables(protocol::BackupSettings& settings) {
   for (const char* name : {"http_proxy", "https_proxy", "no_proxy"}) {
     const char* value = std::getenv(name);
     if (value == nullptr) value = std::getenv(to_upper(name).c_str());
     if (value != nullptr) settings.proxy_environment[name] = Secret(value);
   }
-  return settings;
+}
+
+/// Returns the service's account if root would otherwise leave files of its own in `directory`.
+std::optional<ServiceAccount> account_to_assume(const std::string& directory) {
+  const auto service = find_service_account();
+  struct stat info {};
+  const bool is_owner =
+      service && ::stat(directory.c_str(), &info) == 0 && info.st_uid == service->user;
+  return is_owner && ::geteuid() == 0 ? service : std::nullopt;
 }
 
 }  // namespace
@@ -86,7 +93,17 @@ Result<Json> run_backup_on_node(const ClusterContext& context, const Machine& ma
 }
 
 Result<Json> run_backup_here(const ClusterContext& context, const BackupCall& call) {
-  ASSIGN_OR_RETURN(auto settings, backup_settings_here(context));
+  ASSIGN_OR_RETURN(const auto access, read_backup_inputs(context));
+  return run_backup_here(context, {.backup = {.repository = access}}, call);
+}
+
+Result<Json> run_backup_here(const ClusterContext& context, protocol::BackupSettings settings,
+                             const BackupCall& call) {
+  std::string& location = settings.backup.repository.location;
+  if (location.empty()) location = backup_directory(context.state_dir);
+  settings.cluster_name = context.config.cluster;
+  settings.on_coordinator = true;
+  add_proxy_variables(settings);
   ASSIGN_OR_RETURN(auto input, install::read_upload_stream(installed::agent_bundle()));
   std::error_code ec;
   std::string& bundle = settings.paths.bundle;
@@ -97,6 +114,13 @@ Result<Json> run_backup_here(const ClusterContext& context, const BackupCall& ca
   const std::string script = std::string(install::kBundleFunctions) + kRunBackupScript;
   std::vector<std::string> argv{"sh", "-c", script, "skep", bundle};
   argv.insert(argv.end(), call.arguments.begin(), call.arguments.end());
+  const auto account = account_to_assume(settings.paths.spool);
+  if (account && ::chown(bundle.c_str(), account->user, account->group) == 0) {
+    argv.insert(argv.begin(), {"setpriv", "--reuid=" + std::to_string(account->user),
+                               "--regid=" + std::to_string(account->group), "--clear-groups"});
+  }
+  const bool is_job = call.arguments.front() == "run";
+  if (is_job && settings.paths.cache.empty()) settings.paths.cache = bundle + "/cache";
   input += protocol::encode_backup_settings(settings).reveal() + call.input;
   auto result = start_backup_program(argv, std::move(input), call);
   std::filesystem::remove_all(bundle, ec);

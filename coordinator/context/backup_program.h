@@ -11,6 +11,7 @@
 #include "common/json.h"
 #include "coordinator/context/cluster_context.h"
 #include "coordinator/model/nodes/machine.h"
+#include "protocol/backup/settings.h"
 
 namespace skep::coordinator {
 
@@ -33,5 +34,10 @@ Result<Json> run_backup_on_node(const ClusterContext& context, const Machine& ma
 /// machine nor the state directory. Fails with Reason::NoBackups or
 /// BackupInputUnavailable, or with the program's own error.
 Result<Json> run_backup_here(const ClusterContext& context, const BackupCall& call);
+
+/// Runs a call with `settings`, to which it adds what depends on this computer. If the service owns
+/// `settings.paths.spool`, the program runs as its user.
+Result<Json> run_backup_here(const ClusterContext& context, protocol::BackupSettings settings,
+                             const BackupCall& call);
 
 }  // namespace skep::coordinator

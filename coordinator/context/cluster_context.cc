@@ -147,6 +147,11 @@ void resolve_paths(Config& config, const fs::path& directory) {
   for (std::string* path : {&backup.password_file, &backup.environment_file, &backup.ssh_key_file,
                             &backup.known_hosts_file, &backup.ca_file})
     *path = resolve_path(*path, directory);
+  if (auto& prune = backup.prune) {
+    for (std::string* path : {&prune->environment_file, &prune->ssh_key_file,
+                              &prune->known_hosts_file, &prune->ca_file})
+      *path = resolve_path(*path, directory);
+  }
   for (auto& [name, path] : config.accounts.script_paths) path = resolve_path(path, directory);
   for (auto& [user, source] : config.accounts.password_sources) resolve_source(source, directory);
   for (auto& [host, account] : config.registries) resolve_source(account.password, directory);

@@ -14,6 +14,7 @@
 #include "coordinator/context/backup_program.h"
 #include "coordinator/context/inputs/image_inputs.h"
 #include "coordinator/context/provider_factory.h"
+#include "coordinator/context/pruning.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/render/status/timeline.h"
@@ -53,6 +54,36 @@ bool uses_operating_config(const Request& request) {
 Config config_for(const ClusterContext& context, const Request& request) {
   if (uses_operating_config(request)) return operating_config(context);
   return request.kind() == RunKind::Down ? teardown_config(context) : context.config;
+}
+
+View with_backup_warning(View view, const ActiveCondition& warning) {
+  auto& warnings = view.backups.warnings;
+  if (std::ranges::count(warnings, warning.reason, &ActiveCondition::reason) == 0)
+    warnings.push_back(warning);
+  return view;
+}
+
+/// Like run_coordinator(), but its views also have the warning about the coordinator's own pruning,
+/// which no node knows of.
+Result<View> run_with_prune_warning(const ClusterContext& context, const Request& request,
+                                    const Dependencies& dependencies, const RunHooks& hooks) {
+  if (!context.config.backup.prune || !applied_config(context).backup.prune)
+    return run_coordinator(context.config, request, dependencies, hooks);
+  constexpr Duration kReadInterval{1'000};
+  std::optional<ActiveCondition> warning;
+  Tick read_at{};
+  RunHooks warning_hooks = hooks;
+  warning_hooks.on_view = [&](const View& view) {
+    if (const Now now = SystemClock().now(); now.tick >= read_at) {
+      read_at = now.tick + kReadInterval;
+      warning = find_prune_warning(context, now.utc);
+    }
+    if (!hooks.on_view) return;
+    warning ? hooks.on_view(with_backup_warning(view, *warning)) : hooks.on_view(view);
+  };
+  auto view = run_coordinator(context.config, request, dependencies, warning_hooks);
+  if (view && warning) return with_backup_warning(*view, *warning);
+  return view;
 }
 
 }  // namespace
@@ -107,7 +138,7 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
                                   .ledger = ledger,
                                   .directory = context.state_dir,
                                   .agent_version = read_only ? "" : agent_version()};
-  if (read_only) return run_coordinator(context.config, request, dependencies, hooks);
+  if (read_only) return run_with_prune_warning(context, request, dependencies, hooks);
   StateSaver saver(context.config, context.state_dir, ledger,
                    std::bind_front(put_state, std::cref(context), std::ref(*provider)));
   StateCopier copier(
@@ -119,7 +150,7 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
     copier.observe(view, SystemClock().now());
     saver.observe(view, SystemClock().now());
   };
-  auto view = run_coordinator(context.config, request, dependencies, saving);
+  auto view = run_with_prune_warning(context, request, dependencies, saving);
   if (view) copier.finish(*view, SystemClock().now());
   if (view) saver.finish(*view, SystemClock().now());
   return view;

@@ -4,6 +4,7 @@
 #include "common/strings.h"
 #include "coordinator/api/console/token.h"
 #include "coordinator/context/applied_config.h"
+#include "coordinator/context/pruning.h"
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/pki/repository_access.h"
@@ -39,8 +40,8 @@ void add_node_tokens(const ClusterContext& context, std::vector<Secret>& secrets
   }
 }
 
-void add_repository_secrets(const ClusterContext& context, std::vector<Secret>& secrets) {
-  const auto access = read_repository_access(context.state_dir);
+void add_repository_secrets(const Result<protocol::RepositoryAccess>& access,
+                            std::vector<Secret>& secrets) {
   if (!access) return;
   secrets.push_back(access->password);
   for (const auto& [name, value] : access->environment) {
@@ -62,7 +63,8 @@ std::vector<Secret> known_secrets(const ClusterContext& context) {
   std::vector<Secret> secrets;
   add_stored_secrets(context.state_dir + "/secrets", secrets);
   add_node_tokens(context, secrets);
-  add_repository_secrets(context, secrets);
+  add_repository_secrets(read_repository_access(context.state_dir), secrets);
+  add_repository_secrets(read_prune_login(context), secrets);
   add_configured_secrets(context.config, secrets);
   add_configured_secrets(applied_config(context), secrets);
   secrets.push_back(read_console_token(context.state_dir).value_or(Secret()));

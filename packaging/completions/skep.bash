@@ -83,9 +83,10 @@ _skep() {
     verify) choices="--data $global" ;;
     restore) choices="--to-time --to-gtid --database --as --from-cluster --dry-run --recovery-key --confirm --order --skip-checks $global" ;;
     resync) choices="$(_skep_nodes) --from $global" ;;
-    backup) choices='create list verify prune events' ;;
+    backup) choices='create list verify prune repair events' ;;
     'backup create'|'backup verify') choices="--node $global" ;;
     'backup prune') choices="--dry-run --remove --accept $global" ;;
+    'backup repair') choices="--forget-lost $global" ;;
     'backup events') choices="--match --since --until -n $global" ;;
     set-aside) choices='list export delete' ;;
     acknowledge|'set-aside list') choices="$(_skep_nodes) $global" ;;

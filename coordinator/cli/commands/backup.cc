@@ -1,5 +1,9 @@
-// skep backup: creates, lists, verifies and prunes backups, and searches the binlog archive.
+// skep backup: creates, lists, verifies and prunes backups, repairs their repository, and searches
+// the binlog archive.
 
+#include "common/reasons/backup.h"
+
+#include <algorithm>
 #include <functional>
 
 #include "common/json_codec.h"
@@ -8,6 +12,7 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cli/time_argument.h"
 #include "coordinator/context/applied_config.h"
+#include "coordinator/context/pruning.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/spec/backup_spec.h"
 #include "coordinator/render/backup/events.h"
@@ -62,6 +67,29 @@ Result<protocol::EventQuery> make_event_query(const BackupEventsOptions& options
   return query;
 }
 
+/// The nodes cannot do this in an append-only repository.
+void merge_segments(const BackupClient& client) {
+  const auto merged = client.run_deleting({.kind = protocol::BackupJobKind::Merge});
+  if (!merged)
+    print_stderr("skep: cannot merge the binlog segments: " + sanitize(merged.error().message) +
+                 "\n");
+}
+
+/// A repair removes exclusive locks, so it must not overlap with the jobs that take one.
+Result<protocol::RepositoryRepairRequest> make_repair_request(const BackupClient& client,
+                                                              bool forgets_lost) {
+  using enum protocol::BackupJobKind;
+  const auto jobs = client.running_jobs();
+  if (std::ranges::count(jobs, Prune) + std::ranges::count(jobs, Merge) == 0)
+    return protocol::RepositoryRepairRequest{.forgets_lost = forgets_lost,
+                                             .has_other_jobs = !jobs.empty()};
+  return Error{Code::Unavailable,
+               "a node is pruning the backup repository",
+               Reason::RepositoryLocked,
+               {.fix = {"Run the command again when that has ended. A prune that is locked out "
+                        "ends within two minutes."}}};
+}
+
 }  // namespace
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
@@ -87,14 +115,29 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const BackupPruneOptions& options) {
-  const auto prune = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
-    ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Prune,
-                                                    .dry_run = options.dry_run,
-                                                    .remove = options.remove,
-                                                    .accept = options.accept}));
+  const auto prune = [&](const BackupClient& client, const Config& config) -> Result<BackupOutput> {
+    ASSIGN_OR_RETURN(const auto result, client.run_deleting({.kind = protocol::BackupJobKind::Prune,
+                                                             .dry_run = options.dry_run,
+                                                             .remove = options.remove,
+                                                             .accept = options.accept}));
+    const bool has_pruned = !options.dry_run && options.remove.empty() && options.accept.empty();
+    if (has_pruned && deletes_on_coordinator(config.backup)) merge_segments(client);
     return BackupOutput{prune_text(result.pruned), render_json(prune_fields, result.pruned)};
   };
   return with_backup_client(invocation, context, "", prune);
+}
+
+Result<int> execute(const Invocation& invocation, const ClusterContext& context,
+                    const BackupRepairOptions& options) {
+  const auto repair = [&](const BackupClient& client, const Config&) -> Result<BackupOutput> {
+    ASSIGN_OR_RETURN(const auto request, make_repair_request(client, options.forget_lost));
+    ASSIGN_OR_RETURN(
+        const auto result,
+        client.run_deleting({.kind = protocol::BackupJobKind::Repair, .repair = request}));
+    return BackupOutput{repository_repair_text(result.repaired),
+                        render_json(repository_repair_fields, result.repaired)};
+  };
+  return with_backup_client(invocation, context, "", repair);
 }
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,

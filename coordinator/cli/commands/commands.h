@@ -65,6 +65,11 @@ struct BackupPruneOptions {
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const BackupPruneOptions&);
 
+struct BackupRepairOptions {
+  bool forget_lost = false;
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const BackupRepairOptions&);
+
 struct BackupVerifyOptions {
   std::string backup;  // Empty means the newest.
   std::string node;    // Empty means the backup node.
@@ -410,17 +415,17 @@ Result<int> execute(const Invocation&, const ClusterContext&, const WhyOptions&)
 /// Selects a command and holds its options.
 using CommandOptions = std::variant<
     AcknowledgeOptions, AdoptOptions, AlertsTestOptions, AlterOptions, BackupCreateOptions,
-    BackupEventsOptions, BackupListOptions, BackupPruneOptions, BackupVerifyOptions, CancelOptions,
-    CheckOptions, CredentialsOptions, DiagnoseOptions, DiscardOptions, DiskGiveOptions, DownOptions,
-    EnvOptions, EventsOptions, ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions,
-    LocalDestroyOptions, LocalListOptions, LocalStartOptions, LogsOptions, OperationAbortOptions,
-    OperationListOptions, OperationResumeOptions, OperationShowOptions, OrphansOptions,
-    PauseOptions, PlanOptions, PromoteOptions, QueriesOptions, RebuildOptions, RecoverOptions,
-    RepairOptions, ReplaceOptions, RestoreOptions, ResumeOptions, ResyncOptions, RotateOptions,
-    SchedulerOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions,
-    SetAsideListOptions, SettleOptions, SqlOptions, SshOptions, StartOperationOptions,
-    StateExportOptions, StateImportOptions, StateRestoreOptions, StatusOptions, TopOptions,
-    UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
+    BackupEventsOptions, BackupListOptions, BackupPruneOptions, BackupRepairOptions,
+    BackupVerifyOptions, CancelOptions, CheckOptions, CredentialsOptions, DiagnoseOptions,
+    DiscardOptions, DiskGiveOptions, DownOptions, EnvOptions, EventsOptions, ImportOptions,
+    InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions, LocalListOptions,
+    LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
+    OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
+    PromoteOptions, QueriesOptions, RebuildOptions, RecoverOptions, RepairOptions, ReplaceOptions,
+    RestoreOptions, ResumeOptions, ResyncOptions, RotateOptions, SchedulerOptions, ServeOptions,
+    SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions,
+    SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions, StateRestoreOptions,
+    StatusOptions, TopOptions, UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 /// Loads skep.yaml, executes the command and prints any error. Returns the exit status.
 int run_command(const Invocation& invocation, const CommandOptions& options);

@@ -36,7 +36,7 @@ void add_backup_events_command(const CommandGroup& backup) {
 
 void add_backup_commands(const CommandGroup& group) {
   const CommandGroup backup =
-      group.add_parent("backup", "Create, list, verify, prune or search backups");
+      group.add_parent("backup", "Create, list, verify, prune, repair or search backups");
   auto create = backup.add<BackupCreateOptions>(
       {.name = "create",
        .summary = "Take a backup now",
@@ -74,6 +74,16 @@ void add_backup_commands(const CommandGroup& group) {
       .add_option("--accept", prune.options.accept,
                   "Only record that these snapshots are genuine, so that pruning continues")
       ->option_text("ID...");
+
+  auto repair = backup.add<BackupRepairOptions>(
+      {.name = "repair",
+       .summary = "Remove what blocks the backup repository, and repair its damage",
+       .details =
+           "Removes leftover locks and files that cannot be decoded, reads all data, salvages "
+           "damaged files, and lists what is lost. It deletes nothing that a backup needs.",
+       .examples = {"backup repair", "backup repair --forget-lost"}});
+  repair.app.add_flag("--forget-lost", repair.options.forget_lost,
+                      "Also remove the backups and binlogs whose data is incomplete");
 
   add_backup_events_command(backup);
 }

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <tuple>
 
 #include "common/explanation.h"
 #include "common/files.h"
@@ -38,6 +39,33 @@ Result<std::string> read_backup_file(const std::string& key, const std::string& 
       parse_json(dump_json(**text)).value_or(Json()) != **text)
     return backup_input_error(key, path + " is not UTF-8 text");
   return std::move(**text);
+}
+
+/// `config` is a BackupConfig or a PruneConfig, whose keys begin with `prefix`.
+Result<protocol::RepositoryAccess> read_login_files(const auto& config, const std::string& prefix) {
+  const auto variables = read_backup_file(prefix + "environment_file", config.environment_file);
+  const auto key = read_backup_file(prefix + "ssh_key_file", config.ssh_key_file, "PRIVATE KEY");
+  const auto known_hosts = read_backup_file(prefix + "known_hosts_file", config.known_hosts_file);
+  const auto ca = read_backup_file(prefix + "ca_file", config.ca_file, "CERTIFICATE");
+  for (const auto* text : {&variables, &key, &known_hosts, &ca}) {
+    if (!*text) return text->error();
+  }
+  ASSIGN_OR_RETURN(const auto environment,
+                   parse_backup_environment(*variables, prefix + "environment_file"));
+  return protocol::RepositoryAccess{.location = config.repository,
+                                    .environment = environment,
+                                    .ssh_key = Secret(*key),
+                                    .known_hosts = *known_hosts,
+                                    .ca = *ca};
+}
+
+/// A user name is no secret, so a second one with the same password does not count.
+bool has_same_secret(const protocol::RepositoryAccess& a, const protocol::RepositoryAccess& b) {
+  const auto secrets = [](protocol::RepositoryAccess access) {
+    return std::tuple(access.environment["AWS_SECRET_ACCESS_KEY"],
+                      access.environment["RESTIC_REST_PASSWORD"], access.ssh_key);
+  };
+  return secrets(a) == secrets(b);
 }
 
 bool is_default_password_missing(const ClusterContext& context) {
@@ -86,19 +114,24 @@ Result<void> create_backup_password(const ClusterContext& context, const Secret&
 }
 
 Result<protocol::RepositoryAccess> read_repository_login(const BackupConfig& backup) {
-  const auto variables = read_backup_file("environment_file", backup.environment_file);
-  const auto key = read_backup_file("ssh_key_file", backup.ssh_key_file, "PRIVATE KEY");
-  const auto known_hosts = read_backup_file("known_hosts_file", backup.known_hosts_file);
-  const auto ca = read_backup_file("ca_file", backup.ca_file, "CERTIFICATE");
-  for (const auto* text : {&variables, &key, &known_hosts, &ca}) {
-    if (!*text) return text->error();
+  return read_login_files(backup, "");
+}
+
+Result<protocol::RepositoryAccess> read_prune_inputs(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(auto nodes, read_backup_inputs(context));
+  const auto& prune = context.config.backup.prune;
+  if (!prune) return nodes;
+  ASSIGN_OR_RETURN(auto access, read_login_files(*prune, "prune."));
+  if (!access.location.empty() && access.location == nodes.location &&
+      has_same_secret(access, nodes)) {
+    return refusal(
+        Reason::PruneLoginOnNode, "backup.prune has the same login as the nodes",
+        {.cause = "An intruder on a node could then delete all backups.",
+         .fix = {"Create a second login that may delete, and name it only in backup.prune."}});
   }
-  ASSIGN_OR_RETURN(const auto environment, parse_backup_environment(*variables));
-  return protocol::RepositoryAccess{.location = backup.repository,
-                                    .environment = environment,
-                                    .ssh_key = Secret(*key),
-                                    .known_hosts = *known_hosts,
-                                    .ca = *ca};
+  access.password = nodes.password;
+  if (access.ca.empty()) access.ca = nodes.ca;
+  return access;
 }
 
 Result<protocol::RepositoryAccess> read_backup_inputs(const ClusterContext& context) {
@@ -109,7 +142,8 @@ Result<protocol::RepositoryAccess> read_backup_inputs(const ClusterContext& cont
   return access;
 }
 
-Result<std::map<std::string, Secret>> parse_backup_environment(std::string_view text) {
+Result<std::map<std::string, Secret>> parse_backup_environment(std::string_view text,
+                                                               const std::string& key) {
   constexpr std::string_view kExport = "export ";
   const std::vector<std::string> names{"AWS_ACCESS_KEY_ID",    "AWS_SECRET_ACCESS_KEY",
                                        "AWS_SESSION_TOKEN",    "AWS_DEFAULT_REGION",
@@ -126,8 +160,8 @@ Result<std::map<std::string, Secret>> parse_backup_environment(std::string_view 
     const bool printable =
         std::ranges::all_of(line, [](unsigned char c) { return c >= ' ' && c != 0x7f; });
     if (equals == std::string::npos || !contains(names, name) || !printable) {
-      return backup_input_error("environment_file", "line " + std::to_string(number) +
-                                                        " must set one of " + join(names, ", "));
+      return backup_input_error(
+          key, "line " + std::to_string(number) + " must set one of " + join(names, ", "));
     }
     variables[name] = Secret(without_quotes(trim(line.substr(equals + 1))));
   }

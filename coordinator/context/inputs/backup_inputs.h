@@ -31,7 +31,13 @@ Result<protocol::RepositoryAccess> read_repository_login(const BackupConfig& bac
 /// directory. It never generates a password.
 Result<protocol::RepositoryAccess> read_backup_inputs(const ClusterContext& context);
 
+/// Like read_backup_inputs(), but with the location and the login of backup.prune if that is set.
+/// Fails with Reason::PruneLoginOnNode if they are those of the nodes.
+Result<protocol::RepositoryAccess> read_prune_inputs(const ClusterContext& context);
+
 /// Parses lines of the form `[export] NAME=VALUE`. A value may be quoted, and nothing is expanded.
-Result<std::map<std::string, Secret>> parse_backup_environment(std::string_view text);
+/// Errors name backup.`key`.
+Result<std::map<std::string, Secret>> parse_backup_environment(
+    std::string_view text, const std::string& key = "environment_file");
 
 }  // namespace skep::coordinator

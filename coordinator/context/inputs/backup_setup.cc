@@ -10,6 +10,7 @@
 #include "coordinator/context/backup_program.h"
 #include "coordinator/context/inputs/backup_inputs.h"
 #include "coordinator/context/provider_factory.h"
+#include "coordinator/context/pruning.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/pki/random_secret.h"
@@ -52,7 +53,8 @@ Result<void> check_changed_password(const ClusterContext& context, const Secret&
 
 Result<void> copy_backup_inputs(const ClusterContext& context) {
   const BackupConfig& backup = context.config.backup;
-  if (!backup.enabled) return {};
+  if (!backup.enabled)
+    return check_state_access(context) ? copy_prune_login(context) : Result<void>{};
   if (auto allowed = check_state_access(context); !allowed) {
     const BackupConfig applied = applied_config(context).backup;
     if (!applied.enabled || applied.repository != backup.repository) return allowed;
@@ -68,6 +70,7 @@ Result<void> copy_backup_inputs(const ClusterContext& context) {
   ASSIGN_OR_RETURN(auto access, read_backup_inputs(context));
   RETURN_IF_ERROR(check_changed_password(context, access.password));
   RETURN_IF_ERROR(add_provider_login(context, access));
+  RETURN_IF_ERROR(copy_prune_login(context));
   return store_repository_access(context.state_dir, access);
 }
 
@@ -84,6 +87,11 @@ Result<void> add_backup_input_changes(const ClusterContext& context, std::vector
                      .consequence = "applied online"});
   };
   add("backup.password_file", copy->password != desired.password);
+  if (const auto stored = read_prune_login(context); stored && context.config.backup.prune) {
+    ASSIGN_OR_RETURN(auto prune, read_prune_inputs(context));
+    prune.password = stored->password;
+    add("backup.prune", prune.location == stored->location && prune != *stored);
+  }
   if (desired.location.empty() || desired.location != copy->location) return {};
   add("backup.environment_file", copy->environment != desired.environment);
   add("backup.ssh_key_file", copy->ssh_key != desired.ssh_key);
@@ -105,6 +113,10 @@ protocol::CheckResult check_backups(const ClusterContext& context) {
   const auto inputs = is_new ? read_repository_login(backup) : read_backup_inputs(context);
   if (!inputs) return CheckResult::fail(kCheck, inputs.error());
   if (is_new) return CheckResult::pass(kCheck, "`skep up` will generate backup.password");
+  if (backup.prune) {
+    if (const auto prune = read_prune_inputs(context); !prune)
+      return CheckResult::fail(kCheck, prune.error());
+  }
   if (backup.repository.starts_with('/'))
     return CheckResult::pass(kCheck, "the password is set; the nodes check their mounts");
 

@@ -54,18 +54,22 @@ std::map<std::string, std::string> list_backup_settings(const BackupConfig& back
   if (backup.declined) return {{"backup", "false"}};
   if (!backup.enabled) return {};
   const protocol::BackupRetention& keep = backup.keep;
-  return {{"backup.repository", backup.repository.empty() ? "backups/" : backup.repository},
-          {"backup.append_only", backup.append_only ? "true" : "false"},
-          {"backup.schedule", schedule_text(backup.schedule)},
-          {"backup.verify", interval_text(backup.schedule.verify_interval)},
-          {"backup.replay", backup.replay ? "true" : "false"},
-          {"backup.keep.last", std::to_string(keep.last)},
-          {"backup.keep.daily", std::to_string(keep.daily)},
-          {"backup.keep.weekly", std::to_string(keep.weekly)},
-          {"backup.keep.monthly", std::to_string(keep.monthly)},
-          {"backup.binlog.enabled", backup.binlog.enabled ? "true" : "false"},
-          {"backup.binlog.max_local_size", format_bytes(backup.binlog.max_local_size)},
-          {"backup.binlog.keep", format_period(keep.binlogs)}};
+  std::map<std::string, std::string> settings{
+      {"backup.repository", backup.repository.empty() ? "backups/" : backup.repository},
+      {"backup.append_only", backup.append_only ? "true" : "false"},
+      {"backup.schedule", schedule_text(backup.schedule)},
+      {"backup.verify", interval_text(backup.schedule.verify_interval)},
+      {"backup.keep.last", std::to_string(keep.last)},
+      {"backup.keep.daily", std::to_string(keep.daily)},
+      {"backup.keep.weekly", std::to_string(keep.weekly)},
+      {"backup.keep.monthly", std::to_string(keep.monthly)},
+      {"backup.binlog.enabled", backup.binlog.enabled ? "true" : "false"},
+      {"backup.binlog.max_local_size", format_bytes(backup.binlog.max_local_size)},
+      {"backup.binlog.keep", format_period(keep.binlogs)}};
+  if (const auto& prune = backup.prune)
+    settings["backup.prune.repository"] =
+        prune->repository.empty() ? "backups/" : prune->repository;
+  return settings;
 }
 
 }  // namespace skep::coordinator

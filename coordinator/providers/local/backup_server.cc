@@ -14,6 +14,8 @@ namespace skep::coordinator::local {
 namespace {
 
 constexpr const char* kRestServer = "/restic/restic-rest-server";  // Within the cache.
+/// The long form tells a server that Skep has made append-only from one that was started by hand.
+constexpr const char* kAppendOnly = "--append-only=true";
 constexpr const char* kRestUser = "skep";
 
 std::string htpasswd_path(const StatePaths& paths) {
@@ -56,13 +58,21 @@ std::string backup_server_url(const EnvironmentRecord& environment) {
 
 std::vector<std::string> backup_server_argv(const DriverContext& context,
                                             const std::string& address) {
-  return {context.cache + kRestServer,
-          "--listen",
-          fmt::format("{}:{}", address, context.environment.backup_server_port),
-          "--path",
-          backup_directory(context.paths.state),
-          "--htpasswd-file",
-          htpasswd_path(context.paths)};
+  std::vector<std::string> argv{
+      context.cache + kRestServer,
+      "--listen",
+      fmt::format("{}:{}", address, context.environment.backup_server_port),
+      "--path",
+      backup_directory(context.paths.state),
+      "--htpasswd-file",
+      htpasswd_path(context.paths)};
+  if (context.append_only_backups) argv.emplace_back(kAppendOnly);
+  return argv;
+}
+
+bool has_other_delete_setting(const DriverContext& context, const std::vector<std::string>& argv) {
+  const bool is_append_only = argv.back() == kAppendOnly;
+  return is_append_only != context.append_only_backups;
 }
 
 bool is_backup_server(const std::vector<std::string>& argv, const std::string& address,

@@ -21,6 +21,8 @@ std::string backup_server_url(const EnvironmentRecord& environment);
 
 std::vector<std::string> backup_server_argv(const DriverContext& context,
                                             const std::string& address);
+/// Returns whether the server `argv` was started before backup.prune was set, or removed.
+bool has_other_delete_setting(const DriverContext& context, const std::vector<std::string>& argv);
 bool is_backup_server(const std::vector<std::string>& argv, const std::string& address,
                       std::uint16_t port);
 

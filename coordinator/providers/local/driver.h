@@ -21,6 +21,7 @@ struct DriverContext {
   std::string program;  // The skep executable, for its background commands.
   LocalConfig config;
   EnvironmentRecord environment;
+  bool append_only_backups = false;
 };
 
 /// All methods are idempotent. The caller holds the node's lock while it changes a machine.

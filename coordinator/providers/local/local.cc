@@ -350,7 +350,8 @@ local::DriverContext LocalProvider::driver_context(const EnvironmentRecord& envi
           .cache = options_.cache_directory,
           .program = options_.program.empty() ? installed::program() : options_.program,
           .config = settings_,
-          .environment = environment};
+          .environment = environment,
+          .append_only_backups = config_.backup.prune.has_value()};
 }
 
 }  // namespace skep::coordinator

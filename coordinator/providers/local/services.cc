@@ -105,6 +105,9 @@ Result<void> start_services(const DriverContext& context) {
                                 context.paths.local() + "/package-server.log"));
   RETURN_IF_ERROR(ensure_backup_login(context.paths));
   const HostService backups = backup_service(context.environment);
+  RETURN_IF_ERROR(kill_all([&](const auto& argv) {
+    return backups.process(argv) && has_other_delete_setting(context, argv);
+  }));
   return start_service(backups, backup_server_argv(context, backups.address),
                        context.paths.local() + "/backup-server.log");
 }

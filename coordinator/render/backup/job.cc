@@ -86,6 +86,28 @@ std::string prune_text(const protocol::PruneReport& report) {
                             snapshots > 0 ? " In all: " + plural(snapshots, "snapshot") + "." : "");
 }
 
+std::string repository_repair_text(const protocol::RepositoryRepairReport& report) {
+  std::string text;
+  for (const std::string& action : report.actions) text += sanitize(action) + "\n";
+  if (report.lost.empty())
+    return text + (text.empty() ? "Found nothing to repair. " : "") +
+           "All backups and binlogs in the repository are complete.\n";
+  text += report.forgot_lost ? "Removed, because some of their data is lost:\n"
+                             : "These cannot be restored, because some of their data is lost:\n";
+  for (const std::string& lost : report.lost) text += "  " + sanitize(lost) + "\n";
+  text += "\nTake a new backup now: skep backup create\n";
+  if (report.forgot_lost) return text;
+  return text +
+         "If the server has a copy of the lost files, put them back and repeat the repair.\n"
+         "Otherwise, pruning stays blocked until you run: skep backup repair --forget-lost\n";
+}
+
+void repository_repair_fields(Fields& f, const protocol::RepositoryRepairReport& report) {
+  f("actions", report.actions);
+  f("lost", report.lost);
+  f("forgot_lost", report.forgot_lost);
+}
+
 void backup_job_fields(Fields& f, const NodeId& node, const protocol::BackupJobResult& result) {
   f("backup", result.backup);
   f("node", node);

@@ -21,4 +21,8 @@ std::string prune_text(const protocol::PruneReport& report);
 void backup_job_fields(Fields& f, const NodeId& node, const protocol::BackupJobResult& result);
 void prune_fields(Fields& f, const protocol::PruneReport& report);
 
+/// These return the output of `skep backup repair`. See packaging/schema/backup-repair.json.
+std::string repository_repair_text(const protocol::RepositoryRepairReport& report);
+void repository_repair_fields(Fields& f, const protocol::RepositoryRepairReport& report);
+
 }  // namespace skep::coordinator

@@ -358,6 +358,8 @@ Result<View> Service::run_once(const ClusterContext& context, const Request& req
       console_.update(context, view, [this](std::size_t last) { return ledger_.events({}, last); });
     }
     if (request.kind() != RunKind::Watch) tracker_.set_view(view);
+    if (request.kind() == RunKind::Watch && is_view_settled(view))
+      pruner_.update(context, ledger_.facts(), view, SystemClock().now());
     update_alerts();
     if (!is_watch_failing()) periodic_->report_alive(SystemClock().now().tick);
     notify_.ready(view.cluster + " " + describe_cluster(view));

@@ -17,6 +17,7 @@
 #include "coordinator/runtime/alerts/periodic_outputs.h"
 #include "coordinator/runtime/service/console/console.h"
 #include "coordinator/runtime/service/request_tracker.h"
+#include "coordinator/runtime/service/scheduled_pruner.h"
 #include "coordinator/runtime/service/standby/witness_feed.h"
 
 namespace skep::coordinator {
@@ -90,6 +91,7 @@ class Service {
   std::unique_ptr<PeriodicOutputs> periodic_;    // Never null.
   std::unique_ptr<HttpServer> http_;
   Console console_{context_.state_dir};
+  ScheduledPruner pruner_;
 
   std::optional<WitnessFeed> feed_;  // Set with watch.standby.
   Tick witnesses_polled_at_;

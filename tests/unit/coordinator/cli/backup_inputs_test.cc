@@ -3,9 +3,13 @@
 #include <gmock/gmock.h>
 
 #include "common/files.h"
+#include "common/reasons/backup.h"
 #include "coordinator/context/inputs/backup_setup.h"
 #include "coordinator/context/known_secrets.h"
+#include "coordinator/context/pruning.h"
+#include "coordinator/context/state_directory.h"
 #include "coordinator/pki/repository_access.h"
+#include "coordinator/runtime/state/transfer.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {
@@ -59,6 +63,28 @@ TEST_F(BackupInputsTest, PlanShowsAChangedLogin) {
   ASSERT_TRUE(replace_file(home / "env", "RESTIC_REST_PASSWORD=c\n"));
   ASSERT_TRUE(add_backup_input_changes(context, lines));
   EXPECT_EQ(lines.at(0).target, "backup.environment_file");
+}
+
+TEST_F(BackupInputsTest, ThePruneLoginStaysOnThisComputer) {
+  context.config.backup.environment_file = home / "nodes";
+  context.config.backup.prune = {.repository = "rest:http://h/",
+                                 .environment_file = home / "prune"};
+  ASSERT_TRUE(replace_file(home / "nodes", "RESTIC_REST_PASSWORD=appends\n"));
+  ASSERT_TRUE(replace_file(home / "prune", "RESTIC_REST_PASSWORD=appends\n"));
+  EXPECT_EQ(copy_backup_inputs(context).error().reason, Reason::PruneLoginOnNode);
+
+  ASSERT_TRUE(replace_file(home / "prune", "RESTIC_REST_PASSWORD=deletes\n"));
+  ASSERT_TRUE(copy_backup_inputs(context));
+  EXPECT_EQ(read_prune_login(context).value().environment.begin()->second, Secret("deletes"));
+  EXPECT_THAT(known_secrets(context), testing::Contains(Secret("deletes")));
+  // The specs and the sealed state are made from these files.
+  const auto state = export_state(context.state_dir, "vega", *read_ledger(context).value(), {}, 0);
+  EXPECT_THAT(encode(state.value()), testing::HasSubstr("appends"));
+  EXPECT_THAT(encode(state.value()), testing::Not(testing::HasSubstr("deletes")));
+
+  context.config.backup.prune.reset();
+  ASSERT_TRUE(copy_backup_inputs(context));
+  EXPECT_FALSE(read_prune_login(context));
 }
 
 TEST_F(BackupInputsTest, RejectsOtherVariablesWithoutQuotingThem) {

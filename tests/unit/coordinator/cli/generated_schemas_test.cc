@@ -76,6 +76,8 @@ TEST_F(GeneratedSchemas, AreUpToDate) {
   expect_schema("backup-prune", prune_fields, "skep -o json backup prune",
                 "The backups that were removed and kept, and the number of binlog segments "
                 "removed.");
+  expect_schema("backup-repair", repository_repair_fields, "skep -o json backup repair",
+                "What the repair changed, and the backups and binlogs whose data is incomplete.");
   expect_schema("cancel", guests_fields, "skep -o json cancel",
                 "The duplicate guests that --surplus cancelled, or an empty list if there was "
                 "nothing to cancel. Cancelling a node's guest prints operation.json instead.");

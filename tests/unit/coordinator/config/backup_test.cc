@@ -47,6 +47,20 @@ TEST(BackupConfigTest, PlanShowsTheScheduleAsWritten) {
   EXPECT_EQ(std::chrono::weekday(std::chrono::floor<std::chrono::days>(first)).iso_encoding(), 1U);
 }
 
+TEST(BackupConfigTest, PruneNeedsSomethingThatTheNodesLack) {
+  const auto parse_prune = [](const std::string& prune) {
+    return parse_backup("{repository: 'rest:https://h/', prune: " + prune + "}");
+  };
+  for (const char* prune : {"{environment_file: env}", "{repository: /srv/restic}"}) {
+    EXPECT_TRUE(parse_prune(prune).errors.empty()) << prune;
+    EXPECT_TRUE(parse_prune(prune).config.backup.append_only) << prune;
+  }
+  for (const char* prune : {"{}", "{ca_file: ca}", "{repository: 'rest:https://me:pw@h/'}",
+                            "{environment_file: env}, append_only: false"})
+    EXPECT_EQ(parse_prune(prune).errors.size(), 1U) << prune;
+  EXPECT_TRUE(parse_backup("{prune: {}}").config.backup.prune);
+}
+
 TEST(BackupConfigTest, RejectsInvalidValues) {
   for (const char* value :
        {"true", "{schedule: daily 24:00}", "{schedule: every 0m}", "{schedule: daily 02:00 CET}",
