@@ -148,6 +148,10 @@ Result<std::vector<std::string>> read_log(const EffectResult& result, std::strin
 /// existed before, one per line. After a power cut, any other layer may be incomplete even though
 /// Docker considers it valid.
 constexpr std::string_view kPullMarkerPath = "/var/lib/skep/pulling";
+/// The same for a task, which runs beside the reconcilers. If they shared one marker, the first to
+/// finish would remove it during the other's pull.
+constexpr std::string_view kTaskPullMarkerPath = "/var/lib/skep/pulling-for-task";
+inline constexpr std::array kPullMarkerPaths{kPullMarkerPath, kTaskPullMarkerPath};
 constexpr Bytes kMaxPullMarkerSize = mib(8);  // Each layer takes 65 bytes.
 
 /// Docker's image metadata directories, for each storage driver that Skep uses.

@@ -36,7 +36,8 @@ Result<Step> ImagePull::next(const TaskInput& input, const std::string& image) {
   if (probing_) {
     observed_.push_back(input.result);
   } else {
-    desired_ = {.node = spec.node, .images = {image}, .sources = spec.image_sources};
+    desired_ = {
+        .node = spec.node, .images = {image}, .sources = spec.image_sources, .for_task = true};
   }
   std::vector<Effect> probes = images::probes(desired_);
   if (observed_.size() >= probes.size()) {

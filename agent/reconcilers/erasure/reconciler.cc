@@ -98,6 +98,7 @@ Result<Decision> ErasureReconciler::next_step(std::span<const EffectResult> resu
   std::vector<Effect> effects;
   for (const std::string& path : scope.consul) effects.emplace_back(delete_tree(path));
   for (const std::string& path : records_) effects.emplace_back(RemoveFile{path});
+  effects.emplace_back(RemoveFile{std::string(docker::kTaskPullMarkerPath)});
   // The deletions must reach both disks before the number does.
   for (const std::string& volume : {disk_.docker_path, std::string("/var/lib/skep")})
     effects.emplace_back(RemoveFile{std::string(docker::kPullMarkerPath), volume});

@@ -1,4 +1,4 @@
-// Finds image layers left by an interrupted pull (docker::kPullMarkerPath). They may be incomplete
+// Finds image layers left by an interrupted pull (docker::kPullMarkerPaths). They may be incomplete
 // and must be discarded before Docker starts, because the daemon would treat them as intact.
 
 #pragma once
@@ -17,10 +17,11 @@ struct SuspectLayer {
   std::string removal_path;  // Docker deletes a layer with this name, and its data, at startup.
 };
 
-constexpr std::size_t kSuspectLayerProbeCount = 1 + kImageStores.size();
+constexpr std::size_t kSuspectLayerProbeCount = kPullMarkerPaths.size() + kImageStores.size();
+/// Reads each of kPullMarkerPaths, and then lists the layers in each of kImageStores.
 std::vector<Effect> suspect_layer_probes();
 
-/// Returns the layers that appeared after the interrupted pull started. `results` must begin with
+/// Returns the layers that appeared after any interrupted pull started. `results` must begin with
 /// the results of suspect_layer_probes().
 Result<std::vector<SuspectLayer>> find_suspect_layers(std::span<const EffectResult> results);
 

@@ -75,16 +75,20 @@ Error no_archive(const std::string& image) {
 
 }  // namespace
 
+Change flush_layers(std::string_view marker) {
+  return {.description = "flush the new layers to disk",
+          .effect = RemoveFile{.path = std::string(marker), .sync_first = "/var/lib/docker"}};
+}
+
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (!facts.broken_images.empty()) {
     return Change{.description = "remove an image with missing layers",
                   .effect = RemoveFile{.path = facts.broken_images.front()}};
   }
-  if (facts.pull_marker && (facts.missing.empty() || facts.pull_marker != facts.layers)) {
-    return Change{.description = "flush the new layers to disk",
-                  .effect = RemoveFile{.path = std::string(docker::kPullMarkerPath),
-                                       .sync_first = "/var/lib/docker"}};
-  }
+  const std::string_view marker =
+      desired.for_task ? docker::kTaskPullMarkerPath : docker::kPullMarkerPath;
+  if (facts.pull_marker && (facts.missing.empty() || facts.pull_marker != facts.layers))
+    return flush_layers(marker);
   if (facts.missing.empty()) return Satisfied{};
   const std::string& image = facts.missing.front();
   const protocol::ImageArchive* archive = desired.sources.find_archive(image);
@@ -92,9 +96,8 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (archive != nullptr && !contains(facts.archives, archive->file_name()))
     return await_delivery(image);
   if (!facts.pull_marker) {
-    return Change{
-        .description = "record the existing layers",
-        .effect = ReplaceFile{.path = std::string(docker::kPullMarkerPath), .text = facts.layers}};
+    return Change{.description = "record the existing layers",
+                  .effect = ReplaceFile{.path = std::string(marker), .text = facts.layers}};
   }
   return archive != nullptr ? load(*archive, facts, desired.node) : pull(image, desired);
 }

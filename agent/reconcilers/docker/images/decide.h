@@ -12,4 +12,7 @@ namespace skep::agent::images {
 /// the spec has no archive of it.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
+/// Returns the change that flushes Docker's volume, and then removes the pull marker `marker`.
+Change flush_layers(std::string_view marker);
+
 }  // namespace skep::agent::images

@@ -49,9 +49,13 @@ Result<std::vector<std::string>> listed_names(const EffectResult& result) {
 Result<Facts> read_inventory(std::span<const EffectResult> results, const Desired& desired) {
   Facts facts;
   const auto layer_results = results.subspan(desired.images.size());
-  ASSIGN_OR_RETURN(facts.pull_marker, file_text(layer_results[0]));
+  ASSIGN_OR_RETURN(const auto reconciler_marker, file_text(layer_results[0]));
+  ASSIGN_OR_RETURN(const auto task_marker, file_text(layer_results[1]));
+  facts.pull_marker = desired.for_task ? task_marker : reconciler_marker;
+  facts.has_task_marker = task_marker.has_value();
+  const auto listings = layer_results.subspan(docker::kPullMarkerPaths.size());
   for (std::size_t at = 0; at < docker::kImageStores.size(); ++at) {
-    ASSIGN_OR_RETURN(const auto layers, listed_names(layer_results[1 + at]));
+    ASSIGN_OR_RETURN(const auto layers, listed_names(listings[at]));
     for (const std::string& layer : layers) facts.layers += layer + "\n";
   }
   ASSIGN_OR_RETURN(facts.archives, listed_names(results[probe_count(desired) - 1]));

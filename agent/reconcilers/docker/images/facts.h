@@ -18,6 +18,7 @@ struct Desired {
   NodeId node;  // Used only in advice.
   std::vector<std::string> images;
   protocol::ImageSources sources{};
+  bool for_task = false;  // The pull has the marker docker::kTaskPullMarkerPath.
 };
 
 struct Facts {
@@ -26,8 +27,9 @@ struct Facts {
   /// neither pulls the image again nor starts containers from it.
   std::vector<std::string> broken_images;
   /// The layers that existed before a pull or load that has not been flushed to disk yet, as
-  /// listed in docker::kPullMarkerPath. Nullopt if there is no such pull.
+  /// listed in the caller's own marker. Nullopt if there is no such pull.
   std::optional<std::string> pull_marker;
+  bool has_task_marker = false;
   std::string layers;                 // The current layers, in the marker's format.
   std::vector<std::string> archives;  // The files in protocol::kImageArchiveDirectory.
   /// The SHA-256 of the first missing image's archive. It is computed only just before a load.

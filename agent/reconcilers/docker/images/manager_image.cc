@@ -15,10 +15,8 @@ ManagerImageReconciler::ManagerImageReconciler(const Context& context)
   const protocol::NodeSpec& spec = context.spec;
   if (spec.down || spec.manager.image.empty()) return;
   from_archive_ = spec.image_sources.find_archive(spec.manager.image) != nullptr;
-  // There is only one pull marker, and a slow registry must not delay the member's start.
-  const bool other_pull = context.settings_pending ||
-                          (spec.task && spec.task->kind == protocol::TaskKind::ValidateSettings);
-  postponed_ = other_pull || (!from_archive_ && context.serving != Serving::Yes);
+  // The reconcilers share one pull marker, and a slow registry must not delay the member's start.
+  postponed_ = context.settings_pending || (!from_archive_ && context.serving != Serving::Yes);
   if (!postponed_) desired_.images = {spec.manager.image};
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "agent/clients/docker.h"
+
 namespace skep::agent::images {
 
 ImagesReconciler::ImagesReconciler(const Context& context)
@@ -9,8 +11,8 @@ ImagesReconciler::ImagesReconciler(const Context& context)
       already_applied_(context.applied_spec &&
                        context.applied_spec->swarm.cluster == context.spec.swarm.cluster &&
                        context.effective_spec() == context.spec),
-      update_pending_(context.settings_pending ||
-                      (context.spec.task && context.spec.task->loads_image())) {
+      update_pending_(context.settings_pending),
+      task_may_pull_(context.spec.task && context.spec.task->loads_image()) {
   if (!context.spec.down) desired_.images = context.spec.engine.images;
 }
 
@@ -22,7 +24,9 @@ Result<Decision> ImagesReconciler::decide(std::span<const EffectResult> results)
         .description = "discard the applied spec: image " + facts.missing.front() + " is missing",
         .effect = RemoveFile{.path = std::string(kAppliedSpecPath)}};
   }
-  // Keep the pull marker: a task's pull, or one from before the agent restarted, may be running.
+  // A task that has failed or was withdrawn leaves its marker behind.
+  if (facts.has_task_marker && !task_may_pull_) return flush_layers(docker::kTaskPullMarkerPath);
+  // Keep the pull marker: a pull from before the agent restarted may be running.
   if (update_pending_ && facts.missing.empty()) return Satisfied{};
   return images::decide(facts, desired_);
 }

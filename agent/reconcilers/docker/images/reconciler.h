@@ -31,6 +31,7 @@ class ImagesReconciler : public Reconciler {
   Desired desired_;               // Has no images during teardown.
   bool already_applied_ = false;  // The existing containers were created from these images.
   bool update_pending_ = false;   // SettingsReconciler has a newer spec to apply.
+  bool task_may_pull_ = false;
 };
 
 }  // namespace skep::agent::images

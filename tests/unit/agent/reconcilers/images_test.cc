@@ -96,6 +96,19 @@ TEST_F(ImagesTest, RepeatsPullInterruptedByPowerCut) {
   EXPECT_THAT(host.docker.images, ElementsAre("alpine:3", "busybox:1"));
 }
 
+TEST_F(ImagesTest, RemovesTheMarkerOfATaskOnlyOnceThatIsWithdrawn) {
+  const std::string marker(docker::kTaskPullMarkerPath);
+  host.files[marker] = "";
+  context.spec.task = {.id = 1, .kind = protocol::TaskKind::AlterTable};
+  context.spec.engine.images = {"busybox:1"};
+  ASSERT_TRUE(run());
+  EXPECT_TRUE(host.has(marker));
+  EXPECT_FALSE(host.has(std::string(docker::kPullMarkerPath)));
+  context.spec.task.reset();
+  ASSERT_TRUE(run());
+  EXPECT_FALSE(host.has(marker));
+}
+
 TEST_F(ImagesTest, SendsALoginOnlyToItsRegistry) {
   host.docker.registry_auth["10.77.0.1:5000"] = Secret("login");
   EXPECT_THAT(full_text(run().error()), HasSubstr("If it needs a login"));
@@ -249,8 +262,8 @@ TEST(BrokenImageTest, RemovesMetadataOfImageWithMissingLayers) {
   const std::string id(64, 'a');
   std::vector<EffectResult> results{
       HttpResult{.status = 500, .body = R"({"message":"layer does not exist"})"}};
-  results.insert(results.end(), {FileContents{}, DirectoryListing{}, DirectoryListing{},
-                                 DirectoryListing{}, DirectoryListing{}});
+  results.insert(results.end(), {FileContents{}, FileContents{}, DirectoryListing{},
+                                 DirectoryListing{}, DirectoryListing{}, DirectoryListing{}});
   ASSERT_EQ(follow_up_probes(results, images).size(), 3U);
   results.emplace_back(FileContents{
       .text =
@@ -265,7 +278,7 @@ TEST(BrokenImageTest, RemovesMetadataOfImageWithMissingLayers) {
             "/var/lib/docker/image/btrfs/imagedb/content/sha256/" + id);
 
   // An ID that would escape the directory is rejected.
-  results[6] = FileContents{
+  results[7] = FileContents{
       .text = R"({"Repositories":{"x":{"10.77.0.1:5000/skep/mariadb:10.11":"sha256:../../x"}}})"};
   EXPECT_TRUE(read(results, images)->broken_images.empty());
 }

@@ -6,12 +6,15 @@
 
 #include "agent/clients/database.h"
 #include "agent/effects/results.h"
+#include "agent/reconcilers/docker/engine/reconciler.h"
+#include "agent/reconcilers/docker/images/reconciler.h"
 #include "agent/tasks/task.h"
 #include "common/reasons/docker.h"
 #include "common/reasons/operations.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/fakes/fake_archives.h"
 #include "tests/fakes/fake_server_tools.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::tasks {
 namespace settings_test {
@@ -70,8 +73,33 @@ class SettingsTaskTest : public testing::Test {
 TEST_F(SettingsTaskTest, ValidationPullsTheImageAndLeavesTheMemberAlone) {
   EXPECT_EQ(run(TaskKind::ValidateSettings).reason, Reason::None);
   EXPECT_TRUE(host.docker.images.contains(server.image));
-  EXPECT_FALSE(host.has(std::string(docker::kPullMarkerPath)));
+  EXPECT_FALSE(host.has(std::string(docker::kTaskPullMarkerPath)));
   EXPECT_FALSE(host.has(std::string(database::kConfigPath)));
+}
+
+/// Tries every point of a reconciler's pull at which a task can pull another image.
+TEST_F(SettingsTaskTest, ValidationLeavesAReconcilersPullProtected) {
+  Context context = support::context_of(0);
+  host.engine_at_boot = false;
+  for (int moment = 0; moment < 40; ++moment) {
+    const std::string image = "busybox:" + std::to_string(moment);
+    server.image = "mariadb:11.8." + std::to_string(moment);
+    context.spec.engine.images = {image};
+    const images::ImagesReconciler reconciler(context);
+    Runner runner(reconciler);
+    for (int step = 0; !host.docker.images.contains(image); ++step) {
+      if (step == moment) {
+        EXPECT_EQ(run(TaskKind::ValidateSettings).reason, Reason::None);
+      }
+      runner.on_result(host.execute(runner.next().value()));
+    }
+    host.power_cut();
+    ASSERT_TRUE(support::run_pass(engine::EngineReconciler(context), host));
+    ASSERT_TRUE(support::run_pass(reconciler, host));
+    const auto created =
+        host.execute(docker::create_container("c" + std::to_string(moment), {.image = image}));
+    EXPECT_EQ(std::get<HttpResult>(created.value()).status, 201) << moment;
+  }
 }
 
 TEST_F(SettingsTaskTest, ValidationWaitsForTheArchiveOfABundledImage) {
@@ -93,7 +121,7 @@ TEST_F(SettingsTaskTest, ValidationShowsTheServersError) {
 TEST_F(SettingsTaskTest, ValidationChecksTheImage) {
   host.docker.broken_halfway = {server.image};
   EXPECT_EQ(run(TaskKind::ValidateSettings).reason, Reason::ImagePullFailed);
-  EXPECT_TRUE(host.has(std::string(docker::kPullMarkerPath)));
+  EXPECT_TRUE(host.has(std::string(docker::kTaskPullMarkerPath)));
   server.image = "mariadb:10.11";
   EXPECT_EQ(run(TaskKind::ValidateSettings).reason, Reason::WrongImageSeries);
 }
