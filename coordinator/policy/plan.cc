@@ -178,20 +178,25 @@ std::optional<Decision> begin_join(const PolicyInput& input) {
                   .message = "joining the cluster"};
 }
 
+/// Returns why the holder's permit is to be revoked, or "".
+std::string describe_permit_end(const PolicyInput& input, const NodeState& holder) {
+  if (has_finished_with_permit(input, holder)) return "the node is serving again";
+  if (has_failed_with_permit(holder)) return "the member cannot start";
+  return is_permit_stale(input, holder) ? "the node had already used this permit number" : "";
+}
+
 std::optional<Decision> plan_permits(const PolicyInput& input) {
   for (const Intent& intent : input.state.intents) {
     if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;
     const NodeState* holder = input.fleet.find(intent.node);
     if (holder == nullptr) continue;
     const bool revoked = is_permit_revoked(input.state, intent.node);
-    const bool finished = has_finished_with_permit(input, *holder);
-    if (!revoked && (finished || is_permit_stale(input, *holder))) {
+    if (std::string cause = describe_permit_end(input, *holder); !revoked && !cause.empty()) {
       return Decision{
           .entries = {Put{{{fact::kRevokedPermit, input.state.get(fact::kLastPermit)}}}},
           .node = intent.node,
           .event = EventKind::PermitRevoked,
-          .message = finished ? "the node is serving again"
-                              : "the node had already used this permit number"};
+          .message = std::move(cause)};
     }
     if (!revoked || !has_acked_revocation(*holder)) continue;
     return Decision{.entries = {End::done(intent, "released")},

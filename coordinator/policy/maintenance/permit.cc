@@ -211,6 +211,16 @@ bool has_finished_with_permit(const PolicyInput& input, const NodeState& holder)
          is_settled(holder) && is_serving(input, holder);
 }
 
+bool has_failed_with_permit(const NodeState& holder) {
+  const ReconcilerStatus* galera = holder.reconciler(protocol::reconciler::kGalera);
+  const bool cannot_start =
+      crash_loop_report(holder) != nullptr ||
+      (galera != nullptr && galera->report.state == protocol::ReconcilerState::Refused);
+  const bool is_down = holder.phase == Phase::Online && holder.health &&
+                       holder.health->engine_responsive && !holder.health->galera.container_running;
+  return cannot_start && is_down && permit_requester(holder) == nullptr;
+}
+
 bool is_permit_stale(const PolicyInput& input, const NodeState& holder) {
   if (is_draining_for_permit(input.state, holder.name)) return false;
   const bool older = holder.hello && holder.hello->persistent_state.generation >=

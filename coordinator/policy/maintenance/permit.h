@@ -1,7 +1,8 @@
 // The permit allows one node at a time to make a disruptive change, such as restarting MariaDB.
 //
-// It is granted, then revoked when the holder is serving again, and then released when the holder
-// acknowledges the revocation. Only a release frees it for another node; expiry does not.
+// It is granted, then revoked when the holder is serving again or cannot start, and then released
+// when the holder acknowledges the revocation. Only a release frees it for another node; expiry
+// does not.
 
 #pragma once
 
@@ -43,6 +44,10 @@ const NodeState* next_permit_holder(const PolicyInput& input);
 
 /// Returns whether the holder is serving again and needs no further disruption.
 bool has_finished_with_permit(const PolicyInput& input, const NodeState& holder);
+/// Returns whether the holder's member is down, and keeps failing or refuses to start. Its permit
+/// would only keep out the operation that repairs it. Revoking it is safe: a node that is not
+/// serving needs no permit, and keeps every other node from getting one.
+bool has_failed_with_permit(const NodeState& holder);
 /// Returns whether the holder rejects the permit as already used. Permits are numbered, and numbers
 /// repeat after an old copy of the ledger (the coordinator's database) was restored.
 bool is_permit_stale(const PolicyInput& input, const NodeState& holder);

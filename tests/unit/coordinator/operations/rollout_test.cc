@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "common/reasons/operations.h"
+#include "coordinator/policy/maintenance/permit.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -69,6 +70,24 @@ TEST_F(RolloutTest, RollsBackEveryMemberIfOneDoesNotStart) {
   EXPECT_THAT(specs(&GaleraSpec::settings), Each(IsEmpty()));
   EXPECT_THAT(harness.agent(3).tasks_run, IsEmpty());
   for (const int number : {1, 2, 3}) EXPECT_TRUE(harness.agent(number).database.primary);
+}
+
+TEST_F(RolloutTest, RepairsAMemberThatCannotStartAfterItsPermit) {
+  fakes::FakeAgent& holder = harness.agent(2);
+  holder.uses_permits = true;
+  bool has_asked = false;
+  // The node asks for a permit just as the rollout reaches it, and then fails to restart.
+  harness.on_step = [&](Duration) {
+    if (harness.ledger().has(fact::kMaintenance.of(node(2))) && !std::exchange(has_asked, true))
+      holder.request_permit("galera");
+    if (holder.fails_to_start || !permit_for(read_cluster_state(harness.ledger()), node(2))) return;
+    holder.fails_to_start = [](const GaleraSpec& spec) { return spec.settings.empty(); };
+    holder.database.running = holder.database.primary = false;
+  };
+  galera.settings = {"performance_schema=ON"};
+  EXPECT_EQ(up(), Reason::None);
+  EXPECT_TRUE(holder.fails_to_start);
+  EXPECT_TRUE(holder.database.primary);
 }
 
 TEST_F(RolloutTest, WaitsUntilAllAgentsAreUpgraded) {
