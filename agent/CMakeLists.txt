@@ -14,7 +14,9 @@ skep_sources(skep_agent_core reconcilers/galera/*/*.cc reconcilers/backup/*.cc r
 target_link_libraries(skep_agent_core PUBLIC skep_messages PRIVATE skep_common simdjson::simdjson)
 
 # The event loop, and the executors and watchers that connect it to the host.
-skep_library(skep_agent_runtime runtime/*.cc runtime/*/*.cc)
+skep_library(skep_agent_runtime runtime/*.cc runtime/*/*.cc EXCLUDE runtime/executor/tls_socket.cc)
+# Its <linux/tcp.h> conflicts with <netinet/tcp.h>.
+skep_sources(skep_agent_runtime runtime/executor/tls_socket.cc)
 target_link_libraries(skep_agent_runtime
   PUBLIC skep_agent_core skep_curl skep_protocol
   PRIVATE OpenSSL::SSL PkgConfig::BLKID PkgConfig::MARIADB SDBusCpp::sdbus-c++)

@@ -262,6 +262,7 @@ struct Rows {
 struct RemoteRows {
   std::vector<Rows> completed;     // One for each statement that succeeded.
   std::optional<Error> failure{};  // Of the statement after those.
+  Duration round_trip{0};          // The shortest one of the TCP connection, or 0 if it is unknown.
 };
 
 /// An error means that the effect could not be started or did not finish, for example after a

@@ -21,7 +21,12 @@ constexpr Duration kHandoverInterval{200};
 constexpr std::size_t kTimedProbes = 9;
 constexpr Duration kSlowResponse{100};
 
-Duration median_response(std::vector<Duration> times) {
+void add_time(std::vector<Duration>& times, Duration latest) {
+  if (times.size() == kTimedProbes) times.erase(times.begin());
+  times.push_back(latest);
+}
+
+Duration median_time(std::vector<Duration> times) {
   if (times.size() < kTimedProbes) return Duration{0};
   std::ranges::sort(times);
   return times[times.size() / 2];
@@ -113,9 +118,9 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
   target.tracker.add(read_sample(result), expected, now);
   target.answered = result.has_value();
   ++target.probes;
-  if (target.response_times.size() == kTimedProbes)
-    target.response_times.erase(target.response_times.begin());
-  target.response_times.push_back(now - target.started_at);
+  add_time(target.response_times, now - target.started_at);
+  const auto* rows = result ? std::get_if<RemoteRows>(&*result) : nullptr;
+  add_time(target.round_trips, rows != nullptr ? rows->round_trip : Duration{0});
   // The first round also waits for the verdict on a member that answers but seems to be down.
   const bool undecided = result && before == Usability::Unknown && target.tracker.is_changing() &&
                          !target.tracker.sample();
@@ -208,7 +213,8 @@ Member Observer::assess(const Target& target) const {
                 .unreachable_only_here = unreachable,
                 .accepts_our_proxy = target.accepts_our_proxy,
                 .access_error = tracker.access_error(),
-                .response_time = median_response(target.response_times)};
+                .response_time = median_time(target.response_times),
+                .round_trip = median_time(target.round_trips)};
   if (target.answered && tracker.sample() && target.observed_at >= record_since_)
     member.runs_events = tracker.sample()->runs_events;
   return member;

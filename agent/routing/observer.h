@@ -42,6 +42,7 @@ class Observer {
     bool answered = false;            // That probe has logged in.
     bool accepts_our_proxy = true;
     std::vector<Duration> response_times;  // Of the latest probes, oldest first.
+    std::vector<Duration> round_trips;     // Of the same probes.
     std::uint32_t probes = 0;
   };
 

@@ -116,8 +116,8 @@ void Router::update_status(const std::optional<Snapshot>& snapshot) {
   // A repair that is still running could undo the next phase of a rotation.
   if (!tables_.is_repairing()) status_.account_revision = snapshot->account_revision.value_or(0);
   for (const Member& member : snapshot->members) {
-    status_.members.push_back(
-        {member.peer.node, member.usability, member.evidence, member.response_time});
+    status_.members.push_back({member.peer.node, member.usability, member.evidence,
+                               member.response_time, member.round_trip});
     if (member.peer.node == snapshot->record.writer && member.usability != Usability::Down)
       status_.writer = member.peer.node;
   }

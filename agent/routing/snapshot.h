@@ -34,6 +34,7 @@ struct Member {
   bool accepts_our_proxy = true;       // It accepts PROXY headers from this node.
   std::optional<Error> access_error{};
   Duration response_time{0};  // See protocol::MemberVerdict.
+  Duration round_trip{0};     // The same.
   bool differs = false;       // Its accounts, schemas or rows are known to differ from the others'.
   /// Whether its event scheduler is on. Unset unless a probe that is newer than the writer record
   /// has succeeded.

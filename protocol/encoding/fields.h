@@ -399,6 +399,7 @@ void fields(M& m, F&& f) {
   f("usability", m.usability);
   f("evidence", m.evidence);
   f("response_time_ms", m.response_time);
+  f("round_trip_ms", m.round_trip);
 }
 
 template <Is<SchedulerStatus> M, typename F>

@@ -39,6 +39,9 @@ struct MemberVerdict {
   Usability usability = Usability::Unknown;
   std::string evidence;       // For display: the error or the value that led to the verdict.
   Duration response_time{0};  // The median of the last nine probes, or 0 before there are nine.
+  /// The network's round-trip time, as the median over the same probes. The kernel measures it, so
+  /// it does not include the time that the member takes. 0 below a millisecond, or if unknown.
+  Duration round_trip{0};
   bool operator==(const MemberVerdict&) const = default;
 };
 

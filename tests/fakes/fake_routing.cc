@@ -119,7 +119,7 @@ agent::EffectResult run_remote_sql(const agent::RunRemoteSql& sql, const FakeCli
   if (!tables.passwords.contains(sql.password.reveal()) || (plain && tables.requires_tls))
     return agent::sql_error(1045, "Access denied");
   tables.seqno = std::max(tables.seqno, member.last_committed);
-  agent::RemoteRows result;
+  agent::RemoteRows result{.round_trip = member.round_trip};
   result.completed.reserve(sql.statements.size());
   for (const std::string& statement : sql.statements) {
     auto rows = run_routing_statement(statement, member, tables);

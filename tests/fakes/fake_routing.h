@@ -54,6 +54,7 @@ struct FakeClientPort {
   std::string proxy_networks = "*";
   std::string client_address{};  // Where the member sees the connection come from.
   std::string certificate{};     // See fake_certificates.h. If empty, every client trusts it.
+  Duration round_trip{0};
 };
 
 /// Runs `sql` on `member`. Only a writable member of the Primary component changes `tables`.

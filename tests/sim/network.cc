@@ -24,6 +24,9 @@ constexpr std::size_t kKindOffset = 4;
 /// A peer of the previous minor version neither sends nor understands the fields added since.
 protocol::Message without_new_fields(protocol::Message message) {
   static_assert(protocol::kVersionMinor == 2, "list the fields of the new minor version instead");
+  if (auto* health = std::get_if<protocol::Health>(&message)) {
+    for (protocol::MemberVerdict& member : health->routing.members) member.round_trip = {};
+  }
   return message;
 }
 

@@ -28,6 +28,7 @@ class RemoteSession {
     ASSIGN_OR_RETURN(const auto challenge, connect());
     RETURN_IF_ERROR(log_in(challenge));
     auto result = run_statements(finished);
+    if (result) result->round_trip = socket_.round_trip();
     sequence_ = 0;
     (void)send({packets::kQuit});  // The server would otherwise log an aborted connection.
     return result;

@@ -1,13 +1,15 @@
 #include "agent/runtime/executor/tls_socket.h"
 
 #include <arpa/inet.h>
-#include <netinet/tcp.h>
+#include <linux/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
+#include <limits>
 
 #include "common/ipv4.h"
 #include "common/reasons/certificates.h"
@@ -107,6 +109,16 @@ Result<void> TlsSocket::write(std::string_view bytes) {
     }
   }
   return {};
+}
+
+Duration TlsSocket::round_trip() const {
+  constexpr auto kNoSample = std::numeric_limits<std::uint32_t>::max();
+  tcp_info info{};  // glibc's version of this struct lacks tcpi_min_rtt.
+  socklen_t size = sizeof info;
+  if (::getsockopt(socket_.get(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
+      info.tcpi_min_rtt == kNoSample)
+    return Duration{0};
+  return std::chrono::floor<Duration>(std::chrono::microseconds(info.tcpi_min_rtt));
 }
 
 Result<void> TlsSocket::wait(short events) {

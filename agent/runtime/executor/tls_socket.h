@@ -34,6 +34,10 @@ class TlsSocket {
   Result<std::string> read(std::size_t size);
   Result<void> write(std::string_view bytes);
 
+  /// Returns the shortest round trip that the kernel has seen so far, or 0. The peer's kernel
+  /// answers the handshake, so this does not depend on how fast the server is.
+  Duration round_trip() const;
+
  private:
   Result<void> wait(short events);
   /// Waits until a call that has returned `status` can be repeated, or returns its error.

@@ -18,6 +18,13 @@ class RouterTest : public RoutedCluster {
   }
 };
 
+TEST_F(RouterTest, ReportsTheDistanceToEachMember) {
+  nodes[1].member.round_trip = 60ms;
+  run(20s);
+  EXPECT_EQ(nodes[2].router.status().members.at(0).round_trip, 0ms);
+  EXPECT_EQ(nodes[2].router.status().members.at(1).round_trip, 60ms);
+}
+
 TEST_F(RouterTest, NewClusterGetsOneWriter) {
   expect_writer_ports("sw1");
   EXPECT_EQ(reader_port(0), "sw2 sw3");
