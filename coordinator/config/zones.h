@@ -5,18 +5,28 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace skep::coordinator {
 
-/// Returns a zone without which the others are no majority. `votes` has the zone of each voter.
-inline std::optional<std::string> find_dominant_zone(const std::vector<std::string>& votes) {
+/// Returns the zones without which `votes` are no majority of a group of `size`. `votes` has the
+/// zone of each voter that is present.
+inline std::set<std::string> find_critical_zones(const std::vector<std::string>& votes,
+                                                 std::size_t size) {
+  std::set<std::string> critical;
   for (const std::string& zone : votes) {
     const auto held = static_cast<std::size_t>(std::ranges::count(votes, zone));
-    if (!zone.empty() && 2 * held >= votes.size()) return zone;
+    if (!zone.empty() && 2 * (votes.size() - held) <= size) critical.insert(zone);
   }
-  return std::nullopt;
+  return critical;
+}
+
+/// Returns a zone without which the others are no majority. `votes` has the zone of each voter.
+inline std::optional<std::string> find_dominant_zone(const std::vector<std::string>& votes) {
+  const std::set<std::string> critical = find_critical_zones(votes, votes.size());
+  return critical.empty() ? std::nullopt : std::optional(*critical.begin());
 }
 
 /// Moves `count` of the candidates to the front, so that they are spread as evenly as possible over

@@ -12,6 +12,7 @@
 #include "common/strings.h"
 #include "coordinator/config/period.h"
 #include "coordinator/config/zones.h"
+#include "coordinator/policy/maintenance/zone_risk.h"
 
 namespace skep::coordinator {
 namespace {
@@ -45,9 +46,26 @@ std::string describe_power(const PolicyInput& input, const NodeId& name,
   return "could not be powered off (" + kept->second.power_off.message + ")";
 }
 
+/// Planned work accepts this risk, but is not expected to keep a member out for long.
+void check_zones_during_maintenance(const PolicyInput& input, Conditions& conditions) {
+  constexpr Duration kUsualAbsence = std::chrono::minutes(10);
+  for (const NodeState& node : input.fleet.nodes) {
+    const bool is_out = input.state.get(fact::kMaintenance.of(node.name)) >= Maintenance::Stopped ||
+                        input.state.open(IntentKind::Permit, node.name) != nullptr;
+    const std::string risk = is_out ? describe_zone_risk(galera_voters(input), node.name) : "";
+    if (risk.empty()) continue;
+    conditions
+        .warn(Reason::ZoneHoldsQuorum, "while " + node.name.value + " is out of service, " + risk,
+              kUsualAbsence)
+        .explanation = {.cause = "Without that member, one zone has half of the votes.",
+                        .fix = {"skep why " + configured_name(node.name).value}};
+  }
+}
+
 }  // namespace
 
 void check_zones(const PolicyInput& input, Conditions& conditions) {
+  check_zones_during_maintenance(input, conditions);
   std::vector<std::string> members;
   std::vector<std::string> servers;
   for (const NodeConfig& node : input.config.nodes) {

@@ -8,6 +8,7 @@
 namespace skep::coordinator {
 
 /// Adds a condition for each zone whose loss would cost the quorum of Galera, Consul or the swarm.
+/// Adds another while that holds only because Skep has taken a member out of service.
 void check_zones(const PolicyInput& input, Conditions& conditions);
 
 /// Adds the automatic replacements that are due or held, and the machines that they have kept.

@@ -13,6 +13,7 @@
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/maintenance/zone_risk.h"
 
 namespace skep::coordinator::operations {
 namespace {
@@ -37,13 +38,14 @@ const Operation* last_ejection(const ClusterState& state, const NodeId& node) {
   return nullptr;
 }
 
-bool may_eject_automatically(const PolicyInput& input) {
-  if (input.config.slow_member != SlowMemberPolicy::Auto)
-    return input.config.slow_member == SlowMemberPolicy::Eject;
-  const auto voters = std::ranges::count_if(input.fleet.nodes, [&](const NodeState& node) {
-    return !is_detached(input.state, node.name);
-  });
-  return static_cast<std::size_t>(voters) > kMinRemainingVoters;
+/// An ejection only buys speed, so it must not cost the ability to survive a failure. With
+/// `slow_member: eject`, the operator has given that up for a cluster that is too small to keep it.
+bool may_eject_automatically(const PolicyInput& input, const NodeId& node) {
+  const SlowMemberPolicy policy = input.config.slow_member;
+  if (policy == SlowMemberPolicy::Report) return false;
+  const std::vector<NodeConfig> voters = galera_voters(input);
+  if (voters.size() <= kMinRemainingVoters) return policy == SlowMemberPolicy::Eject;
+  return describe_zone_risk(voters, node).empty();
 }
 
 /// Such work may be why the member is slow, and would start again after each ejection.
@@ -88,7 +90,7 @@ Result<Plan> plan(const PolicyInput& input, const EjectParams& params) {
 }
 
 std::optional<EjectParams> implied_ejection(const PolicyInput& input, const NodeState& slow) {
-  if (!may_eject_automatically(input) || current_operation(input.state) != nullptr ||
+  if (!may_eject_automatically(input, slow.name) || current_operation(input.state) != nullptr ||
       !is_known_serving(input, slow) || is_working_for_skep(*slow.health)) {
     return std::nullopt;
   }

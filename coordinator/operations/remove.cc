@@ -2,6 +2,7 @@
 // cancel`.
 
 #include <algorithm>
+#include <map>
 
 #include "common/explanation.h"
 #include "common/machine_name.h"
@@ -114,6 +115,23 @@ Result<void> check_consul_can_restart(const PolicyInput& input, const RemovePara
                "If its machine is lost, run `skep replace` for it first."}});
 }
 
+/// Removes each active member from the zone that has the most votes left at that time, so that the
+/// cluster depends on one zone as rarely as possible. Otherwise keeps the order.
+void order_by_zone(const PolicyInput& input, std::vector<const NodeState*>& nodes) {
+  std::map<std::string, int> votes;
+  for (const NodeConfig& machine : input.config.nodes) ++votes[machine.zone];
+  const auto votes_in_zone = [&](const NodeState* node) -> int& {
+    return votes[find_in_roster(input.config.nodes, node->name)->zone];
+  };
+  for (auto next = nodes.begin(); next != nodes.end(); ++next) {
+    if (is_active_member(input, **next)) {
+      const auto fullest = std::ranges::max_element(next, nodes.end(), {}, votes_in_zone);
+      std::rotate(next, fullest, fullest + 1);
+    }
+    --votes_in_zone(*next);
+  }
+}
+
 }  // namespace
 
 Result<Plan> plan(const PolicyInput& input, const RemoveParams& params) {
@@ -126,7 +144,8 @@ Result<Plan> plan(const PolicyInput& input, const RemoveParams& params) {
   if (params.whole_cluster) return plan_discard(input, params);
   if (params.nodes.size() == 1 && is_kept(input.state, params.nodes.front()))
     return plan_kept_removal(input, params.nodes.front());
-  const std::vector<const NodeState*> nodes = retirement_order(input, params.nodes);
+  std::vector<const NodeState*> nodes = retirement_order(input, params.nodes);
+  order_by_zone(input, nodes);
   Plan result{.title = "Remove " + join_names(params.nodes), .is_repair = is_repair(input, nodes)};
   // The engine refuses this plan, and its message is more useful than any below.
   if (current_operation(input.state) != nullptr && !result.is_repair) return result;

@@ -1,5 +1,6 @@
 // skep restart, and any other command whose options are simply the parameters of an operation.
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -9,10 +10,16 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/cluster_reader.h"
+#include "coordinator/policy/maintenance/zone_risk.h"
 #include "coordinator/policy/recovery/resync.h"
 
 namespace skep::coordinator {
 namespace {
+
+void warn_about_zones(const ClusterContext& context, const NodeId& node) {
+  if (const std::string risk = describe_zone_risk(context.roster, node); !risk.empty())
+    print_stderr("While " + node.value + " is stopped, " + risk + ".\n");
+}
 
 /// Resolves node names and asks for confirmation, if the kind of operation needs either.
 template <typename Params>
@@ -27,6 +34,10 @@ Result<void> prepare_operation(const Invocation& invocation, const ClusterContex
     ASSIGN_OR_RETURN(const auto node, context.node(name.value));
     name = node.name;
   }
+  for (const NodeConfig& node : context.roster) {
+    if (params.nodes.empty() || std::ranges::count(params.nodes, node.name) > 0)
+      warn_about_zones(context, node.name);
+  }
   if (context.roster.size() > 1) return {};
   print_stderr("Cluster " + cluster + " has only one member, so a restart means downtime.\n");
   if (invocation.yes || prompt_for_phrase("All clients will be disconnected.", cluster)) return {};
@@ -37,6 +48,7 @@ Result<void> prepare_operation(const Invocation&, const ClusterContext& context,
                                EjectParams& params) {
   ASSIGN_OR_RETURN(const auto node, context.node(params.node.value));
   params.node = node.name;
+  warn_about_zones(context, node.name);
   return {};
 }
 

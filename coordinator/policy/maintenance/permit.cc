@@ -12,6 +12,7 @@
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/maintenance/drain.h"
 #include "coordinator/policy/maintenance/preconditions.h"
+#include "coordinator/policy/maintenance/zone_risk.h"
 #include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/swarm/swarm.h"
 
@@ -70,6 +71,13 @@ bool is_for_failed_swarm(const NodeState& node, const ReconcilerStatus& requeste
          node.health->swarm_role == protocol::SwarmRole::None;
 }
 
+/// Returns whether the node asks for its permit to repair a hung Docker daemon or a failed swarm.
+bool repairs_engine(const NodeState& node) {
+  const ReconcilerStatus* requester = permit_requester(node);
+  return requester != nullptr &&
+         (is_for_hung_docker(*requester) || is_for_failed_swarm(node, *requester));
+}
+
 /// A suspended operation cannot end the maintenance of a node that is starting or leaving, so the
 /// repair that has suspended it must not wait for that.
 bool is_held_by_operation(const ClusterState& state, const NodeId& node) {
@@ -107,9 +115,7 @@ bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, protocol::R
   const bool is_consul = group == protocol::RaftGroup::Consul;
   const ReconcilerStatus* requester = permit_requester(node);
   // A manager whose daemon hangs or whose swarm has failed has no vote until it is restarted.
-  const bool restores_vote =
-      !is_consul && requester != nullptr &&
-      (is_for_hung_docker(*requester) || is_for_failed_swarm(node, *requester));
+  const bool restores_vote = !is_consul && repairs_engine(node);
   const std::size_t total = count_servers(fleet.nodes);
   std::size_t available = 0;
   bool any_voter = false;
@@ -180,6 +186,9 @@ std::string describe_disruption_obstacle(const PolicyInput& input, const NodeSta
   for (const protocol::RaftGroup group : swarm_policy(input).raft_groups()) {
     if (!keeps_quorum_without(input.fleet, node, group))
       return describe_group(group) + " would lose its quorum";
+    const std::string zone = find_avoidable_zone_risk(input, node, group);
+    if (!zone.empty() && !repairs_engine(node))
+      return describe_group(group) + " lacks a voter, and would then depend on the zone " + zone;
   }
   if (is_last_usable_member(input, node)) return "applications can use no other member";
   return "";

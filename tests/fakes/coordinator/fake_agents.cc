@@ -536,7 +536,8 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   if (spec_ && !spec_->down) health.routing = route(all);
   if (cluster_.reports_roles && spec_) {
     using protocol::ConsulRole, protocol::SwarmRole;
-    if (consul_ && spec_->self().consul_server) health.consul_role = ConsulRole::Voter;
+    if (consul_ && has_consul_vote && spec_->self().consul_server)
+      health.consul_role = ConsulRole::Voter;
     if (!swarm_.empty())
       health.swarm_role = spec_->self().swarm_manager ? SwarmRole::Manager : SwarmRole::Worker;
     // A test that gives the members a workload looks at the verdict, which needs a leader.

@@ -120,6 +120,7 @@ class FakeAgent {
   /// If set, it supplies the text of every signing request.
   std::function<std::string()> signing_request;
   bool stops_cleanly = true;
+  bool has_consul_vote = true;                                  // If it is a server.
   std::optional<protocol::Workload> workload;                   // While MariaDB runs.
   protocol::Usability usability = protocol::Usability::Usable;  // While MariaDB is Primary.
   /// If set, receiving a permit ends the wait that request_permit() has started.

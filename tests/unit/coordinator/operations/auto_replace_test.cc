@@ -179,5 +179,34 @@ TEST_F(ZonesTest, ServersAreSpreadAndFollowAChangeOfZones) {
   EXPECT_EQ(segment(5), before);
 }
 
+TEST_F(ZonesTest, RollingWorkFinishesAlthoughItDependsOnAZone) {
+  harness.config().max_servers = 5;
+  set_zones("aabbc");
+  ASSERT_EQ(error_of(harness.up()), "");
+  EXPECT_EQ(error_of(operate(RestartParams{})), "");
+}
+
+TEST_F(ZonesTest, NoServerGoesDownWhileAnotherZoneLacksAVote) {
+  harness.config().max_servers = 5;
+  set_zones("aabbc");
+  ASSERT_EQ(error_of(harness.up()), "");
+  harness.agent(1).has_consul_vote = false;
+  EXPECT_THAT(error_of(operate(RestartParams{.nodes = {node(3)}})),
+              HasSubstr("would then depend on the zone c"));
+  ASSERT_EQ(error_of(abort_operation()), "");
+  EXPECT_EQ(error_of(operate(RestartParams{.nodes = {node(1)}})), "") << "that may be its repair";
+}
+
+TEST_F(ZonesTest, TheFullestZoneShrinksFirst) {
+  set_zones("abcbcaa");
+  ASSERT_EQ(error_of(harness.up()), "");
+  harness.config().nodes.resize(3);
+  track([this] { return members(); });
+  ASSERT_EQ(
+      error_of(harness.run(UpRequest{.confirmed_removals = {node(4), node(5), node(6), node(7)}})),
+      "");
+  EXPECT_EQ(history.at(1), "sw1 sw2 sw3 sw4 sw5 sw7");
+}
+
 }  // namespace auto_replace_test
 }  // namespace skep::coordinator

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "common/reasons/health.h"
 #include "common/reasons/operations.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -13,7 +14,8 @@ using testing::IsEmpty;
 class EjectTest : public testing::Test {
  protected:
   void start(int nodes, SlowMemberPolicy policy = SlowMemberPolicy::Auto) {
-    for (int number = 4; number <= nodes; ++number)
+    for (auto number = static_cast<int>(harness.config().nodes.size()) + 1; number <= nodes;
+         ++number)
       harness.config().nodes.push_back({.name = node(number)});
     harness.config().slow_member = policy;
     harness.cluster.reports_roles = true;
@@ -23,6 +25,15 @@ class EjectTest : public testing::Test {
           .gcache_size = gib(8), .gcache_rate = kib(1), .recent = {.period = 10s, .paused = 5s}};
     }
     ASSERT_LT(harness.run(WatchRequest{}, 1min).verdict.severity, Severity::Critical);
+  }
+  /// `zones` has a letter for each node.
+  void start(std::string_view zones, SlowMemberPolicy policy = SlowMemberPolicy::Auto) {
+    harness.config().nodes.clear();
+    for (const char zone : zones) {
+      const auto number = static_cast<int>(harness.config().nodes.size()) + 1;
+      harness.config().nodes.push_back({.name = node(number), .zone = std::string(1, zone)});
+    }
+    start(static_cast<int>(zones.size()), policy);
   }
   void slow_down(int number) {
     harness.agent(number).workload->flow_control = {20s, 10s, 10s, 20s, 2};
@@ -74,6 +85,33 @@ TEST_F(EjectTest, NoneIsEjectedIfTwoAreSlowOrOneIsMissingOrTheOperatorSaysSo) {
   harness.config().slow_member = SlowMemberPolicy::Eject;
   harness.power_off(5);
   EXPECT_THAT(ejections_after(2min), IsEmpty());
+}
+
+TEST_F(EjectTest, NoneIsEjectedIfTheClusterWouldThenDependOnOneZone) {
+  start("aabbc", SlowMemberPolicy::Eject);
+  for (const int number : {5, 2}) {
+    slow_down(number);
+    EXPECT_THAT(ejections_after(90s), IsEmpty()) << number;
+    harness.agent(number).workload->flow_control = {};
+  }
+}
+
+TEST_F(EjectTest, OneIsEjectedIfAnyZoneCanStillBeLost) {
+  start("aabcd");
+  slow_down(2);
+  EXPECT_THAT(ejections_after(90s), ElementsAre(2min));
+}
+
+TEST_F(EjectTest, TheOperatorMayAcceptTheLossOfAZoneAndIsReminded) {
+  start("aabbc");
+  EXPECT_FALSE(
+      harness.run(OperateRequest{.operation = EjectParams{node(5), 1h}, .detach = true}).error);
+  const Verdict verdict = harness.run(WatchRequest{}, 11min).verdict;
+  const auto risk = std::ranges::find(verdict.conditions, ReasonCode(Reason::ZoneHoldsQuorum),
+                                      &ActiveCondition::reason);
+  ASSERT_NE(risk, verdict.conditions.end());
+  EXPECT_EQ(risk->severity, Severity::Warning);
+  EXPECT_THAT(risk->message, testing::HasSubstr("losing the zone a or b"));
 }
 
 TEST_F(EjectTest, TheMemberReturnsWhileAnIstIsStillPossible) {
