@@ -39,6 +39,7 @@ REASON(CommitsStalled)  // Commits are waiting, and none gets through. Subject: 
 REASON(TableLocked)  // Clients wait for a table that a session has locked.
 REASON(VolumeUnresponsive)  // A write to the data volume does not complete.
 REASON(MemberSlow)  // The member holds back the writes of the whole cluster.
+REASON(MemberDistant)  // Commits wait for a member that is far from the others of its zone.
 REASON(MemberEjected)  // The service has stopped a slow member for a while.
 REASON(FlowControlHigh)  // Flow control holds back writes, and no single member is the cause.
 REASON(ConflictRateHigh)  // Too many write sets fail certification or are aborted.

@@ -6,17 +6,23 @@
 #pragma once
 
 #include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/policy_input.h"
 #include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
 
 /// Adds Reason::MemberSlow if `node` keeps causing flow control while the other members keep up,
-/// if it is late to respond, or if it lacks CPU time.
+/// if it responds later than its distance explains, or if it lacks CPU time.
 /// It is a warning at once, because the agent has already seen it last.
-void check_slow_member(const Fleet& fleet, const NodeState& node, Tick now, Conditions& conditions);
+void check_slow_member(const PolicyInput& input, const NodeState& node, Conditions& conditions);
+
+/// Adds Reason::MemberDistant if commits wait because `node` alone is far from all other nodes,
+/// unless it has a zone of its own.
+void check_distant_member(const PolicyInput& input, const NodeState& node, Conditions& conditions);
 
 /// Returns whether flow control or the wait for acknowledgements costs clients much of their time.
-bool are_commits_held_back(const Fleet& fleet);
+/// The wait that the distance between the nodes explains does not count.
+bool are_commits_held_back(const Fleet& fleet, Tick now);
 
 /// Adds Reason::FlowControlHigh if flow control is frequent, but no member is the slow one.
 void check_flow_control(const Fleet& fleet, Conditions& conditions);

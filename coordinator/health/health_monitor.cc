@@ -154,7 +154,8 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_certificate_expiry(input, node, conditions);
     check_local_waits(node, conditions);
     // Behind a stall, any member that waits would look slow.
-    if (!stalls_.is_stalled()) check_slow_member(input.fleet, node, now, conditions);
+    if (!stalls_.is_stalled()) check_slow_member(input, node, conditions);
+    check_distant_member(input, node, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.info(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
       continue;
@@ -272,7 +273,7 @@ const NodeState* HealthMonitor::find_slow_member(const Fleet& fleet, Tick now) c
   const auto is_slow = [](const auto& entry) {
     return entry.second.condition.reason == Reason::MemberSlow;
   };
-  if (std::ranges::count_if(tracked_, is_slow) != 1 || !are_commits_held_back(fleet))
+  if (std::ranges::count_if(tracked_, is_slow) != 1 || !are_commits_held_back(fleet, now))
     return nullptr;
   const TrackedCondition& slow = std::ranges::find_if(tracked_, is_slow)->second;
   const bool others_fail = std::ranges::any_of(tracked_, [&](const auto& entry) {

@@ -33,13 +33,33 @@ class WorkloadTest : public testing::Test {
     workload(number).flow_control = {20s, 10s, percent * 100ms, 20s, 28};
   }
 
+  /// Moves sw3 away from the others. A probe of it takes eleven round trips, and `pauses` more.
+  void move_away(Duration round_trip, Duration pauses = 0ms) {
+    for (NodeState& member : fleet.nodes) {
+      member.last_seen = Tick{};
+      member.health->routing.members.clear();
+      for (const NodeState& target : fleet.nodes) {
+        const bool is_far = (member.name == node(3)) != (target.name == node(3));
+        const Duration distance = is_far ? round_trip : 0ms;
+        const Duration own = target.name == node(3) ? 20ms + pauses : 20ms;
+        member.health->routing.members.push_back(
+            {.node = target.name, .response_time = own + 11 * distance, .round_trip = distance});
+      }
+    }
+    workload(1).recent.replication_latency = 1ms + round_trip + pauses / 4;
+  }
+
   /// Returns each condition as "NODE:REASON".
   std::string findings() {
     Conditions conditions;
+    const Request request = WatchRequest{};
+    const ClusterState state;
+    const PolicyInput input{config, request, state, fleet, {}};
     check_flow_control(fleet, conditions);
     for (const NodeState& member : fleet.nodes) {
       conditions.set_node(member.name);
-      check_slow_member(fleet, member, Tick{}, conditions);
+      check_slow_member(input, member, conditions);
+      check_distant_member(input, member, conditions);
     }
     std::string text;
     for (const Condition& condition : conditions.take()) {
@@ -51,7 +71,8 @@ class WorkloadTest : public testing::Test {
 
   std::optional<DatabaseView> view() { return build_database_view(fleet.nodes[0], {}); }
 
-  Fleet fleet = make_fleet(three_nodes(), Tick{});
+  Config config = three_nodes();
+  Fleet fleet = make_fleet(config, Tick{});
   Condition last;
 };
 
@@ -79,6 +100,30 @@ TEST_F(WorkloadTest, BlamesALateMemberOnlyIfItDelaysCommitsAndIsNotJustBusy) {
   EXPECT_EQ(responses(400ms, 20ms, 20ms), "");
   workload(1).cpu_stall_percent = 5;
   EXPECT_EQ(responses(400ms, 20ms, 20ms), "sw1:MemberSlow");
+}
+
+TEST_F(WorkloadTest, DistanceIsNotSlownessAndDoesNotHideIt) {
+  config.nodes[0].zone = "a";
+  config.nodes[1].zone = "b";
+  config.nodes[2].zone = "c";
+  for (Duration round_trip = 0ms; round_trip <= 150ms; round_trip += 5ms) {
+    move_away(round_trip);
+    EXPECT_EQ(findings(), "") << round_trip.count();
+    EXPECT_FALSE(are_commits_held_back(fleet, Tick{})) << round_trip.count();
+    workload(1).recent.replication_latency += 1s;
+    EXPECT_EQ(findings(), "") << "commits wait for something else: " << round_trip.count();
+    move_away(round_trip, 2s);
+    EXPECT_EQ(findings(), "sw3:MemberSlow") << round_trip.count();
+    EXPECT_TRUE(are_commits_held_back(fleet, Tick{})) << round_trip.count();
+  }
+  EXPECT_THAT(last.explanation.fix.at(0), testing::HasSubstr("losing the zone a or b"));
+}
+
+TEST_F(WorkloadTest, ReportsADistanceThatNoZoneExplains) {
+  move_away(60ms);
+  EXPECT_EQ(findings(), "sw3:MemberDistant");
+  workload(1).recent.commits = 0;
+  EXPECT_EQ(findings(), "");
 }
 
 TEST_F(WorkloadTest, IgnoresASinglePause) {
