@@ -29,7 +29,8 @@ void finish_call(CallState& calls, const NodeId& node, const Result<T>& result, 
 }  // namespace
 
 void AutoReplacer::evaluate() {
-  if (run_.request().kind() != RunKind::Watch || run_.state().has(fact::kStandby)) return;
+  // A command may follow its operation for days, as `skep alter` does.
+  if (!run_.request().maintains() || run_.state().has(fact::kStandby)) return;
   const Tick now = run_.now().tick;
   for (NodeState& node : run_.fleet().nodes) {
     if (!awaits_replacement(run_.policy_input(), node)) {

@@ -192,15 +192,22 @@ void OperationRunner::advance() {
   for (int i = 0; i < kMaxOperationDecisions; ++i) {
     progress_ = {};
     const Operation* current = current_operation(run_.state());
-    if (current == nullptr || (followed_ != 0 && current->id != followed_)) return;
+    if (current == nullptr || (followed_ != 0 && !is_following())) return;
     progress_ = operations::advance(run_.policy_input(), run_.now().tick - step_began_);
     if (!progress_.decision) return;
     record(std::move(*progress_.decision));
   }
 }
 
+bool OperationRunner::is_following() const {
+  return std::ranges::count(run_.state().get(fact::kOperations), followed_, &Operation::id) > 0;
+}
+
+/// An automatic replacement may have suspended the followed operation, which then shares its fate.
 Result<void> OperationRunner::check_followed() const {
-  const Operation* operation = find_operation(run_.state(), &Operation::id, followed_);
+  const Operation* operation = is_following()
+                                   ? current_operation(run_.state())
+                                   : find_operation(run_.state(), &Operation::id, followed_);
   if (operation == nullptr) return {};
   const std::string subject = fmt::format("operation {} ({})", operation->id, operation->title);
   // While the cluster is down, `skep up` is working on the obstacle and has its own timeouts.
@@ -236,9 +243,7 @@ void OperationRunner::record(Decision decision) {
 }
 
 bool OperationRunner::is_busy() const {
-  const Operation* current = current_operation(run_.state());
-  if (run_.request().kind() == RunKind::Operate)
-    return !observed_ || (current != nullptr && current->id == followed_);
+  if (run_.request().kind() == RunKind::Operate) return !observed_ || is_following();
   if (run_.request().kind() != RunKind::Up) return false;
   if (current_node_operation(run_.state()) != nullptr) return true;
   const auto implied = implied_operation(run_.policy_input());

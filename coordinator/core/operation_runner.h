@@ -49,6 +49,8 @@ class OperationRunner {
   Result<void> submit(const OperationParams& params);
   void end_commands();
   void advance();
+  /// Returns whether the followed operation is unfinished.
+  bool is_following() const;
   Result<void> check_followed() const;
   void record(Decision decision);
 

@@ -39,6 +39,31 @@ const SpareHost* choose_spare(const PolicyInput& input, const std::string& zone,
   return spares.empty() ? nullptr : spares[attempt % spares.size()];
 }
 
+/// Returns whether an operation has stopped the node on purpose, or is adding or removing it. An
+/// ejection does not count, as it stops only MariaDB, and may last for long.
+bool is_subject_of_operation(const ClusterState& state, const NodeId& node) {
+  return std::ranges::any_of(state.get(fact::kOperations), [&](const Operation& operation) {
+    if (std::holds_alternative<ReplaceParams>(operation.params) ||
+        std::holds_alternative<RemoveParams>(operation.params))
+      return std::ranges::count(operation.steps, node, &Step::node) > 0;
+    return !std::holds_alternative<EjectParams>(operation.params) &&
+           operation.steps[operation.current].node == node &&
+           state.has(fact::kMaintenance.of(node));
+  });
+}
+
+/// Returns whether the replacement of `gone` may suspend `operation` for the time of a full copy.
+/// One that is blocked is probably waiting for just that. Others soon end or get blocked, apart
+/// from those that only wait for work that goes on meanwhile.
+bool may_suspend(const ClusterState& state, const Operation& operation, const NodeId& gone) {
+  const NodeId& subject = operation.steps[operation.current].node;
+  const bool holds_other_node = subject != gone && state.has(fact::kMaintenance.of(subject));
+  const bool only_waits = std::holds_alternative<AlterParams>(operation.params) ||
+                          std::holds_alternative<CommandParams>(operation.params) ||
+                          std::holds_alternative<EjectParams>(operation.params);
+  return !holds_other_node && (only_waits || operation.state == OperationState::Blocked);
+}
+
 }  // namespace
 
 bool is_gone(const PolicyInput& input, const NodeState& node) {
@@ -57,10 +82,10 @@ bool is_gone(const PolicyInput& input, const NodeState& node) {
 
 bool awaits_replacement(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
-  const bool is_quiet = is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown) &&
-                        current_node_operation(state) == nullptr;
-  return input.config.auto_replace.enabled() && is_quiet && has_agent(state, node.name) &&
-         !is_paused(state, node.name) && is_gone(input, node);
+  const bool is_running = is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown);
+  return input.config.auto_replace.enabled() && is_running && has_agent(state, node.name) &&
+         !is_paused(state, node.name) && is_gone(input, node) &&
+         !is_subject_of_operation(state, node.name);
 }
 
 Result<ReplaceParams> plan_automatic_replacement(const PolicyInput& input, const NodeState& node) {
@@ -68,6 +93,11 @@ Result<ReplaceParams> plan_automatic_replacement(const PolicyInput& input, const
   if (recent_replacements(input).size() >= limit) {
     return refusal(Reason::ReplacementHeld, "auto_replace.per_day allows only " +
                                                 plural(limit, "replacement") + " in 24 hours");
+  }
+  for (const Operation& operation : input.state.get(fact::kOperations)) {
+    if (may_suspend(input.state, operation, node.name)) continue;
+    return refusal(Reason::ReplacementHeld, "operation " + std::to_string(operation.id) + " (" +
+                                                operation.title + ") comes first");
   }
   ReplaceParams params{.nodes = {node.name}, .automatic = true};
   if (input.config.capabilities.manages_machines) return params;

@@ -17,12 +17,13 @@ namespace skep::coordinator {
 /// and that component has no member besides them.
 bool is_gone(const PolicyInput& input, const NodeState& node);
 
-/// Returns whether the node counts as a candidate now: it is_gone(), is not paused, and no
-/// operation or recovery is under way.
+/// Returns whether the node counts as a candidate now: it is_gone(), is not paused, no operation
+/// has taken it away, and no recovery is under way.
 bool awaits_replacement(const PolicyInput& input, const NodeState& node);
 
 /// Returns the replacement for a candidate whose time is up. Fails with Reason::ReplacementHeld at
-/// the daily limit, and if no spare host is left. The operation makes the remaining checks.
+/// the daily limit, behind an operation that must not be suspended, and if no spare host is left.
+/// The replacement makes the remaining checks.
 Result<ReplaceParams> plan_automatic_replacement(const PolicyInput& input, const NodeState& node);
 
 /// Returns the times of the automatic replacements that count toward `auto_replace.per_day`.

@@ -77,6 +77,45 @@ TEST_F(AutoReplaceTest, NothingIsReplacedIfItIsOffOrTheNodeIsPausedOrTheOthersHa
   EXPECT_TRUE(watch(7min).operations.empty());
 }
 
+TEST_F(AutoReplaceTest, ActsDuringAnAlterThatItsCommandFollows) {
+  harness.cluster.writers = {node(1)};
+  harness.agent(1).endless_tasks = {protocol::TaskKind::AlterTable};
+  at_step(StepKind::AlterTable, [this] { harness.power_off(2); });
+  const OperateRequest alter{.operation = AlterParams{{"shop", "orders"}, "ADD KEY (customer)"}};
+  const View view = harness.run(alter, 10min);
+  EXPECT_EQ(members(), "sw1 sw2-gen2 sw3");
+  EXPECT_EQ(error_of(view), "");
+  EXPECT_EQ(view.operations.back().kind, "alter");
+  EXPECT_EQ(view.operations.back().state, OperationState::Running);
+  EXPECT_THAT(harness.agent(1).tasks_run, ElementsAre(protocol::TaskKind::AlterTable));
+}
+
+TEST_F(AutoReplaceTest, ReplacesTheMachineThatBlocksAnOperation) {
+  harness.power_off(2);
+  EXPECT_NE(error_of(operate(RestartParams{.nodes = {node(3)}})), "");
+  watch(10min);
+  ASSERT_EQ(members(), "sw1 sw2-gen2 sw3");
+  EXPECT_EQ(harness.ledger().get(fact::kFinishedOperations).back().title, "Restart sw3");
+  EXPECT_EQ(harness.ledger().get(fact::kFinishedOperations).back().state,
+            OperationState::Succeeded);
+}
+
+TEST_F(AutoReplaceTest, ReplacesAnEjectedMachineThatIsLost) {
+  harness.run(OperateRequest{.operation = EjectParams{node(2), 5h}, .detach = true});
+  harness.power_off(2);
+  watch(10min);
+  EXPECT_EQ(members(), "sw1 sw2-gen2 sw3");
+  EXPECT_TRUE(harness.ledger().get(fact::kOperations).empty());
+}
+
+TEST_F(AutoReplaceTest, DoesNotProlongARepairThatBlocksWrites) {
+  harness.agent(1).endless_tasks = {protocol::TaskKind::RepairTable};
+  at_step(StepKind::BlockWrites, [this] { harness.power_off(2); });
+  const OperateRequest repair{.operation = RepairParams{{"shop", "orders"}, node(1)}};
+  EXPECT_THAT(condition(harness.run(repair, 7min), Reason::ReplacementHeld),
+              HasSubstr("comes first"));
+}
+
 TEST_F(AutoReplaceTest, StopsAtTheDailyLimit) {
   harness.power_off(2);
   watch(10min);
