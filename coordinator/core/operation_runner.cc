@@ -11,6 +11,7 @@
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/recovery/rebuild.h"
+#include "coordinator/policy/standby/takeover.h"
 
 namespace skep::coordinator {
 namespace {
@@ -37,6 +38,17 @@ Result<std::optional<OperationParams>> implied_operation(const PolicyInput& inpu
   auto settings = operations::implied_settings_change(input);
   if (!settings) return settings;
   return !removal || *removal ? removal : settings;
+}
+
+/// A standby continues nothing until most nodes have accepted it, and some operations not even
+/// then.
+bool is_held(const ClusterState& state, const Operation& operation) {
+  return state.has(fact::kTakeoverFrom) || awaits_promotion(state, operation);
+}
+
+/// Even an operation that is held must give back a member that the cluster needs.
+bool releases_node(const operations::Progress& progress) {
+  return progress.decision && progress.decision->event == EventKind::NodeReleased;
 }
 
 Error no_operation_error() {
@@ -84,6 +96,7 @@ Result<void> OperationRunner::accept(const CommandRequest& request) {
 
 /// A read-only run does this too, in memory, so that it does not show a dead command as running.
 void OperationRunner::end_commands() {
+  if (run_.state().has(fact::kTakeoverFrom)) return;
   while (auto decision = operations::end_command(run_.policy_input(), commands_))
     record(std::move(*decision));
 }
@@ -194,6 +207,7 @@ void OperationRunner::advance() {
     const Operation* current = current_operation(run_.state());
     if (current == nullptr || (followed_ != 0 && !is_following())) return;
     progress_ = operations::advance(run_.policy_input(), run_.now().tick - step_began_);
+    if (is_held(run_.state(), *current) && !releases_node(progress_)) progress_ = {};
     if (!progress_.decision) return;
     record(std::move(*progress_.decision));
   }
@@ -264,7 +278,8 @@ void OperationRunner::describe(View& view) const {
   if (current_operation(run_.state()) != nullptr) {
     OperationView& current = view.operations.back();
     current.activity = progress_.activity;
-    current.suspended = !run_.request().runs_operations();
+    current.suspended = !run_.request().runs_operations() ||
+                        is_held(run_.state(), *current_operation(run_.state()));
     if (!current.failure) {
       const auto aborted = operations::abort_current(run_.policy_input());
       if (!aborted) current.abort_refusal = aborted.error();

@@ -25,6 +25,7 @@
 #include "coordinator/policy/recovery/outage.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
+#include "coordinator/policy/standby/takeover.h"
 
 namespace skep::coordinator {
 namespace {
@@ -78,7 +79,10 @@ void check_operation(const PolicyInput& input, Conditions& conditions) {
   if (operation == nullptr) return;
   const std::string subject =
       "operation " + std::to_string(operation->id) + " (" + operation->title + ")";
-  if (operation->obstacle) {
+  if (awaits_promotion(input.state, *operation)) {
+    conditions.warn(Reason::OperationSuspended,
+                    subject + " is unfinished. A standby continues it only after `skep promote`");
+  } else if (operation->obstacle) {
     conditions.warn(Reason::OperationBlocked,
                     subject + " is blocked: " + operation->obstacle->message);
   } else if (!input.request.runs_operations() && operation == current_node_operation(input.state)) {

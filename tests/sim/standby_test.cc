@@ -31,6 +31,8 @@ class StandbyTest {
     sites_[1].emplace(world_, world_.add_second_coordinator(), copies_,
                       read_cluster_state(world_.coordinator.ledger()));
 
+    if (rng_.percent(20)) lose_everything_during_ejection();
+    if (rng_.percent(30)) slow_down_member();
     world_.env.profile.faults_end = now() + kFaultPeriod;
     while (now() < world_.env.profile.faults_end && !world_.has_failed()) {
       // An automatic replacement needs more than a minute without another fault.
@@ -162,10 +164,34 @@ class StandbyTest {
     });
   }
 
+  /// The service may eject the member, unless the cluster would then depend on one zone.
+  void slow_down_member() {
+    GaleraModel& galera = world_.datacenter.cluster.galera;
+    const NodeId node = random_node();
+    world_.env.recorder.slowed.insert(node);
+    galera.variables(node).slow_since = now();
+    pass_time(90s);
+    galera.variables(node).slow_since.reset();
+  }
+
+  /// Nothing else fails meanwhile, so the standby has no reason to wait for the operator.
+  void lose_everything_during_ejection() {
+    pass_time(10s);
+    leader().submit(operate(world_, EjectParams{random_node(), 2min}));
+    pass_time(1min);
+    leader().cut_power(7min);
+    stop_all_nodes();
+    pass_time(6min);
+    if (!world_.has_primary()) fail("the standby has not recovered the cluster");
+    pass_time(90s);
+  }
+
   void start_operation() {
     const NodeId node = random_node();
     OperateRequest request = operate(world_, RestartParams{.nodes = {node}});
-    if (!world_.config.uses_hosts_provider() && rng_.percent(70)) {
+    if (rng_.percent(20)) {
+      request.operation = EjectParams{node, random_duration()};
+    } else if (!world_.config.uses_hosts_provider() && rng_.percent(70)) {
       request.operation = ReplaceParams{.nodes = {node}};
       request.approved_orders = {{node, kApprovedPrice}, {successor_name(node), kApprovedPrice}};
     }

@@ -6,6 +6,7 @@
 #include "common/reasons/state.h"
 #include "coordinator/model/errors.h"
 #include "coordinator/model/limits.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/standby/revision.h"
 
 namespace skep::coordinator {
@@ -24,14 +25,41 @@ bool refuses_takeover(const ClusterState& state, protocol::LedgerVersion version
   return from && version > *from && instance != state.get(fact::kInstanceId);
 }
 
-/// The service may have begun work that the copy shows only in part.
-std::string describe_unfinished_work(const ClusterState& copy) {
-  if (const Operation* operation = current_operation(copy))
-    return "operation " + std::to_string(operation->id) + " (" + operation->title +
-           ") is unfinished";
+template <typename... Params>
+bool is_any_of(const Operation& operation) {
+  return (std::holds_alternative<Params>(operation.params) || ...);
+}
+
+/// New credentials are stored beside the ledger, so even a current copy may lack one that the nodes
+/// use. A cluster that is being destroyed needs no standby.
+bool prevents_takeover(const Operation& operation) {
+  const auto* removal = std::get_if<RemoveParams>(&operation.params);
+  return is_any_of<RotateParams, RotatePasswordParams>(operation) ||
+         (removal != nullptr && removal->whole_cluster);
+}
+
+/// A takeover drops a change that only a minority has seen. After these operations, a node that has
+/// seen one can simply follow the earlier spec again. After others, it may have upgraded, replaced
+/// or given up its data.
+bool tolerates_dropped_change(const Operation& operation) {
+  return is_any_of<AlterParams, RepairParams, EjectParams, RestartParams, ReconfigureParams,
+                   SwitchoverParams, CommandParams>(operation);
+}
+
+/// Returns the work in a current `copy` that keeps the standby from taking over, or "". Once every
+/// node has vouched for the copy, a takeover is no different from a restart of the service.
+std::string describe_unfinished_work(const ClusterState& copy, bool all_vouch) {
+  const std::string silent_node = ", and a node that may have seen more of it does not answer";
+  for (const Operation& operation : copy.get(fact::kOperations)) {
+    std::string unfinished =
+        "operation " + std::to_string(operation.id) + " (" + operation.title + ") is unfinished";
+    if (prevents_takeover(operation)) return unfinished;
+    if (!all_vouch && !tolerates_dropped_change(operation)) return unfinished + silent_node;
+  }
   if (copy.has(fact::kDown)) return "the cluster was stopped with `skep down`";
-  if (!is_gate_open(copy, fact::kBootstrapGate)) return "a bootstrap of the cluster is unfinished";
-  return "";
+  if (is_gate_open(copy, fact::kBootstrapGate)) return "";
+  if (open_recovery(copy) == nullptr) return "`skep up` has not finished starting the cluster";
+  return all_vouch ? "" : "a recovery is unfinished" + silent_node;
 }
 
 }  // namespace
@@ -70,7 +98,7 @@ StandbyAssessment Witnesses::assess(const ClusterState& copy, Tick now) const {
       .is_service_gone = is_majority(copy, unattended) || unattended == std::ssize(witnesses),
       .obstacle = describe_doubt(copy, now)};
   if (result.obstacle.empty() && result.is_service_gone)
-    result.obstacle = describe_unfinished_work(copy);
+    result.obstacle = describe_unfinished_work(copy, have_all_answered(copy, now));
   result.takes_over =
       result.obstacle.empty() && is_majority(copy, count_unattended(kTakeoverAfter));
   return result;
@@ -149,6 +177,10 @@ std::optional<Decision> confirm_takeover(const PolicyInput& input) {
                   .event = EventKind::StandbyTookOver,
                   .message = "the service is gone, and the standby has taken over in term " +
                              std::to_string(input.state.get(fact::kTerm))};
+}
+
+bool awaits_promotion(const ClusterState& state, const Operation& operation) {
+  return state.has(fact::kStandby) && is_any_of<ReplaceParams, RemoveParams>(operation);
 }
 
 bool is_superseded(const Facts& own, const Facts& copy) {

@@ -76,6 +76,10 @@ bool can_win_majority(const PolicyInput& input);
 /// no other decision.
 std::optional<Decision> confirm_takeover(const PolicyInput& input);
 
+/// Returns whether this is a standby that leaves `operation` as it is. No term fences the provider,
+/// so a standby neither orders nor destroys machines. It continues all other operations.
+bool awaits_promotion(const ClusterState& state, const Operation& operation);
+
 /// Returns whether the coordinator of `own` must step down, given an authentic copy from a node.
 bool is_superseded(const Facts& own, const Facts& copy);
 

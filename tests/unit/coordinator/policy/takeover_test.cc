@@ -16,6 +16,7 @@ class TakeoverTest : public testing::Test {
  protected:
   void SetUp() override {
     harness.config().watch.standby = true;
+    harness.cluster.reports_roles = true;
     ASSERT_FALSE(harness.up().error);
     copy = read_cluster_state(harness.ledger());
     for (int number = 1; number <= 3; ++number)
@@ -32,8 +33,13 @@ class TakeoverTest : public testing::Test {
     return witnesses.assess(copy, now);
   }
 
+  bool takes_over_during(const OperationParams& params) {
+    copy.facts.apply({{fact::kOperations, std::vector{Operation{.id = 4, .params = params}}}});
+    return after(1s).takes_over;
+  }
+
   void take_over() {
-    FactUpdates facts = takeover_facts(copy.facts);
+    FactUpdates facts = takeover_facts(harness.ledger().facts());
     facts.append({{fact::kTerm, 2U}, {fact::kInstanceId, InstanceId("second")}});
     ASSERT_TRUE(harness.ledger().put(facts));
   }
@@ -87,13 +93,68 @@ TEST_F(TakeoverTest, OnlyAlertsWithoutAMajorityOfWitnesses) {
   EXPECT_THAT(found.obstacle, HasSubstr("only 1 of 3 nodes"));
 }
 
-TEST_F(TakeoverTest, OnlyAlertsAboutUnfinishedWork) {
-  copy.facts.apply({{fact::kOperations, std::vector{Operation{.id = 4, .title = "Replace sw2"}}}});
-  EXPECT_THAT(after(2min).obstacle, HasSubstr("operation 4"));
+TEST_F(TakeoverTest, OnlyAlertsAboutAClusterThatIsStoppedOrGettingNewCredentials) {
+  EXPECT_TRUE(after(2min).takes_over);
+  EXPECT_FALSE(takes_over_during(RotateParams{}));
+  EXPECT_THAT(after(1s).obstacle, HasSubstr("operation 4"));
+  EXPECT_FALSE(takes_over_during(RemoveParams{.whole_cluster = true}));
   copy.facts.apply({{fact::kOperations, kUnset}, {fact::kDown, DownState::Done}});
   EXPECT_FALSE(after(1s).takes_over);
   copy.facts.apply({{fact::kDown, kUnset}, {fact::kBootstrapGate, kUnset}});
   EXPECT_FALSE(after(1s).takes_over);
+}
+
+TEST_F(TakeoverTest, WorkThatRisksDataNeedsEveryNodeToVouchForTheCopy) {
+  const std::vector<OperationParams> harmless{AlterParams{}, EjectParams{}, RepairParams{},
+                                              RestartParams{}, CommandParams{}};
+  const std::vector<OperationParams> risky{UpgradeParams{}, ResyncParams{}, RestoreParams{},
+                                           ReplaceParams{}, RemoveParams{}};
+  after(1min);
+  for (const OperationParams& params : risky) EXPECT_TRUE(takes_over_during(params));
+  reports.erase(3);
+  after(1min);
+  for (const OperationParams& params : harmless) EXPECT_TRUE(takes_over_during(params));
+  for (const OperationParams& params : risky) EXPECT_FALSE(takes_over_during(params));
+}
+
+TEST_F(TakeoverTest, TakesOverAnUnfinishedRecovery) {
+  copy.apply(Begin{{.params = RecoveryIntent{2}}});
+  copy.facts.apply({{fact::kBootstrapGate, kUnset}});
+  EXPECT_TRUE(after(1min).takes_over);
+  reports.erase(3);
+  EXPECT_FALSE(after(1min).takes_over);
+}
+
+TEST_F(TakeoverTest, RecoversFromAnOutageDuringAnEjection) {
+  harness.run(OperateRequest{.operation = EjectParams{node(2), 1h}, .detach = true});
+  take_over();
+  for (const int number : {1, 2, 3}) harness.power_off(number);
+  for (const int number : {1, 2, 3}) harness.start(number);
+  EXPECT_TRUE(harness.run(WatchRequest{}, 10min).serving);
+}
+
+TEST_F(TakeoverTest, ContinuesAnOperationOnlyOnceMostNodesHaveAccepted) {
+  harness.run(OperateRequest{.operation = EjectParams{node(2), 1min}, .detach = true});
+  take_over();
+  for (const int number : {1, 3}) harness.agent(number).disk_is_full = true;
+  harness.run(WatchRequest{}, 3min);
+  EXPECT_EQ(harness.ledger().get(fact::kMaintenance.of(node(2))), Maintenance::Stopped);
+
+  for (const int number : {1, 3}) harness.agent(number).disk_is_full = false;
+  EXPECT_EQ(harness.run(WatchRequest{}, 3min).operations.at(0).state, OperationState::Succeeded);
+}
+
+TEST_F(TakeoverTest, LeavesAReplacementUntilItsPromotion) {
+  harness.order_duration = 1min;
+  harness.run(OperateRequest{.operation = ReplaceParams{.nodes = {node(2)}}}, 15s);
+  take_over();
+  const View view = harness.run(WatchRequest{}, 5min);
+  EXPECT_FALSE(harness.ledger().has(fact::kTakeoverFrom));
+  EXPECT_TRUE(view.operations.at(0).suspended);
+  EXPECT_EQ(view.operations.at(0).steps.at(0).state, StepState::Running);
+
+  ASSERT_FALSE(harness.run(RecordRequest{.promote_to = 3}).error);
+  EXPECT_EQ(harness.run(WatchRequest{}, 10min).operations.at(0).state, OperationState::Succeeded);
 }
 
 TEST_F(TakeoverTest, OneNodeCannotMakeTheServiceStepDown) {
