@@ -45,7 +45,8 @@ Result<protocol::ResolvedTarget> resolve_target(const BackupClient& client,
       Reason::RepositoryOfOtherCluster,
       "the repository belongs to cluster " + owner + ", not " + expected + ". Nothing was changed",
       {.fix = {"Correct backup.repository in skep.yaml.",
-               "Or, to copy that cluster's data into this one, add --from-cluster " + owner}});
+               "Or, to copy that cluster's data into this one, add --from-cluster " + owner,
+               "skep backup prune --dry-run  # if that owner is forged, shows how to remove it"}});
 }
 
 std::string target_text(const protocol::ResolvedTarget& point, std::optional<Duration> copy_time) {
