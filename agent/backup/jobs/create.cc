@@ -1,5 +1,6 @@
 // Streams mariadb-backup into the repository, and then records the backup.
 
+#include <algorithm>
 #include <filesystem>
 #include <future>
 #include <thread>
@@ -12,6 +13,7 @@
 #include "agent/backup/jobs/upload_spool.h"
 #include "agent/backup/member/gtid_alignment.h"
 #include "agent/backup/member/member_sql.h"
+#include "agent/backup/plan/evidence.h"
 #include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/scratch/container.h"
@@ -161,9 +163,17 @@ Result<Catalog> await_repository(const JobContext& job) {
 }
 
 /// restic does not upload what its index lists, so a new backup would share the damaged data.
-Result<void> repair_first(const JobContext& job) {
+///
+/// Reading all data can take a day, during which recent points are not restorable. That is worth it
+/// only if a backup is damaged, because backups share no data with binlogs. If this one turns out
+/// to be damaged too, its trial calls for another.
+Result<void> repair_first(const JobContext& job, const Catalog& catalog) {
+  const bool is_backup_damaged = std::ranges::any_of(
+      open_failures(catalog),
+      [](const auto& failure) { return failure.reason == Reason::RepositoryCorrupted; });
   const auto on_phase = [&](std::string_view phase) { job.progress(phase, {}, {}); };
-  const auto repaired = job.repository.repair({.on_phase = on_phase});
+  const auto repaired =
+      job.repository.repair({.reads_data = is_backup_damaged, .on_phase = on_phase});
   if (repaired) return {};
   log::warn("repair_failed", {{"error", one_line(repaired.error())}});
   return repaired.error();
@@ -177,7 +187,8 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   job.progress("connecting", {}, {});
   RETURN_IF_ERROR(check_member_synced(settings));
   ASSIGN_OR_RETURN(const auto catalog, await_repository(job));
-  const Result<void> repaired = job.request.after_damage ? repair_first(job) : Result<void>{};
+  const Result<void> repaired =
+      job.request.after_damage ? repair_first(job, catalog) : Result<void>{};
   // The backup is valid without this. Other members may then be unable to continue its archive.
   if (const auto aligned = align_gtids(settings, catalog); !aligned)
     log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
