@@ -39,8 +39,6 @@ void Curl::prepare(const std::string& url, const char* protocols, BodySink sink)
   curl_easy_setopt(handle_, CURLOPT_ERRORBUFFER, error_);
   curl_easy_setopt(handle_, CURLOPT_WRITEFUNCTION, write_to_sink);
   curl_easy_setopt(handle_, CURLOPT_WRITEDATA, &sink_);
-  // "Expect: 100-continue" costs a round trip, and is one more point at which a request can break.
-  add_header("Expect:");
 }
 
 void Curl::set(CURLoption option, long value) {
@@ -62,6 +60,8 @@ void Curl::add_header(const std::string& line) {
 }
 
 void Curl::post(std::string_view body) {
+  // "Expect: 100-continue" costs a round trip, and is one more point at which a request can break.
+  add_header("Expect:");
   curl_easy_setopt(handle_, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
   // With a null pointer, curl would read the body from stdin.
   curl_easy_setopt(handle_, CURLOPT_POSTFIELDS, body.empty() ? "" : body.data());

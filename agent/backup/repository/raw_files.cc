@@ -50,7 +50,9 @@ std::string escape_query_value(const std::string& text) {
 /// Source: Amazon S3 API reference, "Authenticating Requests (AWS Signature Version 4)".
 void add_s3_login(Curl& curl, const protocol::RepositoryAccess& access) {
   std::string region = variable(access.environment, "AWS_DEFAULT_REGION");
-  if (region.empty()) region = text_between(access.location, "s3.", ".amazonaws.com");
+  if (region.empty() && contains(access.location, ".amazonaws.com"))
+    region =
+        text_between(access.location.substr(0, access.location.find(".amazonaws.com")), "s3.", "/");
   if (region.empty()) region = "us-east-1";
   curl.set(CURLOPT_AWS_SIGV4, "aws:amz:" + region + ":s3");
   curl.set(CURLOPT_USERNAME, variable(access.environment, "AWS_ACCESS_KEY_ID"));

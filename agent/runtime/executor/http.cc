@@ -68,6 +68,7 @@ Result<HttpResult> Http::call(const HttpCall& call) {
     file.reset(std::fopen(call.body_file.c_str(), "rbe"));
     if (!file) return Error{Code::Unavailable, call.body_file + ": " + std::strerror(errno)};
     curl_.set(CURLOPT_UPLOAD, 1L);
+    curl_.add_header("Expect:");  // As in Curl::post().
     curl_easy_setopt(curl_.handle(), CURLOPT_READDATA, file.get());
   } else if (call.method != "GET") {
     curl_.post(call.body);
