@@ -258,6 +258,15 @@ TEST_F(RepairTest, RemovesFilesThatResticCannotDecode) {
   expect_all_works();
 }
 
+TEST_F(RepairTest, RemovesFilesOnWhichResticCrashes) {
+  tamper("echo short > short; add locks short");
+  EXPECT_TRUE(can_restore());
+  tamper("add index short; add snapshots short");
+  EXPECT_EQ(outcome(repository()->catalog()), "RepositoryCorrupted");
+  EXPECT_EQ(repair().actions.size(), 3U);
+  expect_all_works();
+}
+
 TEST_F(RepairTest, NamesWhatIsLostAndLetsANewUploadReplaceIt) {
   for (const char* damage : {"rm", "truncate -s 3M", "shred --exact -n 1 -s 1K"}) {
     tamper(damage + std::string(" $(large_pack repo | xargs ls -S | head -n 1)"));

@@ -22,12 +22,15 @@ constexpr int kExitNoRepository = 10;
 constexpr int kExitLocked = 11;
 constexpr int kExitWrongPassword = 12;
 
+constexpr std::string_view kShortFilePanic = "panic: runtime error: slice bounds out of range";
+
 bool mentions_missing_file(std::string_view text) {
   return mentions_any(text, {"does not exist", "no such file"});
 }
 
 ReasonCode classify_restic_text(std::string_view text) {
   using namespace Reason;
+  if (contains(text, kShortFilePanic)) return RepositoryCorrupted;
   if (mentions_any(text, {"restic-temp-pack"})) return RepositoryFailed;  // The node's own disk.
   if (mentions_any(text, {"(507)", "no space left", "quota exceeded", "minimum free drive",
                           "cap exceeded"})) {
@@ -148,6 +151,10 @@ Error repository_error(ReasonCode reason, std::vector<std::string> evidence) {
   return {problem.code, problem.message, reason, {problem.cause, std::move(evidence), problem.fix}};
 }
 
+bool is_restic_crash(const Error& error) {
+  return contains(join(error.explanation.evidence, "\n"), kShortFilePanic);
+}
+
 void ResticErrors::add(std::string_view line, Tick now) {
   if (give_up_) return;  // The rest is about the interruption.
   if (contains(line, "operation successful after")) {
@@ -178,6 +185,7 @@ void ResticErrors::add(std::string_view line, Tick now) {
       text, [](char c) { return c < ' ' || c > '~'; }, ' ');
   if (text.ends_with("@@@")) return;  // The frame of a warning from ssh.
   if (is_blank(text) || contains(lines_, trim(text))) return;
+  give_up_ = give_up_ || text.starts_with(kShortFilePanic);               // A stack trace follows.
   if (lines_.size() == kMaxErrorLines) lines_.erase(lines_.begin() + 1);  // The first is the cause.
   lines_.push_back(trim(text));
 }

@@ -19,6 +19,10 @@ namespace skep::backup {
 /// Returns the error for one of the Repository* reasons that restic can cause.
 Error repository_error(ReasonCode reason, std::vector<std::string> evidence);
 
+/// Returns whether restic has crashed on a file that is too short to have been encrypted, as
+/// version 0.18.0 does. The reason is then Reason::RepositoryCorrupted.
+bool is_restic_crash(const Error& error);
+
 /// Follows the standard error of one run of `restic --json`.
 class ResticErrors {
  public:

@@ -2,6 +2,7 @@
 
 #include <limits>
 
+#include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/restic_calls.h"
 #include "common/strings.h"
@@ -22,6 +23,7 @@ Result<CheckSummary> check_repository(const ResticSetup& setup, CheckDepth depth
   std::string output;
   const auto checked = read_from_restic(checking, command, collect_into(output, kMaxSummarySize));
   if (checked) return CheckSummary{};
+  if (is_restic_crash(checked.error())) return CheckSummary{.errors = 1};
   const auto summary = parse_check_summary(output);
   if (has_finished && summary && summary->errors > 0) return *summary;
   return checked.error();

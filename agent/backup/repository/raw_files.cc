@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/plan/snapshot_tags.h"
 #include "common/ca_bundle.h"
 #include "common/curl.h"
 #include "common/files.h"
+#include "common/json.h"
 #include "common/reasons/backup.h"
 #include "common/sha256.h"
 #include "common/strings.h"
@@ -65,18 +68,18 @@ void add_s3_login(Curl& curl, const protocol::RepositoryAccess& access) {
 void add_rest_login(Curl& curl, const protocol::RepositoryAccess& access) {
   curl.set(CURLOPT_USERNAME, variable(access.environment, "RESTIC_REST_USERNAME"));
   curl.set(CURLOPT_PASSWORD, variable(access.environment, "RESTIC_REST_PASSWORD"));
+  curl.add_header("Accept: application/vnd.x.restic.rest.v2");  // Its listings have sizes.
 }
 
-/// Finds the names in a listing of either protocol, in which each is followed by a quote or a tag.
-std::vector<std::string> names_in_listing(const std::string& listing, char delimiter) {
-  constexpr std::size_t kNameDigits = 64;
-  std::vector<std::string> names;
-  for (const std::string& part : split(listing, delimiter)) {
-    const std::string name = part.substr(part.size() - std::min(part.size(), kNameDigits));
-    const bool is_file = delimiter == '"' ? part == name : part.starts_with("Key>");
-    if (is_file && is_snapshot_id(name)) names.push_back(name);
+Result<std::vector<RawFile>> list_path(const std::string& directory) {
+  ASSIGN_OR_RETURN(const auto names, list_directory(directory));
+  std::vector<RawFile> files;
+  for (const std::string& name : names.value_or(std::vector<std::string>{})) {
+    std::error_code ec;
+    const auto size = std::filesystem::file_size(directory + "/" + name, ec);
+    if (!ec) files.push_back({name, {size}});
   }
-  return names;
+  return files;
 }
 
 Error sftp_not_supported() {
@@ -116,30 +119,48 @@ Result<std::string> RawFiles::request(const char* method, const std::string& url
       {std::string(method) + " " + url + ": status " + std::to_string(curl.status())});
 }
 
-Result<std::vector<std::string>> RawFiles::list(const std::string& directory) const {
+Result<std::vector<RawFile>> RawFiles::list(const std::string& directory) const {
   if (location().starts_with("sftp:")) return sftp_not_supported();
-  if (location().starts_with('/')) {
-    ASSIGN_OR_RETURN(const auto entries, list_directory(location() + "/" + directory));
-    auto names = entries.value_or(std::vector<std::string>{});
-    std::erase_if(names, [](const std::string& name) { return !is_snapshot_id(name); });
-    return names;
+  auto files = location().starts_with('/')     ? list_path(location() + "/" + directory)
+               : location().starts_with("s3:") ? list_s3(directory)
+                                               : list_rest(directory);
+  if (files) std::erase_if(*files, [](const RawFile& file) { return !is_snapshot_id(file.name); });
+  return files;
+}
+
+Result<std::vector<RawFile>> RawFiles::list_rest(const std::string& directory) const {
+  ASSIGN_OR_RETURN(const auto text,
+                   request("GET", HttpLocation(location()).url_of(directory + "/")));
+  ASSIGN_OR_RETURN(const auto listing, parse_json(text));
+  std::vector<RawFile> files;
+  for (const Json& entry : json_array(listing)) {
+    // Without a size, a file must not look empty.
+    if (!json_at(entry, "size").is_number()) continue;
+    files.push_back(
+        {json_string(entry, "name"), {static_cast<std::uint64_t>(json_int(entry, "size"))}});
   }
+  return files;
+}
+
+Result<std::vector<RawFile>> RawFiles::list_s3(const std::string& directory) const {
   const HttpLocation server(location());
-  if (location().starts_with("rest:")) {
-    ASSIGN_OR_RETURN(const auto listing, request("GET", server.url_of(directory + "/")));
-    return names_in_listing(listing, '"');
-  }
-  const std::string query =
-      "list-type=2&prefix=" + escape_query_value(server.prefix + directory + "/");
-  std::vector<std::string> names;
-  for (std::string page; names.size() < kMaxListedFiles;) {
+  const std::string prefix = server.prefix + directory + "/";
+  const std::string query = "list-type=2&prefix=" + escape_query_value(prefix);
+  std::vector<RawFile> files;
+  for (std::string page; files.size() < kMaxListedFiles;) {
     ASSIGN_OR_RETURN(const auto listing, request("GET", server.bucket + "?" + page + query));
-    std::ranges::copy(names_in_listing(listing, '<'), std::back_inserter(names));
+    constexpr std::string_view kEntry = "<Contents>";
+    for (auto at = listing.find(kEntry); at != listing.npos; at = listing.find(kEntry, at + 1)) {
+      const std::string entry =
+          text_between(std::string_view(listing).substr(at), kEntry, "</Contents>");
+      const auto size = parse_integer<std::uint64_t>(text_between(entry, "<Size>", "<"));
+      if (size) files.push_back({text_between(entry, "<Key>" + prefix, "<"), {*size}});
+    }
     const std::string token = text_between(listing, "<NextContinuationToken>", "<");
     if (token.empty()) break;
     page = "continuation-token=" + escape_query_value(token) + "&";
   }
-  return names;
+  return files;
 }
 
 Result<std::string> RawFiles::read(const std::string& path) const {

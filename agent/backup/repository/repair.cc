@@ -25,6 +25,8 @@ constexpr int kMaxRepairRounds = 3;
 /// restic copies the packs to the local disk first.
 constexpr std::size_t kMaxPacksPerSalvage = 16;
 constexpr std::size_t kMaxSuspectsPerCall = 2'000;
+/// Every encrypted file has a nonce and a MAC. Source: restic manual, "References".
+constexpr Bytes kEncryptionOverhead{32};
 
 /// Returns the error for files that only the server's administrator can remove.
 Error remove_by_hand(const Error& cause, std::string what) {
@@ -79,10 +81,10 @@ class Repair {
     const auto keys = files_.list("keys");
     if (!keys) return remove_by_hand(keys.error(), "the files in keys/ that you did not add");
     const auto own =
-        std::ranges::find_if(*keys, [&](const std::string& key) { return is_own_key(key); });
+        std::ranges::find_if(*keys, [&](const RawFile& key) { return is_own_key(key.name); });
     if (own == keys->end()) return opened.error();
-    for (const std::string& key : *keys) {
-      if (key != *own) RETURN_IF_ERROR(files_.remove("keys", key));
+    for (const RawFile& key : *keys) {
+      if (key.name != own->name) RETURN_IF_ERROR(files_.remove("keys", key.name));
     }
     note_removal(plural(keys->size() - 1, "key file") + " other than that of Skep's password");
     return {};
@@ -119,8 +121,24 @@ class Repair {
     return {};
   }
 
+  /// restic crashes on these, without naming them.
+  Result<void> remove_truncated_snapshots() {
+    auto files = files_.list("snapshots");
+    if (!files)
+      return remove_by_hand(files.error(), "the files in snapshots/ that have less than 32 bytes");
+    std::erase_if(*files, [](const RawFile& file) { return file.size >= kEncryptionOverhead; });
+    for (const RawFile& file : *files) RETURN_IF_ERROR(files_.remove("snapshots", file.name));
+    if (!files->empty()) note_removal(plural(files->size(), "truncated snapshot file"));
+    return {};
+  }
+
   Result<void> remove_unreadable_snapshots() {
-    ASSIGN_OR_RETURN(const auto catalog, repository_.catalog());
+    auto listed = repository_.catalog();
+    if (!listed && is_restic_crash(listed.error())) {
+      RETURN_IF_ERROR(remove_truncated_snapshots());
+      listed = repository_.catalog();
+    }
+    ASSIGN_OR_RETURN(const auto catalog, std::move(listed));
     if (catalog.unreadable.empty()) return {};
     for (const SnapshotId& id : catalog.unreadable) {
       if (const auto removed = files_.remove("snapshots", id.value); !removed)
