@@ -21,7 +21,8 @@ namespace {
 constexpr Duration kMaxUploadDelay = std::chrono::hours(1);
 /// The end of a stream may wait in a node's spool after its data was consistent.
 constexpr Duration kMaxBackupDelay = std::chrono::hours(12);
-constexpr std::size_t kMaxShownSuspects = 20;
+/// reportable_error() keeps eight lines of evidence, and the last one counts the rest.
+constexpr std::size_t kMaxShownSuspects = 7;
 constexpr std::size_t kMinNameDigits = 8;
 /// A forger can match the eight digits that restic shows.
 constexpr std::size_t kShownIdDigits = 16;

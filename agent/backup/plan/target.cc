@@ -18,7 +18,8 @@
 namespace skep::backup {
 namespace {
 
-constexpr std::size_t kMaxShownAlternatives = 10;
+/// reportable_error() keeps eight fixes, of which one or two are general.
+constexpr std::size_t kMaxShownAlternatives = 6;
 
 struct TargetCandidate {
   const BackupRecord* backup;
