@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <climits>
 
+#include "agent/backup/plan/mbstream_format.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/scratch/tool.h"
 #include "common/reasons/backup.h"
@@ -13,9 +14,6 @@
 
 namespace skep::backup {
 namespace {
-
-constexpr std::string_view kChunkMagic = "XBSTCK01";
-enum class ChunkType : char { Payload = 'P', Rename = 'R', Remove = 'D', Seek = 'S', End = 'E' };
 
 Error malformed_stream() {
   return {Code::Corrupt,
@@ -81,14 +79,7 @@ struct Forwarder {
     return bytes;
   }
 
-  std::uint64_t number(std::size_t size) {
-    const std::string bytes = text(size);
-    std::uint64_t value = 0;
-    for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte) {
-      value = value << 8U | static_cast<unsigned char>(*byte);
-    }
-    return value;
-  }
+  std::uint64_t number(std::size_t size) { return chunk_number(text(size)); }
 };
 
 void forward_payload(Forwarder& stream, const std::string& path) {

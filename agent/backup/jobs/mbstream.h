@@ -26,7 +26,6 @@ using StreamObserver = std::function<Result<void>(const StreamSummary&)>;
 /// Moves an mbstream archive from one pipe to another. Fails with Code::Corrupt if it is malformed
 /// or ends within a chunk. Each time that `to` has accepted nothing for `stall_timeout`, it fails
 /// with Code::TimedOut unless `may_wait` returns true.
-/// Source of the format: MariaDB, extra/mariabackup/xbstream_write.cc.
 Result<StreamSummary> forward_mbstream(int from, int to, Duration stall_timeout,
                                        const std::function<bool()>& may_wait,
                                        const StreamObserver& observe);
