@@ -54,7 +54,8 @@ add_executable(skep-run-as cmd/run_as.cc)
 add_executable(wsrep-notify cmd/wsrep_notify.cc)
 file(GLOB start_sources CONFIGURE_DEPENDS cmd/db_start/*.cc datadir/start_*.cc)
 add_executable(skep-db-start ${start_sources}
-  clients/data_files.cc datadir/contents.cc clients/sst_guard.cc datadir/token.cc
+  backup/plan/ddl_log.cc clients/data_files.cc clients/sst_guard.cc
+  datadir/contents.cc datadir/token.cc
   ../common/strings.cc ../protocol/mariadb/position.cc ../protocol/mariadb/server_settings.cc)
 target_link_libraries(skep-db-start PRIVATE tl::expected)
 set_target_properties(skep-db-start PROPERTIES UNITY_BUILD_BATCH_SIZE 0)

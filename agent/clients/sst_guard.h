@@ -27,6 +27,12 @@ constexpr std::string_view kSstGuardEnvironment =
     "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr//bin:/sbin:/bin";
 /// The environment variable with the release series that the container is expected to have.
 constexpr std::string_view kSeriesVariable = "SKEP_SERIES";
+/// The environment variable with the command of agent/cmd/db_start/sst_filter.h. The start program
+/// sets it for the script.
+constexpr const char* kSstFilterVariable = "SKEP_SST_FILTER";
+/// Makes a joiner's script pipe what it receives through that command. The option file does not
+/// name the command itself, because a container may still have a start program without it.
+constexpr std::string_view kSstFilterOption = "decompressor=${SKEP_SST_FILTER:-cat}";
 
 /// Fails unless `method` is one that Skep uses and that can be encrypted in this image.
 Result<void> check_sst_method(std::string_view method, bool can_encrypt_rsync);

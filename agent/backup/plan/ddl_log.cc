@@ -29,4 +29,9 @@ bool is_needed_ddl_entry(std::string_view line,
          !exists(entry[kDdlDatabase] + "/" + entry[kDdlTable] + ".frm");
 }
 
+bool is_needed_removal(std::string_view path) {
+  const bool is_one_file = contains(path, "/") && !path.ends_with('*');
+  return is_one_file && !path.ends_with(".frm");
+}
+
 }  // namespace skep::backup

@@ -2,6 +2,7 @@
 //
 //   skep-db-start [mariadbd] [ARGUMENT...]   Recovers the position and becomes mariadbd.
 //   skep-db-start recover                    Only prints "recovered UUID:SEQNO".
+//   skep-db-start filter-sst                 Filters what a joiner receives (sst_filter.h).
 //   wsrep_sst_METHOD ARGUMENT...             Under this name, wraps the SST script (sst_guard.h).
 //
 // datadir::StartPlanner makes every decision. This program observes for it and performs its
@@ -20,12 +21,15 @@
 #include "agent/cmd/db_start/mariadb.h"
 #include "agent/cmd/db_start/mysql_user.h"
 #include "agent/cmd/db_start/process.h"
+#include "agent/cmd/db_start/sst_filter.h"
 #include "agent/cmd/db_start/volume.h"
 #include "agent/datadir/start_planner.h"
 #include "common/strings.h"
 
 namespace skep::agent::db_start {
 namespace {
+
+constexpr const char* kFilterCommand = "filter-sst";
 
 /// A container's arguments apply to every start, so they must not bootstrap or set a position.
 void check_argument(const std::string& argument) {
@@ -101,6 +105,9 @@ struct Performer {
                                              /*keeps_data=*/status_of(marker).has_value());
     if (!guarded) refuse_sst(guarded.error());
     argv = *guarded;
+    const std::string filter =
+        std::string(database::kSstGuardPrefix).append(method) + " " + kFilterCommand;
+    require(::setenv(database::kSstFilterVariable, filter.c_str(), 1) == 0, "setenv");
   }
   argv.insert(argv.begin(), std::string(database::kSstScriptPrefix).append(method));
   exec_program(argv);
@@ -112,6 +119,10 @@ struct Performer {
 int main(int argc, char** argv) {
   namespace db_start = skep::agent::db_start;
   const std::vector<std::string> arguments(argv + 1, argv + argc);
+  if (!arguments.empty() && arguments.front() == db_start::kFilterCommand) {
+    db_start::filter_sst_stream();
+    return 0;
+  }
   const std::string name = argv[0];
   for (const std::string_view method : skep::agent::database::kSstMethods) {
     if (name.ends_with(method)) db_start::run_sst_script(method, arguments);

@@ -1,5 +1,7 @@
 // What mariadb-backup gets to see of the schema changes during a backup.
 
+#include "agent/backup/plan/ddl_log.h"
+
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
@@ -66,6 +68,14 @@ TEST_F(DdlLog, NeedsNoReader) {
   auto serving = std::async(std::launch::async, serve_ddl_log, fifo, data.path(), stop.get_token());
   stop.request_stop();
   EXPECT_TRUE(serving.get());
+}
+
+TEST(DdlRemovals, AJoinerRemovesOnlyTheDataFilesOfOtherEngines) {
+  for (const char* harmful : {"app", "app/t.frm", "app/t#P#*"}) {
+    EXPECT_FALSE(is_needed_removal(harmful)) << harmful;
+  }
+  EXPECT_TRUE(is_needed_removal("app/t.MAD"));
+  EXPECT_TRUE(is_needed_removal("app/t.MYI"));
 }
 
 }  // namespace
