@@ -68,6 +68,19 @@ TEST(RestoreDryRun, RefusesIfAnyDataNodeLacksSpace) {
   EXPECT_TRUE(contains(check_space(view, point, {}, {}).value(), "It fits on sw1, sw2."));
 }
 
+TEST(RestoreDryRun, DoesNotCountWhatTheFileSystemReserves) {
+  // Of a btrfs volume of 8 GiB, 517 MiB are neither used nor available.
+  const auto fits = [](std::uint64_t used, std::uint32_t percent) {
+    View view = view_with_used_space({mib(used)});
+    view.nodes[0].health->volumes["mysql"].size = gib(8);
+    view.nodes[0].health->disk_percent["mysql"] = percent;
+    return check_space(view, {.data_size = mib(56)}, {}, {}).has_value();
+  };
+  EXPECT_TRUE(fits(10, 1));
+  EXPECT_TRUE(fits(6200, 81));   // 1475 MiB are available, and 1445 MiB needed.
+  EXPECT_FALSE(fits(6410, 84));  // 1265 MiB are available.
+}
+
 TEST(RestoreDryRun, NeedsOnlyTheJobsNodeForOneDatabase) {
   const protocol::ResolvedTarget point{.data_size = gib(40)};
   const View view = view_with_used_space({gib(40), gib(50)});
