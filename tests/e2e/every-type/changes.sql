@@ -37,7 +37,10 @@ DELETE FROM versioned WHERE id = 13;
 SET timestamp = DEFAULT;
 
 ALTER TABLE compact ADD added VARCHAR(9) DEFAULT 'instant' FIRST, DROP f;
+-- Rows that exist already would get a different row_start on each member.
+DELETE FROM redundant;
 ALTER TABLE redundant ADD SYSTEM VERSIONING;
+INSERT redundant SELECT * FROM compressed;
 UPDATE redundant SET v = 0 WHERE id = 1;
 ALTER TABLE by_range TRUNCATE PARTITION b;
 ALTER TABLE by_hash ADD PARTITION PARTITIONS 1;
