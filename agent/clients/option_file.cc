@@ -7,6 +7,7 @@
 #include "agent/clients/galera_tls.h"
 #include "agent/clients/haproxy.h"
 #include "agent/clients/server_state.h"
+#include "agent/clients/sst_guard.h"
 #include "common/strings.h"
 #include "protocol/mariadb/binlog_settings.h"
 #include "protocol/mariadb/events.h"
@@ -156,7 +157,7 @@ std::string config_text(const NodeSpec& spec, const HostFacts& host) {
          server_section(spec, host, spec.galera.settings) + scheduler_option(spec) +
          join(peer_options(spec), "\n") +
          "\n\n[client]\nsocket=/run/mysqld/mysqld.sock\nskip-ssl\n\n[sst]\nsst-syslog=-1\n" +
-         tls_sst_options(spec.tls);
+         std::string(kSstFilterOption) + "\n" + tls_sst_options(spec.tls);
 }
 
 std::optional<std::string> configured_value(const NodeSpec& spec, const HostFacts& host,

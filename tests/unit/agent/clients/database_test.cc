@@ -63,7 +63,7 @@ TEST(DatabaseTest, WritesEverySettingIntoTheFile) {
         "ignore_db_dirs=sst_in_progress\n", "\nwsrep_status_file=/run/mysqld/wsrep-status.json\n",
         "wsrep_node_address=10.78.0.11\n", "binlog_format=ROW\n", "wsrep_sst_auth=mysql:\n",
         "innodb_flush_log_at_trx_commit=1\n", "innodb_buffer_pool_size=2048M\n",
-        "[sst]\nsst-syslog=-1\n", "datadir=/var/lib/mysql\n",
+        "[sst]\nsst-syslog=-1\ndecompressor=${SKEP_SST_FILTER:-cat}\n", "datadir=/var/lib/mysql\n",
         "wsrep_provider=/usr/lib/libgalera_smm.so\n",
         "[client]\nsocket=/run/mysqld/mysqld.sock\nskip-ssl\n"}) {
     EXPECT_THAT(text, HasSubstr(line));
