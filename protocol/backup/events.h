@@ -37,6 +37,7 @@ struct ArchivedEvents {
   std::vector<ArchivedEvent> events;  // Oldest first.
   bool more = false;                  // The search stopped at the limit.
   std::optional<Utc> archived_until;  // The time of the last archived transaction.
+  bool has_damage = false;            // Segments that are known to be damaged were not searched.
   bool operator==(const ArchivedEvents&) const = default;
 };
 
@@ -64,6 +65,7 @@ void fields(M& m, F&& f) {
   f("events", m.events);
   f("more", m.more);
   f("archived_until", m.archived_until);
+  f("has_damage", m.has_damage);
 }
 
 }  // namespace skep::protocol

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <deque>
 
+#include "agent/backup/archive/read_back.h"
 #include "agent/backup/archive/segment_reader.h"
 #include "agent/backup/binlog/search.h"
+#include "agent/backup/plan/evidence.h"
 #include "agent/backup/plan/ranges.h"
 
 namespace skep::backup {
@@ -57,11 +59,19 @@ std::optional<protocol::RestoreTarget> target_at(const Catalog& catalog,
     const std::uint64_t from = sequence_of(backup->gtid) + (backup->imported_gtid.empty() ? 0 : 1);
     if (from <= sequence && !catalog.failed_verification(*backup) &&
         chain_of(catalog, *backup) == chain_of(segment) &&
-        sequence < sequence_of(range_of(catalog, *backup).to_gtid)) {
+        sequence < sequence_of(range_of(catalog, *backup).to_gtid) &&
+        sequence <= sequence_of(restorable_range(catalog, *backup).to_gtid)) {
       return protocol::RestoreTarget{.backup = backup->id(), .to_gtid = gtid_in(segment, sequence)};
     }
   }
   return std::nullopt;
+}
+
+bool is_in_restorable_range(const Catalog& catalog, const SegmentRecord& segment) {
+  return std::ranges::any_of(restorable_ranges(catalog), [&](const protocol::ListedRange& range) {
+    return range.timeline == segment.timeline && segment.last > sequence_of(range.from_gtid) &&
+           segment.first <= sequence_of(range.to_gtid);
+  });
 }
 
 }  // namespace
@@ -70,7 +80,11 @@ Result<protocol::ArchivedEvents> find_events(Repository& repository, const Catal
                                              const protocol::EventQuery& query) {
   const std::size_t limit = std::min<std::size_t>(query.limit, kMaxEventMatches);
   protocol::ArchivedEvents found;
-  auto segments = essential_segments(catalog);
+  Catalog readable{.segments = catalog.segments};
+  found.has_damage = std::erase_if(readable.segments, [&](const SegmentRecord& segment) {
+                       return is_damaged(catalog, segment);
+                     }) > 0;
+  auto segments = essential_segments(readable);
   if (!segments.empty()) found.archived_until = segments.back()->last_time;
   while (!segments.empty() && found.events.size() < limit) {
     const SegmentRecord& segment = *segments.back();
@@ -78,9 +92,14 @@ Result<protocol::ArchivedEvents> find_events(Repository& repository, const Catal
     // Where two segments overlap, the earlier one reports the matches.
     const bool continues = !segments.empty() && chain_of(*segments.back()) == chain_of(segment);
     const std::uint64_t after = continues ? segments.back()->last : 0;
-    ASSIGN_OR_RETURN(auto matches, search_segment(repository, segment, after, query,
-                                                  limit - found.events.size()));
-    for (auto match = matches.rbegin(); match != matches.rend(); ++match) {
+    auto matches = search_segment(repository, segment, after, query, limit - found.events.size());
+    // Trials read nothing behind a hole, so damage there is not on record. It is no news either.
+    if (!matches && may_be_damage(matches.error()) && !is_in_restorable_range(catalog, segment)) {
+      found.has_damage = true;
+      continue;
+    }
+    RETURN_IF_ERROR(matches);
+    for (auto match = matches->rbegin(); match != matches->rend(); ++match) {
       match->event.before = target_at(catalog, segment, match->previous);
       found.events.push_back(std::move(match->event));
     }

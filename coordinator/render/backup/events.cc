@@ -36,6 +36,7 @@ std::string backup_events_text(const protocol::ArchivedEvents& found, const std:
     text += archived_event_text(event, restore, style) + "\n";
   text += "Found " + plural(found.events.size(), "transaction") + ". The archive ends at " +
           format_rfc3339(*found.archived_until) + ".\n";
+  if (found.has_damage) text += "A part of the archive is damaged, and was not searched.\n";
   return found.more ? text + "There are older matches. Use -n or --until to see them.\n" : text;
 }
 
@@ -54,6 +55,7 @@ void backup_events_fields(Fields& f, const protocol::ArchivedEvents& found) {
   });
   f("more", found.more);
   f("archived_until", found.archived_until);
+  f("has_damage", found.has_damage, "A part of the archive is damaged, and was not searched.");
 }
 
 }  // namespace skep::coordinator

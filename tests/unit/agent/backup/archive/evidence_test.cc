@@ -6,6 +6,7 @@
 
 #include <random>
 
+#include "agent/backup/archive/events.h"
 #include "agent/backup/archive/findings.h"
 #include "agent/backup/archive/read_back.h"
 #include "agent/backup/plan/listing.h"
@@ -174,6 +175,20 @@ TEST_F(Evidence, DamageCallsForABackupAndStaysOpenUntilThatIsVerified) {
   pass_verification(later);
   EXPECT_THAT(failures(), IsEmpty());
   EXPECT_EQ(ranges(), "1-2 6-7");
+}
+
+TEST_F(Evidence, ASearchSkipsTheDamageAndOffersNoPointBehindIt) {
+  commit_until(6);
+  lose(4);
+  lose(6);
+  EXPECT_FALSE(find_events(repository, catalog(), {}));
+  read_part();
+  const auto found = find_events(repository, catalog(), {});
+  ASSERT_TRUE(found);
+  EXPECT_TRUE(found->has_damage);
+  ASSERT_EQ(found->events.size(), 3U);
+  EXPECT_TRUE(found->events[1].before);
+  EXPECT_FALSE(found->events[2].before);
 }
 
 TEST_F(Evidence, ARepairedSegmentIsRestorableAgain) {
