@@ -17,6 +17,14 @@
 namespace skep::agent::database {
 namespace {
 
+/// The files that a joiner's script spares when it empties the data directory. This is the script's
+/// default, less the logs whose names start with "dd". After a crash in a schema change, MariaDB
+/// would otherwise use the old ddl_recovery.log to undo that change in the new copy. The file
+/// cannot be removed any sooner, because the old data needs it if there is no SST.
+constexpr const char* kSstKeptFilesOption =
+    R"(cpat=.*\.pem$\|.*galera\.cache$\|.*sst_in_progress$\|.*\.sst$\|.*gvwstate\.dat$\|)"
+    R"(.*grastate\.dat$\|.*\.err$\|.*/d?[^d/][^/]*\.log$\|.*/RPM_UPGRADE_[A-Z]*$)";
+
 using protocol::HostFacts;
 using protocol::NodeSpec;
 using OptionLines = std::vector<std::string>;
@@ -157,7 +165,8 @@ std::string config_text(const NodeSpec& spec, const HostFacts& host) {
          server_section(spec, host, spec.galera.settings) + scheduler_option(spec) +
          join(peer_options(spec), "\n") +
          "\n\n[client]\nsocket=/run/mysqld/mysqld.sock\nskip-ssl\n\n[sst]\nsst-syslog=-1\n" +
-         std::string(kSstFilterOption) + "\n" + tls_sst_options(spec.tls);
+         std::string(kSstFilterOption) + "\n" + kSstKeptFilesOption + "\n" +
+         tls_sst_options(spec.tls);
 }
 
 std::optional<std::string> configured_value(const NodeSpec& spec, const HostFacts& host,

@@ -46,6 +46,12 @@ sql 1 "CREATE DATABASE app_again; CREATE TABLE app_again.old (id SERIAL);
   CREATE DATABASE last;
   CREATE TABLE last.filler (id SERIAL, v LONGTEXT) ENGINE=MyISAM SELECT REPEAT('hold-here', 500000) v"
 sql 1 "SET GLOBAL innodb_log_checkpoint_now = ON" # Otherwise the tables count as new.
+# MariaDB rewrites ddl_recovery.log in place, so a second link, with a name that the SST spares,
+# shows whether the old one was kept.
+data=$work/2/root/var/lib/mysql
+touch "$data"/{ddl_recovery,db-sw2-slow}.log
+chown --reference="$work/1/root/var/lib/mysql/ibdata1" "$data"/*.log
+ln "$data/ddl_recovery.log" "$work/2/root/var/lib/mysql/old-ddl.err"
 start 2
 wait_until 180 test -e "$work/1/root/tmp/held"
 sql 1 "DROP DATABASE app_again; CREATE DATABASE app_again;
@@ -62,6 +68,8 @@ expect_output "it has a table that was renamed out of a dropped database" '^1$' 
   sql 2 "SELECT * FROM app.moved"
 expect_output "it has a table that replaced one of Aria" '^3$' sql 2 "SELECT * FROM app.replaced"
 expect_eq "it has the donor's files and no others" "$(files_of 2)" "$(files_of 1)"
+expect_eq "it has not recovered with its old DDL log" "$(stat -c %h "$work/2/root/var/lib/mysql/old-ddl.err")" 1
+expect_success "it has kept its other logs" test -e "$data/db-sw2-slow.log"
 kill_in 1 2
 
 # The filter changes nothing else, so mbstream still notices a damaged stream.
