@@ -25,6 +25,17 @@ bool has_data_grown(const Disks& before, const Disks& after) {
   return after.volumes.at("mysql").used.count > used + used / 20;
 }
 
+protocol::Volume read_volume(std::string_view size, std::string_view used,
+                             std::string_view available) {
+  const auto bytes = [](std::string_view cell) {
+    return Bytes{parse_integer<std::uint64_t>(cell).value_or(0)};
+  };
+  protocol::Volume volume{.size = bytes(size), .used = bytes(used)};
+  const Bytes unused = volume.available();
+  volume.reserved = {unused.count - std::min(unused, bytes(available)).count};
+  return volume;
+}
+
 /// Every start of the member triggers the probe as well.
 constexpr Duration kSetAsideInterval{60'000};
 /// While the operator may acknowledge or delete a copy, or the volume may not be mounted yet.
@@ -53,9 +64,7 @@ Disks read_disks(const EffectResult& result) {
     const auto percent =
         parse_integer<std::uint32_t>(cells.back().substr(0, cells.back().find('%'))).value_or(101);
     if (percent <= 100) found.percent[name] = percent;
-    if (cells.size() != 3) continue;
-    found.volumes[name] = {Bytes{parse_integer<std::uint64_t>(cells[0]).value_or(0)},
-                           Bytes{parse_integer<std::uint64_t>(cells[1]).value_or(0)}};
+    if (cells.size() == 4) found.volumes[name] = read_volume(cells[0], cells[1], cells[2]);
   }
   return found;
 }
@@ -66,7 +75,7 @@ bool DiskProbe::enabled(const HealthState& state) const {
 
 Effect DiskProbe::request(const HealthState& state) const {
   const auto& disk = state.context.spec.disk;
-  return RunTool{.argv = {"df", "-B1", "--output=size,used,pcent", disk.docker_path,
+  return RunTool{.argv = {"df", "-B1", "--output=size,used,avail,pcent", disk.docker_path,
                           disk.mysql_path, "/var/lib/skep"},
                  .timeout = kQuickLaneTimeout};
 }

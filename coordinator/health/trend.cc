@@ -45,9 +45,8 @@ double counter_delta(const Points& points, std::int64_t protocol::GaleraLoad::*c
 std::optional<Duration> extrapolate(Bytes earlier, const protocol::Volume& volume,
                                     Duration elapsed) {
   if (volume.used <= earlier) return std::nullopt;
-  if (volume.used >= volume.size) return Duration{0};
   const auto growth = static_cast<double>(volume.used.count - earlier.count);
-  const auto free_space = static_cast<double>(volume.size.count - volume.used.count);
+  const auto free_space = static_cast<double>(volume.available().count);
   const double milliseconds = free_space / growth * static_cast<double>(elapsed.count());
   if (milliseconds > static_cast<double>(kForecastHorizon.count())) return std::nullopt;
   return Duration(static_cast<std::int64_t>(milliseconds));
@@ -141,9 +140,9 @@ std::optional<Duration> Trend::long_term_time_until_full(const std::string& volu
         ->volume.used;
   };
   const auto last_day = points.end() - kPointsPerDay;
-  return extrapolate(lowest_of_day(points.begin()),
-                     {.size = points.back().volume.size, .used = lowest_of_day(last_day)},
-                     last_day->at - points.front().at);
+  protocol::Volume latest = points.back().volume;
+  latest.used = lowest_of_day(last_day);
+  return extrapolate(lowest_of_day(points.begin()), latest, last_day->at - points.front().at);
 }
 
 }  // namespace skep::coordinator

@@ -363,6 +363,7 @@ template <Is<Volume> M, typename F>
 void fields(M& m, F&& f) {
   f("size", m.size);
   f("used", m.used);
+  f("reserved", m.reserved);
 }
 
 template <Is<GaleraSample> M, typename F>

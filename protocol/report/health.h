@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -101,6 +102,11 @@ struct GaleraSample {
 struct Volume {
   Bytes size;
   Bytes used;
+  /// What is neither used nor available for files, such as the unused metadata space of btrfs.
+  Bytes reserved{};
+  Bytes available() const {
+    return {size.count - std::min(size.count, used.count + reserved.count)};
+  }
   bool operator==(const Volume&) const = default;
 };
 

@@ -232,7 +232,7 @@ std::vector<Envelope> messages_of_all_kinds() {
                  .disk_percent = {{"docker", 31}, {"mysql", 12}},
                  .clock_offset = milliseconds(-4),
                  .good_samples = 2,
-                 .volumes = {{"mysql", {.size = gib(80), .used = gib(10)}}},
+                 .volumes = {{"mysql", {.size = gib(80), .used = gib(10), .reserved = mib(512)}}},
                  .engine_responsive = false,
                  .engine_fault = "e",
                  .drift = {"d"},

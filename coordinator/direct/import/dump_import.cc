@@ -18,8 +18,8 @@ std::vector<std::string> import_obstacles(const dump::Findings& findings, const 
     if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
     const protocol::Volume& volume = node.health->volumes.at("mysql");
     // Tables that are dropped first free an unknown amount.
-    const std::uint64_t used = findings.overwritten.empty() ? volume.used.count : 0;
-    if (used + findings.size.count > volume.size.count)
+    const Bytes space = findings.overwritten.empty() ? volume.available() : volume.size;
+    if (findings.size > space)
       obstacles.push_back(node.name.value + " lacks space for " + format_bytes(findings.size));
   }
   return obstacles;

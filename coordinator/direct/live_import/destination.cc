@@ -28,8 +28,7 @@ Result<Destination> find_destination(const ClusterContext& context, const View& 
     destination.declared_users.insert(user.name);
   for (const NodeView& node : view.nodes) {
     if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
-    const protocol::Volume& volume = node.health->volumes.at("mysql");
-    destination.free_space[node.name] = {volume.size.count - volume.used.count};
+    destination.free_space[node.name] = node.health->volumes.at("mysql").available();
   }
   return destination;
 }

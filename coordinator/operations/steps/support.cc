@@ -157,8 +157,9 @@ Bytes spare_space(const Fleet& fleet) {
   for (const NodeState& node : fleet.nodes) {
     if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
     const protocol::Volume& volume = node.health->volumes.at("mysql");
-    const std::uint64_t usable = volume.size.count / 100 * (100 - kReservePercent);
-    const std::uint64_t spare = usable - std::min(usable, volume.used.count);
+    const std::uint64_t available = volume.available().count;
+    const std::uint64_t reserve = volume.size.count / 100 * kReservePercent;
+    const std::uint64_t spare = available - std::min(available, reserve);
     least = std::min(least.value_or(spare), spare);
   }
   return Bytes{least.value_or(0)};

@@ -37,15 +37,14 @@ const NodeState* smallest_donor(const PolicyInput& input) {
 Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
   const NodeState* donor = node.health && !node.arbitrator ? smallest_donor(input) : nullptr;
   if (donor == nullptr || !node.health->volumes.contains("mysql")) return Gate::pass();
-  const auto [size, used] = node.health->volumes.at("mysql");
+  const protocol::Volume& volume = node.health->volumes.at("mysql");
   const Bytes data = data_size(*donor);
   // An SST frees the space of the old data, but a new machine has none, and a restore keeps it.
   const bool frees_nothing =
       input.state.has(fact::kNeverJoined.of(node.name)) || predates_restore(input.state, node.name);
-  const Bytes taken = frees_nothing ? used : Bytes{};
-  if (size.count == 0 || data.count + taken.count <= size.count) return Gate::pass();
-  const Bytes usable{size.count - std::min(size, taken).count};
-  if (predates_restore(input.state, node.name) && data <= size) {
+  const Bytes usable = frees_nothing ? volume.available() : volume.size;
+  if (volume.size.count == 0 || data <= usable) return Gate::pass();
+  if (predates_restore(input.state, node.name) && data <= volume.size) {
     return Gate::refuse(
         Reason::DiskTooSmall,
         fmt::format("the restored data needs {}, but only {} is free beside the old "

@@ -117,11 +117,10 @@ Result<NodeId> choose_resync_donor(const View& view, const NodeId& node) {
 Result<void> check_space_for_copy(const NodeState& node, Bytes copy, bool discards,
                                   std::uint64_t reserve_percent) {
   if (!node.health || !node.health->volumes.contains("mysql")) return {};
-  const auto [size, used] = node.health->volumes.at("mysql");
-  const std::uint64_t available =
-      size.count - std::min(size, used).count + (discards ? data_size(node).count : 0);
-  const std::uint64_t needed = copy.count + size.count / 100 * reserve_percent;
-  if (size.count == 0 || available >= needed) return {};
+  const protocol::Volume& volume = node.health->volumes.at("mysql");
+  const std::uint64_t available = volume.available().count + (discards ? data_size(node).count : 0);
+  const std::uint64_t needed = copy.count + volume.size.count / 100 * reserve_percent;
+  if (volume.size.count == 0 || available >= needed) return {};
   const std::string name = configured_name(node.name).value;
   Error error = refusal(
       Reason::NoSpaceToSetAside,

@@ -1,5 +1,7 @@
 #include "tests/sim/models/host_model.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <memory>
 
@@ -213,9 +215,10 @@ void HostModel::claim_written(const std::string& text) {
 std::string HostModel::df_output() const {
   const bool has_data = host_.files.text(std::string(kDataDirectory) + "/ibdata1").has_value();
   const auto line = [](Bytes size, Bytes used, const char* percent) {
-    return std::to_string(size.count) + " " + std::to_string(used.count) + " " + percent + "\n";
+    const Bytes available = protocol::Volume{size, used}.available();
+    return fmt::format("{} {} {} {}\n", size.count, used.count, available.count, percent);
   };
-  return "1B-blocks Used Use%\n" + line(gib(4), mib(450), "11%") +
+  return "1B-blocks Used Avail Use%\n" + line(gib(4), mib(450), "11%") +
          line(data_volume_size, has_data ? kDataSize : mib(1), "12%") +
          line(gib(8), mib(900), "11%");
 }

@@ -9,31 +9,20 @@
 namespace skep::coordinator::restoring {
 namespace {
 
-/// A verification has a copy of its own on the volume, but a restore cancels it.
+/// A verification or a trial has a copy of its own on the volume, but a restore cancels it.
 bool is_free_space_known(const NodeView& node) {
   if (node.condition == NodeCondition::Lost || !node.health) return false;
   const auto& backup = node.health->backup;
-  const bool is_verifying =
-      backup && backup->job && backup->job->kind == protocol::BackupJobKind::Verify;
+  const bool has_scratch_copy = backup && backup->job &&
+                                (backup->job->kind == protocol::BackupJobKind::Verify ||
+                                 backup->job->kind == protocol::BackupJobKind::Replay);
   const auto volume = node.health->volumes.find("mysql");
-  return !is_verifying && volume != node.health->volumes.end() && volume->second.size.count > 0;
-}
-
-/// Counts as used what the file system keeps for itself, such as the metadata of btrfs. Only df's
-/// percentage shows that: it is used / (used + available), rounded up.
-protocol::Health with_reserved_space_used(protocol::Health health) {
-  const auto percent = health.disk_percent.find("mysql");
-  if (percent == health.disk_percent.end() || percent->second <= 1) return health;
-  auto& [size, used] = health.volumes.at("mysql");
-  const Bytes usable_at_most{used.count * 100 / (percent->second - 1)};
-  if (usable_at_most < size) used.count += size.count - usable_at_most.count;
-  return health;
+  return !has_scratch_copy && volume != node.health->volumes.end() && volume->second.size.count > 0;
 }
 
 Result<void> check_node(const NodeView& node, Bytes copy, const RestoreOptions& options) {
-  auto fits = check_space_for_copy(
-      {.name = node.name, .health = with_reserved_space_used(node.health.value())}, copy,
-      options.discard_old_data);
+  auto fits = check_space_for_copy({.name = node.name, .health = node.health}, copy,
+                                   options.discard_old_data);
   // The last fix is --discard-old-data, which does not apply to one database.
   if (!fits && !options.database.empty()) fits.error().explanation.fix.pop_back();
   return fits;

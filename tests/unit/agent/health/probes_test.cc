@@ -154,11 +154,12 @@ TEST(Probes, IgnoreGalerasOwnFilesInTheProgressOfATransfer) {
 }
 
 TEST(Probes, ParseDiskUsage) {
-  const auto found = read_disks(
-      EffectResult(ToolResult{.out = "1B-blocks Used Use%\n 1000  310  31%\n2000 240 12%\n"}));
+  const auto found = read_disks(EffectResult(
+      ToolResult{.out = "1B-blocks Used Avail Use%\n 1000  310  690 31%\n2000 240 1500 14%\n"}));
   EXPECT_EQ(found.percent.at("docker"), 31U);
   EXPECT_EQ(found.volumes.at("mysql").size, Bytes{2'000});
   EXPECT_EQ(found.volumes.at("mysql").used, Bytes{240});
+  EXPECT_EQ(found.volumes.at("mysql").available(), Bytes{1'500});
   // The system volume holds the state of the agent and Consul.
   const auto three = read_disks(EffectResult(ToolResult{.out = "Use%\n 1%\n 2%\n 97%\n"}));
   EXPECT_EQ(three.percent.at("system"), 97U);

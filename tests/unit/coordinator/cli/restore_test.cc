@@ -70,15 +70,13 @@ TEST(RestoreDryRun, RefusesIfAnyDataNodeLacksSpace) {
 
 TEST(RestoreDryRun, DoesNotCountWhatTheFileSystemReserves) {
   // Of a btrfs volume of 8 GiB, 517 MiB are neither used nor available.
-  const auto fits = [](std::uint64_t used, std::uint32_t percent) {
+  const auto fits = [](std::uint64_t used) {
     View view = view_with_used_space({mib(used)});
-    view.nodes[0].health->volumes["mysql"].size = gib(8);
-    view.nodes[0].health->disk_percent["mysql"] = percent;
+    view.nodes[0].health->volumes["mysql"] = {gib(8), mib(used), mib(517)};
     return check_space(view, {.data_size = mib(56)}, {}, {}).has_value();
   };
-  EXPECT_TRUE(fits(10, 1));
-  EXPECT_TRUE(fits(6200, 81));   // 1475 MiB are available, and 1445 MiB needed.
-  EXPECT_FALSE(fits(6410, 84));  // 1265 MiB are available.
+  EXPECT_TRUE(fits(6200));   // 1475 MiB are available, and 1445 MiB needed.
+  EXPECT_FALSE(fits(6410));  // 1265 MiB are available.
 }
 
 TEST(RestoreDryRun, NeedsOnlyTheJobsNodeForOneDatabase) {
@@ -98,6 +96,8 @@ TEST(RestoreDryRun, SaysWhatItCannotKnow) {
   const std::string text = check_space(view, point, {}, {}).value();
   EXPECT_TRUE(contains(text, "It fits on sw1 unless the binlogs"));
   EXPECT_TRUE(contains(text, "sw2, sw3 is not known"));
+  view.nodes[1].health->backup->job = {.kind = protocol::BackupJobKind::Replay};
+  EXPECT_EQ(check_space(view, point, {}, {}).value(), text);
   EXPECT_TRUE(contains(check_space({}, point, {}, {}).value(), "no node yet"));
 }
 
