@@ -59,6 +59,7 @@ std::map<std::string, std::string> list_backup_settings(const BackupConfig& back
       {"backup.append_only", backup.append_only ? "true" : "false"},
       {"backup.schedule", schedule_text(backup.schedule)},
       {"backup.verify", interval_text(backup.schedule.verify_interval)},
+      {"backup.replay", backup.replay ? "true" : "false"},
       {"backup.keep.last", std::to_string(keep.last)},
       {"backup.keep.daily", std::to_string(keep.daily)},
       {"backup.keep.weekly", std::to_string(keep.weekly)},

@@ -47,6 +47,11 @@ TEST(BackupConfigTest, PlanShowsTheScheduleAsWritten) {
   EXPECT_EQ(std::chrono::weekday(std::chrono::floor<std::chrono::days>(first)).iso_encoding(), 1U);
 }
 
+TEST(BackupConfigTest, PlanShowsWhetherBackupsAreReplayed) {
+  const BackupConfig backup = parse_backup("{replay: false}").config.backup;
+  EXPECT_EQ(list_backup_settings(backup).at("backup.replay"), "false");
+}
+
 TEST(BackupConfigTest, PruneNeedsSomethingThatTheNodesLack) {
   const auto parse_prune = [](const std::string& prune) {
     return parse_backup("{repository: 'rest:https://h/', prune: " + prune + "}");
