@@ -106,6 +106,13 @@ std::optional<RemovalRefusal> check_host_has_left(const View& view, const NodeVi
                         {"Shut the host down permanently, then retry."}};
 }
 
+/// `skep repair` ends without any particular node. Suspended, it would keep its table blocked for
+/// the time of a full copy.
+bool is_blocking_a_table(const Operation* operation) {
+  return operation != nullptr && std::holds_alternative<RepairParams>(operation->params) &&
+         !operation->obstacle;
+}
+
 bool destroys_machine(const Step& step) {
   return step.kind == StepKind::Destroy || step.kind == StepKind::ReleaseHost;
 }
@@ -144,6 +151,7 @@ std::vector<const NodeState*> retirement_order(const PolicyInput& input,
 }
 
 bool is_repair(const PolicyInput& input, const std::vector<const NodeState*>& nodes) {
+  if (is_blocking_a_table(current_operation(input.state))) return false;
   return std::ranges::none_of(nodes, [&](const NodeState* node) {
     const NodeId successor = successor_name(node->name);
     return is_active_member(input, *node) || is_retiring(input.state, node->name) ||

@@ -25,7 +25,7 @@ std::vector<const NodeState*> retirement_order(const PolicyInput& input,
                                                const std::vector<NodeId>& names);
 
 /// Returns whether taking `nodes` out is a Plan::is_repair: none is an active member, and no
-/// unfinished operation is replacing or removing any of them.
+/// unfinished operation is replacing or removing any of them, or is blocking writes to a table.
 bool is_repair(const PolicyInput& input, const std::vector<const NodeState*>& nodes);
 
 /// Returns the --lose-after of a replacement or a removal.

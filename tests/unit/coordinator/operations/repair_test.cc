@@ -53,6 +53,14 @@ TEST_F(RepairTest, AnAbortUnblocksTheTableWithoutTheSource) {
   EXPECT_THAT(phases(), ElementsAre(RepairPhase::Undo));
 }
 
+TEST_F(RepairTest, AReplacementDoesNotSuspendItWhileTheTableIsBlocked) {
+  start_until(StepKind::SaveRows);
+  lose(node(2));
+  EXPECT_EQ(reason_of(operate(ReplaceParams{{node(2)}})), Reason::OperationInProgress);
+  EXPECT_EQ(error_of(abort_operation()), "");
+  EXPECT_THAT(phases(), ElementsAre(RepairPhase::Undo));
+}
+
 TEST_F(RepairTest, TheServiceUnblocksItByItself) {
   start_until(StepKind::SaveRows);
   lose(node(2));
