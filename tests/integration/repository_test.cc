@@ -181,6 +181,15 @@ class RepairTest : public ResticTest {
         until ls clone/locks | grep -qx '[0-9a-f]*'; do sleep 0.01; done
         kill -KILL $!; rm fifo; mv clone/locks/* repo/locks
       }
+      hex() { od -An -vtx1 | tr -d ' \n'; }
+      key() { bin/restic --no-cache -r clone cat masterkey | jq -r "$1" | base64 -d | hex; }
+      add_snapshot() { # JSON. Source of the format: restic manual, "References".
+        head -c 16 /dev/urandom > nonce
+        echo "$1" | openssl enc -aes-256-ctr -K "$(key .encrypt)" -iv "$(hex < nonce)" > body
+        mask=$(openssl enc -aes-128-ecb -nopad -K "$(key .mac.k)" < nonce | hex)
+        openssl mac -binary -macopt "hexkey:$(key .mac.r)$mask" -in body POLY1305 > mac
+        cat nonce body mac > sealed; add snapshots sealed
+      }
       copy_to_clone() { bin/restic -q --no-cache -r clone backup --stdin < random; }
       )sh" +
           script);
@@ -264,6 +273,13 @@ TEST_F(RepairTest, RemovesFilesOnWhichResticCrashes) {
   tamper("add index short; add snapshots short");
   EXPECT_EQ(outcome(repository()->catalog()), "RepositoryCorrupted");
   EXPECT_EQ(repair().actions.size(), 3U);
+  expect_all_works();
+}
+
+TEST_F(RepairTest, RemovesASnapshotWithoutATree) {
+  tamper(R"(add_snapshot '{"time": "2027-01-01T00:00:00Z", "tree": null}')");
+  EXPECT_TRUE(can_restore_both());
+  EXPECT_EQ(repair().actions.size(), 1U);
   expect_all_works();
 }
 

@@ -152,6 +152,11 @@ Result<void> CatalogParser::add_snapshot(std::string_view text) {
   if (!json || !is_snapshot_id(json_string(*json, "id"))) {
     return repository_error(Reason::RepositoryCorrupted, {"the list of snapshots is malformed"});
   }
+  // restic 0.18.0 lists such a snapshot, but crashes on it in `check`, `prune` and `repair`.
+  if (json_string(*json, "tree").empty()) {
+    unreadable_.emplace_back(json_string(*json, "id"));
+    return {};
+  }
   const auto tags = json_strings(*json, "tags");
   auto record = decode_tags(tags);
   // `restic repair snapshots` cuts the damaged parts out of a file, and adds this tag.
@@ -169,7 +174,9 @@ Result<void> CatalogParser::add_snapshot(std::string_view text) {
 }
 
 Catalog CatalogParser::finish() && {
-  return make_catalog(std::move(records_));
+  Catalog catalog = make_catalog(std::move(records_));
+  catalog.unreadable = std::move(unreadable_);
+  return catalog;
 }
 
 }  // namespace skep::backup

@@ -31,6 +31,7 @@ class CatalogParser {
   bool in_string_ = false;
   bool escaped_ = false;
   std::vector<Record> records_;
+  std::vector<SnapshotId> unreadable_;
 };
 
 }  // namespace skep::backup

@@ -59,7 +59,8 @@ class ResticRepository : public Repository {
       });
       if (listed) {
         Catalog parsed = std::move(parser).finish();
-        parsed.unreadable = unreadable_ = unreadable.ids();
+        for (const SnapshotId& id : unreadable.ids()) parsed.unreadable.push_back(id);
+        unreadable_ = parsed.unreadable;
         return parsed;
       }
       if (listed.error().code != Code::NotFound || attempt == kUnlockedReadAttempts) {

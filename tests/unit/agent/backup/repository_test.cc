@@ -46,7 +46,7 @@ TEST(CatalogParserTest, ReadsOwnSnapshotsInAnyPiecesAndIgnoresOthers) {
   Json snapshots = Json::array();
   for (const auto& each :
        {tags, repaired, split("photos", ','), split("skep-binlog,last=x", ',')}) {
-    snapshots.push_back({{"id", std::string(64, 'a')}, {"tags", each}});
+    snapshots.push_back({{"id", std::string(64, 'a')}, {"tree", "1"}, {"tags", each}});
   }
   CatalogParser parser;
   for (const char c : dump_json(snapshots)) ASSERT_TRUE(parser.add({&c, 1}));
@@ -59,14 +59,25 @@ TEST(CatalogParserTest, ReadsOwnSnapshotsInAnyPiecesAndIgnoresOthers) {
 
 TEST(CatalogParserTest, SkipsHugeSnapshotsAndImpossibleOwners) {
   const Json huge{{"id", std::string(64, 'a')}, {"hostname", std::string(mib(17).count, 'x')}};
-  const Json own{{"id", std::string(64, 'b')}, {"tags", encode_tags(StateRecord{})}};
+  const Json own{{"id", std::string(64, 'b')}, {"tree", "1"}, {"tags", encode_tags(StateRecord{})}};
   const Json owner{{"id", std::string(64, 'c')},
+                   {"tree", "1"},
                    {"tags", encode_tags(OwnerRecord{.cluster_name = "x; reboot"})}};
   CatalogParser parser;
   ASSERT_TRUE(parser.add(dump_json(Json::array({huge, own, owner}))));
   const Catalog catalog = std::move(parser).finish();
   EXPECT_EQ(catalog.states.size(), 1U);
   EXPECT_TRUE(catalog.owners.empty());
+}
+
+TEST(CatalogParserTest, ASnapshotWithoutATreeIsUnreadable) {
+  const SnapshotId id(std::string(64, 'a'));
+  const Json forged{{"id", id.value}, {"tree", nullptr}, {"tags", encode_tags(StateRecord{})}};
+  CatalogParser parser;
+  ASSERT_TRUE(parser.add(dump_json(Json::array({forged}))));
+  const Catalog catalog = std::move(parser).finish();
+  EXPECT_TRUE(catalog.states.empty());
+  EXPECT_EQ(catalog.unreadable, std::vector{id});
 }
 
 TEST(ResticErrorsTest, ToleratesShortOutagesOnly) {
