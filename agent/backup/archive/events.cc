@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <tuple>
 
 #include "agent/backup/archive/read_back.h"
 #include "agent/backup/archive/segment_reader.h"
@@ -19,9 +20,9 @@ struct EventMatch {
   std::uint64_t previous = 0;  // The sequence number of the cluster's transaction before it.
 };
 
-/// Returns the last `limit` matches in `segment` that follow the sequence number `after`.
+/// Returns the last `limit` matches in `segment` that precede the sequence number `before`.
 Result<std::deque<EventMatch>> search_segment(Repository& repository, const SegmentRecord& segment,
-                                              std::uint64_t after,
+                                              std::uint64_t before,
                                               const protocol::EventQuery& query,
                                               std::size_t limit) {
   const Utc since = std::chrono::floor<std::chrono::seconds>(query.since.value_or(Utc{}));
@@ -36,7 +37,7 @@ Result<std::deque<EventMatch>> search_segment(Repository& repository, const Segm
   visitor.on_transaction = [&](const binlog::Transaction& transaction) {
     const bool in_period = transaction.time >= since && transaction.time <= until;
     if (auto event = search.match();
-        event && in_period && !transaction.internal && previous >= after) {
+        event && in_period && !transaction.internal && previous + 1 < before) {
       event->time = transaction.time;
       event->timeline = segment.timeline;
       event->gtid = to_string(transaction.gtid);
@@ -67,11 +68,25 @@ std::optional<protocol::RestoreTarget> target_at(const Catalog& catalog,
   return std::nullopt;
 }
 
-bool is_in_restorable_range(const Catalog& catalog, const SegmentRecord& segment) {
-  return std::ranges::any_of(restorable_ranges(catalog), [&](const protocol::ListedRange& range) {
-    return range.timeline == segment.timeline && segment.last > sequence_of(range.from_gtid) &&
-           segment.first <= sequence_of(range.to_gtid);
+/// The scheduled reads record damage only in such segments: not behind a hole, and not in a segment
+/// that others make redundant.
+bool is_needed_by_a_restore(const Catalog& catalog, const SegmentRecord& segment) {
+  return std::ranges::any_of(catalog.backups, [&](const BackupRecord& backup) {
+    return std::ranges::count(segments_after(catalog, backup, Segments::Undamaged), &segment) > 0;
   });
+}
+
+/// A merged segment precedes its parts, which are then only read if it is damaged.
+std::vector<const SegmentRecord*> undamaged_newest_first(const Catalog& catalog) {
+  std::vector<const SegmentRecord*> segments;
+  for (const SegmentRecord& segment : catalog.segments) {
+    if (!is_damaged(catalog, segment)) segments.push_back(&segment);
+  }
+  std::ranges::stable_sort(segments, [](const SegmentRecord* a, const SegmentRecord* b) {
+    return std::tie(b->chain, b->timeline, b->last, a->first) <
+           std::tie(a->chain, a->timeline, a->last, b->first);
+  });
+  return segments;
 }
 
 }  // namespace
@@ -80,25 +95,23 @@ Result<protocol::ArchivedEvents> find_events(Repository& repository, const Catal
                                              const protocol::EventQuery& query) {
   const std::size_t limit = std::min<std::size_t>(query.limit, kMaxEventMatches);
   protocol::ArchivedEvents found;
-  Catalog readable{.segments = catalog.segments};
-  found.has_damage = std::erase_if(readable.segments, [&](const SegmentRecord& segment) {
-                       return is_damaged(catalog, segment);
-                     }) > 0;
-  auto segments = essential_segments(readable);
-  if (!segments.empty()) found.archived_until = segments.back()->last_time;
-  while (!segments.empty() && found.events.size() < limit) {
-    const SegmentRecord& segment = *segments.back();
-    segments.pop_back();
-    // Where two segments overlap, the earlier one reports the matches.
-    const bool continues = !segments.empty() && chain_of(*segments.back()) == chain_of(segment);
-    const std::uint64_t after = continues ? segments.back()->last : 0;
-    auto matches = search_segment(repository, segment, after, query, limit - found.events.size());
-    // Trials read nothing behind a hole, so damage there is not on record. It is no news either.
-    if (!matches && may_be_damage(matches.error()) && !is_in_restorable_range(catalog, segment)) {
+  const auto segments = undamaged_newest_first(catalog);
+  found.has_damage = segments.size() < catalog.segments.size();
+  if (!segments.empty()) found.archived_until = segments.front()->last_time;
+  const SegmentRecord* searched = nullptr;  // Its chain has been searched from its start on.
+  for (const SegmentRecord* next : segments) {
+    if (found.events.size() == limit) break;
+    const SegmentRecord& segment = *next;
+    const bool continues = searched != nullptr && chain_of(*searched) == chain_of(segment);
+    const std::uint64_t before = continues ? searched->first : UINT64_MAX;
+    if (segment.first >= before) continue;
+    auto matches = search_segment(repository, segment, before, query, limit - found.events.size());
+    if (!matches && may_be_damage(matches.error()) && !is_needed_by_a_restore(catalog, segment)) {
       found.has_damage = true;
       continue;
     }
     RETURN_IF_ERROR(matches);
+    searched = &segment;
     for (auto match = matches->rbegin(); match != matches->rend(); ++match) {
       match->event.before = target_at(catalog, segment, match->previous);
       found.events.push_back(std::move(match->event));

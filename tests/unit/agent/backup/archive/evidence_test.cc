@@ -311,6 +311,30 @@ TEST_P(RandomDamage, APointIsClaimedExactlyIfItRestoresAlsoAfterAPrune) {
   }
 }
 
+TEST_P(RandomDamage, ASearchFindsEachTransactionThatHasASoundSegmentOnce) {
+  std::mt19937 random(GetParam());
+  while (committed < 40) {
+    commit_until(committed + 1);
+    if (random() % 12 == 0) back_up_now();
+    if (random() % 6 == 0) archiver.reset();
+  }
+  std::set<std::uint64_t> covered;
+  for (const SegmentRecord& segment : catalog().segments) {
+    if (random() % 4 == 0) {
+      repository.corrupted.insert(segment.snapshot.id);
+      continue;
+    }
+    for (std::uint64_t each = segment.first; each <= segment.last; ++each) covered.insert(each);
+  }
+
+  EXPECT_FALSE(read_part());
+  const auto found = find_events(repository, catalog(), {.limit = 100});
+  ASSERT_TRUE(found) << found.error().message;
+  std::vector<std::uint64_t> sequences;
+  for (const auto& event : found->events) sequences.push_back(sequence_of(event.gtid));
+  EXPECT_THAT(sequences, testing::ElementsAreArray(covered));
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomDamage, testing::Range(1U, 21U));
 
 TEST_F(Evidence, EachBackupIsReplayedSoonAndThenToTheNextOne) {
