@@ -438,7 +438,8 @@ std::optional<RunOutcome> CompletionChecker::check_down() {
         Code::Unavailable,
         "cannot reach " + silent +
             ", so the teardown is incomplete. Run the same command again when every node is online",
-        Reason::NodeUnreachable};
+        Reason::NodeUnreachable,
+        {.fix = {"skep replace " + culprit.value + "  # if it is permanently lost"}}};
   }
   // The teardown is complete, and the next evaluation will record that.
   if (!error) return std::nullopt;

@@ -39,6 +39,17 @@ std::optional<std::int64_t> highest_stopped_seqno(const View& view, const NodeId
   return best < 0 ? std::nullopt : std::optional(best);
 }
 
+/// Returns `fix`, and then the way out if only `node` could say whether it has newer rows. Without
+/// that, a cluster whose last running member is lost during `skep down` could never start again.
+std::vector<std::string> or_accept_loss(std::vector<std::string> fix, const View& view,
+                                        const NodeId& node) {
+  if (const auto at = highest_stopped_seqno(view, node)) {
+    fix.push_back(fmt::format("skep replace {} --lose-after {}  # if it is permanently lost",
+                              node.value, *at));
+  }
+  return fix;
+}
+
 /// Does not suggest `skep down`, because Consul would still need the removed node's vote.
 std::vector<std::string> quorum_fix(std::uint32_t size, const View& view, const NodeId& node) {
   std::vector<std::string> fix{"Add another node to skep.yaml and run `skep up`."};
@@ -129,7 +140,7 @@ std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeV
     return RemovalRefusal{
         Reason::RemovalMayLoseData,
         "no other member is serving, so " + name + " may have the only copy of the newest data",
-        {"skep status", "skep recover --dry-run"}};
+        or_accept_loss({"skep status", "skep recover --dry-run"}, view, node.name)};
   }
   if (is_in_primary(node) && idle != nullptr) return one_at_a_time(node, *idle);
   if (2 * available <= size) {
@@ -247,7 +258,7 @@ std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node
   if (view.down && !safely_stopped) {
     return RemovalRefusal{Reason::RemovalMayLoseData,
                           "the cluster is stopped, and the newest data may be on " + node.value,
-                          {"skep up"}};
+                          or_accept_loss({"skep up"}, view, node)};
   }
   if (view.state_uuid.empty()) {
     return RemovalRefusal{
