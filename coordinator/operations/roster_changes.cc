@@ -44,7 +44,7 @@ FactUpdates unset_machine_facts(const ClusterState& state, const NodeId& machine
 void close_machine_intents(const ClusterState& state, const NodeId& machine,
                            std::vector<Entry>& entries) {
   using enum IntentKind;
-  for (const IntentKind kind : {Provision, Install, Permit, DiskGrant}) {
+  for (const IntentKind kind : {Provision, Install, Bootstrap, Permit, DiskGrant}) {
     if (const Intent* open = state.open(kind, machine))
       entries.emplace_back(End::failed(*open, "the machine was removed"));
   }

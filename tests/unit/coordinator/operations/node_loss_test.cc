@@ -220,5 +220,68 @@ TEST_P(NodeLossTest, TheNodeCanBeReplacedWithoutAnAbort) {
 INSTANTIATE_TEST_SUITE_P(All, NodeLossTest, testing::ValuesIn(kCases),
                          [](const auto& test) { return test.param.name; });
 
+/// Returns the value of --lose-after in the fix of a refusal, or nullopt if there is none.
+std::optional<std::int64_t> offered_loss(const View& view) {
+  if (!view.error) return std::nullopt;
+  for (const std::string& fix : view.error->explanation.fix) {
+    const auto words = split(fix, ' ');
+    const auto option = std::ranges::find(words, "--lose-after");
+    if (option != words.end()) return parse_integer<std::int64_t>(*std::next(option));
+  }
+  return std::nullopt;
+}
+
+/// Loses a machine after each write to the ledger of a command that stops the cluster.
+class StoppingCluster : public MembershipTest {
+ public:
+  void TestBody() override {}
+
+  /// Returns false if the command has finished, or bootstrapped the cluster again, by then. The
+  /// loss of the only member of a running cluster is an outage, which `skep recover` handles.
+  bool lose_during(const Request& command, int write, const NodeId& lost) {
+    uuid_ = harness.up().state_uuid;
+    const auto bootstrapped = [&] { return harness.ledger().facts().get(fact::kBootstrapGate); };
+    const Incarnation first = bootstrapped();
+    harness.kills_after_write = [&] { return --write == 0; };
+    harness.run(command);
+    harness.kills_after_write = nullptr;
+    lose(lost);
+    harness.on_step = [this, lost](Duration) {
+      if (!harness.provider.exists(lost)) harness.provider.fail(lost, 0);
+    };
+    harness.advance(10s);
+    return write == 0 && bootstrapped() <= first;
+  }
+
+  void expect_a_replacement_to_start_it(const NodeId& lost) {
+    EXPECT_NE(error_of(harness.up()), "");
+    const auto seqno = offered_loss(operate(ReplaceParams{{lost}}));
+    if (seqno) {
+      EXPECT_EQ(error_of(operate(ReplaceParams{.nodes = {lost}, .lose_after = seqno})), "");
+    }
+    const View view = harness.run(UpRequest{.lose_after = seqno});
+    EXPECT_EQ(error_of(view), "");
+    EXPECT_EQ(view.state_uuid, uuid_);
+    EXPECT_EQ(split(members(), ' ').size(), 3U) << members();
+  }
+
+ private:
+  std::string uuid_;
+};
+
+TEST(NodeLossWhileStopping, AReplacementStartsTheClusterAgain) {
+  for (const Request& command :
+       {Request{DownRequest{}}, Request{UpRequest{.rebuild = true, .token = "rebuild"}}}) {
+    for (const NodeId& lost : {node(1), node(3)}) {
+      for (int write = 1;; ++write) {
+        SCOPED_TRACE(lost.value + " after write " + std::to_string(write));
+        StoppingCluster cluster;
+        if (!cluster.lose_during(command, write, lost)) break;
+        cluster.expect_a_replacement_to_start_it(lost);
+      }
+    }
+  }
+}
+
 }  // namespace node_loss_test
 }  // namespace skep::coordinator
