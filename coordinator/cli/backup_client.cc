@@ -127,7 +127,9 @@ void BackupClient::add_nodes(const View& view, const std::vector<Machine>& machi
                          .status = seen.health->backup.value_or(protocol::BackupStatus{}),
                          .serving = seen.position.source == PositionSource::RunningPrimary,
                          .writer = seen.name == view.writer,
-                         .data_differs = seen.data_differs};
+                         .data_differs = seen.data_differs,
+                         .is_undisturbed = seen.condition == NodeCondition::None &&
+                                           seen.maintenance == Maintenance::None};
     // A service that is only just starting has no status yet. `submit` waits for it.
     if (candidate.status.alive || candidate.serving) nodes_.push_back(candidate);
   }
@@ -142,6 +144,20 @@ Result<void> BackupClient::select(const std::string& name) {
   std::erase_if(nodes_, [&](const Node& each) { return each.machine.node != wanted.name; });
   if (!has_nodes()) return no_backup_node(name + " is not running the backup service");
   return {};
+}
+
+void BackupClient::avoid_writer() {
+  if (!has_nodes() || !nodes_.front().writer) return;
+  const auto& running = nodes_.front().status.job;
+  if (running && running->kind == protocol::BackupJobKind::Create) return;
+  const auto other = std::ranges::find_if(nodes_, [](const Node& each) {
+    const bool reaches_repository =
+        std::ranges::count(each.status.problems, protocol::BackupActivity::Repository,
+                           &protocol::BackupProblem::activity) == 0;
+    return !each.writer && each.serving && each.status.alive && each.is_undisturbed &&
+           !each.data_differs && reaches_repository;
+  });
+  if (other != nodes_.end()) std::iter_swap(nodes_.begin(), other);
 }
 
 void BackupClient::flush() const {

@@ -26,6 +26,10 @@ class BackupClient {
   /// Uses the node `name`. Fails with Reason::NoBackupNode if it does not run the service.
   Result<void> select(const std::string& name);
 
+  /// Uses another node than the writer, if one can take a backup and the writer is not taking one.
+  /// The writer is the backup node for a minute after a statement that only it has logged.
+  void avoid_writer();
+
   /// Has a serving member archive all commits so far. Only prints a warning if that fails.
   void flush() const;
 
@@ -53,6 +57,8 @@ class BackupClient {
     bool serving = false;
     bool writer = false;
     bool data_differs = false;
+    bool is_undisturbed =
+        false;  // It has no condition, such as a pause, and no operation needs it.
   };
 
   BackupClient(const Invocation& invocation, const ClusterContext& context)

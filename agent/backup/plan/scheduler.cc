@@ -21,6 +21,9 @@ constexpr std::string_view kAutomaticPrefix = "auto-";
 constexpr Duration kSettleTime{10'000};
 /// The first backup waits no longer than this for a missing or drained member.
 constexpr Duration kMaxFirstBackupDelay = std::chrono::minutes(5);
+/// A backup pauses commits and fails DDL on its member. The writer hands the role back a minute
+/// after it has archived what only it had logged. A backup waits for that, but no longer than this.
+constexpr Duration kMaxDelayOnWriter = std::chrono::minutes(5);
 constexpr Duration kTimeBetweenMerges = std::chrono::hours(1);
 /// With more segments than an hour adds, a new backup node merges at once.
 constexpr std::size_t kMaxUnmergedSegments = 1'000;
@@ -32,6 +35,20 @@ constexpr Duration kExtraBackupMemory = std::chrono::hours(1);
 /// Activities have the same names as their jobs.
 std::optional<BackupActivity> activity_of(BackupJobKind kind) {
   return protocol::parse_enum<BackupActivity>(to_string(kind));
+}
+
+/// Returns whether this node is the writer, and has the role only until another can archive again.
+bool is_writer_standing_in(const ScheduleInput& input) {
+  const NodeId& self = input.settings.node;
+  return input.view.writer == self &&
+         std::ranges::any_of(input.view.candidates, [&](const Candidate& other) {
+           return other.node != self && !other.no_repository && !other.standby;
+         });
+}
+
+std::optional<Utc> scheduled_backup_time(const ScheduleInput& input) {
+  const std::optional<Utc> due = input.summary.next_backup;
+  return due && is_writer_standing_in(input) ? *due + kMaxDelayOnWriter : due;
 }
 
 /// Returns the failures that wait for a new backup.
@@ -91,7 +108,8 @@ std::optional<protocol::BackupJobRequest> Scheduler::next(const ScheduleInput& i
   if (!prunable && now.tick >= prune_at_) prune_at_ = now.tick + kTimeBetweenPrunes;
   if (!has_merged_ && input.segments > kMaxUnmergedSegments) merge_at_ = started_;
   const bool on_schedule = summary.last_backup || !input.needs_first_backup;
-  consider(BackupJobKind::Create, extra || on_schedule, extra ? Utc{} : summary.next_backup);
+  consider(BackupJobKind::Create, extra || on_schedule,
+           extra ? Utc{} : scheduled_backup_time(input));
   consider(BackupJobKind::Verify, true, summary.next_verification);
   consider(BackupJobKind::Prune, may_delete, now.utc + (prune_at_ - now.tick));
   consider(BackupJobKind::Merge, may_delete && summary.range, now.utc + (merge_at_ - now.tick));

@@ -94,7 +94,8 @@ Result<protocol::RepositoryRepairRequest> make_repair_request(const BackupClient
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const BackupCreateOptions& options) {
-  const auto create = [](const BackupClient& client, const Config&) -> Result<BackupOutput> {
+  const auto create = [](BackupClient client, const Config&) -> Result<BackupOutput> {
+    client.avoid_writer();
     ASSIGN_OR_RETURN(const auto result, client.run({.kind = protocol::BackupJobKind::Create}));
     return BackupOutput{backup_created_text(client.node(), result),
                         render_json(backup_job_fields, client.node(), result)};

@@ -52,7 +52,8 @@ class ScheduleTest : public testing::Test {
     return {};
   }
 
-  protocol::BackupSettings settings{.state_uuid = "a", .server = {.series = "10.11"}};
+  protocol::BackupSettings settings{
+      .node = NodeId("sw1"), .state_uuid = "a", .server = {.series = "10.11"}};
   MemberView view{.candidates = {{NodeId("sw1")}}};
   protocol::BackupList list;
   Now now{Tick(1h), kMidnight};
@@ -69,6 +70,15 @@ TEST_F(ScheduleTest, BacksUpDailyAndVerifiesWeekly) {
               ElementsAre("0:10 create", "15:10 verify", "2:00:00 create", "26:00:00 create"));
   EXPECT_EQ(summarize_repository(list, settings, now.utc).next_verification,
             kMidnight + 168h + 15min + 10s);
+}
+
+TEST_F(ScheduleTest, TheWriterLeavesABackupToAnotherMemberForSomeMinutes) {
+  run(1h);
+  view.writer = settings.node;
+  view.candidates.push_back({.node = NodeId("sw2"), .cannot_archive = true});
+  EXPECT_THAT(run(2h), ElementsAre("2:05:00 create"));
+  view.candidates.back().no_repository = true;
+  EXPECT_THAT(run(24h), ElementsAre("26:00:00 create"));
 }
 
 TEST_F(ScheduleTest, MakesUpForMissedBackupsOnceAndPrunes) {
