@@ -162,21 +162,40 @@ Result<Catalog> await_repository(const JobContext& job) {
   return job.repository.claim(claimant);
 }
 
-/// restic does not upload what its index lists, so a new backup would share the damaged data.
+bool has_damaged_backup(const Catalog& catalog) {
+  return std::ranges::any_of(open_failures(catalog), [](const auto& failure) {
+    return failure.reason == Reason::RepositoryCorrupted;
+  });
+}
+
+/// restic does not upload what its index lists, so a new backup would share the damaged data. Only
+/// the coordinator can repair an append-only repository.
 ///
 /// Reading all data can take a day, during which recent points are not restorable. That is worth it
-/// only if a backup is damaged, because backups share no data with binlogs. If this one turns out
-/// to be damaged too, its trial calls for another.
-Result<void> repair_first(const JobContext& job, const Catalog& catalog) {
-  const bool is_backup_damaged = std::ranges::any_of(
-      open_failures(catalog),
-      [](const auto& failure) { return failure.reason == Reason::RepositoryCorrupted; });
+/// only if a backup is damaged, because backups share no data with binlogs.
+void repair_first(const JobContext& job, const Catalog& catalog) {
+  if (job.settings.backup.repository.append_only) return;
   const auto on_phase = [&](std::string_view phase) { job.progress(phase, {}, {}); };
   const auto repaired =
-      job.repository.repair({.reads_data = is_backup_damaged, .on_phase = on_phase});
-  if (repaired) return {};
-  log::warn("repair_failed", {{"error", one_line(repaired.error())}});
-  return repaired.error();
+      job.repository.repair({.reads_data = has_damaged_backup(catalog), .on_phase = on_phase});
+  if (!repaired) log::warn("repair_failed", {{"error", one_line(repaired.error())}});
+}
+
+/// Fails if `stream` shares damaged data. It must not become a backup then, because a restore would
+/// prefer it to the older ones that work. Other errors say nothing about it.
+Result<void> read_back(const JobContext& job, const Snapshot& stream) {
+  Bytes done;
+  auto read = job.repository.download(StreamRecord{stream}, [&](int pipe) {
+    return read_chunks(pipe, [&](std::string_view chunk) {
+      done.count += chunk.size();
+      job.progress("reading back", done, stream.size);
+      return Result<void>{};
+    });
+  });
+  if (read || read.error().reason != Reason::RepositoryCorrupted) return {};
+  read.error().explanation.cause =
+      "The new backup reuses damaged data, and so would the next one. It was not recorded.";
+  return read;
 }
 
 }  // namespace
@@ -187,8 +206,7 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   job.progress("connecting", {}, {});
   RETURN_IF_ERROR(check_member_synced(settings));
   ASSIGN_OR_RETURN(const auto catalog, await_repository(job));
-  const Result<void> repaired =
-      job.request.after_damage ? repair_first(job, catalog) : Result<void>{};
+  if (job.request.after_damage) repair_first(job, catalog);
   // The backup is valid without this. Other members may then be unable to continue its archive.
   if (const auto aligned = align_gtids(settings, catalog); !aligned)
     log::warn("gtid_alignment_failed", {{"error", aligned.error().message}});
@@ -207,6 +225,8 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
     return copy.produce_with_spool(*container, *scratch, pipe);
   });
   if (!uploaded) return scratch->explain(uploaded.error());
+  if (job.request.after_damage || has_damaged_backup(catalog))
+    RETURN_IF_ERROR(read_back(job, *uploaded));
 
   job.progress("recording", {}, {});
   BackupRecord backup{.stream = *uploaded,
@@ -221,11 +241,6 @@ Result<protocol::BackupJobResult> create_backup(const JobContext& job) {
   if (anchor) anchor->apply_to(backup);
   RETURN_IF_ERROR(job.repository.add(backup));
   auto result = describe_backup(backup);
-  if (!repaired) {
-    result.notes.push_back(
-        "It may share damaged data. Run `skep backup repair`, which failed here: " +
-        repaired.error().message);
-  }
   if (!anchor)
     result.notes.push_back("Binlogs cannot be replayed on this backup: " + anchor.error().message);
   return result;
