@@ -130,11 +130,13 @@ Result<protocol::BackupJobResult> run_job_here(const ClusterContext& context,
   auto result = run_job_program(context, std::move(settings), request, call);
   auto history = read_prune_history(context);
   const bool was_canceled = !result && call.cancel != nullptr && *call.cancel;
-  const bool is_unfinished =
+  if (!history || was_canceled) return result;
+  const Result<void> outcome = result ? Result<void>{} : result.error();
+  const Utc now = SystemClock().now().utc;
+  if (is_repair) record_repair(*history, outcome, now);
+  const bool still_blocks_pruning =
       result && !result->repaired.lost.empty() && !result->repaired.forgot_lost;
-  if (!history || was_canceled || is_unfinished) return result;
-  record_prune_job(*history, request, result ? Result<void>{} : result.error(),
-                   SystemClock().now().utc);
+  if (!still_blocks_pruning) record_prune_job(*history, request, outcome, now);
   RETURN_IF_ERROR(store_prune_history(context, *history));
   return result;
 }

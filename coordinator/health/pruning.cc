@@ -10,6 +10,7 @@ namespace {
 
 constexpr Duration kPruneInterval = std::chrono::days(1);
 constexpr Duration kMergeInterval = std::chrono::hours(1);
+constexpr Duration kMinRepairInterval = std::chrono::hours(1);
 constexpr Duration kFirstPruneRetry = std::chrono::minutes(5);
 constexpr std::uint32_t kMaxPruneRetryDoublings = 6;
 
@@ -44,6 +45,21 @@ std::optional<protocol::BackupJobKind> due_prune_job(const PruneHistory& history
   if (has_elapsed(kPruneInterval, history.pruned, now)) return protocol::BackupJobKind::Prune;
   if (has_elapsed(kMergeInterval, history.merged, now)) return protocol::BackupJobKind::Merge;
   return std::nullopt;
+}
+
+bool is_repair_due(const PruneHistory& history,
+                   const std::vector<protocol::ListedFailure>& failures, Utc now) {
+  const bool has_new_damage = std::ranges::any_of(failures, [&](const auto& failure) {
+    return failure.is_repository_damage() &&
+           (failure.time > history.repaired || history.repaired > now);
+  });
+  return has_new_damage && has_elapsed(kMinRepairInterval, history.repaired, now) &&
+         has_elapsed(kFirstPruneRetry, history.repair_delayed, now);
+}
+
+void record_repair(PruneHistory& history, const Result<void>& outcome, Utc now) {
+  const bool is_delayed = !outcome && may_be_brief(outcome.error().reason);
+  (is_delayed ? history.repair_delayed : history.repaired) = now;
 }
 
 void record_prune_job(PruneHistory& history, const protocol::BackupJobRequest& request,

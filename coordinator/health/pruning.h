@@ -1,4 +1,4 @@
-// When the coordinator prunes an append-only repository, and when that is a warning.
+// When the coordinator prunes or repairs an append-only repository, and when that is a warning.
 
 #pragma once
 
@@ -16,7 +16,9 @@ struct PruneHistory {
   Utc pruned{};      // These two are the last successes, or zero.
   Utc merged{};
   std::optional<protocol::BackupProblem> failure{};
-  Utc failed{};  // The last attempt of `failure`.
+  Utc failed{};          // The last attempt of `failure`.
+  Utc repaired{};        // The last repair that has got to the data, whatever it has found.
+  Utc repair_delayed{};  // The last one that has met a lock, or could not reach the repository.
 };
 
 void fields(protocol::Is<PruneHistory> auto& m, auto&& f) {
@@ -25,11 +27,22 @@ void fields(protocol::Is<PruneHistory> auto& m, auto&& f) {
   f("merged", m.merged);
   f("failure", m.failure);
   f("failed", m.failed);
+  f("repaired", m.repaired);
+  f("repair_delayed", m.repair_delayed);
 }
 
 /// Returns Prune once a day and Merge once an hour. Failed work is retried after five minutes, and
 /// then less and less often.
 std::optional<protocol::BackupJobKind> due_prune_job(const PruneHistory& history, Utc now);
+
+/// Returns whether one of `failures` is damage that no repair has dealt with. Until then, the nodes
+/// cannot make a backup that is free of it. A repair reads everything, and any node can report
+/// damage, so there is at most one an hour.
+bool is_repair_due(const PruneHistory& history,
+                   const std::vector<protocol::ListedFailure>& failures, Utc now);
+
+/// Notes a repair that has ended at `now`, whoever has started it.
+void record_repair(PruneHistory& history, const Result<void>& outcome, Utc now);
 
 /// Adds the outcome of a Prune or a Merge. A Repair, or a Prune of named snapshots, only ends a
 /// failure that it can fix.

@@ -49,6 +49,7 @@ struct BackupJobRequest {
   bool starts_archive = false;             // Create: a first backup, or one that closes a gap.
   bool after_damage = false;               // Create: first repairs the repository.
                                            // Read: a command has met damage at `target`.
+                                           // Repair: the service has started it, not an operator.
   /// Prune: IDs of snapshots, or the name that a stopped prune has printed. If either is set, the
   /// job does nothing but remove or accept these.
   std::vector<std::string> remove{};

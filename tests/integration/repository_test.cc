@@ -287,15 +287,30 @@ TEST_F(RepairTest, NamesWhatIsLostAndLetsANewUploadReplaceIt) {
   for (const char* damage : {"rm", "truncate -s 3M", "shred --exact -n 1 -s 1K"}) {
     tamper(damage + std::string(" $(large_pack repo | xargs ls -S | head -n 1)"));
     EXPECT_EQ(outcome(repository()->read(second, mib(16))), "RepositoryCorrupted") << damage;
+    // As the coordinator's service does it, whose login can delete.
     access.append_only = true;
-    EXPECT_EQ(outcome(repository()->repair({})), "RepositoryAppendOnly");
+    const auto lost = repository()->repair({}).value().lost;
     access.append_only = false;
-    const auto lost = repair().lost;
     EXPECT_EQ(lost, std::vector{SnapshotId(second.snapshot.id.value.substr(0, 8))}) << damage;
     EXPECT_EQ(outcome(repository()->forget(lost)), "ok");
     second.snapshot = repository()->add(second, random).value();
     EXPECT_TRUE(can_restore_both()) << damage;
   }
+  expect_all_works();
+}
+
+TEST_F(RepairTest, OnlyTheOperatorDeletesAPackThatHasTheRightDigest) {
+  tamper(
+      "copy_to_clone; cp $(large_pack clone) forged; chmod u+w forged; "
+      "dd if=/dev/zero of=forged bs=1M count=5 conv=notrunc status=none; add data forged");
+  const auto has_forged_pack = [&] {
+    return shell("find repo/data -name $(sha256sum < forged | cut -c1-64) | wc -l") == "1\n";
+  };
+  access.append_only = true;
+  EXPECT_EQ(outcome(repository()->repair({})), "RepositoryCorrupted");
+  EXPECT_TRUE(has_forged_pack());
+  repair();
+  EXPECT_FALSE(has_forged_pack());
   expect_all_works();
 }
 

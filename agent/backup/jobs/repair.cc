@@ -8,7 +8,7 @@ namespace skep::backup {
 Result<protocol::BackupJobResult> repair_repository(const JobContext& job) {
   const protocol::RepositoryRepairRequest& request = job.request.repair;
   const auto on_phase = [&](std::string_view phase) { job.progress(phase, {}, {}); };
-  ASSIGN_OR_RETURN(auto outcome, job.repository.repair({.by_operator = true,
+  ASSIGN_OR_RETURN(auto outcome, job.repository.repair({.by_operator = !job.request.after_damage,
                                                         .has_other_jobs = request.has_other_jobs,
                                                         .on_phase = on_phase}));
   protocol::RepositoryRepairReport report{.actions = std::move(outcome.actions)};

@@ -46,7 +46,7 @@ class Repair {
         setup_(setup),
         files_(settings),
         options_(options),
-        may_delete_(options.by_operator || !settings.backup.repository.append_only) {}
+        distrusts_index_(settings.backup.repository.append_only && !options.by_operator) {}
 
   Result<RepairOutcome> run() {
     if (options_.by_operator) {
@@ -164,14 +164,10 @@ class Repair {
       const bool is_index_rebuilt = round > 1;
       if (round == kMaxRepairRounds || (is_index_rebuilt && found.damaged_packs.empty()))
         return false;
-      if (!may_delete_) {
-        return repository_error(Reason::RepositoryAppendOnly,
-                                {"repairing " + plural(found.errors, "error") + " needs deleting"});
-      }
       options_.on_phase("repairing");
       // Salvaging keeps only the blobs that the index names, so a forged index must not lead it to
       // a sound pack. But only the old index knows the blobs of a pack that has lost its header.
-      if (!is_index_rebuilt)
+      if (!is_index_rebuilt || distrusts_index_)
         std::erase_if(found.damaged_packs, [&](const std::string& id) { return !is_altered(id); });
       RETURN_IF_ERROR(salvage(found.damaged_packs));
       RETURN_IF_ERROR(
@@ -254,7 +250,8 @@ class Repair {
   const ResticSetup& setup_;
   RawFiles files_;
   const RepairOptions& options_;
-  bool may_delete_;
+  /// A hostile node can cause an automatic repair, and forge an index just after it was rebuilt.
+  bool distrusts_index_;
   RepairOutcome outcome_;
 };
 

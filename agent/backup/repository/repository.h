@@ -25,8 +25,7 @@ struct RepairOptions {
   /// Downloads everything, which is the only way to find files that have the right size but the
   /// wrong content.
   bool reads_data = true;
-  /// Also removes locks that may be alive, and files that restic cannot decode. Tries to delete
-  /// even if the settings say that the repository is append-only.
+  /// Also removes locks that may be alive, and files that restic cannot decode.
   bool by_operator = false;
   bool has_other_jobs = false;  // Shared locks then stay, if they block only deleting.
   std::function<void(std::string_view phase)> on_phase = [](std::string_view) {};
@@ -71,7 +70,8 @@ class Repository {
 
   /// Salvages damaged files and makes the index match the data, so that later uploads do not rely
   /// on what is gone. It deletes nothing that can still be read, and nothing from a sound
-  /// repository. Fails with Reason::RepositoryAppendOnly if there is damage and it may not delete.
+  /// repository. Fails with Reason::RepositoryAppendOnly if there is damage and the server refuses
+  /// to delete.
   virtual Result<RepairOutcome> repair(const RepairOptions& options) = 0;
 
   /// Like upload(), for content that is in memory or for a record without content.

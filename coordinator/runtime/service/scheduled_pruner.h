@@ -1,4 +1,4 @@
-// Prunes an append-only backup repository on schedule, if backup.prune is set.
+// If backup.prune is set, prunes the backup repository on schedule, and repairs it after damage.
 
 #pragma once
 

@@ -63,6 +63,24 @@ TEST_F(PruningTest, AClockThatWasAheadPutsNothingOff) {
   EXPECT_EQ(due_prune_job(history, now), Kind::Prune);
 }
 
+TEST_F(PruningTest, RepairsOnceForEachDamageAndAtMostHourly) {
+  EXPECT_FALSE(is_repair_due(history, {{Reason::ReplayFailed, now}}, now));
+  std::vector<protocol::ListedFailure> failures{{Reason::RepositoryCorrupted, now}};
+  EXPECT_TRUE(is_repair_due(history, failures, now));
+  record_repair(history, {}, now += 1min);
+  EXPECT_FALSE(is_repair_due(history, failures, now + 48h));
+  failures.push_back({Reason::BinlogArchiveDamaged, now + 1min});
+  EXPECT_FALSE(is_repair_due(history, failures, now + 59min));
+  EXPECT_TRUE(is_repair_due(history, failures, now + 1h));
+}
+
+TEST_F(PruningTest, RepeatsARepairThatHasMetALock) {
+  const std::vector<protocol::ListedFailure> failures{{Reason::RepositoryCorrupted, now}};
+  record_repair(history, Error{Code::Unavailable, "", Reason::RepositoryLocked}, now += 1min);
+  EXPECT_FALSE(is_repair_due(history, failures, now + 1min));
+  EXPECT_TRUE(is_repair_due(history, failures, now + 5min));
+}
+
 TEST_F(PruningTest, WarnsIfThisComputerMustNotOrCannotPrune) {
   EXPECT_EQ(assess_pruning(history, true, now).value().reason, Reason::PruneLoginOnNode);
   EXPECT_EQ(assess_pruning(std::nullopt, false, now).value().reason, Reason::PruneOverdue);
