@@ -38,8 +38,11 @@ Result<int> recover_database(const Invocation& invocation, const ClusterContext&
   ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
   ASSIGN_OR_RETURN(const auto point,
                    restoring::resolve_target(client, target, cluster, options.from_cluster));
-  print_stderr("Recovering " + options.database + " as " + options.as_name + ".\n" +
-               restoring::target_text(point));
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
+  print_stderr(
+      "Recovering " + options.database + " as " + options.as_name + ".\n" +
+      restoring::target_text(point) +
+      restoring::other_timeline_warning(target, point, ledger->facts().get(fact::kStateUuid)));
   const protocol::BackupJobRequest job{.kind = protocol::BackupJobKind::Extract,
                                        .target = point.target,
                                        .from_cluster = options.from_cluster,
@@ -146,9 +149,9 @@ struct ClusterRestore {
     const NodeId job_node = client.has_nodes() ? client.node() : NodeId{};
     ASSIGN_OR_RETURN(const auto space, restoring::check_space(view, point, options, job_node));
     if (!invocation.json) {
-      return print_or_fail(
-          "Restore point:\n" + restoring::target_text(point, view.copy_time) + "\n" + space + "\n" +
-          (params && params->discards ? kDiscardWarning : "") + "Nothing was changed.\n");
+      return print_or_fail(point_text(point) + space + "\n" +
+                           (params && params->discards ? kDiscardWarning : "") +
+                           "Nothing was changed.\n");
     }
     print_json(command_json(invocation, cluster, restore_point_fields, point));
     return 0;
@@ -158,11 +161,16 @@ struct ClusterRestore {
     return restoring::resolve_target(client, target, cluster, options.from_cluster);
   }
 
+  std::string point_text(const protocol::ResolvedTarget& point) const {
+    return "Restore point:\n" + restoring::target_text(point, view.copy_time) +
+           restoring::other_timeline_warning(target, point, view.state_uuid) + "\n";
+  }
+
   /// Finds the target in the repository and prints it.
   Result<RestoreParams> plan() const {
     ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
     ASSIGN_OR_RETURN(const auto point, resolve(client));
-    print_stderr("Restore point:\n" + restoring::target_text(point, view.copy_time) + "\n");
+    print_stderr(point_text(point));
     return restoring::make_params(context.config, view, point, options);
   }
 

@@ -75,4 +75,13 @@ std::string target_text(const protocol::ResolvedTarget& point, std::optional<Dur
   return table_text(rows);
 }
 
+std::string other_timeline_warning(const protocol::RestoreTarget& requested,
+                                   const protocol::ResolvedTarget& point,
+                                   const std::string& state_uuid) {
+  const bool wants_latest = requested == protocol::RestoreTarget{};
+  if (!wants_latest || state_uuid.empty() || point.timeline == state_uuid) return "";
+  return "Warning: this point is on another timeline than the present data, such as from before a\n"
+         "restore. It has none of the changes since then. See `skep backup list`.\n";
+}
+
 }  // namespace skep::coordinator::restoring

@@ -24,4 +24,10 @@ Result<protocol::ResolvedTarget> resolve_target(const BackupClient& client,
 std::string target_text(const protocol::ResolvedTarget& point,
                         std::optional<Duration> copy_time = {});
 
+/// Returns a line of warning if the operator has `requested` the latest point, but that does not
+/// lead to the present data, whose timeline is `state_uuid`. Otherwise returns "".
+std::string other_timeline_warning(const protocol::RestoreTarget& requested,
+                                   const protocol::ResolvedTarget& point,
+                                   const std::string& state_uuid);
+
 }  // namespace skep::coordinator::restoring

@@ -22,6 +22,14 @@ TEST(RestoreCommandTest, ExplainsHowToRestoreTheLatestPoint) {
   EXPECT_TRUE(target.error().explanation.fix.at(0).starts_with("skep restore  #"));
 }
 
+TEST(RestoreCommandTest, WarnsIfTheLatestPointIsOnAnAbandonedTimeline) {
+  const protocol::ResolvedTarget point{.timeline = "before"};
+  EXPECT_TRUE(contains(other_timeline_warning({}, point, "after"), "another timeline"));
+  EXPECT_EQ(other_timeline_warning({}, point, "before"), "");
+  EXPECT_EQ(other_timeline_warning({}, point, ""), "") << "a new cluster has no data yet";
+  EXPECT_EQ(other_timeline_warning({.backup = "9c01d3be"}, point, "after"), "");
+}
+
 TEST(RestoreCommandTest, NeedsTheBackupsSeriesAndAppliesNoOtherEdit) {
   const protocol::ResolvedTarget point{.series = "10.11"};
   Config config;
