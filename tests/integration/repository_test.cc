@@ -307,6 +307,8 @@ TEST_F(RepairTest, OnlyTheOperatorDeletesAPackThatHasTheRightDigest) {
     return shell("find repo/data -name $(sha256sum < forged | cut -c1-64) | wc -l") == "1\n";
   };
   access.append_only = true;
+  // Until a prune rebuilds the index, restic ignores the pack.
+  EXPECT_EQ(outcome(repository()->free_space()), "RepositoryCorrupted");
   EXPECT_EQ(outcome(repository()->repair({})), "RepositoryCorrupted");
   EXPECT_TRUE(has_forged_pack());
   repair();
