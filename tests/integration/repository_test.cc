@@ -309,7 +309,9 @@ TEST_F(RepairTest, OnlyTheOperatorDeletesAPackThatHasTheRightDigest) {
   access.append_only = true;
   // Until a prune rebuilds the index, restic ignores the pack.
   EXPECT_EQ(outcome(repository()->free_space()), "RepositoryCorrupted");
-  EXPECT_EQ(outcome(repository()->repair({})), "RepositoryCorrupted");
+  const auto automatic = repository()->repair({});
+  ASSERT_EQ(outcome(automatic), "RepositoryCorrupted");
+  EXPECT_EQ(automatic.error().explanation.fix.at(0), "skep backup repair");
   EXPECT_TRUE(has_forged_pack());
   repair();
   EXPECT_FALSE(has_forged_pack());

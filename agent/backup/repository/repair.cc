@@ -61,6 +61,7 @@ class Repair {
     RETURN_IF_ERROR(find_lost());
     if (!outcome_.lost.empty()) return outcome_;
     Error error = repository_error(Reason::RepositoryCorrupted, outcome_.actions);
+    if (distrusts_index_) return error;  // The operator's repair can do more.
     error.explanation.cause = "restic still finds errors, which Skep cannot repair.";
     error.explanation.fix = {"Set backup.repository to an empty location, and keep the old one.",
                              "skep up"};
