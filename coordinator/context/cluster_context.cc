@@ -12,11 +12,14 @@
 
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/json.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
+#include "coordinator/api/control/limits.h"
+#include "coordinator/api/control/socket.h"
+#include "coordinator/api/control/view_codec.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/config/spelling.h"
-#include "coordinator/context/cluster_reader.h"
 #include "coordinator/context/inputs/service_inputs.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/model/errors.h"
@@ -103,6 +106,14 @@ Result<std::vector<NodeId>> ClusterContext::machines(const std::vector<std::stri
     if (std::ranges::count(found, entry.name) == 0) found.push_back(entry.name);
   }
   return found;
+}
+
+Result<View> request_view(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(auto response,
+                   call_coordinator(context.state_dir, ViewRequest{}, kControlTimeout));
+  if (json_at(response, "view").is_null())
+    return Error{Code::Invalid, json_string(response, "error")};
+  return decode_view(json_at(response, "view"));
 }
 
 std::vector<NodeConfig> read_roster(const ClusterContext& context) {

@@ -12,6 +12,7 @@
 
 #include "common/result.h"
 #include "coordinator/config/config.h"
+#include "coordinator/model/view/view.h"
 #include "coordinator/options/my_cnf.h"
 
 namespace skep::coordinator {
@@ -47,6 +48,9 @@ Result<ClusterContext> load_context(
 
 /// Returns access to the files that a skep.yaml in `directory` names.
 options::FileSource files_relative_to(const std::filesystem::path& directory);
+
+/// Asks the running coordinator for the status. Fails with Code::Unavailable if there is none.
+Result<View> request_view(const ClusterContext& context);
 
 /// Returns the cluster's machines (model/nodes/roster.h). A user who may not read the ledger gets
 /// only their names, from the service. If neither is available, returns the nodes of skep.yaml.

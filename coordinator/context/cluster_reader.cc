@@ -11,7 +11,6 @@
 #include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/socket.h"
-#include "coordinator/api/control/view_codec.h"
 #include "coordinator/context/embedded_coordinator.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/model/ledger/event_json.h"
@@ -108,14 +107,6 @@ Result<View> read_view_with_retries(const ClusterContext& context, const Request
 }
 
 }  // namespace
-
-Result<View> request_view(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(auto response,
-                   call_coordinator(context.state_dir, ViewRequest{}, kControlTimeout));
-  if (json_at(response, "view").is_null())
-    return Error{Code::Invalid, json_string(response, "error")};
-  return decode_view(json_at(response, "view"));
-}
 
 Result<View> read_view(const ClusterContext& context) {
   const Duration timeout =

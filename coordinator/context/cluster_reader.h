@@ -18,9 +18,6 @@ inline constexpr Duration kWatchInterval{1'000};
 /// The default of -n for `logs` and `events`.
 inline constexpr std::size_t kDefaultLineCount = 200;
 
-/// Asks the running coordinator for the status. Fails with Code::Unavailable if there is none.
-Result<View> request_view(const ClusterContext& context);
-
 /// Gets a snapshot of the cluster's status from the running coordinator. If none is running, runs a
 /// read-only coordinator, which yields to any command that changes the cluster. Fails if another
 /// process holds the coordinator lock but does not respond.

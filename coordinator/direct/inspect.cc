@@ -5,7 +5,6 @@
 #include "common/explanation.h"
 #include "common/files.h"
 #include "coordinator/config/installed_files.h"
-#include "coordinator/context/cluster_reader.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/providers/usage.h"
@@ -15,6 +14,9 @@
 
 namespace skep::coordinator {
 namespace {
+
+/// How much of each journal goes into a support report.
+constexpr int kAgentLogLines = 200;
 
 Result<NodeSnapshot> fetch_snapshot(const ClusterContext& context, const Machine& machine) {
   ASSIGN_OR_RETURN(auto result, run_script(context, machine, node_snapshot_script()));
@@ -101,7 +103,7 @@ std::vector<GuestRow> inspect_guests(const ClusterContext& context,
 std::map<NodeId, std::vector<std::string>> read_agent_logs(const ClusterContext& context,
                                                            const std::vector<Machine>& machines) {
   const std::string script = "journalctl --no-pager --unit=skep-agent --unit=skep-backup --lines=" +
-                             std::to_string(kDefaultLineCount) + " 2>&1\n";
+                             std::to_string(kAgentLogLines) + " 2>&1\n";
   const auto logs = in_parallel(machines, [&](const Machine& machine) {
     return std::pair(machine.node, output_or_error_lines(run_script(context, machine, script)));
   });

@@ -6,7 +6,6 @@
 #include <iterator>
 
 #include "common/strings.h"
-#include "coordinator/direct/import/sessions.h"
 #include "coordinator/model/errors.h"
 #include "protocol/mariadb/events.h"
 

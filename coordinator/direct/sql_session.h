@@ -83,4 +83,7 @@ class SqlSession {
   std::string error_output_;
 };
 
+/// Opens a session of root, for statements that Skep has written.
+Result<std::unique_ptr<SqlSession>> open_root_session(const InContainer& member);
+
 }  // namespace skep::coordinator

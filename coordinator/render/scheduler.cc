@@ -1,7 +1,6 @@
 #include "coordinator/render/scheduler.h"
 
 #include "common/machine_name.h"
-#include "coordinator/render/changes/import.h"
 
 namespace skep::coordinator {
 namespace {
@@ -50,7 +49,7 @@ void scheduler_fields(Fields& f, const View& view, const std::vector<ListedEvent
 }
 
 std::string held_events_text(const std::vector<ListedEvent>& events) {
-  dump::Findings::Names names;
+  std::set<std::string> names;
   for (const ListedEvent& event : events) {
     if (event.is_held()) names.insert(event.full_name());
   }

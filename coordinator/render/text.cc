@@ -302,4 +302,14 @@ std::string estimate_text(Duration duration) {
   return fmt::format("about {:.1f} h", static_cast<double>(minutes) / 60);
 }
 
+std::string shortened_names(const std::set<std::string>& names) {
+  constexpr std::size_t kMaxShown = 20;
+  std::vector<std::string> shown(names.begin(), names.end());
+  if (shown.size() > kMaxShown) {
+    shown.resize(kMaxShown);
+    shown.push_back("and " + std::to_string(names.size() - kMaxShown) + " more");
+  }
+  return sanitize(join(shown, ", "));
+}
+
 }  // namespace skep::coordinator

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -76,5 +77,8 @@ bool has_problem(const NodeView& node);
 
 /// Returns "about 12 min" or "about 3.5 h".
 std::string estimate_text(Duration duration);
+
+/// Returns "a, b, and 7 more", sanitized.
+std::string shortened_names(const std::set<std::string>& names);
 
 }  // namespace skep::coordinator

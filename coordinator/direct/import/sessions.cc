@@ -35,15 +35,6 @@ Grants import_grants(const dump::Findings& findings, std::string_view privileges
   return grants;
 }
 
-Result<std::unique_ptr<SqlSession>> open_root_session(const InContainer& member) {
-  std::vector<std::string> client{
-      "mariadb", "--user=root", "--default-character-set=utf8mb4",
-      "--init-command=SET sql_mode = 'NO_AUTO_CREATE_USER', max_statement_time = 0"};
-  for (std::string& option : SqlSession::client_options()) client.push_back(std::move(option));
-  ASSIGN_OR_RETURN(const auto argv, member(client));
-  return SqlSession::start(argv);
-}
-
 Result<std::unique_ptr<SqlSession>> open_import_session(const InContainer& member,
                                                         const Grants& grants) {
   ASSIGN_OR_RETURN(auto session, SqlSession::start(member, grants));

@@ -26,9 +26,6 @@ Grants grants_on(const std::set<std::string>& databases, std::string_view privil
 /// that it refers to.
 Grants import_grants(const dump::Findings& findings, std::string_view privileges);
 
-/// Opens a session of root, for statements that Skep has written.
-Result<std::unique_ptr<SqlSession>> open_root_session(const InContainer& member);
-
 /// Opens a session with a job account. Fails with Code::Refused if the server takes one of the
 /// grants for a grant on a system database, as it can with lower_case_table_names.
 Result<std::unique_ptr<SqlSession>> open_import_session(const InContainer& member,

@@ -39,16 +39,6 @@ std::string bytes_per_second(Bytes size, Duration elapsed) {
 
 }  // namespace
 
-std::string shortened_names(const dump::Findings::Names& names) {
-  constexpr std::size_t kMaxShown = 20;
-  std::vector<std::string> shown(names.begin(), names.end());
-  if (shown.size() > kMaxShown) {
-    shown.resize(kMaxShown);
-    shown.push_back("and " + std::to_string(names.size() - kMaxShown) + " more");
-  }
-  return sanitize(join(shown, ", "));
-}
-
 std::string import_lists_text(const dump::Findings& findings, const Style& style) {
   std::vector<TableRow> rows;
   for (const ImportList& list : kImportLists) {

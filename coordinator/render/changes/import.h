@@ -12,9 +12,6 @@
 
 namespace skep::coordinator {
 
-/// Returns "a, b, and 7 more", sanitized.
-std::string shortened_names(const dump::Findings::Names& names);
-
 /// Returns one row for each kind of finding. Shortens long lists, except for those that say who
 /// gets which rights: the definers and the statements that run as root.
 std::string import_lists_text(const dump::Findings& findings, const Style& style);
