@@ -48,16 +48,16 @@ read_systemd_file(skep-coordinator-local.conf SKEP_LOCAL_DROP_IN)
 read_systemd_file(skep-coordinator-credential.conf SKEP_CREDENTIAL_DROP_IN)
 read_systemd_file(skep-coordinator-credential-copy.conf SKEP_CREDENTIAL_COPY_DROP_IN)
 read_systemd_file(skep-sysusers.conf SKEP_USERS)
-configure_file(runtime/systemd/packaged.cc.in packaged.cc @ONLY)
+configure_file(systemd/packaged.cc.in packaged.cc @ONLY)
 
 skep_library(skep_coordinator_runtime api/*.cc api/*/*.cc pki/*.cc runtime/*.cc
-  runtime/alerts/*.cc runtime/state/*.cc runtime/systemd/*.cc)
+  alerts/*.cc state/*.cc systemd/*.cc)
 target_sources(skep_coordinator_runtime PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/packaged.cc)
 target_link_libraries(skep_coordinator_runtime
   PUBLIC skep_providers skep_store
   PRIVATE skep_curl OpenSSL::SSL PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
 
-skep_library(skep_service context/*.cc context/*/*.cc runtime/service/*.cc runtime/service/*/*.cc)
+skep_library(skep_service context/*.cc context/*/*.cc service/*.cc service/*/*.cc)
 target_link_libraries(skep_service PUBLIC skep_coordinator_runtime skep_render PRIVATE skep_web)
 
 skep_library(skep_cli cli/*.cc cli/parser/*.cc direct/*.cc direct/*/*.cc EXCLUDE cli/main.cc)

@@ -30,7 +30,7 @@
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/render/changes/summary.h"
 #include "coordinator/render/status/status.h"
-#include "coordinator/runtime/service/request_tracker.h"
+#include "coordinator/service/request_tracker.h"
 
 namespace skep::coordinator {
 namespace {

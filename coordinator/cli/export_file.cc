@@ -6,7 +6,7 @@
 #include "common/reasons/state.h"
 #include "coordinator/cli/passphrase.h"
 #include "coordinator/model/errors.h"
-#include "coordinator/runtime/state/encryption.h"
+#include "coordinator/state/encryption.h"
 
 namespace skep::coordinator {
 

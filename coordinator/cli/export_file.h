@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/runtime/state/state_file.h"
+#include "coordinator/state/state_file.h"
 
 namespace skep::coordinator {
 

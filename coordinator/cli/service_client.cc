@@ -10,7 +10,7 @@
 #include "coordinator/api/control/socket.h"
 #include "coordinator/cli/progress.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/runtime/service/request_tracker.h"
+#include "coordinator/service/request_tracker.h"
 
 namespace skep::coordinator {
 namespace {

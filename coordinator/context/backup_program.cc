@@ -14,9 +14,9 @@
 #include "coordinator/context/inputs/backup_inputs.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/providers/machine_control.h"
-#include "coordinator/runtime/systemd/installation.h"
 #include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/host_output.h"
+#include "coordinator/systemd/installation.h"
 #include "protocol/backup/state.h"
 
 namespace skep::coordinator {

@@ -25,7 +25,7 @@
 #include "coordinator/model/errors.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/providers/registry.h"
-#include "coordinator/runtime/systemd/installation.h"
+#include "coordinator/systemd/installation.h"
 
 namespace skep::coordinator {
 namespace {

@@ -11,7 +11,7 @@
 #include "common/reasons/commands.h"
 #include "common/reasons/state.h"
 #include "coordinator/model/ledger/cluster_state.h"
-#include "coordinator/runtime/state/standby_copy.h"
+#include "coordinator/state/standby_copy.h"
 #include "coordinator/store/identity.h"
 
 namespace skep::coordinator {

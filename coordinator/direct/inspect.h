@@ -8,8 +8,8 @@
 #include "coordinator/context/cluster_context.h"
 #include "coordinator/providers/billing_account.h"
 #include "coordinator/render/changes/guests.h"
-#include "coordinator/runtime/state/node_snapshot.h"
 #include "coordinator/ssh/host_output.h"
+#include "coordinator/state/node_snapshot.h"
 
 namespace skep::coordinator {
 

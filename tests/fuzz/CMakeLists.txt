@@ -10,6 +10,6 @@ if(SKEP_SANITIZE MATCHES fuzzer)
     ../support/sample_messages.cc
     ../../coordinator/api/control/control_request.cc
     ../../coordinator/pki/authority.cc
-    ../../coordinator/runtime/state/state_file.cc)
+    ../../coordinator/state/state_file.cc)
   target_link_options(fuzzer PRIVATE -fsanitize=fuzzer)
 endif()

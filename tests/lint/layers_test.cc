@@ -34,11 +34,10 @@ struct Component {
 const std::vector<Component> kComponents{
     {"coordinator/", {"protocol/", "common/"}, {
         Layer{"cli/"},
-        Layer{"direct/"},
-        Layer{"runtime/service/"},
+        Layer{"direct/", "service/"},
         Layer{"context/"},
         Layer{"render/"},
-        Layer{"runtime/"},
+        Layer{"alerts/", "runtime/", "state/", "systemd/"},
         Layer{"api/"},
         Layer{"providers/"},
         Layer{"dump/", "pki/", "ssh/", "store/", "web/"},
@@ -181,7 +180,7 @@ TEST(LayersTest, IncludesOnlyPointDownwards) {
   EXPECT_TRUE(may_include("coordinator/core/a.cc", "coordinator/model/b.h"));
   EXPECT_FALSE(may_include("coordinator/model/a.cc", "coordinator/core/b.h"));
   EXPECT_FALSE(may_include("coordinator/runtime/a.cc", "coordinator/render/b.h"));
-  EXPECT_FALSE(may_include("coordinator/runtime/service/a.cc", "coordinator/cli/b.h"));
+  EXPECT_FALSE(may_include("coordinator/service/a.cc", "coordinator/cli/b.h"));
   EXPECT_FALSE(may_include("agent/health/a.cc", "agent/reconcile/runner.h"));
 }
 

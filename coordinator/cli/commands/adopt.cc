@@ -22,8 +22,8 @@
 #include "coordinator/render/changes/summary.h"
 #include "coordinator/render/results.h"
 #include "coordinator/render/status/status.h"
-#include "coordinator/runtime/state/adoption.h"
-#include "coordinator/runtime/state/reconstruct.h"
+#include "coordinator/state/adoption.h"
+#include "coordinator/state/reconstruct.h"
 
 namespace skep::coordinator {
 namespace {

@@ -3,14 +3,14 @@
 #include <grp.h>
 #include <unistd.h>
 
+#include "coordinator/alerts/receivers.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/inputs/service_inputs.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/render/results.h"
-#include "coordinator/runtime/alerts/receivers.h"
-#include "coordinator/runtime/systemd/installation.h"
+#include "coordinator/systemd/installation.h"
 
 namespace skep::coordinator {
 namespace {

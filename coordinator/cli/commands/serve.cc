@@ -7,10 +7,10 @@
 #include "coordinator/cli/export_file.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/context/state_directory.h"
-#include "coordinator/direct/serve_install/install.h"
-#include "coordinator/runtime/service/standby/standby.h"
-#include "coordinator/runtime/service/start.h"
-#include "coordinator/runtime/systemd/installation.h"
+#include "coordinator/service/install/install.h"
+#include "coordinator/service/standby/standby.h"
+#include "coordinator/service/start.h"
+#include "coordinator/systemd/installation.h"
 
 namespace skep::coordinator {
 namespace {

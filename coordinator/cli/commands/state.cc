@@ -17,13 +17,13 @@
 #include "coordinator/context/applied_config.h"
 #include "coordinator/context/inputs/recovery_key.h"
 #include "coordinator/context/state_directory.h"
-#include "coordinator/direct/serve_install/install.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/render/results.h"
-#include "coordinator/runtime/service/standby/standby.h"
-#include "coordinator/runtime/state/encryption.h"
-#include "coordinator/runtime/state/state_file.h"
-#include "coordinator/runtime/state/transfer.h"
+#include "coordinator/service/install/install.h"
+#include "coordinator/service/standby/standby.h"
+#include "coordinator/state/encryption.h"
+#include "coordinator/state/state_file.h"
+#include "coordinator/state/transfer.h"
 
 namespace skep::coordinator {
 namespace {

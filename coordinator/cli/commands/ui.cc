@@ -14,7 +14,7 @@
 #include "coordinator/context/state_directory.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/render/results.h"
-#include "coordinator/runtime/service/console/console.h"
+#include "coordinator/service/console/console.h"
 
 namespace skep::coordinator {
 namespace {

@@ -13,9 +13,9 @@
 #include "coordinator/context/inputs/backup_inputs.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/pki/account_store.h"
-#include "coordinator/runtime/state/client_credentials.h"
-#include "coordinator/runtime/state/sealing.h"
 #include "coordinator/runtime/this_process.h"
+#include "coordinator/state/client_credentials.h"
+#include "coordinator/state/sealing.h"
 
 namespace skep::coordinator {
 namespace {

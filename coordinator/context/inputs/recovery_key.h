@@ -6,7 +6,7 @@
 
 #include "common/result.h"
 #include "coordinator/context/cluster_context.h"
-#include "coordinator/runtime/state/state_file.h"
+#include "coordinator/state/state_file.h"
 
 namespace skep::coordinator {
 

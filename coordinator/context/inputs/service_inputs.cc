@@ -13,8 +13,8 @@
 #include "coordinator/context/state_directory.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/ssh_keys.h"
-#include "coordinator/runtime/systemd/installation.h"
 #include "coordinator/runtime/this_process.h"
+#include "coordinator/systemd/installation.h"
 
 namespace skep::coordinator {
 namespace {

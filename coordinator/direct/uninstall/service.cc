@@ -8,8 +8,8 @@
 #include "common/reasons/commands.h"
 #include "common/strings.h"
 #include "coordinator/api/control/change_lock.h"
-#include "coordinator/runtime/systemd/installation.h"
 #include "coordinator/runtime/this_process.h"
+#include "coordinator/systemd/installation.h"
 
 namespace skep::coordinator::uninstall {
 namespace {

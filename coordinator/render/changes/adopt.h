@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "coordinator/render/text.h"
-#include "coordinator/runtime/state/node_snapshot.h"
+#include "coordinator/state/node_snapshot.h"
 
 namespace skep::coordinator {
 

@@ -8,7 +8,7 @@
 #include "common/check.h"
 #include "common/sha256.h"
 #include "coordinator/api/control/control_request.h"
-#include "coordinator/runtime/state/state_file.h"
+#include "coordinator/state/state_file.h"
 #include "protocol/encoding/codec.h"
 #include "tests/fuzz/targets/targets.h"
 #include "tests/support/sample_messages.h"

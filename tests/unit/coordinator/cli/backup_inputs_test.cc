@@ -9,7 +9,7 @@
 #include "coordinator/context/pruning.h"
 #include "coordinator/context/state_directory.h"
 #include "coordinator/pki/repository_access.h"
-#include "coordinator/runtime/state/transfer.h"
+#include "coordinator/state/transfer.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

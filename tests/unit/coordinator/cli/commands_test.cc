@@ -31,11 +31,11 @@
 #include "coordinator/context/provider_factory.h"
 #include "coordinator/context/remote.h"
 #include "coordinator/context/state_directory.h"
-#include "coordinator/direct/serve_install/move_state.h"
 #include "coordinator/direct/verify/checks.h"
 #include "coordinator/direct/verify/probes.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/ledger/ledger.h"
+#include "coordinator/service/install/move_state.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

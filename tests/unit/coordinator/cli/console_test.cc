@@ -1,6 +1,6 @@
 // Tests the console's settings and documents.
 
-#include "coordinator/runtime/service/console/console.h"
+#include "coordinator/service/console/console.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,11 +9,11 @@
 
 #include "common/reasons/backup.h"
 #include "common/reasons/health.h"
+#include "coordinator/alerts/problem.h"
 #include "coordinator/context/embedded_coordinator.h"
 #include "coordinator/context/inputs/console_certificate.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/render/status/problems.h"
-#include "coordinator/runtime/alerts/problem.h"
 #include "tests/support/golden.h"
 #include "tests/support/loopback_client.h"
 #include "tests/support/sample_cluster.h"

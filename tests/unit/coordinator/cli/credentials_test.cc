@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "coordinator/context/inputs/account_inputs.h"
-#include "coordinator/runtime/state/state_file.h"
+#include "coordinator/state/state_file.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

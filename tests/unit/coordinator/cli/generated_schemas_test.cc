@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "coordinator/alerts/alerts.h"
 #include "coordinator/cli/commands/live_import/report.h"
 #include "coordinator/direct/set_aside/copies.h"
 #include "coordinator/render/backup/events.h"
@@ -31,7 +32,6 @@
 #include "coordinator/render/status/top.h"
 #include "coordinator/render/status/why.h"
 #include "coordinator/render/verify.h"
-#include "coordinator/runtime/alerts/alerts.h"
 #include "tests/support/golden.h"
 
 namespace skep::coordinator::generated_schemas_test {

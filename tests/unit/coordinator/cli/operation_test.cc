@@ -23,7 +23,7 @@
 #include "coordinator/render/changes/progress.h"
 #include "coordinator/render/changes/summary.h"
 #include "coordinator/render/status/status.h"
-#include "coordinator/runtime/service/request_tracker.h"
+#include "coordinator/service/request_tracker.h"
 #include "tests/support/golden.h"
 #include "tests/support/sample_cluster.h"
 #include "tests/support/temp_directory.h"

@@ -1,6 +1,6 @@
 // Tests alert delivery with real commands and loopback sockets.
 
-#include "coordinator/runtime/alerts/alert_dispatcher.h"
+#include "coordinator/alerts/alert_dispatcher.h"
 
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
@@ -17,9 +17,9 @@
 #include "common/descriptor.h"
 #include "common/files.h"
 #include "common/time.h"
+#include "coordinator/alerts/alerts.h"
+#include "coordinator/alerts/ledger_failure_alert.h"
 #include "coordinator/api/http/http_server.h"
-#include "coordinator/runtime/alerts/alerts.h"
-#include "coordinator/runtime/alerts/ledger_failure_alert.h"
 
 namespace skep::coordinator {
 namespace alert_dispatcher_test {

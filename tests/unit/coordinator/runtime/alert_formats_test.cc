@@ -7,8 +7,8 @@
 
 #include "common/reasons/health.h"
 #include "common/reasons/policy.h"
-#include "coordinator/runtime/alerts/alertmanager.h"
-#include "coordinator/runtime/alerts/slack.h"
+#include "coordinator/alerts/alertmanager.h"
+#include "coordinator/alerts/slack.h"
 
 namespace skep::coordinator {
 namespace alert_formats_test {

@@ -1,4 +1,4 @@
-#include "coordinator/runtime/alerts/alerts.h"
+#include "coordinator/alerts/alerts.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "coordinator/runtime/state/encryption.h"
+#include "coordinator/state/encryption.h"
 
 #include <gmock/gmock.h>
 

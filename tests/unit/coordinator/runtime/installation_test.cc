@@ -1,4 +1,4 @@
-#include "coordinator/runtime/systemd/installation.h"
+#include "coordinator/systemd/installation.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "coordinator/runtime/state/reconstruct.h"
+#include "coordinator/state/reconstruct.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 #include "coordinator/render/changes/adopt.h"
-#include "coordinator/runtime/state/adopted_credentials.h"
+#include "coordinator/state/adopted_credentials.h"
 #include "protocol/encoding/codec.h"
 #include "tests/fakes/coordinator/bring_up.h"
 #include "tests/support/temp_directory.h"

@@ -1,4 +1,4 @@
-#include "coordinator/runtime/service/request_tracker.h"
+#include "coordinator/service/request_tracker.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,9 +2,9 @@
 
 #include "common/files.h"
 #include "coordinator/model/keyring.h"
-#include "coordinator/runtime/state/client_credentials.h"
-#include "coordinator/runtime/state/sealing.h"
-#include "coordinator/runtime/state/state_saver.h"
+#include "coordinator/state/client_credentials.h"
+#include "coordinator/state/sealing.h"
+#include "coordinator/state/state_saver.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator::saved_state_test {

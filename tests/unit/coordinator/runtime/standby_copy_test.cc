@@ -1,4 +1,4 @@
-#include "coordinator/runtime/state/standby_copy.h"
+#include "coordinator/state/standby_copy.h"
 
 #include <gtest/gtest.h>
 
@@ -8,8 +8,8 @@
 #include "common/random.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/policy/standby/takeover.h"
-#include "coordinator/runtime/state/state_copier.h"
-#include "coordinator/runtime/state/transfer.h"
+#include "coordinator/state/state_copier.h"
+#include "coordinator/state/transfer.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator::standby_copy_test {

@@ -11,7 +11,7 @@
 
 #include "common/files.h"
 #include "common/random.h"
-#include "coordinator/runtime/state/transfer.h"
+#include "coordinator/state/transfer.h"
 #include "coordinator/store/identity.h"
 #include "coordinator/store/ledger_codec.h"
 
