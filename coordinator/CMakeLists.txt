@@ -57,7 +57,8 @@ target_link_libraries(skep_coordinator_runtime
   PUBLIC skep_providers skep_store
   PRIVATE skep_curl OpenSSL::SSL PkgConfig::HTTPLIB PkgConfig::PROMETHEUS PkgConfig::SODIUM)
 
-skep_library(skep_service context/*.cc context/*/*.cc service/*.cc service/*/*.cc)
+skep_library(skep_service backup/*.cc cluster/*.cc embedded/*.cc inputs/*.cc remote/*.cc
+  service/*.cc service/*/*.cc)
 target_link_libraries(skep_service PUBLIC skep_coordinator_runtime skep_render PRIVATE skep_web)
 
 skep_library(skep_cli cli/*.cc cli/parser/*.cc direct/*.cc direct/*/*.cc EXCLUDE cli/main.cc)

@@ -5,8 +5,8 @@
 
 #include <vector>
 
+#include "coordinator/backup/program.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/context/backup_program.h"
 #include "coordinator/model/view/view.h"
 #include "protocol/backup/job.h"
 #include "protocol/backup/status.h"

@@ -5,7 +5,7 @@
 
 #include "common/reasons/providers.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/provider_factory.h"
+#include "coordinator/cluster/provider_factory.h"
 #include "coordinator/direct/inspect.h"
 #include "coordinator/policy/maintenance/removal.h"
 

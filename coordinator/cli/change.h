@@ -14,8 +14,8 @@
 #include "coordinator/api/control/command_file.h"
 #include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/context/cluster_context.h"
-#include "coordinator/context/embedded_coordinator.h"
+#include "coordinator/cluster/cluster_context.h"
+#include "coordinator/embedded/embedded_coordinator.h"
 #include "coordinator/runtime/coordinator.h"
 
 namespace skep::coordinator {

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
+#include "coordinator/backup/setup.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/inputs/account_inputs.h"
-#include "coordinator/context/inputs/backup_setup.h"
-#include "coordinator/context/inputs/certificate_inputs.h"
-#include "coordinator/context/inputs/image_inputs.h"
-#include "coordinator/context/inputs/manager_archive.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/applied_config.h"
+#include "coordinator/cluster/state_directory.h"
+#include "coordinator/inputs/account_inputs.h"
+#include "coordinator/inputs/certificate_inputs.h"
+#include "coordinator/inputs/image_inputs.h"
+#include "coordinator/inputs/manager_archive.h"
 #include "coordinator/policy/explain/setting_changes.h"
 #include "coordinator/policy/security/accounts.h"
 #include "coordinator/render/changes/plan.h"

@@ -13,7 +13,7 @@
 #include "common/mailbox.h"
 #include "common/strings.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/model/limits.h"
 
 namespace skep::coordinator {

@@ -7,7 +7,7 @@
 
 #include "common/result.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/text.h"
 

@@ -6,7 +6,7 @@
 
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {

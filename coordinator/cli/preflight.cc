@@ -3,7 +3,7 @@
 #include "coordinator/checks/evaluate.h"
 #include "coordinator/checks/targets.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/provider_factory.h"
+#include "coordinator/cluster/provider_factory.h"
 #include "coordinator/direct/host_checks.h"
 #include "coordinator/render/check.h"
 

@@ -8,7 +8,7 @@
 #include <variant>
 
 #include "coordinator/cli/invocation.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/ledger/operation.h"
 #include "coordinator/model/view/view.h"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <span>
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/providers/provider.h"
 #include "protocol/report/check_result.h"
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/providers/billing_account.h"
 #include "coordinator/render/changes/guests.h"
 #include "coordinator/ssh/host_output.h"

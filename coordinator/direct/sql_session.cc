@@ -15,7 +15,7 @@
 
 #include "common/spawn.h"
 #include "common/strings.h"
-#include "coordinator/context/remote.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator {
 namespace {

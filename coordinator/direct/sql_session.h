@@ -15,7 +15,7 @@
 #include "common/result.h"
 #include "common/sql.h"
 #include "common/time.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/nodes/machine.h"
 
 namespace skep::coordinator {

@@ -2,7 +2,7 @@
 
 #include "common/explanation.h"
 #include "common/strings.h"
-#include "coordinator/context/remote.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator {
 namespace {

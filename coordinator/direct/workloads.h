@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "common/processes.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/render/changes/rebuild.h"
 
 namespace skep::coordinator {

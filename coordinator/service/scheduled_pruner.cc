@@ -2,8 +2,8 @@
 
 #include "common/explanation.h"
 #include "common/log.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/pruning.h"
+#include "coordinator/backup/pruning.h"
+#include "coordinator/cluster/applied_config.h"
 
 namespace skep::coordinator {
 namespace {

@@ -5,7 +5,7 @@
 #include <atomic>
 #include <future>
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/ledger/ledger.h"
 #include "coordinator/model/view/view.h"
 

@@ -14,7 +14,7 @@
 #include "coordinator/alerts/periodic_outputs.h"
 #include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/api/http/http_server.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/service/console/console.h"
 #include "coordinator/service/request_tracker.h"
 #include "coordinator/service/scheduled_pruner.h"

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 
 namespace skep::coordinator {
 

@@ -35,7 +35,11 @@ const std::vector<Component> kComponents{
     {"coordinator/", {"protocol/", "common/"}, {
         Layer{"cli/"},
         Layer{"direct/", "service/"},
-        Layer{"context/"},
+        Layer{"embedded/"},
+        Layer{"backup/"},
+        Layer{"remote/"},
+        Layer{"inputs/"},
+        Layer{"cluster/"},
         Layer{"render/"},
         Layer{"alerts/", "runtime/", "state/", "systemd/"},
         Layer{"api/"},

@@ -7,12 +7,12 @@
 #include <functional>
 
 #include "common/json_codec.h"
+#include "coordinator/backup/pruning.h"
 #include "coordinator/cli/backup_client.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cli/time_argument.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/pruning.h"
+#include "coordinator/cluster/applied_config.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/spec/backup_spec.h"
 #include "coordinator/render/backup/events.h"

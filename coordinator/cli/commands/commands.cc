@@ -1,7 +1,7 @@
 #include "coordinator/cli/commands/commands.h"
 
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/applied_config.h"
+#include "coordinator/cluster/applied_config.h"
 
 namespace skep::coordinator {
 namespace {

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "coordinator/cli/invocation.h"
-#include "coordinator/context/cluster_context.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/cluster/cluster_context.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/model/ledger/operation_params.h"
 #include "protocol/stage.h"
 

@@ -7,8 +7,8 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/client_access.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/cluster/client_access.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/render/driver_settings.h"
 
 namespace skep::coordinator {

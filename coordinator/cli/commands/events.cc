@@ -5,7 +5,7 @@
 #include "common/machine_name.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/model/ledger/ledger.h"
 #include "coordinator/render/lists.h"
 

@@ -10,10 +10,10 @@
 #include "coordinator/cli/commands/live_import/command.h"
 #include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/cluster_reader.h"
-#include "coordinator/context/remote.h"
 #include "coordinator/direct/import/dump_import.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator {
 namespace {

@@ -10,9 +10,9 @@
 #include "common/spawn.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/known_secrets.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/known_secrets.h"
-#include "coordinator/context/remote.h"
+#include "coordinator/remote/commands.h"
 #include "coordinator/render/redactor.h"
 
 namespace skep::coordinator {

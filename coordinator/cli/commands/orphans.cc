@@ -10,8 +10,8 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/provider_factory.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/provider_factory.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/direct/inspect.h"
 #include "coordinator/ssh/ssh_installer.h"
 

@@ -7,9 +7,9 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/edits.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/cluster_reader.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/applied_config.h"
+#include "coordinator/cluster/state_directory.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/render/status/status.h"
 

@@ -8,9 +8,9 @@
 #include "coordinator/cli/edits.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/cluster_reader.h"
-#include "coordinator/context/embedded_coordinator.h"
+#include "coordinator/cluster/applied_config.h"
+#include "coordinator/embedded/cluster_reader.h"
+#include "coordinator/embedded/embedded_coordinator.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/explain/pending_changes.h"
 

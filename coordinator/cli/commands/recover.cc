@@ -9,7 +9,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/edits.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/render/changes/summary.h"
 #include "coordinator/render/status/status.h"
 

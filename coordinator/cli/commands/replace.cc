@@ -18,7 +18,7 @@
 #include "coordinator/cli/preflight.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/maintenance/removal.h"

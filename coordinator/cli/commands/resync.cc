@@ -8,8 +8,8 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/cluster/applied_config.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/render/text.h"
 

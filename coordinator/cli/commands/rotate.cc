@@ -7,8 +7,8 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/applied_config.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/policy/security/rotation.h"
 

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 
 namespace skep::coordinator {
 

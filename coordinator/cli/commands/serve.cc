@@ -6,7 +6,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/export_file.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/service/install/install.h"
 #include "coordinator/service/standby/standby.h"
 #include "coordinator/service/start.h"

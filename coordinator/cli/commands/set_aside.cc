@@ -7,12 +7,12 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/remote.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/direct/set_aside/copies.h"
 #include "coordinator/direct/set_aside/export.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/recovery/data_differences.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator {
 namespace {

@@ -8,7 +8,7 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/provider_factory.h"
+#include "coordinator/cluster/provider_factory.h"
 
 namespace skep::coordinator {
 

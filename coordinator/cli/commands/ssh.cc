@@ -2,7 +2,7 @@
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/remote.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator {
 

@@ -5,7 +5,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/live_screen.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 
 namespace skep::coordinator {
 

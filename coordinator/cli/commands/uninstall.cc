@@ -9,7 +9,7 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/direct/uninstall/hosts.h"
 #include "coordinator/direct/uninstall/service.h"
 #include "coordinator/providers/ssh_keys.h"

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/request.h"
 
 namespace skep::coordinator {

@@ -8,14 +8,14 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/verify_data.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/remote.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/applied_config.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/direct/verify/health.h"
 #include "coordinator/direct/verify/managers.h"
 #include "coordinator/direct/verify/nodes.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/swarm_kind.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator {
 namespace {

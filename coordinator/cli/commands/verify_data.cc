@@ -10,7 +10,7 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 
 namespace skep::coordinator {
 namespace {

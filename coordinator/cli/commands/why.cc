@@ -6,7 +6,7 @@
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/render/status/problems.h"
 #include "coordinator/render/status/remedies.h"
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "common/reasons/commands.h"
-#include "coordinator/context/applied_config.h"
+#include "coordinator/cluster/applied_config.h"
 #include "coordinator/direct/import/rehearsal.h"
 #include "coordinator/model/errors.h"
 #include "protocol/mariadb/events.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/direct/import/loader.h"
 #include "coordinator/dump/dump_file.h"
 #include "coordinator/model/view/view.h"

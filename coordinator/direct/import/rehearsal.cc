@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "common/strings.h"
-#include "coordinator/context/remote.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator {
 namespace {

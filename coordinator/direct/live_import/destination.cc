@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "coordinator/context/remote.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator::live_import {
 namespace {

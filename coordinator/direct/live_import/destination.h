@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/direct/live_import/compatibility.h"
 #include "coordinator/direct/live_import/member.h"
 #include "coordinator/model/view/view.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/units.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/nodes/machine.h"
 #include "coordinator/model/view/json_output.h"
 

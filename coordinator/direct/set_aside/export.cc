@@ -7,7 +7,7 @@
 
 #include "common/sql.h"
 #include "common/strings.h"
-#include "coordinator/context/remote.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator::set_aside {
 namespace {

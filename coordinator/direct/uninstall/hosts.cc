@@ -1,10 +1,10 @@
 #include "coordinator/direct/uninstall/hosts.h"
 
 #include "common/strings.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/config/installed_files.h"
-#include "coordinator/context/embedded_coordinator.h"
-#include "coordinator/context/remote.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/embedded/embedded_coordinator.h"
+#include "coordinator/remote/commands.h"
 #include "coordinator/render/text.h"
 #include "coordinator/runtime/this_process.h"
 #include "coordinator/ssh/argv.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "coordinator/api/control/coordinator_lock.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/nodes/machine.h"
 #include "coordinator/render/changes/uninstall.h"

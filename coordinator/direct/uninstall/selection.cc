@@ -7,9 +7,9 @@
 #include "common/reasons/commands.h"
 #include "common/reasons/policy.h"
 #include "common/strings.h"
-#include "coordinator/context/remote.h"
 #include "coordinator/direct/uninstall/hosts.h"
 #include "coordinator/model/nodes/roster.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator::uninstall {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/result.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 
 namespace skep::coordinator::uninstall {
 

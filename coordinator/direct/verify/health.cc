@@ -4,7 +4,7 @@
 
 #include "common/explanation.h"
 #include "common/reasons/health.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator::verify {

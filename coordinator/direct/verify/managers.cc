@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "common/explanation.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/cluster/applied_config.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/render/status/swarm.h"
 
 namespace skep::coordinator::verify {

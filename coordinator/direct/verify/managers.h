@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/view/view.h"
 #include "coordinator/render/verify.h"
 

@@ -6,9 +6,9 @@
 
 #include "common/explanation.h"
 #include "common/random.h"
-#include "coordinator/context/remote.h"
 #include "coordinator/direct/verify/checks.h"
 #include "coordinator/direct/verify/probes.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator::verify {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/providers/provider.h"
 #include "coordinator/render/verify.h"
 

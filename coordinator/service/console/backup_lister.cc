@@ -1,10 +1,10 @@
 #include "coordinator/service/console/backup_lister.h"
 
 #include "common/json_codec.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/backup_program.h"
-#include "coordinator/context/remote.h"
+#include "coordinator/backup/program.h"
+#include "coordinator/cluster/applied_config.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/remote/commands.h"
 #include "coordinator/render/backup/list.h"
 #include "coordinator/render/errors.h"
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "coordinator/api/console/feed.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/model/view/view.h"
 #include "protocol/backup/list.h"
 

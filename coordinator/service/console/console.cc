@@ -7,8 +7,8 @@
 #include "common/reasons/health.h"
 #include "coordinator/api/console/console_server.h"
 #include "coordinator/api/console/token.h"
-#include "coordinator/context/cluster_reader.h"
-#include "coordinator/context/inputs/console_certificate.h"
+#include "coordinator/embedded/cluster_reader.h"
+#include "coordinator/inputs/console_certificate.h"
 #include "coordinator/render/lists.h"
 #include "coordinator/web/assets.h"
 

@@ -10,7 +10,7 @@
 
 #include "coordinator/api/console/feed.h"
 #include "coordinator/api/http/http_listener.h"
-#include "coordinator/context/cluster_reader.h"
+#include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/service/console/backup_lister.h"
 #include "coordinator/service/console/documents.h"
 

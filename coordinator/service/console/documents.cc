@@ -4,7 +4,7 @@
 
 #include "common/files.h"
 #include "common/log.h"
-#include "coordinator/context/embedded_coordinator.h"
+#include "coordinator/embedded/embedded_coordinator.h"
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/status/database.h"
 #include "coordinator/render/status/problems.h"

@@ -4,8 +4,8 @@
 
 #include "common/files.h"
 #include "common/reasons/commands.h"
-#include "coordinator/context/inputs/service_inputs.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/cluster/service_inputs.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/providers/ssh_keys.h"
 #include "coordinator/service/install/filesystem.h"
 #include "coordinator/systemd/installation.h"

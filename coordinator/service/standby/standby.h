@@ -9,7 +9,7 @@
 #include <string>
 
 #include "coordinator/alerts/alert_dispatcher.h"
-#include "coordinator/context/cluster_context.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/state/state_file.h"
 
 namespace skep::coordinator {

@@ -9,12 +9,12 @@
 #include "common/log.h"
 #include "common/processes.h"
 #include "common/strings.h"
-#include "coordinator/context/applied_config.h"
-#include "coordinator/context/provider_factory.h"
-#include "coordinator/context/remote.h"
+#include "coordinator/cluster/applied_config.h"
+#include "coordinator/cluster/provider_factory.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/standby/revision.h"
+#include "coordinator/remote/commands.h"
 #include "coordinator/state/standby_copy.h"
 
 namespace skep::coordinator {

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "common/mailbox.h"
+#include "coordinator/cluster/cluster_context.h"
 #include "coordinator/config/limits.h"
-#include "coordinator/context/cluster_context.h"
 #include "coordinator/model/nodes/machine.h"
 #include "coordinator/policy/standby/takeover.h"
 #include "coordinator/state/state_file.h"

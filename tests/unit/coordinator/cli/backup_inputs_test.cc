@@ -1,13 +1,12 @@
-#include "coordinator/context/inputs/backup_inputs.h"
-
 #include <gmock/gmock.h>
 
 #include "common/files.h"
 #include "common/reasons/backup.h"
-#include "coordinator/context/inputs/backup_setup.h"
-#include "coordinator/context/known_secrets.h"
-#include "coordinator/context/pruning.h"
-#include "coordinator/context/state_directory.h"
+#include "coordinator/backup/inputs.h"
+#include "coordinator/backup/pruning.h"
+#include "coordinator/backup/setup.h"
+#include "coordinator/cli/known_secrets.h"
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/pki/repository_access.h"
 #include "coordinator/state/transfer.h"
 #include "tests/support/temp_directory.h"

@@ -1,4 +1,4 @@
-#include "coordinator/context/inputs/certificate_inputs.h"
+#include "coordinator/inputs/certificate_inputs.h"
 
 #include <gmock/gmock.h>
 

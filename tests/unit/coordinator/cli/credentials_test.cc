@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "coordinator/context/inputs/account_inputs.h"
+#include "coordinator/inputs/account_inputs.h"
 #include "coordinator/state/state_file.h"
 #include "tests/support/temp_directory.h"
 

@@ -1,4 +1,4 @@
-#include "coordinator/context/inputs/option_file_inputs.h"
+#include "coordinator/inputs/option_file_inputs.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

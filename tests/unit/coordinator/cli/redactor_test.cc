@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "common/files.h"
-#include "coordinator/context/known_secrets.h"
+#include "coordinator/cli/known_secrets.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

@@ -1,4 +1,4 @@
-#include "coordinator/context/inputs/service_inputs.h"
+#include "coordinator/cluster/service_inputs.h"
 
 #include <gtest/gtest.h>
 
