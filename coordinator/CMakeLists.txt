@@ -2,7 +2,7 @@
 skep_library(skep_server_options options/*.cc)
 target_link_libraries(skep_server_options PUBLIC skep_messages)
 
-skep_library(skep_dump dump/*.cc)
+skep_library(skep_dump import/dump/*.cc)
 target_link_libraries(skep_dump PUBLIC skep_common)
 
 skep_precompiled_headers(coordinator_headers
@@ -11,7 +11,7 @@ skep_precompiled_headers(coordinator_headers
 # Pure code: every cluster-wide decision. The simulator links this library.
 skep_library(skep_coordinator_core model/*.cc model/*/*.cc health/*.cc)
 skep_sources(skep_coordinator_core policy/*.cc policy/*/*.cc)
-skep_sources(skep_coordinator_core core/*.cc checks/*.cc operations/*.cc operations/*/*.cc)
+skep_sources(skep_coordinator_core core/*.cc preflight/*.cc operations/*.cc operations/*/*.cc)
 target_link_libraries(skep_coordinator_core PUBLIC skep_messages skep_server_options)
 
 skep_library(skep_store store/*.cc)
@@ -61,7 +61,8 @@ skep_library(skep_service backup/*.cc cluster/*.cc embedded/*.cc inputs/*.cc rem
   service/*.cc service/*/*.cc)
 target_link_libraries(skep_service PUBLIC skep_coordinator_runtime skep_render PRIVATE skep_web)
 
-skep_library(skep_cli cli/*.cc cli/parser/*.cc direct/*.cc direct/*/*.cc EXCLUDE cli/main.cc)
+skep_library(skep_cli cli/*.cc cli/parser/*.cc import/*.cc import/live/*.cc set_aside/*.cc
+  uninstall/*.cc verify/*.cc EXCLUDE cli/main.cc)
 skep_sources(skep_cli cli/commands/*.cc cli/commands/*/*.cc)
 target_link_libraries(skep_cli PUBLIC skep_service skep_dump PRIVATE CLI11::CLI11)
 

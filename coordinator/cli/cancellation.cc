@@ -6,8 +6,8 @@
 #include "common/reasons/providers.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/provider_factory.h"
-#include "coordinator/direct/inspect.h"
 #include "coordinator/policy/maintenance/removal.h"
+#include "coordinator/remote/inspect.h"
 
 namespace skep::coordinator {
 

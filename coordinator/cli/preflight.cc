@@ -1,10 +1,10 @@
 #include "coordinator/cli/preflight.h"
 
-#include "coordinator/checks/evaluate.h"
-#include "coordinator/checks/targets.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/provider_factory.h"
-#include "coordinator/direct/host_checks.h"
+#include "coordinator/preflight/evaluate.h"
+#include "coordinator/preflight/targets.h"
+#include "coordinator/remote/preflight.h"
 #include "coordinator/render/check.h"
 
 namespace skep::coordinator {

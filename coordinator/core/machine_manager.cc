@@ -7,12 +7,12 @@
 #include "common/explanation.h"
 #include "common/reasons/agent.h"
 #include "common/strings.h"
-#include "coordinator/checks/targets.h"
 #include "coordinator/core/ssh_access.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/policy/bringup/node_number.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/standby/revision.h"
+#include "coordinator/preflight/targets.h"
 
 namespace skep::coordinator {
 namespace {

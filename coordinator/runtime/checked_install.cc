@@ -6,7 +6,7 @@
 #include "common/reasons/commands.h"
 #include "common/reasons/health.h"
 #include "common/reasons/host.h"
-#include "coordinator/checks/evaluate.h"
+#include "coordinator/preflight/evaluate.h"
 
 namespace skep::coordinator {
 namespace {

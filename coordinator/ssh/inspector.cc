@@ -5,8 +5,8 @@
 
 #include "common/base64.h"
 #include "common/json_codec.h"
-#include "coordinator/checks/evaluate.h"
-#include "coordinator/checks/network.h"
+#include "coordinator/preflight/evaluate.h"
+#include "coordinator/preflight/network.h"
 #include "coordinator/ssh/host_output.h"
 #include "protocol/encoding/codec.h"
 

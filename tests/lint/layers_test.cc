@@ -34,7 +34,7 @@ struct Component {
 const std::vector<Component> kComponents{
     {"coordinator/", {"protocol/", "common/"}, {
         Layer{"cli/"},
-        Layer{"direct/", "service/"},
+        Layer{"import/", "service/", "set_aside/", "uninstall/", "verify/"},
         Layer{"embedded/"},
         Layer{"backup/"},
         Layer{"remote/"},
@@ -44,9 +44,9 @@ const std::vector<Component> kComponents{
         Layer{"alerts/", "runtime/", "state/", "systemd/"},
         Layer{"api/"},
         Layer{"providers/"},
-        Layer{"dump/", "pki/", "ssh/", "store/", "web/"},
+        Layer{"pki/", "ssh/", "store/", "web/"},
         Layer{"core/"},
-        Layer{"checks/", "health/", "operations/"},
+        Layer{"health/", "operations/", "preflight/"},
         Layer{"policy/"},
         Layer{"model/"},
         Layer{"config/", "version.h"},

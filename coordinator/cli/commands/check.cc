@@ -13,11 +13,11 @@
 #include "coordinator/cluster/applied_config.h"
 #include "coordinator/cluster/provider_factory.h"
 #include "coordinator/cluster/state_directory.h"
-#include "coordinator/direct/host_checks.h"
 #include "coordinator/inputs/account_inputs.h"
 #include "coordinator/inputs/certificate_inputs.h"
 #include "coordinator/inputs/image_inputs.h"
 #include "coordinator/policy/swarm/swarm.h"
+#include "coordinator/remote/preflight.h"
 
 namespace skep::coordinator {
 namespace {

@@ -9,10 +9,10 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/known_secrets.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/direct/inspect.h"
 #include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/embedded/embedded_coordinator.h"
 #include "coordinator/remote/commands.h"
+#include "coordinator/remote/inspect.h"
 #include "coordinator/render/status/diagnosis.h"
 #include "coordinator/version.h"
 

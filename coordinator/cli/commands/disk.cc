@@ -8,8 +8,8 @@
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/installed_files.h"
-#include "coordinator/direct/inspect.h"
 #include "coordinator/remote/commands.h"
+#include "coordinator/remote/inspect.h"
 #include "coordinator/ssh/host_output.h"
 
 namespace skep::coordinator {

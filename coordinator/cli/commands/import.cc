@@ -1,7 +1,5 @@
 // skep import: loads a dump in a form that Galera replicates. For servers, see live_import/.
 
-#include "coordinator/render/changes/import.h"
-
 #include <filesystem>
 
 #include "common/strings.h"
@@ -10,8 +8,9 @@
 #include "coordinator/cli/commands/live_import/command.h"
 #include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/direct/import/dump_import.h"
 #include "coordinator/embedded/cluster_reader.h"
+#include "coordinator/import/dump_import.h"
+#include "coordinator/import/report.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/remote/commands.h"
 

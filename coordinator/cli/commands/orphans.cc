@@ -12,7 +12,7 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/provider_factory.h"
 #include "coordinator/cluster/state_directory.h"
-#include "coordinator/direct/inspect.h"
+#include "coordinator/remote/inspect.h"
 #include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {

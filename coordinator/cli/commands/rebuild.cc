@@ -11,12 +11,12 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/applied_config.h"
 #include "coordinator/cluster/state_directory.h"
-#include "coordinator/direct/workloads.h"
 #include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/inputs/certificate_inputs.h"
 #include "coordinator/inputs/image_inputs.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/model/view/status_summary.h"
+#include "coordinator/remote/workloads.h"
 #include "coordinator/render/changes/summary.h"
 
 namespace skep::coordinator {

@@ -4,8 +4,8 @@
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/direct/scheduler.h"
 #include "coordinator/remote/commands.h"
+#include "coordinator/remote/scheduler.h"
 #include "protocol/mariadb/events.h"
 
 namespace skep::coordinator {

@@ -8,11 +8,11 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/state_directory.h"
-#include "coordinator/direct/set_aside/copies.h"
-#include "coordinator/direct/set_aside/export.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/remote/commands.h"
+#include "coordinator/set_aside/copies.h"
+#include "coordinator/set_aside/export.h"
 
 namespace skep::coordinator {
 namespace {

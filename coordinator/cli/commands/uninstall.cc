@@ -10,9 +10,9 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/state_directory.h"
-#include "coordinator/direct/uninstall/hosts.h"
-#include "coordinator/direct/uninstall/service.h"
 #include "coordinator/providers/ssh_keys.h"
+#include "coordinator/uninstall/hosts.h"
+#include "coordinator/uninstall/service.h"
 
 namespace skep::coordinator {
 namespace uninstall {

@@ -10,12 +10,12 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/applied_config.h"
 #include "coordinator/cluster/state_directory.h"
-#include "coordinator/direct/verify/health.h"
-#include "coordinator/direct/verify/managers.h"
-#include "coordinator/direct/verify/nodes.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/swarm_kind.h"
 #include "coordinator/remote/commands.h"
+#include "coordinator/verify/health.h"
+#include "coordinator/verify/managers.h"
+#include "coordinator/verify/nodes.h"
 
 namespace skep::coordinator {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/check.h"
-#include "coordinator/dump/converter.h"
+#include "coordinator/import/dump/converter.h"
 #include "tests/fuzz/targets/targets.h"
 
 namespace skep::fuzz {

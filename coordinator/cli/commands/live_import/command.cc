@@ -12,9 +12,9 @@
 #include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/direct/live_import/saved_password.h"
-#include "coordinator/direct/live_import/start.h"
 #include "coordinator/embedded/cluster_reader.h"
+#include "coordinator/import/live/saved_password.h"
+#include "coordinator/import/live/start.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/pki/import_login.h"
 

@@ -1,9 +1,9 @@
-// skep import --from, status, cutover and abort. See coordinator/direct/live_import/README.md.
+// skep import --from, status, cutover and abort. See coordinator/import/live/README.md.
 
 #pragma once
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/direct/live_import/destination.h"
+#include "coordinator/import/live/destination.h"
 
 namespace skep::coordinator::live_import {
 

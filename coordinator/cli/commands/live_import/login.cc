@@ -5,7 +5,7 @@
 #include "common/files.h"
 #include "common/strings.h"
 #include "coordinator/cli/passphrase.h"
-#include "coordinator/direct/live_import/saved_password.h"
+#include "coordinator/import/live/saved_password.h"
 
 namespace skep::coordinator::live_import {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/direct/live_import/source.h"
+#include "coordinator/import/live/source.h"
 
 namespace skep::coordinator::live_import {
 

@@ -6,7 +6,7 @@
 
 #include "common/machine_name.h"
 #include "common/strings.h"
-#include "coordinator/render/changes/import.h"
+#include "coordinator/import/report.h"
 
 namespace skep::coordinator::live_import {
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <string>
 
-#include "coordinator/direct/live_import/cutover.h"
-#include "coordinator/direct/live_import/server_facts.h"
-#include "coordinator/dump/findings.h"
+#include "coordinator/import/dump/findings.h"
+#include "coordinator/import/live/cutover.h"
+#include "coordinator/import/live/server_facts.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/render/text.h"
 

@@ -30,12 +30,12 @@
 #include "coordinator/cluster/cluster_context.h"
 #include "coordinator/cluster/provider_factory.h"
 #include "coordinator/cluster/state_directory.h"
-#include "coordinator/direct/verify/checks.h"
-#include "coordinator/direct/verify/probes.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/ledger/ledger.h"
 #include "coordinator/remote/commands.h"
 #include "coordinator/service/install/move_state.h"
+#include "coordinator/verify/checks.h"
+#include "coordinator/verify/probes.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {

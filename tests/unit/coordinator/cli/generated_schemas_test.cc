@@ -5,12 +5,11 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/cli/commands/live_import/report.h"
-#include "coordinator/direct/set_aside/copies.h"
+#include "coordinator/import/report.h"
 #include "coordinator/render/backup/events.h"
 #include "coordinator/render/backup/job.h"
 #include "coordinator/render/backup/list.h"
 #include "coordinator/render/changes/guests.h"
-#include "coordinator/render/changes/import.h"
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/changes/operation_result.h"
 #include "coordinator/render/changes/plan.h"
@@ -32,6 +31,7 @@
 #include "coordinator/render/status/top.h"
 #include "coordinator/render/status/why.h"
 #include "coordinator/render/verify.h"
+#include "coordinator/set_aside/copies.h"
 #include "tests/support/golden.h"
 
 namespace skep::coordinator::generated_schemas_test {

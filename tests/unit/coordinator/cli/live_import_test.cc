@@ -1,9 +1,9 @@
 #include <gmock/gmock.h>
 
-#include "coordinator/direct/live_import/checksums.h"
-#include "coordinator/direct/live_import/compatibility.h"
-#include "coordinator/direct/live_import/follow.h"
-#include "coordinator/direct/live_import/rows.h"
+#include "coordinator/import/live/checksums.h"
+#include "coordinator/import/live/compatibility.h"
+#include "coordinator/import/live/follow.h"
+#include "coordinator/import/live/rows.h"
 
 namespace skep::coordinator::live_import {
 namespace {

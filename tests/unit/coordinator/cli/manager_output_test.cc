@@ -1,9 +1,9 @@
 #include <gmock/gmock.h>
 
 #include "common/reasons/docker.h"
-#include "coordinator/direct/verify/managers.h"
 #include "coordinator/render/changes/summary.h"
 #include "coordinator/render/status/swarm.h"
+#include "coordinator/verify/managers.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {

@@ -1,4 +1,4 @@
-#include "coordinator/direct/sql_session.h"
+#include "coordinator/remote/sql_session.h"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "coordinator/direct/workloads.h"
+#include "coordinator/remote/workloads.h"
 
 #include <gmock/gmock.h>
 

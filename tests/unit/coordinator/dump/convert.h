@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "common/strings.h"
-#include "coordinator/dump/converter.h"
-#include "coordinator/dump/splitter.h"
+#include "coordinator/import/dump/converter.h"
+#include "coordinator/import/dump/splitter.h"
 
 namespace skep::coordinator::dump {
 

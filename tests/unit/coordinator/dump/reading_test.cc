@@ -4,9 +4,9 @@
 #include <fstream>
 
 #include "common/processes.h"
-#include "coordinator/dump/client_input.h"
-#include "coordinator/dump/dump_file.h"
-#include "coordinator/dump/splitter.h"
+#include "coordinator/import/dump/client_input.h"
+#include "coordinator/import/dump/dump_file.h"
+#include "coordinator/import/dump/splitter.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator::dump {

@@ -1,4 +1,4 @@
-#include "coordinator/dump/trial.h"
+#include "coordinator/import/dump/trial.h"
 
 #include <gmock/gmock.h>
 

@@ -1,0 +1,31 @@
+// Copies a consistent snapshot of the source into the cluster.
+
+#pragma once
+
+#include <string>
+
+#include "coordinator/import/live/definitions.h"
+#include "protocol/mariadb/gtid_position.h"
+#include "protocol/mariadb/tables.h"
+
+namespace skep::coordinator::live_import {
+
+struct SourceSnapshot {
+  GtidPosition position;
+  protocol::Tables tables;
+};
+
+/// Returns a value that changes with the server's definitions and accounts.
+Result<std::string> read_ddl_marker(SqlSession& source);
+
+/// Starts a transaction on the source, without locks. Fails with Reason::ImportSourceBusy if the
+/// definitions may have changed since `ddl_marker` was read.
+Result<SourceSnapshot> start_snapshot(SqlSession& source, const std::string& ddl_marker);
+
+/// Creates the definitions through `member`, replacing those of an earlier attempt, and copies the
+/// rows of the snapshot in small transactions.
+Result<void> copy_snapshot(SqlSession& source, const SourceSnapshot& snapshot,
+                           const Definitions& definitions, const Member& member,
+                           const OnProgress& on_progress);
+
+}  // namespace skep::coordinator::live_import

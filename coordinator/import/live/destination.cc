@@ -1,0 +1,36 @@
+#include "coordinator/import/live/destination.h"
+
+#include <algorithm>
+
+#include "coordinator/remote/commands.h"
+
+namespace skep::coordinator::live_import {
+namespace {
+
+Member import_member(const ClusterContext& context, const std::vector<Machine>& machines,
+                     const NodeId& node) {
+  const auto machine = std::ranges::find(machines, node, &Machine::node);
+  return {node, in_member_container(context, machine == machines.end() ? Machine{} : *machine)};
+}
+
+}  // namespace
+
+Result<Destination> find_destination(const ClusterContext& context, const View& view,
+                                     const NodeId& writer) {
+  ASSIGN_OR_RETURN(const auto machines, find_machines(context));
+  Destination destination;
+  destination.members.push_back(import_member(context, machines, writer));
+  for (const NodeConfig& node : context.roster) {
+    if (node.role != NodeRole::Arbitrator && node.name != writer)
+      destination.members.push_back(import_member(context, machines, node.name));
+  }
+  for (const auto& user : context.config.accounts.spec.users)
+    destination.declared_users.insert(user.name);
+  for (const NodeView& node : view.nodes) {
+    if (node.arbitrator || !node.health || !node.health->volumes.contains("mysql")) continue;
+    destination.free_space[node.name] = node.health->volumes.at("mysql").available();
+  }
+  return destination;
+}
+
+}  // namespace skep::coordinator::live_import
