@@ -35,7 +35,9 @@ add_executable(skep-agent-here)
 target_link_libraries(skep-agent-here PRIVATE skep_agent_main)
 
 # Backups. The program shares only its SQL client with the agent.
-skep_library(skep_backup_core backup/plan/*.cc backup/binlog/*.cc)
+skep_library(skep_backup_core backup/binlog/*.cc backup/catalog/*.cc backup/mariadb/*.cc
+  backup/progress/*.cc backup/restic/*.cc backup/restore/*.cc backup/retention/*.cc
+  backup/schedule/*.cc)
 target_link_libraries(skep_backup_core PUBLIC skep_messages ZLIB::ZLIB)
 skep_library(skep_backup
   backup/archive/*.cc backup/commands/*.cc backup/jobs/*.cc backup/scratch/*.cc backup/member/*.cc
@@ -54,7 +56,7 @@ add_executable(skep-run-as cmd/run_as.cc)
 add_executable(wsrep-notify cmd/wsrep_notify.cc)
 file(GLOB start_sources CONFIGURE_DEPENDS cmd/db_start/*.cc datadir/start_*.cc)
 add_executable(skep-db-start ${start_sources}
-  backup/plan/ddl_log.cc clients/data_files.cc clients/sst_guard.cc
+  backup/mariadb/ddl_log.cc clients/data_files.cc clients/sst_guard.cc
   datadir/contents.cc datadir/token.cc
   ../common/strings.cc ../protocol/mariadb/position.cc ../protocol/mariadb/server_settings.cc)
 target_link_libraries(skep-db-start PRIVATE tl::expected)

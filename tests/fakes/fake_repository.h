@@ -12,11 +12,11 @@
 #include <string>
 #include <vector>
 
-#include "agent/backup/plan/catalog_parser.h"
-#include "agent/backup/plan/restic_errors.h"
-#include "agent/backup/plan/snapshot_tags.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/repository.h"
+#include "agent/backup/restic/catalog_parser.h"
+#include "agent/backup/restic/errors.h"
+#include "agent/backup/restic/snapshot_tags.h"
 #include "common/descriptor.h"
 #include "common/reasons/backup.h"
 

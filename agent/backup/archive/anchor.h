@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "agent/backup/plan/catalog.h"
+#include "agent/backup/catalog/catalog.h"
 #include "common/result.h"
 
 namespace skep::backup {

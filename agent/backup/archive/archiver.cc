@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "agent/backup/plan/ranges.h"
+#include "agent/backup/catalog/ranges.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "agent/backup/archive/batch.h"
-#include "agent/backup/plan/election.h"
 #include "agent/backup/repository/repository.h"
+#include "agent/backup/schedule/election.h"
 
 namespace skep::backup {
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include "agent/backup/plan/ranges.h"
+#include "agent/backup/catalog/ranges.h"
 
 namespace skep::backup {
 namespace {

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "agent/backup/archive/binlog_files.h"
+#include "agent/backup/binlog/local_files.h"
 #include "agent/backup/member/member_sql.h"
 #include "agent/backup/member/role_tables.h"
-#include "agent/backup/plan/local_binlogs.h"
 
 namespace skep::backup {
 namespace {

@@ -7,8 +7,8 @@
 #include "agent/backup/archive/read_back.h"
 #include "agent/backup/archive/segment_reader.h"
 #include "agent/backup/binlog/search.h"
-#include "agent/backup/plan/evidence.h"
-#include "agent/backup/plan/ranges.h"
+#include "agent/backup/catalog/evidence.h"
+#include "agent/backup/catalog/ranges.h"
 
 namespace skep::backup {
 namespace {

@@ -1,9 +1,9 @@
 #include "agent/backup/archive/findings.h"
 
 #include "agent/backup/archive/read_back.h"
-#include "agent/backup/plan/evidence.h"
-#include "agent/backup/plan/ranges.h"
-#include "agent/backup/plan/target.h"
+#include "agent/backup/catalog/evidence.h"
+#include "agent/backup/catalog/ranges.h"
+#include "agent/backup/restore/target.h"
 #include "common/explanation.h"
 #include "common/log.h"
 #include "common/reasons/backup.h"

@@ -1,7 +1,7 @@
 #include "agent/backup/archive/member_history.h"
 
 #include "agent/backup/binlog/writer.h"
-#include "agent/backup/plan/ranges.h"
+#include "agent/backup/catalog/ranges.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "common/reasons/backup.h"
 #include "common/sha256_hasher.h"

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "agent/backup/archive/segment_reader.h"
-#include "agent/backup/plan/ranges.h"
+#include "agent/backup/catalog/ranges.h"
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
 #include "common/sha256_hasher.h"

@@ -5,7 +5,7 @@
 
 #include "agent/backup/archive/binlog_files.h"
 #include "agent/backup/archive/segment_reader.h"
-#include "agent/backup/plan/ranges.h"
+#include "agent/backup/catalog/ranges.h"
 
 namespace skep::backup {
 namespace {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "agent/backup/plan/election.h"
 #include "agent/backup/repository/repository.h"
+#include "agent/backup/schedule/election.h"
 
 namespace skep::backup {
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "agent/backup/archive/segment_reader.h"
-#include "agent/backup/plan/evidence.h"
-#include "agent/backup/plan/ranges.h"
-#include "agent/backup/plan/restic_errors.h"
-#include "agent/backup/plan/trials.h"
+#include "agent/backup/catalog/evidence.h"
+#include "agent/backup/catalog/ranges.h"
+#include "agent/backup/restic/errors.h"
+#include "agent/backup/schedule/trials.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup {

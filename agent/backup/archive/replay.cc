@@ -3,8 +3,8 @@
 #include "agent/backup/archive/segment_reader.h"
 #include "agent/backup/binlog/replay_patcher.h"
 #include "agent/backup/binlog/writer.h"
-#include "agent/backup/plan/ranges.h"
-#include "agent/backup/plan/splice.h"
+#include "agent/backup/catalog/ranges.h"
+#include "agent/backup/catalog/splice.h"
 #include "agent/backup/repository/pipe_io.h"
 
 namespace skep::backup {

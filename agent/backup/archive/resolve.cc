@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "agent/backup/archive/segment_reader.h"
-#include "agent/backup/plan/ranges.h"
-#include "agent/backup/plan/splice.h"
-#include "agent/backup/plan/target.h"
-#include "agent/backup/plan/verification.h"
+#include "agent/backup/catalog/ranges.h"
+#include "agent/backup/catalog/splice.h"
+#include "agent/backup/restore/target.h"
+#include "agent/backup/restore/verification.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup {

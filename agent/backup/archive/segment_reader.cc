@@ -4,7 +4,7 @@
 
 #include <cerrno>
 
-#include "agent/backup/plan/splice.h"
+#include "agent/backup/catalog/splice.h"
 #include "agent/backup/repository/pipe_io.h"
 
 namespace skep::backup {

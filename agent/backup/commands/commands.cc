@@ -7,8 +7,8 @@
 #include <array>
 #include <cstdio>
 
-#include "agent/backup/plan/problems.h"
 #include "agent/backup/repository/pipe_io.h"
+#include "agent/backup/schedule/problems.h"
 #include "agent/backup/service/service.h"
 #include "common/json_codec.h"
 #include "common/strings.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <thread>
 
-#include "agent/backup/plan/stall_detector.h"
+#include "agent/backup/progress/stall_detector.h"
 
 namespace skep::backup {
 

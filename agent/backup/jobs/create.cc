@@ -6,15 +6,15 @@
 #include <thread>
 
 #include "agent/backup/archive/anchor.h"
+#include "agent/backup/catalog/evidence.h"
 #include "agent/backup/jobs/ddl_log_filter.h"
 #include "agent/backup/jobs/jobs.h"
 #include "agent/backup/jobs/mbstream.h"
 #include "agent/backup/jobs/restored_copy.h"
 #include "agent/backup/jobs/upload_spool.h"
+#include "agent/backup/mariadb/tool_errors.h"
 #include "agent/backup/member/gtid_alignment.h"
 #include "agent/backup/member/member_sql.h"
-#include "agent/backup/plan/evidence.h"
-#include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/scratch/container.h"
 #include "agent/clients/server_state.h"

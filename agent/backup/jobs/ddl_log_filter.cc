@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <thread>
 
-#include "agent/backup/plan/ddl_log.h"
+#include "agent/backup/mariadb/ddl_log.h"
 #include "agent/backup/repository/pipe_io.h"
 
 namespace skep::backup {

@@ -7,8 +7,8 @@
 #include "agent/backup/jobs/jobs.h"
 #include "agent/backup/jobs/member_loader.h"
 #include "agent/backup/jobs/restored_copy.h"
-#include "agent/backup/plan/extraction.h"
 #include "agent/backup/repository/pipe_io.h"
+#include "agent/backup/restore/extraction.h"
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
 

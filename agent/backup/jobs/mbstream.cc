@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <climits>
 
-#include "agent/backup/plan/mbstream_format.h"
+#include "agent/backup/mariadb/mbstream_format.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/scratch/tool.h"
 #include "common/reasons/backup.h"

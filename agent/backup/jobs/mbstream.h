@@ -5,7 +5,7 @@
 #include <functional>
 #include <optional>
 
-#include "agent/backup/plan/backup_files.h"
+#include "agent/backup/mariadb/backup_files.h"
 #include "common/result.h"
 #include "common/time.h"
 #include "common/units.h"

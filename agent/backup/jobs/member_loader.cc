@@ -5,8 +5,8 @@
 
 #include <utility>
 
+#include "agent/backup/mariadb/tool_errors.h"
 #include "agent/backup/member/member_sql.h"
-#include "agent/backup/plan/tool_errors.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "common/job_account.h"
 #include "common/load_grants.h"

@@ -1,9 +1,9 @@
 #include "agent/backup/jobs/prune.h"
 
 #include "agent/backup/archive/merge.h"
-#include "agent/backup/plan/retention.h"
-#include "agent/backup/plan/snapshot_tags.h"
-#include "agent/backup/plan/suspects.h"
+#include "agent/backup/restic/snapshot_tags.h"
+#include "agent/backup/retention/retention.h"
+#include "agent/backup/retention/suspects.h"
 #include "common/files.h"
 #include "common/sha256.h"
 #include "common/strings.h"

@@ -10,7 +10,7 @@
 
 #include "agent/backup/archive/replay.h"
 #include "agent/backup/binlog/event_reader.h"
-#include "agent/backup/plan/replay_status.h"
+#include "agent/backup/mariadb/replay_status.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "common/files.h"
 #include "common/spawn.h"

@@ -1,7 +1,7 @@
 // Repairs the repository, and says what is lost.
 
 #include "agent/backup/jobs/jobs.h"
-#include "agent/backup/plan/restic_reports.h"
+#include "agent/backup/restic/reports.h"
 
 namespace skep::backup {
 

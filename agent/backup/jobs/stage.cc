@@ -5,8 +5,8 @@
 
 #include "agent/backup/jobs/jobs.h"
 #include "agent/backup/jobs/restored_copy.h"
-#include "agent/backup/plan/backup_files.h"
-#include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/mariadb/backup_files.h"
+#include "agent/backup/mariadb/tool_errors.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/clients/data_files.h"
 #include "agent/clients/server_state.h"

@@ -1,12 +1,12 @@
 // The jobs that try the repository's contents, and record the outcome in it.
 
-#include "agent/backup/plan/trials.h"
+#include "agent/backup/schedule/trials.h"
 
 #include "agent/backup/archive/read_back.h"
+#include "agent/backup/catalog/ranges.h"
 #include "agent/backup/jobs/jobs.h"
 #include "agent/backup/jobs/restored_copy.h"
-#include "agent/backup/plan/ranges.h"
-#include "agent/backup/plan/verification.h"
+#include "agent/backup/restore/verification.h"
 #include "common/strings.h"
 
 namespace skep::backup {

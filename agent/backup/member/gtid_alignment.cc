@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
+#include "agent/backup/binlog/local_files.h"
+#include "agent/backup/catalog/ranges.h"
 #include "agent/backup/member/member_sql.h"
-#include "agent/backup/plan/local_binlogs.h"
-#include "agent/backup/plan/ranges.h"
 #include "agent/clients/own_table.h"
 #include "common/strings.h"
 #include "protocol/mariadb/binlog_settings.h"

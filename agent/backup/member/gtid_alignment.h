@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "agent/backup/plan/catalog.h"
+#include "agent/backup/catalog/catalog.h"
 #include "common/result.h"
 #include "protocol/backup/settings.h"
 

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "agent/backup/plan/election.h"
+#include "agent/backup/schedule/election.h"
 #include "common/sql.h"
 #include "protocol/backup/settings.h"
 

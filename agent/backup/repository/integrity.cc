@@ -2,9 +2,9 @@
 
 #include <limits>
 
-#include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/restic_calls.h"
+#include "agent/backup/restic/errors.h"
 #include "common/strings.h"
 
 namespace skep::backup {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/backup/plan/restic_reports.h"
-#include "agent/backup/plan/restic_setup.h"
+#include "agent/backup/restic/reports.h"
+#include "agent/backup/restic/setup.h"
 
 namespace skep::backup {
 

@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "agent/backup/plan/restic_setup.h"
+#include "agent/backup/restic/setup.h"
 #include "common/result.h"
 
 namespace skep::backup {

@@ -7,10 +7,10 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/repository/leftover_locks.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/restic_calls.h"
+#include "agent/backup/restic/errors.h"
 #include "common/descriptor.h"
 #include "common/json.h"
 #include "common/reasons/backup.h"

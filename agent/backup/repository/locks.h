@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "agent/backup/plan/restic_setup.h"
+#include "agent/backup/restic/setup.h"
 #include "common/result.h"
 
 namespace skep::backup {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/backup/plan/stall_detector.h"
+#include "agent/backup/progress/stall_detector.h"
 
 namespace skep::backup {
 

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "agent/backup/plan/restic_errors.h"
-#include "agent/backup/plan/snapshot_tags.h"
+#include "agent/backup/restic/errors.h"
+#include "agent/backup/restic/snapshot_tags.h"
 #include "common/ca_bundle.h"
 #include "common/curl.h"
 #include "common/files.h"

@@ -5,12 +5,12 @@
 #include <span>
 #include <thread>
 
-#include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/repository/integrity.h"
 #include "agent/backup/repository/locks.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/raw_files.h"
 #include "agent/backup/repository/restic_calls.h"
+#include "agent/backup/restic/errors.h"
 #include "common/reasons/backup.h"
 #include "common/sha256_hasher.h"
 #include "common/strings.h"

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "agent/backup/plan/restic_setup.h"
 #include "agent/backup/repository/repository.h"
+#include "agent/backup/restic/setup.h"
 
 namespace skep::backup {
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/backup/plan/catalog.h"
-#include "agent/backup/plan/ownership.h"
+#include "agent/backup/catalog/catalog.h"
+#include "agent/backup/catalog/ownership.h"
 #include "common/result.h"
 
 namespace skep::backup {

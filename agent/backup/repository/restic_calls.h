@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/backup/plan/restic_setup.h"
 #include "agent/backup/repository/repository.h"
+#include "agent/backup/restic/setup.h"
 
 namespace skep::backup {
 

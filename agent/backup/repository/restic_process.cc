@@ -18,9 +18,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/process_usage.h"
+#include "agent/backup/restic/errors.h"
 #include "common/bounded_output.h"
 #include "common/check.h"
 #include "common/descriptor.h"

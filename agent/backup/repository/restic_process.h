@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/backup/plan/restic_setup.h"
+#include "agent/backup/restic/setup.h"
 #include "common/descriptor.h"
 #include "common/result.h"
 

@@ -6,17 +6,17 @@
 #include <thread>
 #include <tuple>
 
-#include "agent/backup/plan/catalog_parser.h"
-#include "agent/backup/plan/prune_steps.h"
-#include "agent/backup/plan/restic_errors.h"
-#include "agent/backup/plan/restic_reports.h"
-#include "agent/backup/plan/snapshot_tags.h"
 #include "agent/backup/repository/integrity.h"
 #include "agent/backup/repository/leftover_locks.h"
 #include "agent/backup/repository/locks.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/repository/repair.h"
 #include "agent/backup/repository/restic_calls.h"
+#include "agent/backup/restic/catalog_parser.h"
+#include "agent/backup/restic/errors.h"
+#include "agent/backup/restic/reports.h"
+#include "agent/backup/restic/snapshot_tags.h"
+#include "agent/backup/retention/prune_steps.h"
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json.h"

@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "agent/backup/plan/restic_setup.h"
 #include "agent/backup/repository/repository.h"
+#include "agent/backup/restic/setup.h"
 #include "protocol/backup/settings.h"
 
 namespace skep::backup {

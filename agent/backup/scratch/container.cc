@@ -4,7 +4,7 @@
 
 #include <future>
 
-#include "agent/backup/plan/ddl_log.h"
+#include "agent/backup/mariadb/ddl_log.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/clients/service_users.h"
 #include "agent/runtime/executor/file_limit.h"

@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "agent/backup/plan/scratch_options.h"
+#include "agent/backup/mariadb/scratch_options.h"
 #include "agent/backup/scratch/directory.h"
 #include "agent/backup/scratch/tool.h"
 #include "common/sql.h"

@@ -1,6 +1,6 @@
 #include "agent/backup/scratch/server.h"
 
-#include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/mariadb/tool_errors.h"
 
 namespace skep::backup {
 namespace {

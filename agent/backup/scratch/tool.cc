@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <csignal>
 
-#include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/mariadb/tool_errors.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/clients/service_users.h"
 #include "common/spawn.h"

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "agent/backup/plan/listing.h"
-#include "agent/backup/plan/restic_reports.h"
-#include "agent/backup/plan/retention.h"
-#include "agent/backup/plan/summary.h"
+#include "agent/backup/catalog/listing.h"
+#include "agent/backup/catalog/summary.h"
+#include "agent/backup/restic/reports.h"
+#include "agent/backup/retention/retention.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup {

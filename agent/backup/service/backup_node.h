@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "agent/backup/archive/archiver.h"
-#include "agent/backup/plan/scheduler.h"
-#include "agent/backup/plan/trials.h"
+#include "agent/backup/schedule/scheduler.h"
+#include "agent/backup/schedule/trials.h"
 #include "agent/backup/service/job_runner.h"
 
 namespace skep::backup {

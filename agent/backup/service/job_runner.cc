@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "agent/backup/plan/problems.h"
+#include "agent/backup/schedule/problems.h"
 #include "agent/backup/scratch/directory.h"
 #include "agent/backup/service/json_file.h"
 #include "common/explanation.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "agent/backup/plan/scheduler.h"
+#include "agent/backup/schedule/scheduler.h"
 #include "agent/backup/service/json_file.h"
 #include "common/reasons/backup.h"
 

@@ -9,8 +9,8 @@
 #include <thread>
 #include <vector>
 
-#include "agent/backup/plan/problems.h"
 #include "agent/backup/repository/repository.h"
+#include "agent/backup/schedule/problems.h"
 #include "agent/backup/service/job_runner.h"
 #include "common/mailbox.h"
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <limits>
 
-#include "agent/backup/plan/ddl_log.h"
-#include "agent/backup/plan/mbstream_format.h"
+#include "agent/backup/mariadb/ddl_log.h"
+#include "agent/backup/mariadb/mbstream_format.h"
 #include "agent/cmd/db_start/process.h"
 
 namespace skep::agent::db_start {

@@ -1,7 +1,7 @@
 // Keeps the donor's mariadb-backup from deleting tables out of the copy that a joiner receives.
 //
-// agent/backup/plan/ddl_log.h describes the fault. The filter runs on the joiner, so it also works
-// with a donor that has been running since before Skep was upgraded.
+// agent/backup/mariadb/ddl_log.h describes the fault. The filter runs on the joiner, so it also
+// works with a donor that has been running since before Skep was upgraded.
 
 #pragma once
 

@@ -1,5 +1,5 @@
-#include "agent/backup/plan/record_fields.h"
-#include "agent/backup/plan/snapshot_tags.h"
+#include "agent/backup/catalog/record_fields.h"
+#include "agent/backup/restic/snapshot_tags.h"
 #include "agent/clients/data_files.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/check.h"

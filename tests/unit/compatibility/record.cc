@@ -5,8 +5,8 @@
 
 #include <fstream>
 
-#include "agent/backup/plan/record_fields.h"
-#include "agent/backup/plan/snapshot_tags.h"
+#include "agent/backup/catalog/record_fields.h"
+#include "agent/backup/restic/snapshot_tags.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/base64.h"
 #include "common/strings.h"

@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "agent/backup/plan/snapshot_tags.h"
+#include "agent/backup/restic/snapshot_tags.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/base64.h"
 #include "common/json_codec.h"

@@ -1,6 +1,6 @@
 // What mariadb-backup gets to see of the schema changes during a backup.
 
-#include "agent/backup/plan/ddl_log.h"
+#include "agent/backup/mariadb/ddl_log.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // What a copy of one database leaves out, and how its rows become statements. The scenario
 // restore-every-type shows that MariaDB makes equal rows of them.
 
-#include "agent/backup/plan/extraction.h"
+#include "agent/backup/restore/extraction.h"
 
 #include <gtest/gtest.h>
 

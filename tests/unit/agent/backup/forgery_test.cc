@@ -4,11 +4,11 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
+#include "agent/backup/catalog/ranges.h"
 #include "agent/backup/jobs/prune.h"
-#include "agent/backup/plan/ranges.h"
-#include "agent/backup/plan/retention.h"
-#include "agent/backup/plan/suspects.h"
-#include "agent/backup/plan/target.h"
+#include "agent/backup/restore/target.h"
+#include "agent/backup/retention/retention.h"
+#include "agent/backup/retention/suspects.h"
 #include "common/explanation.h"
 #include "common/sha256.h"
 #include "common/strings.h"

@@ -1,8 +1,8 @@
-#include "agent/backup/plan/local_binlogs.h"
-
 #include <gtest/gtest.h>
 
 #include <vector>
+
+#include "agent/backup/binlog/local_files.h"
 
 namespace skep::backup {
 namespace local_binlogs_test {

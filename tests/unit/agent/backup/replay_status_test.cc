@@ -1,10 +1,10 @@
 // When a replay counts as finished or stalled, and what its failure says.
 
-#include "agent/backup/plan/replay_status.h"
+#include "agent/backup/mariadb/replay_status.h"
 
 #include <gtest/gtest.h>
 
-#include "agent/backup/plan/tool_errors.h"
+#include "agent/backup/mariadb/tool_errors.h"
 #include "common/reasons/backup.h"
 #include "common/strings.h"
 

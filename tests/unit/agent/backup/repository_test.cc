@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/backup/plan/prune_steps.h"
-#include "agent/backup/plan/restic_setup.h"
 #include "agent/backup/repository/state_spool.h"
+#include "agent/backup/restic/setup.h"
+#include "agent/backup/retention/prune_steps.h"
 #include "common/json.h"
 #include "common/reasons/backup.h"
 #include "common/strings.h"

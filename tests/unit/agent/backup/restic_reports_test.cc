@@ -1,8 +1,7 @@
-#include "agent/backup/plan/restic_reports.h"
-
 #include <gmock/gmock.h>
 
-#include "agent/backup/plan/restic_errors.h"
+#include "agent/backup/restic/errors.h"
+#include "agent/backup/restic/reports.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup::restic_reports_test {

@@ -1,9 +1,9 @@
-#include "agent/backup/plan/retention.h"
+#include "agent/backup/retention/retention.h"
 
 #include <gmock/gmock.h>
 
+#include "agent/backup/catalog/listing.h"
 #include "agent/backup/jobs/prune.h"
-#include "agent/backup/plan/listing.h"
 #include "tests/fakes/fake_repository.h"
 #include "tests/support/temp_directory.h"
 

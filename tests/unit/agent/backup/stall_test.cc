@@ -3,8 +3,8 @@
 #include <future>
 
 #include "agent/backup/commands/watchdog.h"
-#include "agent/backup/plan/restic_errors.h"
 #include "agent/backup/repository/process_usage.h"
+#include "agent/backup/restic/errors.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup::stall_test {

@@ -9,7 +9,7 @@
 #include "agent/backup/archive/anchor.h"
 #include "agent/backup/archive/archiver.h"
 #include "agent/backup/archive/replay.h"
-#include "agent/backup/plan/ranges.h"
+#include "agent/backup/catalog/ranges.h"
 #include "common/reason.h"
 #include "tests/fakes/fake_repository.h"
 #include "tests/support/sample_binlog.h"

@@ -1,6 +1,6 @@
 // What Skep calls restorable after reads and replays, compared with what really restores.
 
-#include "agent/backup/plan/evidence.h"
+#include "agent/backup/catalog/evidence.h"
 
 #include <gmock/gmock.h>
 
@@ -9,10 +9,10 @@
 #include "agent/backup/archive/events.h"
 #include "agent/backup/archive/findings.h"
 #include "agent/backup/archive/read_back.h"
-#include "agent/backup/plan/listing.h"
-#include "agent/backup/plan/retention.h"
-#include "agent/backup/plan/summary.h"
-#include "agent/backup/plan/trials.h"
+#include "agent/backup/catalog/listing.h"
+#include "agent/backup/catalog/summary.h"
+#include "agent/backup/retention/retention.h"
+#include "agent/backup/schedule/trials.h"
 #include "agent/backup/service/backup_node.h"
 #include "common/reasons/backup.h"
 #include "tests/unit/agent/backup/archive/archive_fixture.h"

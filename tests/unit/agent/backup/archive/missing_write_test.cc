@@ -1,7 +1,7 @@
 #include "agent/backup/archive/missing_write.h"
 
-#include "agent/backup/plan/retention.h"
-#include "agent/backup/plan/snapshot_tags.h"
+#include "agent/backup/restic/snapshot_tags.h"
+#include "agent/backup/retention/retention.h"
 #include "common/reasons/backup.h"
 #include "common/strings.h"
 #include "tests/unit/agent/backup/archive/archive_fixture.h"

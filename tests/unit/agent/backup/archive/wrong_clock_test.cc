@@ -1,6 +1,6 @@
 // The clock of the node that takes a backup or archives is nine days ahead or behind for a while.
 
-#include "agent/backup/plan/target.h"
+#include "agent/backup/restore/target.h"
 #include "tests/unit/agent/backup/archive/archive_fixture.h"
 
 namespace skep::backup::binlog::sample {

@@ -1,4 +1,4 @@
-#include "agent/backup/plan/election.h"
+#include "agent/backup/schedule/election.h"
 
 #include <gtest/gtest.h>
 

@@ -3,8 +3,8 @@
 
 #include <set>
 
-#include "agent/backup/plan/scheduler.h"
-#include "agent/backup/plan/summary.h"
+#include "agent/backup/catalog/summary.h"
+#include "agent/backup/schedule/scheduler.h"
 #include "common/reasons/backup.h"
 
 namespace skep::backup {
