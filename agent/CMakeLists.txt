@@ -6,7 +6,7 @@ skep_sources(skep_agent_core
   routing/*.cc workload/*.cc)
 skep_sources(skep_agent_core inspect/*.cc uninstall/*.cc)
 skep_sources(skep_agent_core reconcilers/host/*/*.cc reconcilers/storage/*.cc reconcilers/storage/*/*.cc
-  reconcilers/erasure/*.cc reconcilers/shared/*.cc)
+  reconcilers/*.cc reconcilers/erasure/*.cc reconcilers/shared/*.cc)
 skep_sources(skep_agent_core reconcilers/docker/*/*.cc reconcilers/certificates/*.cc
   reconcilers/classic/*/*.cc reconcilers/consul/*.cc)
 skep_sources(skep_agent_core reconcilers/galera/*/*.cc reconcilers/backup/*.cc reconcilers/proxy/*.cc

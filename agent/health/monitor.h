@@ -13,7 +13,7 @@
 #include "agent/clients/database.h"
 #include "agent/effects/effect.h"
 #include "agent/health/state.h"
-#include "agent/reconcile/serving.h"
+#include "agent/reconcilers/serving.h"
 
 namespace skep::agent {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "agent/clients/server_state.h"
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 #include "agent/workload/digests.h"
 #include "agent/workload/history.h"
 #include "common/time.h"

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 #include "protocol/report/check_result.h"
 
 namespace skep::agent::inspect {

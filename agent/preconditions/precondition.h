@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 #include "protocol/report/precondition_status.h"
 
 namespace skep::agent::preconditions {

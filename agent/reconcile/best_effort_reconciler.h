@@ -8,7 +8,7 @@
 #include <memory>
 #include <utility>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent {
 

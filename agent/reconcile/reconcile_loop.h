@@ -16,10 +16,10 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/reconcile/context.h"
 #include "agent/reconcile/registry.h"
 #include "agent/reconcile/runner.h"
-#include "agent/reconcile/serving.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/serving.h"
 #include "common/backoff.h"
 #include "common/random.h"
 #include "common/time.h"

@@ -6,8 +6,8 @@
 #include <memory>
 #include <vector>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 
 namespace skep::agent {

@@ -13,7 +13,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent {
 

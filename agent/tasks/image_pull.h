@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/docker/images/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "agent/tasks/task.h"
 
 namespace skep::agent::tasks {

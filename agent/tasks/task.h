@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 #include "common/result.h"
 #include "common/time.h"
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "agent/effects/results.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::uninstall {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 #include "tests/fakes/fake_consul.h"
 #include "tests/fakes/fake_database.h"
 #include "tests/fakes/fake_docker.h"

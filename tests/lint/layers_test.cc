@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cctype>
 #include <cstddef>
 #include <filesystem>
@@ -19,7 +20,7 @@ namespace layers_test {
 
 namespace fs = std::filesystem;
 
-/// The modules of one layer, as path prefixes. A file belongs to the longest prefix that matches.
+/// The modules of one layer, as path prefixes.
 using Layer = std::vector<std::string>;
 
 struct Component {
@@ -68,9 +69,6 @@ const std::vector<Component> kComponents{
         Layer{"catalog/", "inspect/", "live_import/", "preconditions/", "registration/", "uninstall/"},
         Layer{"reconcile/", "health/", "routing/", "tasks/", "failover/"},
         Layer{"reconcilers/"},
-        Layer{"reconcilers/shared/"},
-        Layer{"reconcile/reconciler.h", "reconcile/context."},
-        Layer{"reconcile/serving.h"},
         Layer{"datadir/", "workload/"},
         Layer{"clients/"},
         Layer{"effects/"},
@@ -88,18 +86,15 @@ struct Location {
 
 /// Finds `path`, which is relative to the source root, in the table.
 std::optional<Location> locate(const std::string& path) {
-  std::optional<Location> best;
   for (const Component& component : kComponents) {
     for (std::size_t row = 0; row < component.layers.size(); ++row) {
       for (const std::string& name : component.layers[row]) {
         const std::string prefix = component.directory + name;
-        if (path.starts_with(prefix) && (!best || prefix.size() > best->prefix.size())) {
-          best = Location{&component, row, prefix};
-        }
+        if (path.starts_with(prefix)) return Location{&component, row, prefix};
       }
     }
   }
-  return best;
+  return std::nullopt;
 }
 
 bool may_include(const std::string& file, const std::string& header) {
@@ -110,9 +105,11 @@ bool may_include(const std::string& file, const std::string& header) {
     return from->component->uses.contains(to->component->directory);
   }
   if (from->prefix != to->prefix) return from->row < to->row;
-  // Each reconciler has its own directory.
-  return from->prefix != "agent/reconcilers/" ||
-         fs::path(file).parent_path() == fs::path(header).parent_path();
+  if (from->prefix != "agent/reconcilers/") return true;
+  // Each reconciler has its own directory. All may use the interface and the shared code.
+  const fs::path directory = fs::path(header).parent_path();
+  return directory == fs::path(file).parent_path() || directory == "agent/reconcilers" ||
+         directory == "agent/reconcilers/shared";
 }
 
 std::vector<std::string> quoted_includes(const fs::path& path) {
@@ -141,6 +138,18 @@ TEST(LayersTest, EveryIncludeFollowsTheTable) {
       }
     }
     EXPECT_GT(checked, 0) << component.directory;
+  }
+}
+
+TEST(LayersTest, NoFolderIsInTwoLayers) {
+  for (const Component& component : kComponents) {
+    std::vector<std::string> modules;
+    for (const Layer& layer : component.layers)
+      modules.insert(modules.end(), layer.begin(), layer.end());
+    for (const std::string& outer : modules) {
+      const auto is_inside = [&](const std::string& inner) { return inner.starts_with(outer); };
+      EXPECT_EQ(std::ranges::count_if(modules, is_inside), 1) << component.directory << outer;
+    }
   }
 }
 
@@ -201,7 +210,7 @@ TEST(LayersTest, ReconcilersAreIndependentOfEachOtherAndOfTheRunner) {
   const std::string lvm = "agent/reconcilers/storage/lvm/reconciler.cc";
   EXPECT_TRUE(may_include(lvm, "agent/reconcilers/storage/lvm/facts.h"));
   EXPECT_TRUE(may_include(lvm, "agent/reconcilers/shared/disk_claim.h"));
-  EXPECT_TRUE(may_include(lvm, "agent/reconcile/reconciler.h"));
+  EXPECT_TRUE(may_include(lvm, "agent/reconcilers/reconciler.h"));
   EXPECT_FALSE(may_include(lvm, "agent/reconcilers/storage/mount/facts.h"));
   EXPECT_FALSE(may_include(lvm, "agent/reconcile/runner.h"));
 }

@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 #include "tests/fakes/fake_host.h"
 #include "tests/support/power_cuts.h"
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "agent/clients/backup_service.h"
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::backup_service {
 

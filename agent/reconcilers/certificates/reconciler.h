@@ -4,10 +4,10 @@
 
 #include <vector>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
-#include "agent/reconcile/serving.h"
 #include "agent/reconcilers/certificates/facts.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
+#include "agent/reconcilers/serving.h"
 
 namespace skep::agent::certificates {
 

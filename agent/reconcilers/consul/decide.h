@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/consul/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 #include "protocol/spec/node_spec.h"
 

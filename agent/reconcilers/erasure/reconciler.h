@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::agent::erasure {

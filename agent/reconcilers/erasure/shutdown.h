@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::erasure {
 

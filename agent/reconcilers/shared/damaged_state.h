@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent {
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/ids.h"
 #include "common/units.h"
 #include "protocol/spec/host.h"

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "agent/clients/docker.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/reasons/docker.h"
 
 namespace skep::agent {

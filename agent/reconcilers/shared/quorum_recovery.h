@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "protocol/spec/quorum_recovery.h"
 
 namespace skep::agent {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/clients/docker.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::docker {
 

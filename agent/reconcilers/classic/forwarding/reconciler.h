@@ -2,9 +2,9 @@
 
 #pragma once
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/classic/forwarding/facts.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::forwarding {
 

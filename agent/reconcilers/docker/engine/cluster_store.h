@@ -5,9 +5,9 @@
 
 #include <optional>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/docker/engine/desired.h"
 #include "agent/reconcilers/docker/engine/facts.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::engine {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 
 namespace skep::agent::engine {
 

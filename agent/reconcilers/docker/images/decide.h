@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/docker/images/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 
 namespace skep::agent::images {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/docker/network/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 #include "common/time.h"
 #include "protocol/spec/docker.h"

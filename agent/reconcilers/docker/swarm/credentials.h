@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "agent/clients/json.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "protocol/spec/docker.h"
 
 namespace skep::agent::swarm {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/docker/swarm/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 #include "protocol/spec/docker.h"
 

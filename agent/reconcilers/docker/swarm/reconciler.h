@@ -2,9 +2,9 @@
 
 #pragma once
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/docker/swarm/decide.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/reasons/docker.h"
 
 namespace skep::agent::swarm {

@@ -3,9 +3,9 @@
 
 #pragma once
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/galera/arbitrator/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "protocol/spec/node_spec.h"
 
 namespace skep::agent::arbitrator {

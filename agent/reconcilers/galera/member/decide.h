@@ -10,8 +10,8 @@
 #include <optional>
 #include <string>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/galera/member/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 #include "protocol/messages.h"
 

@@ -5,9 +5,9 @@
 
 #pragma once
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/galera/member/decide.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::galera {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 
 namespace skep::agent::galera {

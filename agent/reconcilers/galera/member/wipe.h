@@ -6,7 +6,7 @@
 
 #include <memory>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "protocol/spec/node_spec.h"
 
 namespace skep::agent::galera {

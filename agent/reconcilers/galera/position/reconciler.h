@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/galera/position/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 
 namespace skep::agent::position {

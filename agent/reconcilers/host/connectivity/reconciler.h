@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/host/connectivity/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
 
 namespace skep::agent::connectivity {

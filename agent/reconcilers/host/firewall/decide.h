@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/firewall/facts.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::firewall {
 

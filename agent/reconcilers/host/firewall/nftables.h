@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/firewall/rules.h"
 #include "agent/reconcilers/host/firewall/ruleset.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::firewall {
 

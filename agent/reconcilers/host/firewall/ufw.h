@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/firewall/rules.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::firewall {
 

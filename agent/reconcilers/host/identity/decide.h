@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/identity/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "protocol/spec/node_spec.h"
 
 namespace skep::agent::identity {

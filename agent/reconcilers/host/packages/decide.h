@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/packages/facts.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::packages {
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/host/packages/names.h"
 
 namespace skep::agent::packages {

@@ -5,8 +5,8 @@
 
 #pragma once
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/packages/desired.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::packages {
 

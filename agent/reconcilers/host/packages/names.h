@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 
 namespace skep::agent::packages {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/packages/transaction.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::packages {
 

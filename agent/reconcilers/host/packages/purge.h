@@ -9,9 +9,9 @@
 #include <memory>
 #include <optional>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/host/packages/removal.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::packages {
 

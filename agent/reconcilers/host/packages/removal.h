@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/packages/names.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::packages {
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/packages/facts.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::packages {
 

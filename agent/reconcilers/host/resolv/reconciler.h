@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/host/resolv/facts.h"
+#include "agent/reconcilers/reconciler.h"
 #include "protocol/spec/host.h"
 
 namespace skep::agent::resolv {

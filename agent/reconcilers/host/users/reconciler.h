@@ -3,9 +3,9 @@
 #pragma once
 
 #include "agent/effects/results.h"
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/host/users/facts.h"
+#include "agent/reconcilers/reconciler.h"
 
 namespace skep::agent::users {
 

@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 #include "agent/reconcilers/storage/filesystem/facts.h"
 #include "common/ids.h"
 

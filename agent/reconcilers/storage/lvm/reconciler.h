@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 #include "agent/reconcilers/storage/lvm/facts.h"
 #include "protocol/spec/host.h"
 

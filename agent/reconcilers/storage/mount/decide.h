@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "agent/reconcilers/storage/mount/facts.h"
 
 namespace skep::agent::mount {

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 #include "agent/reconcilers/storage/mount/decide.h"
 
 namespace skep::agent::mount {

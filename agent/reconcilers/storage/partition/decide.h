@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/reconciler.h"
 #include "agent/reconcilers/storage/partition/facts.h"
 #include "common/ids.h"
 #include "protocol/spec/host.h"

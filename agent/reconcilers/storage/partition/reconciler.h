@@ -5,8 +5,8 @@
 
 #pragma once
 
-#include "agent/reconcile/context.h"
-#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/context.h"
+#include "agent/reconcilers/reconciler.h"
 #include "agent/reconcilers/storage/partition/decide.h"
 
 namespace skep::agent::partition {

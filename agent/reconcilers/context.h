@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "agent/reconcile/serving.h"
+#include "agent/reconcilers/serving.h"
 #include "protocol/messages.h"
 #include "protocol/spec/node_spec.h"
 

@@ -1,4 +1,4 @@
-#include "agent/reconcile/context.h"
+#include "agent/reconcilers/context.h"
 
 #include <algorithm>
 
