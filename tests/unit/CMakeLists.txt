@@ -1,4 +1,5 @@
-# One test program for each folder. Unit tests need no root and use no network but loopback.
+# A test program covers one folder, or a few small ones.
+# Unit tests need no root and use no network but loopback.
 
 skep_test(common_test common/*.cc LIBRARIES skep_common)
 skep_test(protocol_test protocol/*.cc LIBRARIES skep_protocol skep_samples cppzmq)
@@ -19,15 +20,19 @@ foreach(part core health model operations)
   coordinator_test(${part} skep_coordinator_fakes)
 endforeach()
 coordinator_test(api skep_coordinator_runtime skep_render skep_samples)
-coordinator_test(cli skep_cli skep_coordinator_fakes skep_samples skep_softlayer_fake)
 coordinator_test(config skep_providers skep_render)
-coordinator_test(dump skep_dump)
 coordinator_test(pki skep_coordinator_runtime OpenSSL::Crypto)
 coordinator_test(policy skep_coordinator_fakes skep_render skep_samples)
 coordinator_test(providers skep_providers)
-coordinator_test(runtime skep_service skep_coordinator_fakes skep_samples)
 coordinator_test(ssh skep_providers)
 coordinator_test(store skep_store SQLite::SQLite3)
+skep_test(coordinator_cli_test coordinator/cli/*.cc coordinator/backup/*.cc coordinator/cluster/*.cc
+  coordinator/import/*.cc coordinator/inputs/*.cc coordinator/remote/*.cc
+  LIBRARIES skep_cli skep_coordinator_fakes skep_samples skep_softlayer_fake)
+skep_test(coordinator_dump_test coordinator/import/dump/*.cc LIBRARIES skep_dump)
+skep_test(coordinator_service_test coordinator/service/*.cc coordinator/alerts/*.cc
+  coordinator/runtime/*.cc coordinator/state/*.cc
+  LIBRARIES skep_service skep_coordinator_fakes skep_samples)
 add_test(NAME console_page
   COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/coordinator/web/console_test.mjs)
 skep_test(softlayer_test coordinator/providers/softlayer/*.cc

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/unit/coordinator/dump/convert.h"
+#include "tests/unit/coordinator/import/dump/convert.h"
 
 namespace skep::coordinator::dump {
 namespace {

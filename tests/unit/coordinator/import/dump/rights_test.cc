@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "common/load_grants.h"
-#include "tests/unit/coordinator/dump/convert.h"
+#include "tests/unit/coordinator/import/dump/convert.h"
 
 namespace skep::coordinator::dump {
 namespace rights_test {
