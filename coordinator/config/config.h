@@ -43,7 +43,7 @@ struct BackupConfig {
   /// In restic's syntax. If empty, the provider's own repository is used.
   std::string repository{};
 
-  /// Paths, each empty if unset. context/inputs/backup_inputs.h has the default password file.
+  /// Paths, each empty if unset. backup/inputs.h has the default password file.
   std::string password_file{};
   std::string environment_file{};
   std::string ssh_key_file{};

@@ -30,7 +30,7 @@ const Rule kRules[] = {
     // A command that needs a change in the ledger submits a request. read_ledger() is allowed.
     {std::regex(R"(\b(open_ledger\w*|open_sqlite_ledger|execute_request|run_coordinator)\b)"),
      {{"change.cc", "runs the coordinator if there is no service"}}},
-    // Work on a node is a task of its agent. coordinator/direct has the installers and the checks.
+    // Work on a node is a task of its agent. coordinator/README.md lists the exceptions.
     {std::regex(
          R"(\b(run_script|ssh_arguments|exec_ssh|run_backup_on_node|\w*ssh_argv|SqlSession|AgentSession)\b)"),
      {{"commands/ssh.cc", "interactive"},

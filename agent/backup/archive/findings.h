@@ -1,5 +1,5 @@
 // Records in the repository what a restore has shown, so that it outlives the job and counts for
-// all nodes. plan/evidence.h draws the conclusions.
+// all nodes. catalog/evidence.h draws the conclusions.
 
 #pragma once
 

@@ -1,4 +1,4 @@
-// A host that takes part in the host checks (checks/README.md).
+// A host that takes part in the host checks (preflight/README.md).
 
 #pragma once
 
