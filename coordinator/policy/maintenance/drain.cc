@@ -1,3 +1,14 @@
+// Decides which nodes get no clients, and drains the holder of a permit (permit.h).
+//
+// The invariant is that the proxies learn of a planned stop before the member does, so that clients
+// are moved instead of disconnected. A permit that disconnects clients is therefore granted in the
+// ledger first, and sent only at the end of these states:
+//
+//   fact::kPermitDrainTask   the coordinator waits until
+//   0                        no proxy or DNS record sends new clients to the node
+//   the ID of a task         that task has seen the remaining clients leave
+//   unset                    the holder has made its change. It stays drained until the revocation.
+
 #include "coordinator/policy/maintenance/drain.h"
 
 #include <algorithm>
@@ -11,6 +22,7 @@
 namespace skep::coordinator {
 namespace {
 
+/// Returns whether the node holds the permit, that permit calls for a drain, and is not revoked.
 bool holds_drained_permit(const ClusterState& state, const NodeId& node) {
   const std::uint64_t permit = state.get(fact::kLastPermit);
   return state.get(fact::kDrainedPermit) == permit && state.get(fact::kRevokedPermit) != permit &&
@@ -41,17 +53,24 @@ std::optional<Decision> continue_permit_drain(const PolicyInput& input, const No
   const std::uint64_t task = state.get(fact::kPermitDrainTask);
   const bool succeeded = node.health && node.health->task && node.health->task->id == task &&
                          node.health->task->state == protocol::TaskState::Succeeded;
-  if (succeeded || elapsed > kRerouteTimeout + input.config.client.max_drain_time()) {
-    // Another node may have failed since the permit was granted. It is then requested again.
-    if (!describe_disruption_obstacle(input, node).empty() ||
-        is_held_by_precondition(input, node)) {
+  // A client that never leaves must not block the change.
+  const bool timed_out = elapsed > kRerouteTimeout + input.config.client.max_drain_time();
+  if (succeeded || timed_out) {
+    // The checks of the grant are as old as the drain, and another node may have failed since.
+    // Revoking is harmless: the node has not seen the permit, and keeps asking for one.
+    const bool can_spare_node =
+        describe_disruption_obstacle(input, node).empty() && !is_held_by_precondition(input, node);
+    if (!can_spare_node) {
       return decide({{fact::kRevokedPermit, state.get(fact::kLastPermit)}},
                     "the cluster can no longer spare the node");
     }
     return decide({{fact::kPermitDrainTask, kUnset}}, "the node is drained");
   }
+  // While new clients arrive, the task could find none connected and finish too early.
   const bool rerouting = gets_new_clients(input.fleet, node) && elapsed <= kRerouteTimeout;
-  if (task != 0 || rerouting || state.has(fact::kTask.of(node.name))) return std::nullopt;
+  // A spec holds only one task, and that of an operation comes first.
+  const bool has_task = task != 0 || state.has(fact::kTask.of(node.name));
+  if (rerouting || has_task) return std::nullopt;
   const std::uint64_t id = next_task_id(state);
   return decide({{fact::kLastTask, id}, {fact::kPermitDrainTask, id}},
                 "waiting for clients to disconnect");

@@ -1,3 +1,15 @@
+// Decides whether the cluster can spare a node for a disruptive change, and when that has ended.
+//
+// An agent sees only its own node, so it asks for the permit before it disrupts a serving member.
+// A node is serving if its member is Synced in Galera's Primary Component (model/nodes/serving.h).
+// A server is a node that also votes in the Raft groups: Consul's and, in swarm mode, the
+// managers'.
+//
+// The invariant is that planned work takes at most one node out of service, and only while the rest
+// is healthy. Otherwise one failure and one restart would leave a single member of three, and a
+// Raft group of three without its majority. Most exceptions below prevent a deadlock, in which a
+// repair waits for the very thing that it would repair.
+
 #include "coordinator/policy/maintenance/permit.h"
 
 #include <algorithm>
@@ -40,7 +52,11 @@ bool is_paused_and_idle(const NodeState& holder) {
          });
 }
 
-/// Returns whether the holder has no work left. A missing image must not block other nodes.
+/// Returns whether the holder has no work left. That its member is serving does not show this: it
+/// also is just before the restart.
+///
+/// New settings whose image cannot be had do not count as work. The member keeps running as it is,
+/// and the pull could fail for days, during which no other node would get a permit.
 bool is_settled(const NodeState& holder) {
   if (is_paused_and_idle(holder)) return true;
   const ReconcilerStatus* settings = holder.reconciler(protocol::reconciler::kSettings);
@@ -78,12 +94,15 @@ bool repairs_engine(const NodeState& node) {
          (is_for_hung_docker(*requester) || is_for_failed_swarm(node, *requester));
 }
 
+/// Returns whether an operation has the node in maintenance, which is its equivalent of the permit.
+///
 /// A suspended operation cannot end the maintenance of a node that is starting or leaving, so the
 /// repair that has suspended it must not wait for that.
 bool is_held_by_operation(const ClusterState& state, const NodeId& node) {
   const Maintenance maintenance = state.get(fact::kMaintenance.of(node));
-  if (maintenance <= Maintenance::Stopped || state.get(fact::kOperations).size() < 2)
-    return maintenance != Maintenance::None;
+  const bool is_starting_or_leaving = maintenance > Maintenance::Stopped;
+  const bool has_suspended_operation = state.get(fact::kOperations).size() >= 2;
+  if (!is_starting_or_leaving || !has_suspended_operation) return maintenance != Maintenance::None;
   const Operation& repair = *current_operation(state);
   return repair.steps[repair.current].node == node;
 }
@@ -98,6 +117,9 @@ bool awaits_destruction(const ClusterState& state, const NodeId& node) {
   return removes && step.node == node && is_detached(state, node);
 }
 
+/// Returns whether applications can use this member, and no other. A member can be serving and yet
+/// unusable, for example if the proxies cannot reach it.
+///
 /// The only member of a cluster does not count, as it could otherwise never be restarted.
 bool is_last_usable_member(const PolicyInput& input, const NodeState& node) {
   bool has_others = false;
@@ -109,31 +131,84 @@ bool is_last_usable_member(const PolicyInput& input, const NodeState& node) {
   return has_others && is_usable(input.fleet, node.name, input.now.tick);
 }
 
-/// Returns whether the Raft group tolerates a restart of `node`.
-/// A group of two never keeps its quorum, but must be allowed to restart anyway.
-bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, protocol::RaftGroup group) {
-  const bool is_consul = group == protocol::RaftGroup::Consul;
-  const ReconcilerStatus* requester = permit_requester(node);
-  // A manager whose daemon hangs or whose swarm has failed has no vote until it is restarted.
-  const bool restores_vote = !is_consul && repairs_engine(node);
-  const std::size_t total = count_servers(fleet.nodes);
-  std::size_t available = 0;
-  bool any_voter = false;
+/// The votes of a Raft group, as they bear on the restart of one node.
+struct VotesForRestart {
+  std::size_t total = 0;      // All servers. Raft counts one that is down, too.
+  std::size_t available = 0;  // The others that vote, and the node if its restart restores a vote.
+  bool any_voter = false;     // Some server votes now. It may be the node itself.
+};
+
+VotesForRestart count_votes_for_restart(const Fleet& fleet, const NodeState& node,
+                                        protocol::RaftGroup group) {
+  // A manager whose daemon hangs or whose swarm has failed has no vote until it is restarted. If
+  // two of three are in that state, neither could restart unless its own vote counted.
+  const bool restores_vote = group != protocol::RaftGroup::Consul && repairs_engine(node);
+  VotesForRestart count{.total = count_servers(fleet.nodes)};
   for (const NodeState& entry : fleet.nodes) {
     if (!entry.server) continue;
     const bool votes =
         entry.phase == Phase::Online && entry.health && is_voter(*entry.health, group);
-    any_voter = any_voter || votes;
-    if (&entry == &node ? restores_vote : votes) ++available;
+    count.any_voter = count.any_voter || votes;
+    if (&entry == &node ? restores_vote : votes) ++count.available;
   }
-  const bool needed = is_consul && node.consul_findings().needed_for_quorum;
-  // A third voter that was just removed may still count. Then wait for the second.
-  if (total <= 2) return available + 1 >= total || !needed || !any_voter;
-  if (needed) return false;
-  // If the group has no voters at all, permit only the changes that could bring it back.
-  const auto forms_at = is_consul ? protocol::Stage::Quorate : protocol::Stage::Swarmed;
-  return 2 * available > total ||
-         (!any_voter && requester != nullptr && requester->report.stage <= forms_at);
+  return count;
+}
+
+/// Returns whether the node asks for its permit on behalf of the group, or of something that the
+/// group is built on.
+bool may_bring_group_back(const NodeState& node, protocol::RaftGroup group) {
+  const auto forms_at =
+      group == protocol::RaftGroup::Consul ? protocol::Stage::Quorate : protocol::Stage::Swarmed;
+  const ReconcilerStatus* requester = permit_requester(node);
+  return requester != nullptr && requester->report.stage <= forms_at;
+}
+
+/// Returns whether the Raft group tolerates a restart of `node`. Raft needs more than half of all
+/// voters, including those that are down. A serving member proves nothing here, because Galera
+/// keeps running on a node whose Consul server has failed.
+bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, protocol::RaftGroup group) {
+  const VotesForRestart votes = count_votes_for_restart(fleet, node, group);
+  // Consul may still count a removed server, which `votes` lacks. Only the agent can see that.
+  const bool needed_beside_former_server =
+      group == protocol::RaftGroup::Consul && node.consul_findings().needed_for_quorum;
+  if (votes.total <= 2) {
+    // A group of two never keeps its quorum, but must be allowed to restart anyway. It waits only
+    // for its second voter, and only if a third that was just removed still counts.
+    const bool others_vote = votes.available + 1 >= votes.total;
+    const bool awaits_second_voter = needed_beside_former_server && votes.any_voter && !others_vote;
+    return !awaits_second_voter;
+  }
+  if (needed_beside_former_server) return false;
+  if (2 * votes.available > votes.total) return true;
+  // A group without any voter has nothing to lose, and would never recover without a permit.
+  return !votes.any_voter && may_bring_group_back(node, group);
+}
+
+/// Returns which other node is, or may be, out of service already, or "".
+std::string describe_other_node_out(const PolicyInput& input, const NodeState& node) {
+  for (const NodeState& other : input.fleet.nodes) {
+    if (&other == &node || awaits_destruction(input.state, other.name)) continue;
+    // This comes before the health check, because a reserved node is serving until it is stopped.
+    if (is_held_by_operation(input.state, other.name))
+      return "an operation is working on " + other.name.value;
+    // A detached machine has not joined Galera or has left it for good, so Galera does not need it.
+    // A member that denies its agent's login cannot be probed, but a donor may vouch for it.
+    if (is_detached(input.state, other.name) || is_seen_by_resync_donor(input, other)) continue;
+    if (!is_known_serving(input, other)) return other.name.value + " is not known to be serving";
+  }
+  return "";
+}
+
+/// Returns what a restart of `node` would cost Consul or the swarm, or "".
+std::string describe_raft_obstacle(const PolicyInput& input, const NodeState& node) {
+  for (const protocol::RaftGroup group : swarm_policy(input).raft_groups()) {
+    if (!keeps_quorum_without(input.fleet, node, group))
+      return describe_group(group) + " would lose its quorum";
+    const std::string zone = find_avoidable_zone_risk(input, node, group);
+    if (!zone.empty() && !repairs_engine(node))
+      return describe_group(group) + " lacks a voter, and would then depend on the zone " + zone;
+  }
+  return "";
 }
 
 }  // namespace
@@ -149,9 +224,8 @@ const ReconcilerStatus* permit_requester(const NodeState& node) {
 
 std::vector<std::string> manual_stop_commands(const NodeState& node, Tick now) {
   const ReconcilerStatus* requester = permit_requester(node);
-  if (requester == nullptr || !is_for_hung_docker(*requester) ||
-      now - requester->state_since <= kFailureTimeout)
-    return {};
+  if (requester == nullptr || !is_for_hung_docker(*requester)) return {};
+  if (now - requester->state_since <= kFailureTimeout) return {};
   const std::string pkill = "skep ssh " + node.name.value + " -- pkill ";
   if (node.arbitrator) return {pkill + "-TERM -x garbd  # so that Skep can restart Docker"};
   return {pkill + "-TERM -x mariadbd  # stop MariaDB cleanly, so that Skep can restart Docker",
@@ -168,6 +242,8 @@ bool awaits_agent_upgrade(const PolicyInput& input, const NodeState& node) {
 }
 
 std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& node) {
+  // The intent stays open after the permit has expired or was revoked. Both only keep the holder
+  // from starting a change, and one that it has started may still take its member down.
   for (const Intent& intent : input.state.intents) {
     if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;
     return intent.node.value + " holds the permit";
@@ -176,20 +252,8 @@ std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& 
 }
 
 std::string describe_disruption_obstacle(const PolicyInput& input, const NodeState& node) {
-  for (const NodeState& other : input.fleet.nodes) {
-    if (&other == &node || awaits_destruction(input.state, other.name)) continue;
-    if (is_held_by_operation(input.state, other.name))
-      return "an operation is working on " + other.name.value;
-    if (is_detached(input.state, other.name) || is_seen_by_resync_donor(input, other)) continue;
-    if (!is_known_serving(input, other)) return other.name.value + " is not known to be serving";
-  }
-  for (const protocol::RaftGroup group : swarm_policy(input).raft_groups()) {
-    if (!keeps_quorum_without(input.fleet, node, group))
-      return describe_group(group) + " would lose its quorum";
-    const std::string zone = find_avoidable_zone_risk(input, node, group);
-    if (!zone.empty() && !repairs_engine(node))
-      return describe_group(group) + " lacks a voter, and would then depend on the zone " + zone;
-  }
+  if (auto obstacle = describe_other_node_out(input, node); !obstacle.empty()) return obstacle;
+  if (auto obstacle = describe_raft_obstacle(input, node); !obstacle.empty()) return obstacle;
   if (is_last_usable_member(input, node)) return "applications can use no other member";
   return "";
 }
@@ -207,9 +271,10 @@ const NodeState* next_permit_holder(const PolicyInput& input) {
     if (node.phase != Phase::Online || permit_requester(node) == nullptr) continue;
     if (!describe_permit_obstacle(input, node).empty()) continue;
     if (is_held_by_precondition(input, node)) continue;
-    if (!needs_drain_for_permit(input, node) ||
-        current_writer(input.fleet, input.now.tick) != node.name)
-      return &node;
+    // A writer that went first could hand over to a node that restarts next, and move twice.
+    const bool moves_writer = needs_drain_for_permit(input, node) &&
+                              current_writer(input.fleet, input.now.tick) == node.name;
+    if (!moves_writer) return &node;
     if (input.now.tick - permit_requester(node)->state_since >= kWriterPermitDelay) writer = &node;
   }
   return writer;
@@ -232,11 +297,14 @@ bool has_failed_with_permit(const NodeState& holder) {
 
 bool is_permit_stale(const PolicyInput& input, const NodeState& holder) {
   if (is_draining_for_permit(input.state, holder.name)) return false;
-  const bool older = holder.hello && holder.hello->persistent_state.generation >=
-                                         input.state.get(fact::kLastPermit);
-  return older && holder.phase == Phase::Online && holder.spec.sent &&
-         permit_requester(holder) != nullptr &&
-         input.now.tick - holder.spec.generation_sent_at >= kUnusedPermitTimeout;
+  // A new permit is numbered above every generation that an agent has seen (plan.cc). The holder
+  // cannot have used a number above the generation with which it connected.
+  const bool may_have_used_number = holder.hello && holder.hello->persistent_state.generation >=
+                                                        input.state.get(fact::kLastPermit);
+  const bool still_asks = holder.phase == Phase::Online && permit_requester(holder) != nullptr;
+  const bool had_time_to_accept =
+      holder.spec.sent && input.now.tick - holder.spec.generation_sent_at >= kUnusedPermitTimeout;
+  return may_have_used_number && still_asks && had_time_to_accept;
 }
 
 bool is_permit_revoked(const ClusterState& state, const NodeId& holder) {
@@ -245,6 +313,7 @@ bool is_permit_revoked(const ClusterState& state, const NodeId& holder) {
 }
 
 bool has_acked_revocation(const NodeState& holder) {
+  // Until then the holder could start another restart, at the same time as the next holder.
   return holder.phase == Phase::Online && holder.spec.sent && !holder.spec.assign.permit &&
          holder.spec.acked_generation >= holder.spec.assign.generation;
 }

@@ -15,9 +15,10 @@ std::optional<std::string> planned_maintenance(const ClusterState& state, const 
   // A member that keeps failing to start is not part of any plan.
   constexpr std::uint32_t kRepeatedFailures = 3;
   const ReconcilerStatus* member = node.reconciler(protocol::reconciler::kGalera);
-  if (member != nullptr &&
-      (member->failures >= kRepeatedFailures || member->report.reason == Reason::MemberCrashLoop))
-    return std::nullopt;
+  const bool keeps_failing =
+      member != nullptr &&
+      (member->failures >= kRepeatedFailures || member->report.reason == Reason::MemberCrashLoop);
+  if (keeps_failing) return std::nullopt;
   const Step& step = operation->steps[operation->current];
   const bool taken_out = state.get(fact::kMaintenance.of(node.name)) >= Maintenance::Drained;
   const std::string& uuid = state.get(fact::kStateUuid);

@@ -1,3 +1,10 @@
+// Decides whether a running member could come back from a restart.
+//
+// A member can keep running long after something that it needs to start is gone: its image, a data
+// file, a valid certificate. A planned restart would turn that hidden fault into a lost member. The
+// agents report such faults as unmet preconditions, each with what it prevents
+// (agent/preconditions/README.md). A donor is the member that sends a rejoining one what it missed.
+
 #include "coordinator/policy/maintenance/preconditions.h"
 
 #include <algorithm>
@@ -21,6 +28,7 @@ bool prevents_restart(const UnmetPrecondition& unmet, RestartKind kind) {
   const bool in_data = reason == Reason::AgentLockedOut || reason == Reason::BinaryLogDeleted ||
                        reason == Reason::DataFileDeleted;
   if (kind == RestartKind::Resync && in_data) return false;
+  // Prevents is ordered: whatever prevents a restart of the member also prevents a reboot.
   return unmet.prevents >= (kind == RestartKind::Host ? Prevents::Reboot : Prevents::Restart);
 }
 
@@ -41,17 +49,9 @@ std::optional<RestartObstacle> find_bad_certificate(const PolicyInput& input) {
   return std::nullopt;
 }
 
-}  // namespace
-
-std::optional<RestartObstacle> find_restart_obstacle(const PolicyInput& input,
-                                                     const NodeState& node, RestartKind kind) {
-  if (!node.health || !node.health->galera.container_running) return std::nullopt;
-  for (const UnmetPrecondition& unmet : node.health->preconditions.unmet) {
-    if (prevents_restart(unmet, kind))
-      return obstacle_from(unmet, node.name.value + " could not come back from a restart: ");
-  }
-  if (auto obstacle = find_bad_certificate(input)) return obstacle;
-  if (node.arbitrator) return std::nullopt;
+/// Returns an obstacle if every other data node that has reported is unable to donate. One donor is
+/// enough, and the only member of a cluster needs none.
+std::optional<RestartObstacle> find_lack_of_donor(const PolicyInput& input, const NodeState& node) {
   std::optional<RestartObstacle> obstacle;
   for (const NodeState& donor : input.fleet.nodes) {
     if (&donor == &node || donor.arbitrator || !donor.health) continue;
@@ -62,6 +62,20 @@ std::optional<RestartObstacle> find_restart_obstacle(const PolicyInput& input,
                                          donor.name.value + ", ");
   }
   return obstacle;
+}
+
+}  // namespace
+
+std::optional<RestartObstacle> find_restart_obstacle(const PolicyInput& input,
+                                                     const NodeState& node, RestartKind kind) {
+  if (!node.health || !node.health->galera.container_running) return std::nullopt;
+  for (const UnmetPrecondition& unmet : node.health->preconditions.unmet) {
+    if (prevents_restart(unmet, kind))
+      return obstacle_from(unmet, node.name.value + " could not come back from a restart: ");
+  }
+  if (auto obstacle = find_bad_certificate(input)) return obstacle;
+  // An arbitrator has no data to catch up on.
+  return node.arbitrator ? std::nullopt : find_lack_of_donor(input, node);
 }
 
 }  // namespace skep::coordinator

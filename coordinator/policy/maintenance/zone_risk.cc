@@ -1,3 +1,11 @@
+// Decides whether taking a node out of service makes a quorum depend on one more zone.
+//
+// A zone is a group of nodes that can fail together. It is critical if the votes outside it are no
+// majority. Galera and Raft differ in what the majority is of. A member that stops cleanly leaves
+// Galera's view, so the group shrinks. Raft keeps counting a server that is down.
+//
+// Only a risk that the act adds is reported. One that exists anyway is no reason to wait.
+
 #include "coordinator/policy/maintenance/zone_risk.h"
 
 #include <set>
@@ -48,12 +56,14 @@ std::string find_avoidable_zone_risk(const PolicyInput& input, const NodeState& 
     // A detached machine is not waited for: it has left, or may itself be waiting for a permit.
     if (!each.server || is_detached(input.state, each.name)) continue;
     servers.push_back(*find_in_roster(input.config.nodes, each.name));
-    if (each.phase != Phase::Online || !each.health || !is_voter(*each.health, group))
-      missing.insert(each.name);
+    const bool votes = each.phase == Phase::Online && each.health && is_voter(*each.health, group);
+    if (!votes) missing.insert(each.name);
   }
   const auto critical_without = [&](const std::set<NodeId>& absent) {
     return find_critical_zones(zones_of_votes(servers, absent), servers.size());
   };
+  // Waiting helps neither with a zone that the restart makes critical even when all others vote,
+  // nor with one that is critical already.
   std::set<std::string> unavoidable = critical_without({node.name});
   unavoidable.merge(critical_without(missing));
   missing.insert(node.name);
