@@ -1,3 +1,11 @@
+// Decides whether a machine is lost, and whether the service may replace it now. The timer and the
+// calls to the provider are in core/auto_replacer.cc.
+//
+// Nobody confirms this decision, and the service may itself be the one that is cut off. The
+// invariant is that it acts only for a majority of the nodes, and only against a machine that their
+// Primary Component (the members that may commit) has already dropped. Shutting that machine out
+// then costs Galera no vote. Its disk is kept, in case it has rows that the others lack.
+
 #include "coordinator/policy/maintenance/auto_replace.h"
 
 #include <algorithm>
@@ -14,6 +22,7 @@
 namespace skep::coordinator {
 namespace {
 
+/// Returns whether the spare is a node already, or is a replaced machine that still keeps its data.
 bool is_in_use(const PolicyInput& input, const SpareHost& spare) {
   const auto has_address = [&](const auto& machine) {
     return machine.private_address == spare.private_address;
@@ -32,10 +41,11 @@ const SpareHost* choose_spare(const PolicyInput& input, const std::string& zone,
   for (const SpareHost& spare : input.config.auto_replace.spares) {
     if (spare.zone == zone && !is_in_use(input, spare)) spares.push_back(&spare);
   }
-  std::ranges::stable_partition(spares, [&](const SpareHost* spare) {
+  const auto was_never_a_node = [&](const SpareHost* spare) {
     return std::ranges::count(input.state.get(fact::kRemovedPeers), spare->private_address,
                               &protocol::Peer::private_address) == 0;
-  });
+  };
+  std::ranges::stable_partition(spares, was_never_a_node);
   return spares.empty() ? nullptr : spares[attempt % spares.size()];
 }
 
@@ -43,11 +53,11 @@ const SpareHost* choose_spare(const PolicyInput& input, const std::string& zone,
 /// ejection does not count, as it stops only MariaDB, and may last for long.
 bool is_subject_of_operation(const ClusterState& state, const NodeId& node) {
   return std::ranges::any_of(state.get(fact::kOperations), [&](const Operation& operation) {
-    if (std::holds_alternative<ReplaceParams>(operation.params) ||
-        std::holds_alternative<RemoveParams>(operation.params))
-      return std::ranges::count(operation.steps, node, &Step::node) > 0;
-    return !std::holds_alternative<EjectParams>(operation.params) &&
-           operation.steps[operation.current].node == node &&
+    const bool changes_roster = std::holds_alternative<ReplaceParams>(operation.params) ||
+                                std::holds_alternative<RemoveParams>(operation.params);
+    if (changes_roster) return std::ranges::count(operation.steps, node, &Step::node) > 0;
+    if (std::holds_alternative<EjectParams>(operation.params)) return false;
+    return operation.steps[operation.current].node == node &&
            state.has(fact::kMaintenance.of(node));
   });
 }
@@ -57,6 +67,7 @@ bool is_subject_of_operation(const ClusterState& state, const NodeId& node) {
 /// from those that only wait for work that goes on meanwhile.
 bool may_suspend(const ClusterState& state, const Operation& operation, const NodeId& gone) {
   const NodeId& subject = operation.steps[operation.current].node;
+  // That node would stay out of service for the whole copy, in addition to the lost one.
   const bool holds_other_node = subject != gone && state.has(fact::kMaintenance.of(subject));
   const bool only_waits = std::holds_alternative<AlterParams>(operation.params) ||
                           std::holds_alternative<CommandParams>(operation.params) ||
@@ -67,7 +78,8 @@ bool may_suspend(const ClusterState& state, const Operation& operation, const No
 }  // namespace
 
 bool is_gone(const PolicyInput& input, const NodeState& node) {
-  if (node.phase == Phase::Online || node.phase == Phase::Refused) return false;
+  const bool agent_answers = node.phase == Phase::Online || node.phase == Phase::Refused;
+  if (agent_answers) return false;
   const std::string& uuid = input.state.get(fact::kStateUuid);
   const Membership members = membership(input.fleet, uuid);
   std::size_t present = 0;
@@ -77,15 +89,21 @@ bool is_gone(const PolicyInput& input, const NodeState& node) {
       largest_view = std::max<std::size_t>(largest_view, other.health->galera.size);
     if (holds_data(other, uuid) || is_arbitrating(other, members)) ++present;
   }
-  return 2 * present > input.fleet.nodes.size() && largest_view == present;
+  // Without a majority this is an outage, or the service is on the small side of a partition.
+  const bool reaches_majority = 2 * present > input.fleet.nodes.size();
+  // A larger view has a member that the service cannot see. It may be this node, healthy and
+  // serving, with only its agent or its link to the service down.
+  const bool accounts_for_whole_view = largest_view == present;
+  return reaches_majority && accounts_for_whole_view;
 }
 
 bool awaits_replacement(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
   const bool is_running = is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown);
-  return input.config.auto_replace.enabled() && is_running && has_agent(state, node.name) &&
-         !is_paused(state, node.name) && is_gone(input, node) &&
-         !is_subject_of_operation(state, node.name);
+  if (!input.config.auto_replace.enabled() || !is_running) return false;
+  // The silence of a node without an agent means nothing, and a paused one may be off on purpose.
+  const bool should_answer = has_agent(state, node.name) && !is_paused(state, node.name);
+  return should_answer && is_gone(input, node) && !is_subject_of_operation(state, node.name);
 }
 
 Result<ReplaceParams> plan_automatic_replacement(const PolicyInput& input, const NodeState& node) {

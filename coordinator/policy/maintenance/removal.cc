@@ -1,3 +1,18 @@
+// Decides whether a node's machine can be destroyed. That cannot be undone, so every doubt is a
+// refusal, and only the operator's --lose-after accepts a loss.
+//
+// The invariant is that a removal loses no committed row and no quorum. check_removal() asks:
+//
+// 1. Do the others have every row? Galera numbers transactions with a seqno, and the ledger keeps
+//    the highest that was seen committed (View::highest_seqno, the high-water mark). That is only a
+//    lower bound, because rows are committed between samples. Proof is a member that is serving, or
+//    one that was the last to shut down cleanly.
+// 2. Does Galera keep its Primary Component, the majority that may commit?
+// 3. Do Consul and the swarm keep a majority of their Raft voters?
+// 4. Does the machine have rows that never reached the cluster?
+//
+// An arbitrator votes in Galera, but has no data.
+
 #include "coordinator/policy/maintenance/removal.h"
 
 #include <fmt/format.h>
@@ -14,6 +29,7 @@
 namespace skep::coordinator {
 namespace {
 
+/// A view keeps the last sample of a node that is lost or stopped, and that may look healthy.
 bool has_current_health(const NodeView& node) {
   return node.health && node.condition != NodeCondition::Lost &&
          node.condition != NodeCondition::Stopped;
@@ -24,16 +40,31 @@ bool is_serving(const NodeView& node) {
          node.stage == protocol::Stage::Serving;
 }
 
+bool is_agent_silent(const NodeView& node) {
+  return !node.health || node.condition == NodeCondition::Lost;
+}
+
+/// Returns whether the node's agent is online, and nothing on the node is refused.
+bool is_reporting_normally(const NodeView& node) {
+  return !is_agent_silent(node) && node.condition != NodeCondition::Refused;
+}
+
 /// Returns the others' highest seqno, if they are all online and stopped and `node` is offline.
+///
+/// Only then is it certain where the cluster would continue without `node`. A second silent node
+/// could have more, a running member could still advance, and `node` can be asked if it is online.
 std::optional<std::int64_t> highest_stopped_seqno(const View& view, const NodeId& node) {
   std::int64_t best = -1;
   for (const NodeView& other : view.nodes) {
-    const bool silent = !other.health || other.condition == NodeCondition::Lost;
-    if (silent != (other.name == node)) return std::nullopt;
-    if (silent) continue;
-    const bool known =
-        !other.health->galera.container_running && other.position.source != PositionSource::Unknown;
-    if (!known || other.condition == NodeCondition::Refused) return std::nullopt;
+    if (other.name == node) {
+      if (!is_agent_silent(other)) return std::nullopt;
+      continue;
+    }
+    const bool has_final_position = is_reporting_normally(other) &&
+                                    !other.health->galera.container_running &&
+                                    other.position.source != PositionSource::Unknown;
+    if (!has_final_position) return std::nullopt;
+    // Seqnos are comparable only within one state UUID.
     if (other.position.uuid == view.state_uuid) best = std::max(best, other.position.seqno);
   }
   return best < 0 ? std::nullopt : std::optional(best);
@@ -64,14 +95,16 @@ std::vector<std::string> quorum_fix(std::uint32_t size, const View& view, const 
   return fix;
 }
 
-/// A node that was ahead keeps its unique rows even after the others have passed its seqno. `best`
-/// is the highest seqno of the other members.
+/// A node that was ahead keeps its unique rows even after the others have passed its seqno: they
+/// have used the same numbers for other transactions. `best` is their highest seqno.
 std::optional<RemovalRefusal> check_ahead_of_cluster(const NodeView& node, std::int64_t best,
                                                      std::optional<std::int64_t> lose_after) {
+  if (node.position.source != PositionSource::AheadOfCluster) return std::nullopt;
   const std::string& name = node.name.value;
-  const bool lost = node.condition == NodeCondition::Lost;
-  const bool named = lost && lose_after && *lose_after <= best;
-  if (node.position.source == PositionSource::AheadOfCluster && lost && !named) {
+  // The loss can be accepted only for a lost node. The rows of any other can still be saved.
+  if (node.condition == NodeCondition::Lost) {
+    // The others are serving, so `best` may have risen since the operator was shown it.
+    if (lose_after && *lose_after <= best) return std::nullopt;
     return RemovalRefusal{
         Reason::RemovalLosesData,
         fmt::format("{} (seqno {}) has transactions that the cluster lacks. Bring it "
@@ -80,15 +113,12 @@ std::optional<RemovalRefusal> check_ahead_of_cluster(const NodeView& node, std::
         {fmt::format("skep replace {} --lose-after {}", name, best)},
         best};
   }
-  if (node.position.source == PositionSource::AheadOfCluster && !named) {
-    return RemovalRefusal{
-        Reason::DataAheadOfCluster,
-        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Save the rows "
-                    "you need, then move its data directory away",
-                    name, node.position.seqno),
-        {"skep why " + name}};
-  }
-  return std::nullopt;
+  return RemovalRefusal{
+      Reason::DataAheadOfCluster,
+      fmt::format("{} (seqno {}) has transactions that the cluster lacks. Save the rows "
+                  "you need, then move its data directory away",
+                  name, node.position.seqno),
+      {"skep why " + name}};
 }
 
 RemovalRefusal one_at_a_time(const NodeView& node, const NodeView& idle) {
@@ -98,30 +128,45 @@ RemovalRefusal one_at_a_time(const NodeView& node, const NodeView& idle) {
           {"skep why " + idle.name.value}};
 }
 
-std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeView& node,
-                                                   std::optional<std::int64_t> lose_after) {
-  const std::string& name = node.name.value;
-  std::uint32_t available = 0;
-  std::uint32_t size = 0;  // The Galera view, which may include members with offline agents.
-  std::int64_t best = -1;
-  bool has_copy = false;
-  const NodeView* idle = nullptr;
+/// Returns whether `other` is a donor while `node` is a replacement that has not finished joining.
+/// A donor is not serving, but aborting the replacement must not wait for its state transfer.
+bool may_be_donor_of_replacement(const NodeView& other, const NodeView& node) {
+  const bool is_joining_replacement = node.listing == Listing::Replacement && !is_in_primary(node);
+  return is_joining_replacement && is_in_primary(other) &&
+         other.health->galera.phase == protocol::GaleraPhase::Donating;
+}
+
+/// What Galera consists of without one node.
+struct RemainingMembers {
+  std::uint32_t votes = 0;      // Serving members and arbitrators.
+  bool has_copy = false;        // One of them has data.
+  std::uint32_t view_size = 0;  // Their largest view. It may include members with offline agents.
+  std::int64_t highest_seqno = -1;
+  const NodeView* idle = nullptr;  // A node that is not serving, if there is one.
+};
+
+RemainingMembers members_without(const View& view, const NodeView& node) {
+  RemainingMembers rest;
   for (const NodeView& other : view.nodes) {
     if (other.name == node.name) continue;
-    // Aborting a replacement must not have to wait for the end of its state transfer.
-    const bool is_donor = node.listing == Listing::Replacement && !is_in_primary(node) &&
-                          is_in_primary(other) &&
-                          other.health->galera.phase == protocol::GaleraPhase::Donating;
-    if (!is_serving(other) && !is_donor) {
-      idle = &other;
+    if (!is_serving(other) && !may_be_donor_of_replacement(other, node)) {
+      rest.idle = &other;
       continue;
     }
-    ++available;
+    ++rest.votes;
     if (other.arbitrator) continue;
-    has_copy = true;
-    size = std::max(size, other.health->galera.size);
-    best = std::max(best, other.health->galera.last_committed);
+    rest.has_copy = true;
+    rest.view_size = std::max(rest.view_size, other.health->galera.size);
+    rest.highest_seqno = std::max(rest.highest_seqno, other.health->galera.last_committed);
   }
+  return rest;
+}
+
+/// Refuses unless another member is serving. That stopped members have reached the high-water mark
+/// is not enough: after a crash, `node` may have commits above it.
+std::optional<RemovalRefusal> check_other_copy(const View& view, const NodeView& node,
+                                               const RemainingMembers& rest) {
+  const std::string& name = node.name.value;
   if (const auto at = highest_stopped_seqno(view, node.name); at && *at < view.highest_seqno) {
     return RemovalRefusal{
         Reason::RemovalLosesData,
@@ -131,33 +176,44 @@ std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeV
         {"skep up", fmt::format("skep replace {} --lose-after {}", name, *at)},
         *at};
   }
-  if (!has_copy && node.arbitrator) {
+  if (rest.has_copy) return std::nullopt;
+  if (node.arbitrator) {
     return RemovalRefusal{Reason::RemovalBreaksQuorum,
                           "no data member is serving. Recover the cluster first",
                           {"skep status", "skep recover --dry-run"}};
   }
-  if (!has_copy) {
-    return RemovalRefusal{
-        Reason::RemovalMayLoseData,
-        "no other member is serving, so " + name + " may have the only copy of the newest data",
-        or_accept_loss({"skep status", "skep recover --dry-run"}, view, node.name)};
-  }
-  if (is_in_primary(node) && idle != nullptr) return one_at_a_time(node, *idle);
-  if (2 * available <= size) {
+  return RemovalRefusal{
+      Reason::RemovalMayLoseData,
+      "no other member is serving, so " + name + " may have the only copy of the newest data",
+      or_accept_loss({"skep status", "skep recover --dry-run"}, view, node.name)};
+}
+
+std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeView& node,
+                                                   std::optional<std::int64_t> lose_after) {
+  const std::string& name = node.name.value;
+  const RemainingMembers rest = members_without(view, node);
+  if (auto refused = check_other_copy(view, node, rest)) return refused;
+  // Removing a node that is out already takes nothing more away, however many others are out.
+  if (is_in_primary(node) && rest.idle != nullptr) return one_at_a_time(node, *rest.idle);
+  // To Galera, a destroyed member has crashed. The rest stays Primary only if it is more than half
+  // of the last view. Source: Galera manual, "Weighted Quorum".
+  if (2 * rest.votes <= rest.view_size) {
     return RemovalRefusal{
         Reason::RemovalBreaksQuorum,
         fmt::format(
             "Galera would lose its quorum and stop: without {}, only {} of {} members remain", name,
-            available, size),
-        quorum_fix(size, view, node.name)};
+            rest.votes, rest.view_size),
+        quorum_fix(rest.view_size, view, node.name)};
   }
-  if (auto refused = check_ahead_of_cluster(node, best, lose_after)) return refused;
-  if (!node.arbitrator && !is_in_primary(node) && best < view.highest_seqno) {
+  if (auto refused = check_ahead_of_cluster(node, rest.highest_seqno, lose_after)) return refused;
+  // A member of the Primary Component commits nothing that the others have not received.
+  const bool may_have_own_rows = !node.arbitrator && !is_in_primary(node);
+  if (may_have_own_rows && rest.highest_seqno < view.highest_seqno) {
     return RemovalRefusal{
         Reason::RemovalMayLoseData,
         fmt::format("the other members are at seqno {}, but {} was committed, so {} may "
                     "have the only copy of the rest",
-                    best, view.highest_seqno, name),
+                    rest.highest_seqno, view.highest_seqno, name),
         {"skep status"}};
   }
   return std::nullopt;
@@ -171,6 +227,8 @@ bool leads_group(const NodeView& node, protocol::RaftGroup group) {
   return has_current_health(node) && is_leader(*node.health, group);
 }
 
+/// Raft counts a destroyed voter until the group has removed it, and that takes a majority of all
+/// voters, including the destroyed one. Without that, only a quorum recovery revives the group.
 std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId& node,
                                                  bool isolated, protocol::RaftGroup group) {
   std::size_t all = 0;
@@ -188,9 +246,11 @@ std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId&
       has_leader = has_leader || leads_group(other, group);
     }
   }
-  // If the others have a leader without this node, they do not need its vote. A recovery may have
-  // left the group with fewer voters than skep.yaml implies.
-  if (!votes || 2 * available > all || (isolated && has_leader)) return std::nullopt;
+  if (!votes || 2 * available > all) return std::nullopt;
+  // A recovery may have left the group with fewer voters than skep.yaml implies. A leader among the
+  // others proves that they have a majority, but only if this node cannot be a part of it. A node
+  // whose agent is merely unreachable may still be voting.
+  if (isolated && has_leader) return std::nullopt;
   return RemovalRefusal{
       Reason::RemovalBreaksQuorum,
       fmt::format("{} would lose its quorum: without {}, only {} of {} voters remain",
@@ -202,16 +262,18 @@ std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId&
 /// must be online and agree with the ledger, which could be an old copy.
 bool has_other_last_member(const View& view, const NodeId& node) {
   return std::ranges::any_of(view.nodes, [&](const NodeView& other) {
-    return other.name != node && other.position.source == PositionSource::StoppedLast &&
-           other.health && other.condition != NodeCondition::Lost &&
-           other.condition != NodeCondition::Refused && other.position.uuid == view.state_uuid &&
-           other.position.seqno >= view.highest_seqno;
+    const bool stopped_last = other.position.source == PositionSource::StoppedLast;
+    const bool reaches_high_water_mark =
+        other.position.uuid == view.state_uuid && other.position.seqno >= view.highest_seqno;
+    return other.name != node && stopped_last && is_reporting_normally(other) &&
+           reaches_high_water_mark;
   });
 }
 
 /// Refuses while a reachable node has data that is set aside, or inconsistent and still in place.
+/// Seqnos say nothing about such rows. From an unreachable node they cannot be saved anyway.
 std::optional<RemovalRefusal> check_inconsistent_data(const NodeView& node) {
-  if (!node.health || node.condition == NodeCondition::Lost) return std::nullopt;
+  if (is_agent_silent(node)) return std::nullopt;
   const std::string& name = node.name.value;
   const std::string message = name + " has inconsistent data with rows that the cluster may lack";
   if (!node.health->set_aside.empty()) {
@@ -240,6 +302,7 @@ std::optional<RemovalRefusal> check_inconsistent_data(const NodeView& node) {
 }  // namespace
 
 bool is_in_primary(const NodeView& node) {
+  // garbd answers no queries, so its stage is the only evidence.
   if (node.arbitrator)
     return has_current_health(node) && node.stage >= protocol::Stage::Bootstrapped;
   return has_current_health(node) && node.health->galera.answered &&
@@ -253,6 +316,8 @@ std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node
     return RemovalRefusal{
         Reason::UnknownNode, node.value + " is not known to the running coordinator", {"skep up"}};
   }
+  // In a stopped cluster, no serving member can vouch for the data. Either the last member to stop
+  // does, or the operator has named exactly the seqno from which the others would continue.
   const bool loss_accepted = lose_after && highest_stopped_seqno(view, node) == lose_after;
   const bool safely_stopped = loss_accepted || has_other_last_member(view, node);
   if (view.down && !safely_stopped) {
@@ -293,6 +358,8 @@ std::optional<RemovalRefusal> check_retirement(const View& view, const NodeView&
                                                std::optional<std::int64_t> lose_after) {
   if (!is_in_primary(node) || view.state_uuid.empty())
     return check_removal(view, node.name, node.isolated, lose_after);
+  // Quorums are not counted yet. A member that stops cleanly leaves Galera's view, and a demoted
+  // server leaves the Raft groups, so even one node of two can retire.
   for (const NodeView& other : view.nodes) {
     if (other.name != node.name && !is_serving(other)) return one_at_a_time(node, other);
   }
