@@ -1,4 +1,14 @@
 // The ledger entries of `skep down`: its start, each member's final position, and its completion.
+// stop_order.h decides which member stops when.
+//
+// A position is a state UUID and a seqno. The final positions raise the high-water mark, below
+// which the next bootstrap refuses to start. They also show which member was the last one, and so
+// has every row. That is what lets another machine be replaced while the cluster is down
+// (removal.cc).
+//
+// The invariant is that the ledger calls the cluster stopped, or forgets its data, only after every
+// node has confirmed its teardown or was uninstalled. Until then the next command finishes the
+// `skep down` first.
 
 #include <algorithm>
 
@@ -20,8 +30,10 @@ std::optional<Decision> begin_down(const PolicyInput& input) {
   Put put;
   if (!is_down_in_progress(state)) {
     put.facts.set(fact::kDown, DownState::InProgress);
-    // Keep the positions of the previous `skep down` if no member has started since.
-    if (is_gate_open(state, fact::kBootstrapGate) && !is_down_complete(state)) {
+    // The positions of the previous `skep down` remain true until a member starts.
+    const bool members_have_run =
+        is_gate_open(state, fact::kBootstrapGate) && !is_down_complete(state);
+    if (members_have_run) {
       put.facts.unset(fact::kLastStoppedNode);
       put.facts.unset(fact::kLastStoppedPosition);
       put.facts.unset(fact::kLastMember);
@@ -46,23 +58,35 @@ std::optional<Decision> begin_down(const PolicyInput& input) {
       .entries = {put}, .event = EventKind::DownStarted, .message = "stopping the cluster"};
 }
 
+/// Returns whether the member was told to stop, and has been seen stopped in this run. An agent
+/// repeats its old reports, and the member may have run since one of those.
+bool has_confirmed_stop(const NodeState& node) {
+  const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
+  const bool stop_sent = node.spec.sent && node.spec.sent->galera.stopped;
+  return stop_sent && reconciler != nullptr && node.observed_in_this_run(*reconciler) &&
+         node.galera_findings().stopped;
+}
+
+/// Returns whether `position` is a point in the cluster's own history. A node that a recovery has
+/// excluded may have used the same seqnos for other transactions. Its position could raise the
+/// high-water mark above anything that the cluster has, so it counts only once it is readmitted.
+bool is_in_cluster_history(const ClusterState& state, const NodeId& node,
+                           const protocol::Position& position) {
+  const bool diverged =
+      state.get(fact::kExcluded.of(node)).diverged_at && !is_join_allowed(state, node);
+  return position.uuid == state.get(fact::kStateUuid) && !diverged;
+}
+
 /// Records the position of a member that has stopped.
 std::optional<Decision> record_stop(const PolicyInput& input) {
   const ClusterState& state = input.state;
   for (const NodeState& node : input.fleet.nodes) {
-    const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
-    const bool stopped = reconciler != nullptr && node.spec.sent &&
-                         node.spec.sent->galera.stopped && node.observed_in_this_run(*reconciler) &&
-                         node.galera_findings().stopped;
-    if (!stopped) continue;
+    if (!has_confirmed_stop(node)) continue;
     const auto& position = node.galera_findings().position;
     if (!position || !position->usable()) continue;
     if (state.get(fact::kStoppedPosition.of(node.name)) == *position) continue;
     Put put{{{fact::kStoppedPosition.of(node.name), *position}}};
-    // The seqno of an excluded node is not comparable until it has been readmitted.
-    const bool diverged =
-        state.get(fact::kExcluded.of(node.name)).diverged_at && !is_join_allowed(state, node.name);
-    if (position->uuid == state.get(fact::kStateUuid) && !diverged) {
+    if (is_in_cluster_history(state, node.name, *position)) {
       const std::int64_t highest = state.get(fact::kHighestSeqno);
       put.facts.set(fact::kHighestSeqno, std::max(highest, position->seqno));
       // safe_to_bootstrap may be stale on a node that has not joined in this incarnation.
@@ -83,6 +107,8 @@ std::optional<Decision> record_stop(const PolicyInput& input) {
   return std::nullopt;
 }
 
+/// Drops the pinned UUID and the high-water mark, so that the next bootstrap may start empty. If a
+/// node still had its data, nothing would protect that data any more.
 FactUpdates forget_wiped_data(const PolicyInput& input) {
   FactUpdates facts{
       {fact::kStateUuid, kUnset},       {fact::kHighestSeqno, kUnset},
@@ -100,6 +126,7 @@ FactUpdates forget_wiped_data(const PolicyInput& input) {
 
 std::optional<Decision> end_down(const PolicyInput& input, Tick started) {
   const ClusterState& state = input.state;
+  // A node that is missing from skep.yaml may still be running, and cannot be told to stop.
   if (!unlisted_node_names(input).empty()) return std::nullopt;
   if (stop_order(input, started).step != StopStep::Teardown) return std::nullopt;
   const bool all_torn_down = std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
