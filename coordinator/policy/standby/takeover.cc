@@ -1,3 +1,14 @@
+// Decides when a standby takes over from the service, and when a coordinator steps down.
+//
+// The two never talk to each other. Each node is a witness: it reports whether it has a
+// coordinator, and the version (term and revision) of the ledger that it last saw. The standby has
+// a copy of the ledger, which may lag. It takes over by starting a higher term, after which an
+// agent that has accepted it refuses the service (agent/core/fencing.h).
+//
+// The invariant is that a standby decides nothing until most nodes have accepted its term, and that
+// no node accepts it after seeing a change that the copy lacks. The agents enforce the second part.
+// Safety thus does not depend on the timeouts here, which only avoid needless takeovers.
+
 #include "coordinator/policy/standby/takeover.h"
 
 #include <algorithm>
@@ -22,7 +33,9 @@ bool is_majority(const ClusterState& state, std::ptrdiff_t count) {
 bool refuses_takeover(const ClusterState& state, protocol::LedgerVersion version,
                       const InstanceId& instance) {
   const auto from = state.find(fact::kTakeoverFrom);
-  return from && version > *from && instance != state.get(fact::kInstanceId);
+  const bool is_ahead_of_copy = from && version > *from;
+  // An agent that has accepted this takeover is ahead of the copy too, by the new term.
+  return is_ahead_of_copy && instance != state.get(fact::kInstanceId);
 }
 
 template <typename... Params>
@@ -57,6 +70,7 @@ std::string describe_unfinished_work(const ClusterState& copy, bool all_vouch) {
     if (!all_vouch && !tolerates_dropped_change(operation)) return unfinished + silent_node;
   }
   if (copy.has(fact::kDown)) return "the cluster was stopped with `skep down`";
+  // The gate is closed while the cluster awaits a bootstrap: in a recovery, or in `skep up`.
   if (is_gate_open(copy, fact::kBootstrapGate)) return "";
   if (open_recovery(copy) == nullptr) return "`skep up` has not finished starting the cluster";
   return all_vouch ? "" : "a recovery is unfinished" + silent_node;
@@ -67,21 +81,24 @@ std::string describe_unfinished_work(const ClusterState& copy, bool all_vouch) {
 void Witnesses::add(const NodeId& node, const protocol::WitnessReport& report, Tick now) {
   const auto [entry, is_new] = witnesses_.try_emplace(node);
   Witness& witness = entry->second;
-  if (is_new || report.has_coordinator || now - witness.heard_at > kReportLifetime)
-    witness.attended_at = now;
+  // Time without reports does not count as time without a coordinator. The standby may have been
+  // the one that was cut off, and must not take over as soon as it is back.
+  const bool follows_gap = is_new || now - witness.heard_at > kReportLifetime;
+  if (follows_gap || report.has_coordinator) witness.attended_at = now;
   witness.report = report;
   witness.heard_at = now;
 }
 
-/// An agent that has lost its state cannot vouch for anything.
+/// Returns the witnesses that count: those with a recent report about this cluster.
 std::map<NodeId, Witnesses::Witness> Witnesses::current(const ClusterState& state, Tick now) const {
   std::map<NodeId, Witness> found;
   for (const NodeId& node : witness_nodes(state)) {
     const auto entry = witnesses_.find(node);
     if (entry == witnesses_.end() || now - entry->second.heard_at > kReportLifetime) continue;
     const protocol::WitnessReport& report = entry->second.report;
-    if (report.cluster == state.get(fact::kClusterId) && report.version.term != 0)
-      found.insert(*entry);
+    // An agent that has lost its state would vouch for any copy, whatever it had seen before.
+    const bool has_lost_state = report.version.term == 0;
+    if (report.cluster == state.get(fact::kClusterId) && !has_lost_state) found.insert(*entry);
   }
   return found;
 }
@@ -94,9 +111,10 @@ StandbyAssessment Witnesses::assess(const ClusterState& copy, Tick now) const {
     });
   };
   const auto unattended = count_unattended(kServiceGoneAfter);
-  StandbyAssessment result{
-      .is_service_gone = is_majority(copy, unattended) || unattended == std::ssize(witnesses),
-      .obstacle = describe_doubt(copy, now)};
+  // This is enough for an alert, even if few nodes answer or none. A takeover needs a majority.
+  const bool none_attended = unattended == std::ssize(witnesses);
+  StandbyAssessment result{.is_service_gone = is_majority(copy, unattended) || none_attended,
+                           .obstacle = describe_doubt(copy, now)};
   if (result.obstacle.empty() && result.is_service_gone)
     result.obstacle = describe_unfinished_work(copy, have_all_answered(copy, now));
   result.takes_over =
@@ -106,6 +124,8 @@ StandbyAssessment Witnesses::assess(const ClusterState& copy, Tick now) const {
 
 std::string Witnesses::describe_doubt(const ClusterState& copy, Tick now) const {
   const auto witnesses = current(copy, now);
+  // One node is enough to prove the copy stale, but only a majority can vouch for it. A change that
+  // most nodes have stored is known to at least one node of any majority (revision.h).
   for (const auto& [node, witness] : witnesses) {
     if (witness.report.version > ledger_version(copy.facts))
       return "its copy of the state lacks a change that " + node.value + " has seen";
@@ -122,8 +142,12 @@ bool Witnesses::is_outvoted(const ClusterState& state, Tick now) const {
     if (witness.report.version.term > state.get(fact::kTerm)) ++later;
     if (refuses_takeover(state, witness.report.version, witness.report.instance)) ++refusing;
   }
-  return is_majority(state, later) ||
-         (refusing > 0 && !is_majority(state, std::ssize(witness_nodes(state)) - refusing));
+  // Raft steps down at the first higher term. Here, one faulty node must not depose the service.
+  const bool most_follow_later_term = is_majority(state, later);
+  // A silent node may yet accept the takeover, so only the refusals count against it.
+  const bool takeover_has_failed =
+      refusing > 0 && !is_majority(state, std::ssize(witness_nodes(state)) - refusing);
+  return most_follow_later_term || takeover_has_failed;
 }
 
 Term Witnesses::promotion_term(const ClusterState& state, Tick now) const {
@@ -133,6 +157,7 @@ Term Witnesses::promotion_term(const ClusterState& state, Tick now) const {
   Term highest = own;
   for (const auto& [node, witness] : current(state, now))
     highest = std::clamp(witness.report.version.term, highest, own + kMaxMissedTerms);
+  // A simultaneous takeover would get highest + 1, and neither of two equal terms yields.
   return highest + 2;
 }
 
@@ -162,6 +187,8 @@ FactUpdates takeover_facts(const Facts& copy) {
 }
 
 bool can_win_majority(const PolicyInput& input) {
+  // A node that accepts the new term is lost to the service. Asking a minority would split the
+  // nodes between two coordinators, so no spec is sent until this holds (core/spec_publisher.cc).
   const auto may_accept = [&](const NodeId& name) {
     const NodeState* node = input.fleet.find(name);
     if (node == nullptr || node->phase != Phase::Online || !node->hello) return false;
@@ -184,6 +211,7 @@ bool awaits_promotion(const ClusterState& state, const Operation& operation) {
 }
 
 bool is_superseded(const Facts& own, const Facts& copy) {
+  // One copy is enough, unlike one report: a node cannot forge it.
   return copy.get(fact::kTerm) > own.get(fact::kTerm);
 }
 
@@ -195,9 +223,11 @@ FactUpdates promotion_facts(const Facts& facts, Term lowest_term) {
 
 Result<void> check_promoted(const PolicyInput& input) {
   const Request& request = input.request;
-  if (!input.state.has(fact::kStandby) || request.kind() == RunKind::Observe ||
-      request.kind() == RunKind::Watch || request.options<RecordRequest>().promote_to != 0)
-    return {};
+  if (!input.state.has(fact::kStandby)) return {};
+  const bool is_standby_work =
+      request.kind() == RunKind::Observe || request.kind() == RunKind::Watch;
+  const bool is_promotion = request.options<RecordRequest>().promote_to != 0;
+  if (is_standby_work || is_promotion) return {};
   return refusal(Reason::NotPromoted,
                  "this machine is a standby, which only monitors the cluster. Nothing was changed",
                  {.fix = {"skep promote  # to manage the cluster from here"}});
