@@ -1,3 +1,13 @@
+// Decides which certificates to sign for a node, and which of them its spec carries.
+//
+// A node has one identity (key, certificate and trusted CAs) in each trust domain: Docker's engine,
+// Consul, Galera and the clients. It generates the key itself, and reports a signing request. The
+// ledger keeps that request, so a renewal needs nothing from the node.
+//
+// Two rules shape this file. A spec never pairs a certificate with a key of another version. And
+// Docker cannot reload a certificate, so a new Engine certificate means a restart, and is issued
+// only when the cluster can afford one.
+
 #include "coordinator/policy/security/certificates.h"
 
 #include <algorithm>
@@ -22,7 +32,8 @@ bool is_identity_held(const ClusterState& state, const NodeId& node, TrustDomain
   const IssuedCertificate* issued = issued_certificate(state, node, domain);
   if (issued == nullptr) return false;
   if (domain == TrustDomain::Engine && state.get(fact::kEngineIdentityHeld.of(node))) return true;
-  return issued->request.empty() &&
+  const bool is_adopted = issued->request.empty();  // Found by `skep state adopt`.
+  return is_adopted &&
          issued->authority_version == credential_state(state.facts, authority_of(domain)).active();
 }
 
@@ -55,8 +66,11 @@ std::string_view request_to_sign(const PolicyInput& input, const NodeState& node
 bool may_renew_engine(const PolicyInput& input, const NodeState& node, bool needed) {
   const ClusterState& state = input.state;
   if (is_tearing_down(input)) return false;
-  if (needed && node.health && !node.health->galera.container_running) return true;
+  // Without a running member, the restart disrupts nothing and needs no permit.
+  const bool member_is_down = node.health && !node.health->galera.container_running;
+  if (needed && member_is_down) return true;
   if (!needed && is_identity_held(state, node.name, TrustDomain::Engine)) return false;
+  // An operation decides which node is out of service, so wait until it restarts this Docker.
   if (const Operation* operation = current_operation(state)) {
     const Step& step = operation->steps[operation->current];
     return step.kind == StepKind::RestartDocker && step.node == node.name;
@@ -72,11 +86,13 @@ bool may_renew_engine(const PolicyInput& input, const NodeState& node, bool need
 bool should_replace(const PolicyInput& input, const NodeState& node,
                     const IssuedCertificate& issued, const IssuedCertificate& draft) {
   if (issued.request.empty()) return !is_identity_held(input.state, node.name, draft.domain);
-  if (issued.key_version != draft.key_version || issued.request != draft.request) return true;
+  const bool key_changed =
+      issued.key_version != draft.key_version || issued.request != draft.request;
+  if (key_changed) return true;
   const Utc now = input.now.utc;
   // A certificate from the future was issued by a wrong clock.
-  const bool needed = issued.profile != draft.profile || now >= issued.expires_at() ||
-                      now < issued.issued_at - kBackdating;
+  const bool is_valid_now = now >= issued.issued_at - kBackdating && now < issued.expires_at();
+  const bool needed = issued.profile != draft.profile || !is_valid_now;
   const bool due = needed || now >= issued.renews_at() || issued.authority != draft.authority;
   return due && (draft.domain != TrustDomain::Engine || may_renew_engine(input, node, needed));
 }

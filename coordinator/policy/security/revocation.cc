@@ -21,8 +21,8 @@ CredentialState next_phase(CredentialState state) {
 }
 
 bool is_revocation_due(const ClusterState& state) {
-  return has_exposed_tokens(state) && current_node_operation(state) == nullptr &&
-         is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown);
+  const bool is_running = is_gate_open(state, fact::kBootstrapGate) && !state.has(fact::kDown);
+  return has_exposed_tokens(state) && current_node_operation(state) == nullptr && is_running;
 }
 
 }  // namespace
@@ -32,6 +32,8 @@ FactUpdate mark_tokens_exposed(const ClusterState& state) {
 }
 
 bool has_exposed_tokens(const ClusterState& state) {
+  // A machine that is removed in the middle of a rotation knows the new version too. This then
+  // stays true when that rotation has settled, and another one follows.
   return token_state(state).oldest() <= state.get(fact::kExposedTokens);
 }
 

@@ -1,3 +1,12 @@
+// Decides when a rotation of credentials may enter its next phase.
+//
+// The nodes first accept the new version (Distribute), then use it (Activate), and then stop
+// accepting the old one (Retire). Nodes in adjacent phases can talk to each other. A node that is
+// two phases behind rejects the others or is rejected, and drops out of Galera or Consul.
+//
+// The invariant is therefore that a phase is recorded only after the running services of every node
+// have applied the one before. A majority is not enough.
+
 #include "coordinator/policy/security/rotation.h"
 
 #include <algorithm>
@@ -23,11 +32,14 @@ Error awaiting(const NodeState& node, std::string_view what) {
           {.fix = {"skep why " + node.name.value}}};
 }
 
+/// Follows the credentials from the ledger to the spec, to the reconcilers, and to the running
+/// services. That the agent has the spec does not show that a service has loaded them.
 std::optional<Error> find_unapplied_credential(const PolicyInput& input, const NodeState& node) {
   namespace name = protocol::reconciler;
-  if (!node.spec.sent ||
-      node.spec.sent->credential_revision != credential_revision(input.state.facts))
-    return awaiting(node, "its new credentials");
+  // Otherwise the checks below would pass for the spec of the previous phase.
+  const bool sent_current_phase = node.spec.sent && node.spec.sent->credential_revision ==
+                                                        credential_revision(input.state.facts);
+  if (!sent_current_phase) return awaiting(node, "its new credentials");
   for (const char* reconciler : {name::kCertificates, name::kConsul, name::kSwarm, name::kGalera}) {
     if (auto error = find_unapplied_spec(node, reconciler)) return error;
   }
@@ -36,10 +48,9 @@ std::optional<Error> find_unapplied_credential(const PolicyInput& input, const N
     return awaiting(node, "its new certificates");
   if (!has_current_passwords(node)) return awaiting(node, "MariaDB to accept the passwords");
   const protocol::SwarmFindings& swarm = node.swarm_findings();
-  if (node.server && (swarm.ca_version < node.spec.sent->swarm.ca_version ||
-                      swarm.token_version < node.spec.sent->swarm.token_version)) {
-    return awaiting(node, "the swarm to replace its credentials");
-  }
+  const bool swarm_lags = swarm.ca_version < node.spec.sent->swarm.ca_version ||
+                          swarm.token_version < node.spec.sent->swarm.token_version;
+  if (node.server && swarm_lags) return awaiting(node, "the swarm to replace its credentials");
   return std::nullopt;
 }
 
@@ -113,10 +124,12 @@ std::optional<LaggingNode> find_lagging_node(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     // A future machine gets the credentials of its time. One that awaits adoption has some already.
     if (is_unenrolled(input.state, node.name) && !input.state.has(fact::kAdoptionPending)) continue;
+    // An offline node cannot be skipped: it runs, or comes back, with the spec that it last got.
     if (node.phase != Phase::Online) return LaggingNode{&node, awaiting(node, "its agent")};
     auto error = find_unapplied_credential(input, node);
-    if (error && (!lagging || lagging->error.reason == Reason::AwaitingCredentials))
-      lagging = {&node, std::move(*error)};
+    // A node's own failure tells the operator more than another node's wait.
+    const bool found_failure = lagging && lagging->error.reason != Reason::AwaitingCredentials;
+    if (error && !found_failure) lagging = {&node, std::move(*error)};
   }
   return lagging;
 }

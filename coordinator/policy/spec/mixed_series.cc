@@ -1,3 +1,13 @@
+// Decides how a member rejoins while an upgrade has left the cluster with two release series.
+//
+// A member that has missed too much needs an SST, a full copy from a donor, and a donor refuses
+// that to another series. A member whose series no longer serves could therefore stay out forever,
+// so it follows the serving members instead.
+//
+// The invariant is that data moves only to a newer series, because MariaDB does not support a
+// downgrade of its files. A node goes back only if it has no database, and Skep leaves it to the
+// operator to move one away.
+
 #include "coordinator/policy/spec/mixed_series.h"
 
 #include <fmt/format.h>
@@ -25,6 +35,7 @@ const protocol::ServerSettings* other_serving_series(const PolicyInput& input, c
       if (serving) found = &settings;
       continue;
     }
+    // A change of series cannot be undone, so a member that cannot be probed counts as serving.
     const bool unknown =
         other.phase != Phase::Online || !other.health || other.health->galera.may_serve;
     if (serving || (unknown && is_member(state, other.name))) return nullptr;
@@ -65,7 +76,9 @@ std::optional<Decision> follow_serving_series(const PolicyInput& input) {
     const protocol::ServerSettings* serving = other_serving_series(input, node.name);
     if (serving == nullptr) continue;
     const std::string& own = node_settings(input.state, node.name).series;
-    if (protocol::is_older_series(serving->series, own) && !has_no_database(node)) continue;
+    const bool would_downgrade_data =
+        protocol::is_older_series(serving->series, own) && !has_no_database(node);
+    if (would_downgrade_data) continue;
     return Decision{.entries = {Put{{{fact::kNodeSettings.of(node.name), *serving}}}},
                     .node = node.name,
                     .event = EventKind::SettingsChanged,

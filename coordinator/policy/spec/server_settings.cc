@@ -1,3 +1,13 @@
+// Decides which image and settings each member runs with, and when they may change all at once.
+//
+// The ledger has the cluster's settings, and an override for each node that a rollout (a
+// reconfigure or upgrade operation) has reached. A series is a release series of MariaDB, such as
+// 10.11.
+//
+// Two invariants hold. A running member gets an edit of skep.yaml only in its turn of a rollout, so
+// that a bad value stops one member and can be rolled back. And existing data changes its series
+// only in an upgrade, because MariaDB cannot go back to an older one.
+
 #include "coordinator/policy/spec/server_settings.h"
 
 #include <algorithm>
@@ -23,6 +33,9 @@ bool may_be_bootstrapping(const PolicyInput& input) {
   return node == nullptr || node->phase != Phase::Online || !stuck_error(*node, input.now.tick);
 }
 
+/// Returns whether all nodes may get the settings of skep.yaml at once. A rollout needs a serving
+/// cluster, so without this, a setting that keeps the first member from starting could not be
+/// fixed.
 bool may_skip_rollout(const PolicyInput& input) {
   const ClusterState& state = input.state;
   if (!input.request.applies_edits() || is_gate_open(state, fact::kBootstrapGate)) return false;
@@ -33,7 +46,9 @@ bool may_skip_rollout(const PolicyInput& input) {
   return std::ranges::none_of(input.fleet.nodes, [&](const NodeState& node) {
     const bool running =
         node.phase == Phase::Online && node.health && node.health->galera.container_running;
-    return running || (has_data && node_settings(state, node.name).series != series);
+    // Dropping the override of such a node would start its upgraded data with the old series.
+    const bool has_own_series = has_data && node_settings(state, node.name).series != series;
+    return running || has_own_series;
   });
 }
 

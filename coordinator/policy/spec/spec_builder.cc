@@ -1,3 +1,12 @@
+// Turns the ledger's decisions into each node's spec, the complete desired state of that node.
+//
+// Nothing is chosen here that must survive a crash. Who bootstraps Galera, creates the network or
+// is stopped for maintenance is read from the ledger, so it is on disk before a node can act on it,
+// and a restarted coordinator asks for the same.
+//
+// build_spec() first lets the node advance to its first closed gate (../README.md). A restore, an
+// operation and a recovery may then override that, in this order, but none of them starts a member.
+
 #include "coordinator/policy/spec/spec_builder.h"
 
 #include <algorithm>
@@ -84,6 +93,8 @@ std::vector<protocol::Peer> peers(const PolicyInput& input) {
 }
 
 /// Returns the configured name, plus ".EPOCH" after a restore or a recovery that excluded a node.
+/// Galera rejects a peer with another name, so a node that returns with its old spec and another
+/// history cannot rejoin by itself.
 std::string galera_cluster_name(const PolicyInput& input) {
   const std::string& own = input.config.galera.cluster_name;
   const std::string& name = own.empty() ? input.config.cluster : own;
@@ -98,12 +109,14 @@ std::vector<NodeId> donors_for_sst(const PolicyInput& input, const NodeState& no
   const ClusterState& state = input.state;
   const bool has_data = is_member(state, node.name) && !node.galera_findings().stateless;
   const auto writer = current_writer(input.fleet, input.now.tick);
-  if (has_data || !writer || state.get(fact::kFormedEpoch) != state.get(fact::kEpoch)) return {};
+  const bool has_formed = state.get(fact::kFormedEpoch) == state.get(fact::kEpoch);
+  if (has_data || !writer || !has_formed) return {};
   std::vector<NodeId> donors;
   for (const NodeState& other : input.fleet.nodes) {
     if (&other != &node && !other.arbitrator && is_member(state, other.name))
       donors.push_back(other.name);
   }
+  // An SST copies the donor's differences too, so a member whose data differs comes last.
   std::ranges::stable_sort(donors, {}, [&](const NodeId& name) {
     return std::pair(has_odd_data(state, name),
                      donor_drawbacks(input.fleet.find(name)->health, name == writer));
@@ -230,6 +243,8 @@ void add_galera_spec(const PolicyInput& input, const NodeState& node, Stage unti
   const Intent* intent = bootstrap_intent(state, galera.epoch);
   if (intent == nullptr) return;
   const auto& from = intent->as<BootstrapIntent>().from;
+  // Only one node is told to bootstrap, and only while its attempt is open. A second bootstrap
+  // would form a second Primary Component.
   if (intent->state == IntentState::Open && intent->node == node.name) {
     galera.bootstrap_node = node.name;
     galera.bootstrap_mode = from ? BootstrapMode::FromPosition : BootstrapMode::Empty;
@@ -267,20 +282,26 @@ void hold_until_restored_join(const ClusterState& state, const NodeState& node, 
   spec.galera.stopped = true;
 }
 
+/// The target is raised because the reconciler that stops the member does not run below its stage.
+void keep_member_stopped(ReasonCode reason, std::string message, NodeSpec& spec) {
+  spec.target_stage = Stage::Serving;
+  spec.galera.run = false;
+  spec.galera.stopped = true;
+  spec.wait_message = std::move(message);
+  spec.wait_reason = reason;
+}
+
 /// Adds what an operation currently asks of the node.
 void add_maintenance(const ClusterState& state, NodeSpec& spec) {
   spec.task = state.find(fact::kTask.of(spec.node));
   if (!spec.task) spec.task = permit_drain_task(state, spec.node);
   const Maintenance maintenance = state.get(fact::kMaintenance.of(spec.node));
   const bool leaving = maintenance == Maintenance::Leaving;
-  // A new bootstrap may need this member.
-  if (!leaving && !is_gate_open(state, fact::kBootstrapGate)) return;
-  if (maintenance != Maintenance::Stopped && !leaving) return;
-  spec.target_stage = Stage::Serving;
-  spec.galera.run = false;
-  spec.galera.stopped = true;
-  spec.wait_message = "an operation has stopped the member";
-  spec.wait_reason = Reason::NodeInMaintenance;
+  // A stopped member is released if the cluster needs a bootstrap. It may have the newest data.
+  const bool stays_stopped =
+      maintenance == Maintenance::Stopped && is_gate_open(state, fact::kBootstrapGate);
+  if (!stays_stopped && !leaving) return;
+  keep_member_stopped(Reason::NodeInMaintenance, "an operation has stopped the member", spec);
   spec.down = leaving;
   spec.leave = leaving;
 }
@@ -312,6 +333,7 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
   spec.consul.bootstrap_expect = static_cast<std::uint32_t>(count_servers(input.fleet.nodes));
   add_consul_credentials(input.state.facts, environment.keyring, config.security.consul_acls,
                          spec.consul);
+  // From the ledger: an edit of skep.yaml must reach the members one at a time, in a rollout.
   protocol::set_server_settings(
       spec.galera, input.state.find(fact::kServerSettings).value_or(desired_settings(input)));
   spec.galera.cluster_name = galera_cluster_name(input);
@@ -382,12 +404,10 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   add_maintenance(input.state, spec);
   add_account_task(input.config, node, spec);
   add_checksum_task(input.state, spec);
+  // A recovery compares final positions, and those can be read only from stopped members.
   if (is_fenced(input, node)) {
-    spec.target_stage = Stage::Serving;
-    spec.galera.run = false;
-    spec.galera.stopped = true;
-    spec.wait_message = "waiting for all members to stop for position recovery";
-    spec.wait_reason = Reason::StoppingForRecovery;
+    keep_member_stopped(Reason::StoppingForRecovery,
+                        "waiting for all members to stop for position recovery", spec);
   }
   return spec;
 }
@@ -398,12 +418,15 @@ NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common,
   add_node_settings(input, node, spec);
   const StopOrder order = stop_order(input, started);
   add_galera_spec(input, node, Stage::Serving, spec);
+  // A bootstrap that `skep down` has interrupted must not start a member now.
   spec.galera.bootstrap_mode = BootstrapMode::None;
   spec.galera.bootstrap_node = {};
   spec.galera.fresh = false;
   const bool running = node.health && node.health->galera.container_running;
   const bool its_turn = order.stopping != nullptr && order.stopping->name == node.name;
   const bool stop_sent = node.spec.sent && node.spec.sent->galera.stopped;
+  // Only a running member that awaits its turn may run. A stop is never taken back, and a member
+  // that is down stays down, because it could otherwise rejoin behind the others' stops.
   spec.galera.stopped = order.step == StopStep::Teardown || its_turn || stop_sent || !running;
   spec.galera.run = !spec.galera.stopped;
   spec.down = order.step == StopStep::Teardown || (node.spec.sent && node.spec.sent->down);

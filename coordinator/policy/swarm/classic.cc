@@ -1,3 +1,10 @@
+// The decisions for a classic swarm, which keeps all of its shared state in Consul.
+//
+// Nothing is initialized or joined, and the managers are no Raft group: Consul's quorum is the only
+// one to preserve. What remains is to name the swarm, to notice that Consul has lost its state, and
+// to give each Docker engine a token for it. An engine's token must stay valid until that engine
+// has restarted with a new one.
+
 #include "coordinator/policy/swarm/classic.h"
 
 #include <algorithm>
@@ -32,6 +39,7 @@ std::uint64_t engine_key_version(const ClusterState& state, const NodeId& node) 
 protocol::StoreSpec build_store_spec(const PolicyInput& input, const Keyring& keyring) {
   if (!input.config.security.consul_acls) return {.enabled = true};
   const CredentialState keys = credential_state(input.state.facts, Credential::NodeKeys);
+  // A node that a rotation has yet to restart still uses its old token.
   std::uint64_t oldest_in_use = keys.version;
   for (const NodeState& node : input.fleet.nodes)
     oldest_in_use = std::min(oldest_in_use, engine_key_version(input.state, node.name));

@@ -50,8 +50,10 @@ bool is_manager_starting(const NodeState& node) {
   if (!node.spec.sent->manager.enabled || image == nullptr || manager == nullptr) return false;
   if (image->report.state == protocol::ReconcilerState::Working) return true;
   if (image->report.reason == Reason::AwaitingImage) return !node.delivery.error;
-  return image->report.reason == Reason::None && manager->report.reason == Reason::None &&
-         node.health->manager.role <= protocol::ManagerRole::Down;
+  const bool has_problem =
+      image->report.reason != Reason::None || manager->report.reason != Reason::None;
+  const bool has_started = node.health->manager.role > protocol::ManagerRole::Down;
+  return !has_problem && !has_started;
 }
 
 }  // namespace skep::coordinator

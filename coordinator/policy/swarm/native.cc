@@ -1,3 +1,13 @@
+// Decides which node creates a swarm in swarm mode, and how the others join it.
+//
+// Each `docker swarm init` creates a separate swarm, and two swarms share no overlay network. The
+// invariant is therefore that one node initializes the swarm in each incarnation (the time from one
+// start of the cluster to the next). An intent in the ledger names that node before its spec does,
+// so a restarted coordinator cannot choose a second one. All others wait for the swarm's ID.
+//
+// The managers are a Raft group, and the workers have no vote. The token with which a node joins
+// decides which of the two it becomes.
+
 #include "coordinator/policy/swarm/native.h"
 
 #include <algorithm>
@@ -36,7 +46,8 @@ Secret join_token(const Fleet& fleet, bool manager) {
 
 void add_join_details(const PolicyInput& input, const NodeState& node, protocol::NodeSpec& spec) {
   protocol::SwarmSpec& swarm = spec.swarm;
-  if (node.swarm_findings().cluster_id == swarm.cluster) return;
+  const bool has_joined = node.swarm_findings().cluster_id == swarm.cluster;
+  if (has_joined) return;
   // A node that has served needs a token only if it has left, not whenever its Docker is down.
   if (is_member(input.state, node.name) && !node.swarm_findings().inactive) return;
   const bool manager = std::ranges::any_of(spec.peers, [&](const protocol::Peer& peer) {
@@ -93,6 +104,8 @@ Gate NativeSwarmPolicy::gate(const PolicyInput& input, const NodeState& node) co
 }
 
 bool NativeSwarmPolicy::is_lost(const PolicyInput& input) const {
+  // Every manager has a copy of the swarm's state, so each must say that it has left. One that is
+  // silent, or whose Docker is down, may bring the swarm back.
   const auto has_left = [](const NodeState& node) { return node.swarm_findings().inactive; };
   return is_created(input.state) &&
          all_servers_report(input.fleet, protocol::reconciler::kSwarm, has_left);

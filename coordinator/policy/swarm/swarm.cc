@@ -33,6 +33,8 @@ bool has_voting_managers(const ClusterState& state) {
 }
 
 bool is_swarm_gone(const PolicyInput& input) {
+  // A swarm that is gone starts a new incarnation, which closes every gate and bootstraps Galera
+  // again (plan.cc). That must not happen beside a member that may still be serving.
   const auto runs_member = [](const NodeState& node) {
     return node.health && node.health->galera.container_running;
   };
