@@ -1,6 +1,9 @@
 // The steps that bring a new machine into the cluster. The usual gates and specs do the work, and
 // these steps follow it. A machine that does not come up blocks the operation, so that the operator
 // can choose between repairing it and aborting.
+//
+// When a machine replaces an active member, Join is what allows the old one to retire. It therefore
+// ends only when the new member could take the old one's place.
 
 #include <algorithm>
 
@@ -14,7 +17,6 @@
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/bringup/gate_join.h"
 #include "coordinator/policy/maintenance/permit.h"
-#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/spec/spec_builder.h"
 
 namespace skep::coordinator::operations {
@@ -28,10 +30,9 @@ std::optional<Error> check_volume_not_full(const StepInput& input, const NodeSta
   if (!node.health || is_member(input.state, node.name)) return std::nullopt;
   const auto percent = node.health->disk_percent.find("mysql");
   const auto volume = node.health->volumes.find("mysql");
-  if (percent == node.health->disk_percent.end() || percent->second < kFullVolumePercent ||
-      volume == node.health->volumes.end()) {
-    return std::nullopt;
-  }
+  const bool is_full =
+      percent != node.health->disk_percent.end() && percent->second >= kFullVolumePercent;
+  if (!is_full || volume == node.health->volumes.end()) return std::nullopt;
   return refusal(Reason::DiskTooSmall,
                  node.name.value + ": the disk is too small: its mysql volume of " +
                      format_bytes(volume->second.size) + " filled up while copying the data",
@@ -54,8 +55,7 @@ std::optional<Error> find_arrival_obstacle(const StepInput& input, const NodeSta
 Outcome await_new_machine(const StepInput& input, std::string activity) {
   const MachineEffect effect{MachineEffect::Kind::Provision, input.name};
   if (auto running = require_running_cluster(input); !running) {
-    if (!input.request.brings_up() && open_recovery(input.state) == nullptr)
-      return Blocked{std::move(running).error()};
+    if (!is_cluster_starting(input)) return Blocked{std::move(running).error()};
     return Perform{effect, "waiting for the cluster to be bootstrapped"};
   }
   auto obstacle = find_arrival_obstacle(input, *input.node);
@@ -101,8 +101,11 @@ Outcome prepare_machine(const StepInput& input) {
 Outcome join_cluster(const StepInput& input) {
   if (input.node == nullptr) return Failed{unknown_node_error(input.name)};
   const NodeState& node = *input.node;
-  if (is_member(input.state, input.name) && is_known_serving(input, node) &&
-      verified_stage(node, true) == protocol::Stage::Serving) {
+  // The ledger counts it as a member, a fresh sample shows it Synced and up to date, and all of its
+  // reconcilers have confirmed their part in this run.
+  const bool has_arrived = is_member(input.state, input.name) && is_known_serving(input, node) &&
+                           verified_stage(node, true) == protocol::Stage::Serving;
+  if (has_arrived) {
     return Done{{record_copy_rate(input)}};
   }
   const std::string& uuid = input.state.get(fact::kStateUuid);

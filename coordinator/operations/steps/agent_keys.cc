@@ -34,7 +34,8 @@ std::optional<Outcome> await_enrolled_agents(const StepInput& input) {
     const bool due = input.state.has(fact::kEnrollmentDue.of(node.name));
     const bool online =
         node.phase == Phase::Online && node.history.samples > 0 && !node.provisioning.calls.busy;
-    if (online && !due && !is_paused(input.state, node.name)) continue;
+    const bool is_ready = online && !due && !is_paused(input.state, node.name);
+    if (is_ready) continue;
     if (due && keeps_failing(node.provisioning.calls, input.now.tick)) {
       outcome = Blocked{
           ssh_needed_error(node.name, {Code::Unavailable, node.provisioning.calls.message})};
@@ -56,9 +57,11 @@ Outcome check_ssh(const StepInput& input) {
   const MachineEffect effect{MachineEffect::Kind::CheckSsh};
   for (const NodeState& node : input.fleet.nodes) {
     const auto& [calls, result] = node.ssh_access;
-    if (!has_agent(input.state, node.name) || (result && result->has_value())) continue;
-    if (result && (result->error().code == Code::Refused || keeps_failing(calls, input.now.tick)))
-      return Blocked{ssh_needed_error(node.name, result->error()), effect};
+    const bool has_logged_in = result && result->has_value();
+    if (!has_agent(input.state, node.name) || has_logged_in) continue;
+    const bool needs_operator =
+        result && (result->error().code == Code::Refused || keeps_failing(calls, input.now.tick));
+    if (needs_operator) return Blocked{ssh_needed_error(node.name, result->error()), effect};
     return Perform{effect, "logging in to " + node.name.value};
   }
   return Done{};
@@ -67,6 +70,7 @@ Outcome check_ssh(const StepInput& input) {
 /// Retires all old keys in one transaction, then waits until the agents have connected again.
 Outcome replace_agent_keys(const StepInput& input) {
   if (auto outcome = await_enrolled_agents(input)) return std::move(*outcome);
+  // The transaction below also marks the step as running, so the keys are replaced only once.
   if (input.operation.steps[input.operation.current].state == StepState::Running) return Done{};
   const CredentialState old = credential_state(input.state.facts, Credential::CoordinatorKey);
   FactUpdates facts{set_credential_state(Credential::CoordinatorKey, {.version = old.version + 1})};

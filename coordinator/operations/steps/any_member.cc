@@ -1,3 +1,11 @@
+// Decides when another member takes over a step's task.
+//
+// Some tasks must finish even if their node dies: the last phases of a repair, for example, keep a
+// table's writes blocked. But a silent node may only be frozen, and no timeout can prove otherwise.
+// The rules here therefore only avoid needless work. A takeover is safe because the tasks tolerate
+// it. Where necessary, the new one uses its higher ID to shut the old one out in the database
+// (agent/tasks/fence.h).
+
 #include "coordinator/operations/steps/any_member.h"
 
 #include <algorithm>
@@ -56,11 +64,16 @@ std::optional<protocol::TaskState> state_of_task(const StepInput& input) {
   return reported ? health->task->state : protocol::TaskState::Running;
 }
 
+/// Returns whether the step should stop counting on its node.
 bool is_step_node_lost(const StepInput& input) {
   if (input.node == nullptr) return true;
   if (can_run_task(input, *input.node)) return false;
   const auto state = state_of_task(input);
-  if (state != protocol::TaskState::Running) return state != protocol::TaskState::Succeeded;
+  // The result stays valid, whatever has happened to the node since.
+  if (state == protocol::TaskState::Succeeded) return false;
+  // Without work in progress, moving the step costs nothing.
+  if (state != protocol::TaskState::Running) return true;
+  // Another member would have to start over, so a brief lapse is not enough.
   return is_paused(input.state, input.name) || has_long_been_silent(input, *input.node) ||
          has_member_dropped_out(input, *input.node);
 }
@@ -87,6 +100,8 @@ Outcome run_on_any_member(const StepInput& input, protocol::TaskSpec task, Reaso
   Outcome outcome = run_task(input, std::move(task));
   auto* failed = std::get_if<Failed>(&outcome);
   if (failed == nullptr || failed->error.reason == fatal) return outcome;
+  // Wait to see whether the member has crashed, which moves the step at once. If not, show the
+  // error to the operator, and then try again with a new task.
   if (input.elapsed <= kCrashNoticeTime) return Wait{failed->error.message};
   if (input.elapsed <= kTaskRetryDelay) return Blocked{std::move(failed->error)};
   const NodeState* next = find_next_member(input);

@@ -1,4 +1,15 @@
 // The steps of `skep rotate`. Each records new versions or phases, and waits for the nodes.
+//
+// Nodes cannot all switch to a new credential at the same instant, so it goes through phases:
+//
+//   Phase        Nodes use   Nodes accept
+//   Distribute   old         old and new
+//   Activate     new         old and new
+//   Retire       new         new
+//
+// Invariant: every node accepts what every other node uses. That holds between adjacent phases, so
+// a phase is recorded only when all nodes have confirmed the one before it. No node is skipped, not
+// even an offline one: two phases behind, it could no longer talk to the others.
 
 #include <algorithm>
 #include <utility>
@@ -10,16 +21,11 @@
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/maintenance/pause.h"
-#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/security/certificates.h"
 #include "coordinator/policy/security/rotation.h"
 
 namespace skep::coordinator::operations {
 namespace {
-
-bool has_step_begun(const StepInput& input) {
-  return input.operation.steps[input.operation.current].state != StepState::Pending;
-}
 
 std::vector<Credential> rotated_credentials(const StepInput& input) {
   return phased_credentials(std::get<RotateParams>(input.operation.params).scope);
@@ -30,17 +36,17 @@ std::optional<Error> find_rotation_stall(const StepInput& input, const NodeState
                                          const Error& unapplied) {
   auto stall = find_stall(input, node);
   if (stall && stall->reason != Reason::NoProgress) return stall;
+  // A node that stays ready never stalls by the general rule, even if it ignores its credentials.
+  const Duration waited = std::min(input.elapsed, input.now.tick - node.spec.generation_sent_at);
   const bool idle =
-      node.phase == Phase::Online && blocking_reconciler(node) == nullptr &&
-      std::min(input.elapsed, input.now.tick - node.spec.generation_sent_at) > kStallTimeout;
+      node.phase == Phase::Online && blocking_reconciler(node) == nullptr && waited > kStallTimeout;
   return stall || idle ? std::optional(unapplied) : std::nullopt;
 }
 
 /// Waits until the running services of all nodes have the credentials that the ledger selects.
 Outcome await_credentials(const StepInput& input) {
   if (auto running = require_running_cluster(input); !running) {
-    if (!input.request.brings_up() && open_recovery(input.state) == nullptr)
-      return Blocked{std::move(running).error()};
+    if (!is_cluster_starting(input)) return Blocked{std::move(running).error()};
     return Wait{"waiting for the cluster to be bootstrapped"};
   }
   const auto lagging = find_lagging_node(input);
@@ -60,7 +66,8 @@ void hold_engine_identities(const StepInput& input, FactUpdates& facts) {
 }
 
 /// A settled credential gets a new version. One that an aborted rotation has left unsettled keeps
-/// its version, and never goes back to an earlier phase.
+/// its version, and never goes back to an earlier phase: some nodes may already have stopped
+/// accepting the old version.
 Outcome enter_phase(const StepInput& input, RotationPhase phase) {
   if (has_step_begun(input)) return await_credentials(input);
   FactUpdates facts;
@@ -107,8 +114,8 @@ Outcome rotate_swarm(const StepInput& input) {
 Outcome restart_docker(const StepInput& input) {
   if (input.node == nullptr) return Done{};
   const NodeState& node = *input.node;
-  if (input.state.get(fact::kMaintenance.of(input.name)) != Maintenance::Stopped)
-    return Release{"the machine was replaced"};
+  // Replacing a machine deletes its facts. The new one has the same name, but was never stopped.
+  if (maintenance_of(input) != Maintenance::Stopped) return Release{"the machine was replaced"};
   if (is_paused(input.state, input.name)) return Release{"the node was paused"};
   if (node.phase != Phase::Online) return Release{describe_node(node)};
   if (!has_step_begun(input))
@@ -116,18 +123,22 @@ Outcome restart_docker(const StepInput& input) {
 
   auto unapplied = find_unapplied_spec(node, protocol::reconciler::kCertificates);
   if (!unapplied) unapplied = find_unapplied_spec(node, protocol::reconciler::kEngine);
+  // A node can also be ready for a spec that still has the old identity.
   if (!unapplied && was_sent_new_engine_identity(input, node)) return Done{};
   auto stall = unapplied ? find_rotation_stall(input, node, *unapplied) : find_stall(input, node);
   if (stall) return Failed{std::move(*stall)};
   return Wait{unapplied ? unapplied->message : ""};
 }
 
-/// Until this step, `skep status` reports the rotation as unfinished.
+/// Until this step, `skep status` reports the rotation as unfinished. So it must stay if a node has
+/// missed its restart, because only that makes Galera forget the old CA.
 Outcome settle_credentials(const StepInput& input) {
   const RotationScope scope = std::get<RotateParams>(input.operation.params).scope;
   for (const NodeState& node : input.fleet.nodes) {
     if (!needs_rolling_restart(scope) || !has_agent(input.state, node.name)) continue;
-    if (std::ranges::count(input.operation.steps, node.name, &Step::node) > 0) continue;
+    const bool was_restarted =
+        std::ranges::count(input.operation.steps, node.name, &Step::node) > 0;
+    if (was_restarted) continue;
     return Failed{{Code::Unavailable,
                    node.name.value + " was added during the rotation and has missed the restart",
                    Reason::RolloutIncomplete,

@@ -1,4 +1,10 @@
-// The steps that replace the data of a stopped member.
+// The steps that replace the data of a stopped member: in a resync, and in a restore that needs the
+// space. The member gives up its data, and then Galera gives it a full copy (SST) from a *donor*.
+//
+// Invariant: a member gives up its data only while another one, the *keeper*, is serving and has
+// reached the seqno at which the member stopped. Otherwise the member's last transactions could be
+// on no other disk. In a resync the keeper must be the chosen donor, because the operator wants
+// that member's rows, which may differ from everyone else's.
 
 #include "common/explanation.h"
 #include "common/reasons/galera.h"
@@ -18,7 +24,8 @@ constexpr Duration kDonorReadyTimeout{30'000};
 /// For this long, the agent may still be backing off from failures before the resync.
 constexpr Duration kEarlierBackoffTime{45'000};
 
-/// Returns whether the donor is serving and has every transaction of the stopped member.
+/// Returns whether the donor is serving and has every transaction of the stopped member. If that
+/// member has no usable position on its disk, there is nothing to compare.
 bool is_ready_to_donate(const StepInput& input, const NodeState& donor) {
   const auto& stopped_at = input.node->galera_findings().position;
   return is_known_serving(input, donor) &&
@@ -38,6 +45,7 @@ Error repeated_copy_error(const StepInput& input, const NodeId& donor) {
                    "skep resync " + input.name.value + " --from DONOR  # try another donor"}}};
 }
 
+/// The choice of the donor ends with the operation, and the member still needs data.
 Failed fail_copy(Error error) {
   error.explanation.fix.emplace_back(
       "skep verify --data  # the member now copies its data from any donor");
@@ -55,27 +63,37 @@ const NodeState* find_keeper(const StepInput& input) {
   return nullptr;
 }
 
-/// Checks the donor and the space again, and then runs the task that takes the data away.
+/// Returns nullopt if there is a keeper, and space for its data. The plan's checks are not enough,
+/// because the drain and the stop can take minutes.
+std::optional<Outcome> await_keeper(const StepInput& input, protocol::TaskKind task) {
+  const NodeState* keeper = find_keeper(input);
+  if (keeper == nullptr) {
+    const auto* resync = std::get_if<ResyncParams>(&input.operation.params);
+    const std::string donor = resync != nullptr ? resync->donor.value : "another member";
+    if (input.elapsed <= kDonorReadyTimeout) return Wait{"waiting for " + donor};
+    return Failed{refusal(Reason::NoResyncDonor,
+                          donor + " is not ready to donate. The data was not changed",
+                          {.fix = {resync != nullptr ? "skep why " + donor : "skep status"}})};
+  }
+  // A stopped member does not report its size, so only the plan could check a deletion.
+  if (task == protocol::TaskKind::SetDataAside) {
+    if (auto fits = check_resync_space(*input.node, *keeper, false); !fits)
+      return Failed{std::move(fits).error()};
+  }
+  return std::nullopt;
+}
+
+/// Checks the keeper and the space, and then runs the task that takes the data away.
 Outcome give_up_data(const StepInput& input, protocol::TaskKind task, Duration timeout) {
   if (input.node == nullptr) return Done{};
-  if (input.state.get(fact::kMaintenance.of(input.name)) != Maintenance::Stopped)
-    return Release{"the machine was replaced"};
-  const auto* resync = std::get_if<ResyncParams>(&input.operation.params);
-  if (!input.state.has(fact::kTask.of(input.name))) {
-    const std::string donor = resync != nullptr ? resync->donor.value : "another member";
-    const NodeState* keeper = find_keeper(input);
-    if (keeper == nullptr) {
-      if (input.elapsed <= kDonorReadyTimeout) return Wait{"waiting for " + donor};
-      return Failed{refusal(Reason::NoResyncDonor,
-                            donor + " is not ready to donate. The data was not changed",
-                            {.fix = {resync != nullptr ? "skep why " + donor : "skep status"}})};
-    }
-    // A stopped member does not report its size, so only the plan could check a deletion.
-    if (task == protocol::TaskKind::SetDataAside) {
-      if (auto fits = check_resync_space(*input.node, *keeper, false); !fits)
-        return Failed{std::move(fits).error()};
-    }
+  // Replacing a machine deletes its facts. The new one has the same name, but was never stopped.
+  if (maintenance_of(input) != Maintenance::Stopped) return Release{"the machine was replaced"};
+  // Once the task is assigned, the data may be gone already.
+  if (!is_task_assigned(input)) {
+    if (auto unready = await_keeper(input, task)) return *std::move(unready);
   }
+  // The member is tied to its donor only in this epoch, that is, until the next bootstrap. After an
+  // outage the donor may have to join after this member, and each would wait for the other.
   const Epoch epoch = input.state.get(fact::kEpoch);
   if (input.state.get(fact::kResyncEpoch) != epoch)
     return Record{{Put{{{fact::kResyncEpoch, epoch}}}}};
@@ -96,7 +114,9 @@ Outcome discard_data(const StepInput& input) {
 
 /// Starts the member, whose spec allows only the chosen donor, and waits until it is serving.
 Outcome copy_data(const StepInput& input) {
-  if (input.state.get(fact::kResyncEpoch) != input.state.get(fact::kEpoch))
+  // After a new bootstrap any member may donate, so success would not show whose rows it has.
+  const bool was_interrupted = input.state.get(fact::kResyncEpoch) != input.state.get(fact::kEpoch);
+  if (was_interrupted)
     return fail_copy(refusal(Reason::NoResyncDonor, "an outage interrupted the copy"));
   const NodeId& donor = std::get<ResyncParams>(input.operation.params).donor;
   const bool looping = input.node != nullptr && crash_loop_report(*input.node) != nullptr;

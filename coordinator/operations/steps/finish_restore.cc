@@ -1,5 +1,13 @@
-// The steps of a restore after its switch. The usual policies bootstrap the copy and let the other
+// The steps of a restore after its switch, the transaction that made the restored copy the
+// cluster's data (prepare_restore.cc). The usual policies bootstrap the copy and let the other
 // members join, so these steps mostly watch. They never fail, as there is nothing to go back to.
+//
+// Each node sets its old data aside when it learns of the restore. With --discard-old-data there is
+// no space for both, so DiscardReplaced deletes the old data. It is the only step here that can
+// lose anything, and keeps two invariants:
+// - The old data goes one node at a time, and only while the nodes that have lost theirs serve the
+//   restored data. If the copy turns out to be unusable, the remaining nodes still have the old.
+// - Old data stays if it may have transactions that the backup repository lacks.
 
 #include <algorithm>
 
@@ -26,13 +34,16 @@ constexpr Duration kOldReportsTime{90'000};
 constexpr Duration kReapplyAccountsTimeout{300'000};
 constexpr int kMaxRestoredBootstraps = 3;
 
+/// A failed bootstrap is tried again in a new epoch, so a copy that cannot start would keep the
+/// step waiting forever.
 std::optional<Error> find_repeated_bootstrap_failure(const ClusterState& state) {
   int failures = 0;
   for (const Intent& intent : state.intents) {
-    const bool failed = intent.kind() == IntentKind::Bootstrap &&
-                        intent.state == IntentState::Failed &&
-                        intent_epoch(intent) >= state.get(fact::kRestoreEpoch);
-    if (!failed || ++failures < kMaxRestoredBootstraps) continue;
+    const bool failed_since_restore = intent.kind() == IntentKind::Bootstrap &&
+                                      intent.state == IntentState::Failed &&
+                                      intent_epoch(intent) >= state.get(fact::kRestoreEpoch);
+    if (!failed_since_restore) continue;
+    if (++failures < kMaxRestoredBootstraps) continue;
     return Error{Code::Unavailable,
                  "the restored copy does not start: " + intent.outcome.message,
                  Reason::BootstrapFailed,
@@ -63,7 +74,28 @@ bool has_unarchived_data(const StepInput& input) {
          (flush.state == StepState::Failed && flush.node == input.name);
 }
 
-/// Such a node joins once the operator has deleted its old data.
+/// Waits for `node`, or blocks once it has stalled. Its early reports are ignored: they may be
+/// about the old data, or about a lack of space that has just ended.
+Outcome await_restored_node(const StepInput& input, const NodeState& node, std::string activity) {
+  auto stall = input.elapsed > kOldReportsTime ? find_stall(input, node) : std::nullopt;
+  if (stall) return Blocked{*std::move(stall)};
+  return Wait{std::move(activity)};
+}
+
+/// Returns a node that has deleted its old data in an earlier step and is not serving, or null.
+const NodeState* find_emptied_node_not_serving(const StepInput& input) {
+  for (const Step& earlier : std::span(input.operation.steps).first(input.operation.current)) {
+    const bool has_no_old_data =
+        earlier.state == StepState::Done &&
+        (earlier.kind == StepKind::DiscardData || earlier.kind == StepKind::DiscardReplaced);
+    const NodeState* node = input.fleet.find(earlier.node);
+    if (has_no_old_data && node != nullptr && !is_known_serving(input, *node)) return node;
+  }
+  return nullptr;
+}
+
+/// Returns whether the node cannot join because DiscardReplaced has spared its old data. It joins
+/// once the operator has deleted that.
 bool lacks_space_beside_kept_data(const StepInput& input, const NodeState& node) {
   const auto keeps_data = [&](const Step& step) {
     return step.kind == StepKind::DiscardReplaced && step.node == node.name &&
@@ -78,7 +110,10 @@ bool lacks_space_beside_kept_data(const StepInput& input, const NodeState& node)
 /// Waits until the cluster has been bootstrapped from the copy.
 Outcome start_restored(const StepInput& input) {
   if (auto stopped = await_restart_after_down(input)) return *std::move(stopped);
-  if (input.state.get(fact::kStateUuid) != input.state.get(fact::kStagedPosition).uuid)
+  // The switch has pinned the copy's UUID, and only giving up the data unpins it.
+  const bool was_wiped =
+      input.state.get(fact::kStateUuid) != input.state.get(fact::kStagedPosition).uuid;
+  if (was_wiped)
     return block_without_copy(refusal(Reason::StagedCopyLost, "the restored data has been wiped"));
   if (require_running_cluster(input)) return Done{};
   if (input.elapsed > kOldReportsTime) {
@@ -119,23 +154,16 @@ Outcome discard_replaced(const StepInput& input) {
   if (input.node->phase != Phase::Online && input.elapsed > kOldReportsTime)
     return Done{.state = StepState::Skipped, .cause = "the node is unreachable"};
   const Epoch epoch = input.state.get(fact::kRestoreEpoch);
-  if (!input.state.has(fact::kTask.of(input.name))) {
-    for (const Step& earlier : std::span(input.operation.steps).first(input.operation.current)) {
-      const bool has_no_old_data =
-          earlier.state == StepState::Done &&
-          (earlier.kind == StepKind::DiscardData || earlier.kind == StepKind::DiscardReplaced);
-      const NodeState* node = input.fleet.find(earlier.node);
-      if (!has_no_old_data || node == nullptr || is_known_serving(input, *node)) continue;
-      // A node that has just got its space still reports that it has none.
-      auto stall = input.elapsed > kOldReportsTime ? find_stall(input, *node) : std::nullopt;
-      if (stall) return Blocked{*std::move(stall)};
-      return Wait{"waiting for " + node->name.value + " to serve the restored data"};
+  if (!is_task_assigned(input)) {
+    if (const NodeState* emptied = find_emptied_node_not_serving(input)) {
+      return await_restored_node(
+          input, *emptied, "waiting for " + emptied->name.value + " to serve the restored data");
     }
-    if (input.node->position_findings().epoch < epoch) {
-      auto stall = input.elapsed > kOldReportsTime ? find_stall(input, *input.node) : std::nullopt;
-      if (stall) return Blocked{*std::move(stall)};
-      return Wait{"setting the old data aside"};
-    }
+    // The task deletes the directory to which the agent moves the old data, so that must come
+    // first.
+    const bool has_set_data_aside = input.node->position_findings().epoch >= epoch;
+    if (!has_set_data_aside)
+      return await_restored_node(input, *input.node, "setting the old data aside");
     if (has_unarchived_data(input))
       return Done{.state = StepState::Skipped, .cause = "its last transactions are not archived"};
   }
@@ -154,19 +182,23 @@ Outcome join_restored(const StepInput& input) {
   std::vector<Error> stalls;
   bool progressing = false;
   for (const NodeState& node : input.fleet.nodes) {
+    // Leaving a node behind is safe. Its data has the old UUID, and it has the old Galera cluster
+    // name, so it can neither win a recovery nor join by itself.
     const bool absent = node.phase != Phase::Online && predates_restore(input.state, node.name);
     if (absent || is_detached(input.state, node.name) || is_known_serving(input, node)) continue;
     if (lacks_space_beside_kept_data(input, node)) continue;
     waiting.push_back(node.name);
     if (auto stall = find_stall(input, node)) {
       stalls.push_back(*std::move(stall));
-    } else if (gate_join(input, node).reason != Reason::TooManyJoiners) {
-      progressing = true;
+      continue;
     }
+    // A node that waits for its turn may be queued behind a stalled one, so that is no progress.
+    const bool is_queued = gate_join(input, node).reason == Reason::TooManyJoiners;
+    if (!is_queued) progressing = true;
   }
   if (waiting.empty()) return Done{};
-  if (!progressing && !stalls.empty() && input.elapsed > kOldReportsTime)
-    return Blocked{std::move(stalls.front())};
+  const bool is_stuck = !progressing && !stalls.empty() && input.elapsed > kOldReportsTime;
+  if (is_stuck) return Blocked{std::move(stalls.front())};
   return Wait{"waiting for " + join_names(waiting)};
 }
 

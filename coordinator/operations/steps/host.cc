@@ -26,9 +26,11 @@ Outcome reboot_machine(const StepInput& input) {
 Outcome grant_disk(const StepInput& input) {
   const auto& params = std::get<GiveDiskParams>(input.operation.params);
   DiskGrantIntent grant{params.disk};
-  if (input.node != nullptr && input.node->machine &&
-      !input.state.has(fact::kAgentKey.of(input.name)))
-    grant.machine_id = input.node->machine->id;
+  // The grant must not carry over to a later machine of this name, whose disk nobody has approved.
+  // Until the machine is enrolled, only its ID tells the two apart (see end_disk_grant()).
+  const bool is_awaiting_enrollment = input.node != nullptr && input.node->machine &&
+                                      !input.state.has(fact::kAgentKey.of(input.name));
+  if (is_awaiting_enrollment) grant.machine_id = input.node->machine->id;
   return Done{disk_grant_entries(input.state, input.name, grant, input.now.utc)};
 }
 

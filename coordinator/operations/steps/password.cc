@@ -27,8 +27,9 @@ Outcome set_password(const StepInput& input) {
   // The task may be from an earlier run, so it confirms nothing but this user's generated password.
   const AccountsConfig& accounts = input.config.accounts;
   const auto id = accounts.password_ids.find(params.user);
-  if (id == accounts.password_ids.end() || accounts.password_sources.contains(params.user))
-    return Done{};
+  const bool has_generated_password =
+      id != accounts.password_ids.end() && !accounts.password_sources.contains(params.user);
+  if (!has_generated_password) return Done{};
   return Done{{Put{{{fact::kAppliedPassword.of(params.user), id->second}}}}};
 }
 

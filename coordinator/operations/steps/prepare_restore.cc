@@ -1,5 +1,13 @@
-// The steps of a restore up to its switch. They fail rather than block, because a restore that
-// continued by itself at some later time would discard the writes made until then.
+// The steps of a restore up to its switch. finish_restore.cc has those after it.
+//
+// One node *stages* the backup: it builds a copy beside the present data, with a new state UUID.
+// The cluster keeps serving meanwhile. The *switch* is one transaction that pins this UUID and
+// starts an outage recovery, which can then only bootstrap from the copy
+// (policy/recovery/restore.h).
+//
+// Invariant: the cluster keeps its present data until the switch, and switches only to a complete
+// copy that it can start from. These steps fail rather than block, because a restore that continued
+// by itself at some later time would discard the writes made until then.
 
 #include <algorithm>
 
@@ -42,14 +50,16 @@ std::optional<Outcome> await_restorable(const StepInput& input) {
     if (input.elapsed <= kRestoreObstacleTimeout) return Wait{obstacle->message};
     return fail_unchanged(*std::move(obstacle));
   }
-  if (input.node->phase == Phase::Online && input.node->is_ready(protocol::reconciler::kRestore))
-    return std::nullopt;
+  const bool can_hold_copy =
+      input.node->phase == Phase::Online && input.node->is_ready(protocol::reconciler::kRestore);
+  if (can_hold_copy) return std::nullopt;
   auto stall = find_stall(input, *input.node);
   if (stall && input.elapsed > kRestoreObstacleTimeout) return fail_unchanged(*std::move(stall));
   return Wait{describe_node(*input.node)};
 }
 
-/// The stage job has checked its own volume.
+/// Each other data node gets the copy by SST after the switch, when it is too late to find out that
+/// it does not fit. The stage job has checked its own volume.
 Result<void> check_joiner_space(const StepInput& input, Bytes copy) {
   for (const NodeState& node : input.fleet.nodes) {
     if (&node == input.node || node.arbitrator || node.phase != Phase::Online) continue;
@@ -70,7 +80,9 @@ Failed fail_staging(const StepInput& input, Error error) {
   return fail_unchanged(std::move(error));
 }
 
-/// Runs a task that only matters on a working member, and whose failure does not stop a restore.
+/// Runs a task that only matters on a working member. Its failure does not stop the restore,
+/// because a broken cluster is the one that needs a restore most. The step's state records what
+/// happened, and DiscardReplaced reads it.
 Outcome try_on_old_member(const StepInput& input, protocol::TaskSpec task, Duration timeout) {
   if (input.node == nullptr || !accepts_queries(*input.node, input.state.get(fact::kStateUuid)))
     return Done{.state = StepState::Skipped, .cause = "the member is not serving"};
@@ -80,6 +92,8 @@ Outcome try_on_old_member(const StepInput& input, protocol::TaskSpec task, Durat
   return outcome;
 }
 
+/// Returns whether a suspended operation must end with the switch. It was planned for data or
+/// settings that the restore replaces.
 bool concerns_old_data(const OperationParams& params) {
   return std::holds_alternative<UpgradeParams>(params) ||
          std::holds_alternative<ReconfigureParams>(params) ||
@@ -90,7 +104,8 @@ bool concerns_old_data(const OperationParams& params) {
 
 }  // namespace
 
-/// Also withdraws the task of a suspended operation, which would be taken for this one's.
+/// Checks that the cluster could start from a copy, before any time is spent on staging one. Also
+/// withdraws the task of a suspended operation, which would be taken for this one's.
 Outcome check_restore(const StepInput& input) {
   if (auto waiting = await_restorable(input)) return *std::move(waiting);
   Put put;
@@ -117,8 +132,11 @@ Outcome stage_restore(const StepInput& input) {
 
   const auto copy = input.node->health->task->job.value_or(protocol::BackupJobResult{});
   const auto position = copy.position.value_or(protocol::Position{});
-  if (!protocol::is_uuid(position.uuid) || !position.usable() ||
-      position.uuid == input.state.get(fact::kStateUuid)) {
+  // The UUID is what tells the copy from the old data. If it were the present one, the recovery
+  // would choose the highest seqno, which the old data has, and so undo the restore.
+  const bool starts_new_history = protocol::is_uuid(position.uuid) && position.usable() &&
+                                  position.uuid != input.state.get(fact::kStateUuid);
+  if (!starts_new_history) {
     return fail_unchanged(
         {Code::Corrupt, "the restored copy has no new state UUID", Reason::TaskFailed});
   }
@@ -129,6 +147,7 @@ Outcome stage_restore(const StepInput& input) {
 
 /// Closes all proxies, and lets the writer's clients finish so that their commits get archived.
 Outcome drain_cluster(const StepInput& input) {
+  // The empty record marks the step as running, and that is what drains all nodes.
   if (!is_draining_for_restore(input.state)) return Record{};
   return try_on_old_member(input, {.kind = protocol::TaskKind::Drain},
                            input.config.client.max_drain_time() + kLockoutStepTimeout);
@@ -141,11 +160,15 @@ Outcome flush_archive(const StepInput& input) {
   return try_on_old_member(input, std::move(task), kLockoutStepTimeout);
 }
 
-/// Repeats the checks, confirms that the copy is still there, and switches to it.
+/// Repeats the checks, confirms that the copy is still there, and switches to it. Staging can take
+/// hours. If the copy had been lost since, the switch would stop all members for a UUID that no
+/// node has.
 Outcome commit_restore(const StepInput& input) {
   if (auto waiting = await_restorable(input)) return *std::move(waiting);
   const protocol::Report& report = input.node->reconciler(protocol::reconciler::kRestore)->report;
-  if (report.findings.restore.staged_uuid != input.state.get(fact::kStagedPosition).uuid) {
+  const bool has_copy =
+      report.findings.restore.staged_uuid == input.state.get(fact::kStagedPosition).uuid;
+  if (!has_copy) {
     if (input.elapsed <= kFailureTimeout) return Wait{"looking for the restored copy"};
     return fail_unchanged({Code::Unavailable,
                            "the restored copy is no longer on " + input.name.value,

@@ -20,6 +20,7 @@ Duration time_since_progress(const StepInput& input) {
   Duration time = input.elapsed;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || &node == input.node) continue;
+    // Healthy samples are counted consecutively, so their number shows how long it has been well.
     const std::uint32_t samples = node.health ? node.health->good_samples : 0;
     if (samples > 0) time = std::min(time, samples * kHeartbeatInterval);
   }
@@ -27,12 +28,14 @@ Duration time_since_progress(const StepInput& input) {
 }
 
 Outcome await_safe_removal(const StepInput& input, Error risk) {
-  const bool stopped = input.state.has(fact::kDown) && !input.request.brings_up();
-  if (time_since_progress(input) <= kCatchUpTimeout ||
-      (!stopped && check_other_nodes(input).coming_up != nullptr)) {
-    return Wait{risk.message};
-  }
-  const Maintenance maintenance = input.state.get(fact::kMaintenance.of(input.name));
+  // A member that is behind catches up, and one that is joining brings a copy and a vote.
+  const bool may_pass = time_since_progress(input) <= kCatchUpTimeout ||
+                        (!stays_down(input) && check_other_nodes(input).coming_up != nullptr);
+  if (may_pass) return Wait{risk.message};
+
+  // A failure unwinds the operation, to return to the old machine. There is nothing to return to if
+  // that machine has begun to leave, or if its member was not even active and has a successor.
+  const Maintenance maintenance = maintenance_of(input);
   const bool taken_over =
       maintenance == Maintenance::None && input.fleet.find(successor_name(input.name)) != nullptr;
   if (taken_over || maintenance == Maintenance::Leaving) return Blocked{std::move(risk)};

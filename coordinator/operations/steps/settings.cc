@@ -1,4 +1,9 @@
 // The steps that roll out MariaDB's settings and roll them back.
+//
+// The ledger has the cluster's settings, and an override for each node that a rollout has reached.
+// Specs come from these, never from skep.yaml. Invariant: a running member keeps its settings until
+// its turn. A value that MariaDB cannot start with thus stops one member, instead of all of them.
+// CommitSettings makes the new settings the cluster's own once every node has them.
 
 #include "common/reasons/operations.h"
 #include "coordinator/model/nodes/report.h"
@@ -31,6 +36,11 @@ Direction direction_of(const Operation& operation) {
   return operation.failure ? Direction{params.to, params.from} : Direction{params.from, params.to};
 }
 
+/// Returns whether the node itself reports that its member is not running.
+bool reports_member_down(const NodeState& node) {
+  return node.phase == Phase::Online && node.health && !node.health->galera.container_running;
+}
+
 /// Returns the entry that gives the node its next settings, or nullopt if it has them.
 std::optional<Entry> switch_settings(const StepInput& input) {
   const protocol::ServerSettings& next = direction_of(input.operation).to;
@@ -44,13 +54,14 @@ std::optional<Entry> switch_settings(const StepInput& input) {
 const protocol::Report* find_failed_start(const StepInput& input) {
   const NodeState& node = *input.node;
   const ReconcilerStatus* galera = node.reconciler(protocol::reconciler::kGalera);
+  // A failure from before this spec was that of the previous settings.
   if (galera == nullptr || !node.spec.sent || !node.observed_for_current_spec(*galera))
     return nullptr;
   if (node.galera_findings().bootstrap_refused) return &galera->report;
-  const bool can_start =
-      node.spec.sent->galera.bootstrap_node == node.name ||
+  const bool bootstraps = node.spec.sent->galera.bootstrap_node == node.name;
+  const bool has_cluster_to_join =
       membership(input.fleet, input.state.get(fact::kStateUuid)).highest_seqno >= 0;
-  return can_start ? crash_loop_report(node) : nullptr;
+  return bootstraps || has_cluster_to_join ? crash_loop_report(node) : nullptr;
 }
 
 /// Gives validated settings to all members that cannot start with their present ones. Those have no
@@ -60,10 +71,9 @@ std::vector<Entry> switch_failing_members(const StepInput& input) {
   if (params == nullptr) return {};
   std::vector<Entry> entries;
   for (const NodeState& node : input.fleet.nodes) {
-    const bool down =
-        node.phase == Phase::Online && node.health && !node.health->galera.container_running;
-    if (down && (crash_loop_report(node) != nullptr || stuck_error(node, input.now.tick)))
-      entries.emplace_back(Put{{{fact::kNodeSettings.of(node.name), params->to}}});
+    const bool cannot_start = reports_member_down(node) && (crash_loop_report(node) != nullptr ||
+                                                            stuck_error(node, input.now.tick));
+    if (cannot_start) entries.emplace_back(Put{{{fact::kNodeSettings.of(node.name), params->to}}});
   }
   return entries;
 }
@@ -86,6 +96,8 @@ Outcome await_nodes(const StepInput& input) {
   return Done{};
 }
 
+/// Has the node pull the image and try the settings with its binary, while the member keeps
+/// running.
 Outcome validate_settings(const StepInput& input) {
   protocol::ServerSettings server = direction_of(input.operation).to;
   Outcome outcome =
@@ -95,6 +107,7 @@ Outcome validate_settings(const StepInput& input) {
     if (auto error = delivery_error(*input.node, input.now.tick))
       return Failed{std::move(*error).within(input.name.value)};
   }
+  // Failing members get the settings out of turn, but only once every validation has passed.
   const bool is_last =
       input.operation.steps[input.operation.current + 1].kind != StepKind::ValidateSettings;
   if (is_last && std::holds_alternative<Done>(outcome)) return Done{switch_failing_members(input)};
@@ -123,9 +136,7 @@ Outcome restore_online(const StepInput& input) {
   }
   Outcome outcome = apply_online(input);
   if (!std::holds_alternative<Failed>(outcome)) return outcome;
-  const NodeState& node = *input.node;
-  if (node.phase == Phase::Online && node.health && !node.health->galera.container_running)
-    return Done{};
+  if (reports_member_down(*input.node)) return Done{};
   return outcome;
 }
 
@@ -156,7 +167,9 @@ Outcome restore_settings(const StepInput& input) {
   return Done{{set_maintenance(input, Maintenance::None)}};
 }
 
-/// Makes the settings the cluster's own, which new nodes start with.
+/// Makes the settings the cluster's own, which new nodes start with. That would also give them to a
+/// node that has missed the rollout, out of turn and without a rollback, so such a node fails the
+/// step.
 Outcome commit_settings(const StepInput& input) {
   const protocol::ServerSettings& settings = direction_of(input.operation).to;
   for (const NodeState& node : input.fleet.nodes) {

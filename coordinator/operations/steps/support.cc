@@ -1,3 +1,9 @@
+// What the steps have in common: telling a slow node from a stalled one, and running a task.
+//
+// A step cannot simply have a deadline, because copying the data can take hours. It waits for as
+// long as a node makes progress. A node has *stalled* if more waiting is pointless without the
+// operator. The step then fails or blocks, but never takes a stall for success.
+
 #include "coordinator/operations/steps/support.h"
 
 #include <algorithm>
@@ -14,6 +20,7 @@
 #include "coordinator/policy/bringup/gate_join.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/spec/mixed_series.h"
 #include "coordinator/policy/spec/spec_builder.h"
 
@@ -35,9 +42,8 @@ bool is_being_started(const NodeState& node) {
 }
 
 std::optional<Error> find_unreachable(const NodeState& node, Tick now) {
-  if (node.phase == Phase::Online || is_being_started(node) ||
-      now - node.phase_since <= kOfflineTolerance)
-    return std::nullopt;
+  const bool may_reconnect = is_being_started(node) || now - node.phase_since <= kOfflineTolerance;
+  if (node.phase == Phase::Online || may_reconnect) return std::nullopt;
   const std::string& name = node.name.value;
   return Error{Code::Unavailable,
                name + " is unreachable",
@@ -65,11 +71,32 @@ std::optional<Error> find_refusal(const StepInput& input, const NodeState& node)
   // A refused bootstrap concerns the whole cluster, and ends the command by itself.
   if (!require_running_cluster(input)) return std::nullopt;
   const StageLimit limit = stage_limit(input, node);
-  if (!limit.gate.refused || verified_stage(node, true) < limit.until) return std::nullopt;
+  const bool is_at_refused_gate = limit.gate.refused && verified_stage(node, true) >= limit.until;
+  if (!is_at_refused_gate) return std::nullopt;
   return about_node(node.name, limit.gate.error());
 }
 
 }  // namespace
+
+bool has_step_begun(const StepInput& input) {
+  return input.operation.steps[input.operation.current].state != StepState::Pending;
+}
+
+bool is_task_assigned(const StepInput& input) {
+  return input.state.has(fact::kTask.of(input.name));
+}
+
+bool is_cluster_starting(const StepInput& input) {
+  return input.request.brings_up() || open_recovery(input.state) != nullptr;
+}
+
+bool stays_down(const StepInput& input) {
+  return input.state.has(fact::kDown) && !input.request.brings_up();
+}
+
+Maintenance maintenance_of(const StepInput& input) {
+  return input.state.get(fact::kMaintenance.of(input.name));
+}
 
 Entry set_maintenance(const StepInput& input, Maintenance maintenance) {
   const auto key = fact::kMaintenance.of(input.name);
@@ -91,7 +118,8 @@ std::optional<Error> find_stall(const StepInput& input, const NodeState& node) {
   if (auto unreachable = find_unreachable(node, now)) return unreachable;
   if (!has_waited_too_long(input)) return std::nullopt;
 
-  // The node is probably waiting for one that needs the operator.
+  // The node is probably waiting for one that needs the operator. An unreachable node is to blame
+  // only in an outage, because a bootstrap waits for the position of every possible member.
   const bool outage = !is_served_by_others(input, node.name);
   for (const NodeState& other : input.fleet.nodes) {
     if (auto refused = find_refusal(input, other)) return refused;
@@ -107,9 +135,8 @@ std::optional<Error> find_stall(const StepInput& input, const NodeState& node) {
 }
 
 std::optional<Outcome> await_serving(const StepInput& input) {
-  if (input.state.has(fact::kDown) && !input.request.brings_up())
-    return Blocked{require_running_cluster(input).error()};
-  if (input.node == nullptr || input.state.has(fact::kTask.of(input.name))) return std::nullopt;
+  if (stays_down(input)) return Blocked{require_running_cluster(input).error()};
+  if (input.node == nullptr || is_task_assigned(input)) return std::nullopt;
   if (is_known_serving(input, *input.node)) return std::nullopt;
   if (auto stall = find_stall(input, *input.node)) return Failed{std::move(*stall)};
   return Wait{"waiting for the member to serve"};
@@ -117,9 +144,11 @@ std::optional<Outcome> await_serving(const StepInput& input) {
 
 std::optional<Outcome> await_restart_after_down(const StepInput& input) {
   if (!input.state.has(fact::kDown)) return std::nullopt;
-  const bool starts = input.request.brings_up() ||
-                      (input.request.kind() == RunKind::Operate && is_down_complete(input.state));
-  if (starts) return Wait{"starting the nodes"};
+  // A command may start the nodes for a restore, but only after a teardown that has finished. The
+  // service never does (see SpecPublisher::may_publish()).
+  const bool starts_for_restore =
+      input.request.kind() == RunKind::Operate && is_down_complete(input.state);
+  if (input.request.brings_up() || starts_for_restore) return Wait{"starting the nodes"};
   return Blocked{require_running_cluster(input).error()};
 }
 
@@ -127,8 +156,9 @@ Outcome block_or_end_rollback(const StepInput& input, Error obstacle) {
   const bool is_rollback =
       input.operation.failure && std::holds_alternative<ReconfigureParams>(input.operation.params);
   const bool is_abort = input.request.options<OperateRequest>().abort_operation.has_value();
-  if (!is_rollback || !is_abort || obstacle.reason != Reason::NodeUnreachable)
-    return Blocked{std::move(obstacle)};
+  const bool gives_up_on_lost_node =
+      is_rollback && is_abort && obstacle.reason == Reason::NodeUnreachable;
+  if (!gives_up_on_lost_node) return Blocked{std::move(obstacle)};
   return Done{.state = StepState::Skipped,
               .cause = obstacle.message,
               .summary = obstacle.message +
@@ -175,6 +205,9 @@ Entry record_copy_rate(const StepInput& input) {
   return Put{{{fact::kCopyRate, size.count / static_cast<std::uint64_t>(seconds)}}};
 }
 
+// The task's ID is in the ledger before the node learns of it, and an agent runs an ID to a result
+// only once (agent/tasks/README.md). A coordinator that crashes therefore finds the same task
+// again, instead of rebooting a machine or deleting its data a second time.
 Outcome run_task(const StepInput& input, protocol::TaskSpec task, Duration timeout) {
   if (input.node == nullptr) return Done{};
   const auto key = fact::kTask.of(input.name);
@@ -182,6 +215,8 @@ Outcome run_task(const StepInput& input, protocol::TaskSpec task, Duration timeo
     task.id = next_task_id(input.state);
     return Record{{Put{{{fact::kLastTask, task.id}, {key, task}}}}};
   }
+  // A sample may still have the result of an earlier task. Until it names this one, that counts as
+  // running.
   const auto& health = input.node->health;
   const bool reported = health && health->task && health->task->id == input.state.get(key).id;
   const protocol::TaskStatus status = reported ? *health->task : protocol::TaskStatus{};

@@ -9,6 +9,23 @@
 
 namespace skep::coordinator::operations {
 
+/// Returns whether the current step has written to the ledger, or has asked for an effect.
+bool has_step_begun(const StepInput& input);
+
+/// Returns whether the ledger has a task for the step's node. The node may be running it already,
+/// so it is too late for any check that is meant to prevent the task.
+bool is_task_assigned(const StepInput& input);
+
+/// Returns whether something will bootstrap a cluster that is not running: this command, or a
+/// recovery in progress. Otherwise a step that needs the cluster would wait forever.
+bool is_cluster_starting(const StepInput& input);
+
+/// Returns whether `skep down` has stopped the cluster, and this command does not start it.
+bool stays_down(const StepInput& input);
+
+/// Returns how far the step's node is out of service.
+Maintenance maintenance_of(const StepInput& input);
+
 /// Returns the entry that changes the maintenance state of the step's node.
 Entry set_maintenance(const StepInput& input, Maintenance maintenance);
 
