@@ -1,5 +1,8 @@
 // `skep alter`: changes the definition of a table without pausing writes for long. The work is a
 // task, which agent/tasks/alter/README.md describes.
+//
+// CleanUpAlter follows the change however it ends, also after a failure or an abort, so that no
+// scratch table is left behind.
 
 #include "common/explanation.h"
 #include "common/reasons/operations.h"

@@ -16,10 +16,13 @@ constexpr Duration kCommandStopTimeout{30'000};
 }  // namespace
 
 Result<Plan> plan(const PolicyInput& input, const CommandParams& params) {
+  // Work that frees space may suspend another command, or an operation that is blocked and may be
+  // waiting for that space. It does not interrupt one that is making progress on the nodes.
   const Operation* running = current_node_operation(input.state);
+  const bool is_changing_nodes = running != nullptr && !running->obstacle;
   return Plan{.title = params.title,
               .steps = {{StepKind::RunCommand}},
-              .is_repair = params.frees_space && (running == nullptr || running->obstacle)};
+              .is_repair = params.frees_space && !is_changing_nodes};
 }
 
 /// No other operation may start while the command can still change something.

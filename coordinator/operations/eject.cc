@@ -1,5 +1,9 @@
 // `skep eject`: stops a slow member for a while, because all commits wait for it as long as it is
 // in the group. Desyncing it would not help. The service also does this by itself.
+//
+// An ejection is a restart with a wait in the middle. It trades redundancy for speed, so the member
+// comes back early if another one fails. It also comes back while the others still cache the write
+// sets that it has missed, so that it can fetch just those (IST) instead of a full copy (SST).
 
 #include <algorithm>
 #include <ranges>
@@ -90,10 +94,10 @@ Result<Plan> plan(const PolicyInput& input, const EjectParams& params) {
 }
 
 std::optional<EjectParams> implied_ejection(const PolicyInput& input, const NodeState& slow) {
-  if (!may_eject_automatically(input, slow.name) || current_operation(input.state) != nullptr ||
-      !is_known_serving(input, slow) || is_working_for_skep(*slow.health)) {
-    return std::nullopt;
-  }
+  const bool may_act =
+      may_eject_automatically(input, slow.name) && current_operation(input.state) == nullptr;
+  if (!may_act) return std::nullopt;
+  if (!is_known_serving(input, slow) || is_working_for_skep(*slow.health)) return std::nullopt;
   EjectParams params{.node = slow.name, .duration = kFirstTimeOut, .automatic = true};
   const Operation* last = last_ejection(input.state, slow.name);
   if (last == nullptr) return params;
@@ -101,14 +105,16 @@ std::optional<EjectParams> implied_ejection(const PolicyInput& input, const Node
   if (last->state == OperationState::Failed && since < kPauseAfterFailure) return std::nullopt;
   if (last->state == OperationState::Aborted && since < kPauseAfterAbort) return std::nullopt;
   const auto& previous = std::get<EjectParams>(last->params);
-  if (previous.automatic && since < kRelapseTime)
-    params.duration = std::min(2 * previous.duration, kMaxTimeOut);
+  // The time that an operator has chosen says nothing about the member, so it is not doubled.
+  const bool has_relapsed = previous.automatic && since < kRelapseTime;
+  if (has_relapsed) params.duration = std::min(2 * previous.duration, kMaxTimeOut);
   return params;
 }
 
 /// Waits until the member's time is over, or until it is needed.
 Outcome stay_out(const StepInput& input) {
   const Duration wanted = std::get<EjectParams>(input.operation.params).duration;
+  // `elapsed` restarts with the coordinator, and the wall clock can be set back.
   const Duration time_out =
       std::max(input.elapsed, input.now.utc - input.operation.step_started_at);
   if (input.node == nullptr || time_out >= wanted) return Done{};

@@ -1,3 +1,17 @@
+// Turns the outcome of a step into a ledger transaction, so that an operation survives a crash at
+// any moment.
+//
+// Invariants:
+// - A step's facts and the operation's progress are written in one transaction. The ledger never
+//   shows a step as done without its facts, or the facts without the step.
+// - A step is recorded as started before its effect happens.
+// - Only the last unfinished operation runs. Another one can start only if it is a *repair*, which
+//   suspends those before it, or if it destroys the cluster.
+// - An operation that succeeds, fails or is aborted leaves no node that it reserved in maintenance.
+//
+// After a failure or an abort, an operation *unwinds*: the steps from its unwind() replace all
+// those that remain. That happens only once, so a failure while unwinding blocks the operation.
+
 #include "coordinator/operations/engine.h"
 
 #include <fmt/format.h>
@@ -71,7 +85,9 @@ class Transition {
     return commit(EventKind::StepCompleted, completed.node, message);
   }
 
-  /// Goes back to the last Reserve step of `node`, or to the HandOver step that precedes it.
+  /// Ends the maintenance of `node`, and goes back to its last Reserve step, or to the HandOver
+  /// step that precedes it. The member may now commit again, so nothing that the steps since then
+  /// have checked is still known. Without such a step, the operation stays at the current one.
   Decision release(const NodeId& node, const std::string& cause) {
     for (std::size_t i = operation_.current; i-- > 0;) {
       if (operation_.steps[i].kind != StepKind::Reserve || operation_.steps[i].node != node)
@@ -102,8 +118,8 @@ class Transition {
                    operation_.params));
     const bool aborted = cause.reason == Reason::OperationAborted;
     // An abort does not interrupt a step that the unwinding has to finish anyway.
-    if (!aborted || steps.empty() || steps.front() != step())
-      end_step(aborted ? StepState::Canceled : StepState::Failed);
+    const bool continues_step = aborted && !steps.empty() && steps.front() == step();
+    if (!continues_step) end_step(aborted ? StepState::Canceled : StepState::Failed);
     operation_.steps.resize(operation_.current);
     operation_.steps.insert(operation_.steps.end(), steps.begin(), steps.end());
     operation_.failure = std::move(cause);
@@ -121,6 +137,7 @@ class Transition {
   void end_step(StepState state) {
     step().state = state;
     step().duration = std::max(Duration{0}, input_.now.utc - operation_.step_started_at);
+    // A node has one task at a time, and the next step would take this one for its own.
     if (!step().node.empty()) facts_.unset(fact::kTask.of(step().node));
     operation_.step_started_at = input_.now.utc;
     ++operation_.current;
@@ -137,6 +154,7 @@ class Transition {
     operation_.state = !failure                                      ? OperationState::Succeeded
                        : failure->reason == Reason::OperationAborted ? OperationState::Aborted
                                                                      : OperationState::Failed;
+    // A node that stayed in maintenance would stay out of service, and block every permit.
     for (const Step& each : operation_.steps) {
       if (each.kind == StepKind::Reserve) end_maintenance(each.node);
     }
@@ -201,30 +219,49 @@ struct OutcomeHandler {
     return {.activity = std::move(wait.activity)};
   }
   Progress operator()(Perform perform) const {
-    // The ledger must show the step as started before its effect happens.
+    // The ledger must show the step as started before its effect happens. Otherwise, after a crash,
+    // an abort would take a step that has ordered or destroyed a machine for one that did nothing.
     if (step.state == StepState::Pending) return {transition().record({})};
     if (operation.obstacle) return {transition().resume()};
     return {.effect = std::move(perform.effect), .activity = std::move(perform.activity)};
   }
   Progress operator()(Blocked blocked) const {
     if (blocked.effect && step.state == StepState::Pending) return {transition().record({})};
-    if (!operation.obstacle || operation.obstacle->reason != blocked.error.reason)
-      return {transition().block(std::move(blocked.error))};
+    // Only the reason counts, so that a changing message does not cause a write each time.
+    const bool is_new_obstacle =
+        !operation.obstacle || operation.obstacle->reason != blocked.error.reason;
+    if (is_new_obstacle) return {transition().block(std::move(blocked.error))};
     return {.effect = std::move(blocked.effect)};
   }
   Progress operator()(Failed failed) const {
     if (!operation.failure) {
       if (auto unwinding = transition().start_unwinding(failed.error)) return {*unwinding};
     }
+    // The operation is unwinding already, or can only go forward.
     return (*this)(Blocked{std::move(failed.error)});
   }
 };
 
 /// If a repair has reserved a node, the node's maintenance is no longer a suspended operation's.
+/// The two would otherwise reserve and release that node forever.
 bool has_reserved(const Operation& operation, const NodeId& node) {
   return std::ranges::any_of(operation.steps, [&](const Step& step) {
     return step.kind == StepKind::Reserve && step.node == node && step.state == StepState::Done;
   });
+}
+
+/// Returns whether the node is reserved, drained or stopped. A member that is starting may run
+/// already, and one that is leaving must not return.
+bool is_releasable(Maintenance maintenance) {
+  return maintenance != Maintenance::None && maintenance <= Maintenance::Stopped;
+}
+
+/// Returns whether submitting `params` continues `current`. Repeating the command of an operation
+/// that is being undone asks for a new operation instead.
+bool is_resumption(const Request& request, const Operation& current,
+                   const OperationParams& params) {
+  const bool asks_for_new_attempt = current.failure && request.options<OperateRequest>().operation;
+  return current.params == params && !asks_for_new_attempt;
 }
 
 Error in_progress_error(const Operation& operation) {
@@ -252,9 +289,7 @@ Error command_failure(const CommandParams& params, const CommandReport& report) 
 Result<Decision> submit(const PolicyInput& input, const OperationParams& params) {
   const Request& request = input.request;
   const Operation* current = current_operation(input.state);
-  // Repeating the command of an operation that is being undone asks for a new operation.
-  if (current != nullptr && current->params == params &&
-      !(current->failure && request.options<OperateRequest>().operation)) {
+  if (current != nullptr && is_resumption(request, *current, params)) {
     Operation resumed = *current;
     resumed.request_token = request.token();
     for (const auto& [node, order] : request.approved_orders())
@@ -271,8 +306,10 @@ Result<Decision> submit(const PolicyInput& input, const OperationParams& params)
                    std::visit([&](const auto& typed) { return plan(input, typed); }, params));
   const bool may_nest =
       planned.is_repair && input.state.get(fact::kOperations).size() < kMaxUnfinishedOperations;
-  if (current != nullptr && !may_nest && !planned.supersedes_all)
-    return in_progress_error(*current);
+  // Each plan counts on being the only one that takes nodes away. A repair is let in because the
+  // current operation may be waiting for it, and could otherwise never finish.
+  const bool may_start = current == nullptr || may_nest || planned.supersedes_all;
+  if (!may_start) return in_progress_error(*current);
 
   const OperationId id = input.state.get(fact::kLastOperation) + 1;
   Decision decision = Transition(input, {.id = id,
@@ -299,11 +336,15 @@ std::optional<Decision> preempt(const PolicyInput& input) {
   for (const Operation& operation : input.state.get(fact::kOperations)) {
     const NodeId& node = operation.steps[operation.current].node;
     const Maintenance maintenance = input.state.get(fact::kMaintenance.of(node));
-    if (maintenance == Maintenance::None || maintenance > Maintenance::Stopped) continue;
+    if (!is_releasable(maintenance)) continue;
+    // After an outage, the bootstrap may need this member, which can have the newest data.
     if (!running)
       return Transition(input, operation).release(node, "the cluster needs a new bootstrap");
+    // A suspended operation would hold its node for the whole repair, and the repair would wait for
+    // that node to serve.
     const Operation& current = *current_operation(input.state);
-    if (&operation != &current && !has_reserved(current, node))
+    const bool is_suspended = &operation != &current;
+    if (is_suspended && !has_reserved(current, node))
       return Transition(input, operation).release(node, "a repair takes precedence");
   }
   return std::nullopt;
@@ -334,8 +375,9 @@ Progress advance(const PolicyInput& input, Duration elapsed) {
   Outcome outcome = kStepFunctions[static_cast<std::size_t>(step.kind)](step_input);
   // An obstacle ends the command, but `skep up` must first bring up the nodes that it can.
   const auto* blocked = std::get_if<Blocked>(&outcome);
-  if (blocked != nullptr && input.request.brings_up() &&
-      check_other_nodes(step_input).coming_up != nullptr) {
+  const bool is_still_bringing_up = blocked != nullptr && input.request.brings_up() &&
+                                    check_other_nodes(step_input).coming_up != nullptr;
+  if (is_still_bringing_up) {
     return OutcomeHandler{input, operation, step}(Wait{blocked->error.message});
   }
   const bool rechecking = operation.obstacle && input.request.kind() == RunKind::Watch &&

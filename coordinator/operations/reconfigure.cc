@@ -1,4 +1,9 @@
 // Rolls out MariaDB settings, or an image of the same release series. A failure rolls them back.
+//
+// Validation comes first, and rejects most mistakes before any member is touched. It cannot prove
+// that a member starts, so the members then change one at a time, each after the one before it is
+// serving again. The cluster's own settings change last, so a node that is added meanwhile starts
+// with settings that are known to work.
 
 #include <algorithm>
 
@@ -10,6 +15,7 @@
 namespace skep::coordinator::operations {
 namespace {
 
+/// An arbitrator has no online changes, and of the settings it uses only the membership timers.
 bool must_restart(const NodeState& node, const protocol::ServerSettings& current,
                   const ReconfigureParams& params) {
   if (node.arbitrator) {
@@ -20,6 +26,7 @@ bool must_restart(const NodeState& node, const protocol::ServerSettings& current
   return current != params.from || protocol::needs_restart(params.from, params.to);
 }
 
+/// Appends the steps that give `node` its previous settings, and put it back into service.
 void append_rollback(Steps& steps, const PolicyInput& input, const NodeState& node,
                      const ReconfigureParams& params) {
   using enum StepKind;
@@ -28,11 +35,13 @@ void append_rollback(Steps& steps, const PolicyInput& input, const NodeState& no
   const bool down = node.phase != Phase::Online || crash_loop_report(node) != nullptr ||
                     (node.health && !node.health->galera.container_running);
   if (!changed) {
+    // The rollout may have drained or stopped it, without getting as far as its settings.
     if (input.state.has(fact::kMaintenance.of(node.name)))
       append_steps(steps, node.name, {RestoreSettings});
   } else if (!must_restart(node, params.from, params)) {
     append_steps(steps, node.name, {RestoreOnline});
   } else if (down) {
+    // It has no service to lose, so it does not wait until the cluster can spare it.
     append_steps(steps, node.name, {RestoreSettings});
   } else {
     append_steps(steps, node.name, {Reserve, Drain, Stop, RestoreSettings});

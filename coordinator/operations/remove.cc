@@ -1,5 +1,13 @@
 // Removes machines: those whose nodes were deleted from skep.yaml, and those of `skep machine
 // cancel`.
+//
+// Invariant: a machine is destroyed only if the operator has confirmed it by name. A node that is
+// merely missing from skep.yaml stays a managed member. There are three kinds of removal:
+// - Ordinary machines retire one at a time (retirement.h), so that each is checked against the
+//   cluster as the one before it has left it.
+// - A *kept* machine is one that the service has replaced. It is outside the cluster already, so
+//   only its disk matters.
+// - Removing the whole cluster gives up the data, so no check of data or quorum applies.
 
 #include <algorithm>
 #include <map>
@@ -18,6 +26,7 @@
 namespace skep::coordinator::operations {
 namespace {
 
+/// A removal that is under way was confirmed when it started, unless it is being undone.
 bool is_removal_confirmed(const PolicyInput& input, const NodeId& machine) {
   const auto removes_it = [&](const Operation& operation) {
     const auto* params = std::get_if<RemoveParams>(&operation.params);
@@ -49,6 +58,8 @@ bool must_go_before_start(const PolicyInput& input, const NodeState& node) {
   return lost && !find_removal_risk(input, node, input.request.lose_after());
 }
 
+/// Destroys the whole cluster. Its last step forgets every machine, so one that exists and was not
+/// named would be left running, and billed, without a record.
 Result<Plan> plan_discard(const PolicyInput& input, const RemoveParams& params) {
   for (const NodeState& node : input.fleet.nodes) {
     if (node.provisioning.machine_exists != true || std::ranges::count(params.nodes, node.name) > 0)
@@ -56,6 +67,7 @@ Result<Plan> plan_discard(const PolicyInput& input, const RemoveParams& params) 
     return refusal(Reason::RemovalNotConfirmed,
                    "destroying " + node.name.value + " was not confirmed. Nothing was changed");
   }
+  // Kept machines come first, because the ledger is reset only if the last step is a Discard.
   Plan result{.title = "Destroy all machines", .supersedes_all = true};
   for (const NodeId& name : params.nodes) {
     if (is_kept(input.state, name)) append_steps(result.steps, name, {StepKind::DiscardKept});
@@ -85,11 +97,16 @@ Result<void> check_removable_now(const PolicyInput& input, const RemoveParams& p
   const NodeState* in_use = nullptr;
   for (const NodeState* node : nodes) {
     RETURN_IF_ERROR(require_retirable(input, *node, params.lose_after));
-    if (is_unused_machine(input.state, node->name) || !input.state.has(fact::kStateUuid)) continue;
-    if (is_active_member(input, *node) && !is_served_by_others(input, node->name)) {
+    const bool is_cluster_member =
+        !is_unused_machine(input.state, node->name) && input.state.has(fact::kStateUuid);
+    if (!is_cluster_member) continue;
+    const bool is_last_member =
+        is_active_member(input, *node) && !is_served_by_others(input, node->name);
+    if (is_last_member) {
       return refusal(Reason::RemovalLosesData,
                      node->name.value + " has the only copy of the data. Nothing was changed");
     }
+    // Each machine was checked as if all others stayed, which says nothing about losing two.
     if (in_use != nullptr) {
       return refusal(Reason::OneRemovalAtATime,
                      "only one node can be removed at a time. Nothing was changed",
@@ -101,12 +118,13 @@ Result<void> check_removable_now(const PolicyInput& input, const RemoveParams& p
   return {};
 }
 
-/// A stopped Consul keeps its list of voters, and needs a majority of them to start again.
+/// A stopped Consul keeps its list of voters, and needs a majority of them to start again. Only a
+/// leader can shorten that list, so the voters must be removed while Consul is running.
 Result<void> check_consul_can_restart(const PolicyInput& input, const RemoveParams& params) {
   const ClusterState& state = input.state;
   const bool stopped = state.has(fact::kDown) || !is_gate_open(state, fact::kQuorateGate);
-  if (!stopped || !state.has(fact::kStateUuid) ||
-      surviving_servers(input.fleet.nodes, params.nodes).has_quorum())
+  const bool must_start_again = stopped && state.has(fact::kStateUuid);
+  if (!must_start_again || surviving_servers(input.fleet.nodes, params.nodes).has_quorum())
     return {};
   return refusal(
       Reason::RemovalBreaksQuorum,
@@ -137,8 +155,9 @@ void order_by_zone(const PolicyInput& input, std::vector<const NodeState*>& node
 Result<Plan> plan(const PolicyInput& input, const RemoveParams& params) {
   for (const NodeId& name : params.nodes) {
     const bool may_be_kept = params.whole_cluster || params.nodes.size() == 1;
-    if (input.fleet.find(name) == nullptr && !(may_be_kept && is_kept(input.state, name)))
-      return unknown_node_error(name);
+    const bool is_known =
+        input.fleet.find(name) != nullptr || (may_be_kept && is_kept(input.state, name));
+    if (!is_known) return unknown_node_error(name);
     RETURN_IF_ERROR(require_other_machine(input, name));
   }
   if (params.whole_cluster) return plan_discard(input, params);
@@ -157,6 +176,8 @@ Result<Plan> plan(const PolicyInput& input, const RemoveParams& params) {
   return result;
 }
 
+/// Keeps the current machine in the cluster if that is still possible, and otherwise finishes its
+/// removal. The machines after it are not touched.
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
                      const RemoveParams& params) {
   if (params.whole_cluster) {
@@ -185,6 +206,7 @@ Result<std::optional<OperationParams>> implied_removal(const PolicyInput& input)
     const NodeState* node = input.fleet.find(machine.name);
     // Only a repair can run before an unfinished operation has ended.
     if (current_node_operation(input.state) != nullptr && !is_repair(input, {node})) continue;
+    // Otherwise the cluster starts first, with this machine, which may have the newest data.
     if (require_running_cluster(input) || must_go_before_start(input, *node)) {
       params.nodes.push_back(machine.name);
     }

@@ -1,5 +1,14 @@
 // `skep repair`: gives one table the same rows on all members. Each step is one phase of the task
 // that agent/tasks/repair/README.md describes.
+//
+// Any member may have rows that no other has, so the order of the steps loses none of them:
+// 1. BlockWrites freezes the table. A later write would be missing from the saved rows.
+// 2. SaveRows copies each member's rows into a replicated table.
+// 3. RewriteRows fills the table from the copy of the *source*, the member that the operator chose.
+// 4. UnblockWrites lets the applications write again.
+//
+// Invariant: the table is never left blocked or half rewritten. A failure or an abort also ends
+// with UnblockWrites, and a rewrite that has begun is finished first.
 
 #include <algorithm>
 #include <span>
@@ -109,6 +118,8 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
                      const RepairParams& params) {
   const Step& step = operation.steps[operation.current];
   const NodeState* node = input.fleet.find(step.node);
+  // The task gives up if the table was replaced or written to, because the saved rows are then out
+  // of date. Such a rewrite must not be finished.
   const bool overtaken = node != nullptr && node->health && node->health->task &&
                          node->health->task->reason == Reason::RepairOvertaken;
   const bool must_finish = (is_committed(step) && !overtaken) || has_rewritten(operation);
@@ -123,13 +134,16 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
                  {.fix = {"skep operation resume"}});
 }
 
+/// Blocks writes, unless the table's definition differs between members. A repair copies only rows.
 Outcome block_writes(const StepInput& input) {
   const auto& params = std::get<RepairParams>(input.operation.params);
-  if (input.node != nullptr && !input.state.has(fact::kTask.of(input.name))) {
+  if (input.node != nullptr && !is_task_assigned(input)) {
     for (const NodeState& node : input.fleet.nodes) {
       if (!has_other_definition(node, *input.node, params.table)) continue;
-      if (input.elapsed < kCatalogAgreementTimeout &&
-          !share_a_seqno(node.health->catalog->schemas, input.node->health->catalog->schemas))
+      // Catalogs from different positions may differ by a change that only one has reported yet.
+      const bool is_comparable =
+          share_a_seqno(node.health->catalog->schemas, input.node->health->catalog->schemas);
+      if (!is_comparable && input.elapsed < kCatalogAgreementTimeout)
         return Wait{"waiting for " + node.name.value + " to report the same definition"};
       return Failed{repair_refusal(params.table, params.source,
                                    "its definition differs on " + node.name.value)};

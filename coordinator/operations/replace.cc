@@ -3,6 +3,15 @@
 // An active member's successor joins before the member leaves, so redundancy never drops. Any other
 // machine is destroyed first, and the new one takes its name. If the service replaces a lost
 // machine by itself, that machine is kept, so the new one needs a successor's name too.
+//
+//   The old machine      Steps
+//   An active member     Provision, Prepare, Join the successor, then retire the old machine
+//   Any other            VerifyRemoval, Leave, Destroy, then Provision, Prepare, Join
+//   Lost (automatic)     Fence, then Provision, Prepare, Join the successor
+//
+// A member is *active* if it is in Galera's Primary Component. Any other machine goes first,
+// because it provides no redundancy, and no other node gets a permit while it is not serving.
+// retirement.h has the checks that keep the last copy of any data from being destroyed.
 
 #include <algorithm>
 
@@ -71,6 +80,7 @@ Result<void> check_replaceable(const PolicyInput& input, const ReplaceParams& pa
     return refuse(Reason::InvalidNewHost, "it is online, and no new host was given",
                   "skep replace " + name.value + " --with ADDRESS");
   }
+  // The approval is for one machine name, so this must choose the name as plan() does.
   const NodeId ordered =
       params.automatic || is_active_member(input, *node) ? successor_name(name) : name;
   if (provider.billed && !input.request.approved_orders().contains(ordered)) {
@@ -100,8 +110,10 @@ Result<Plan> plan(const PolicyInput& input, const ReplaceParams& params) {
       input.config.capabilities.manages_machines || !params.addresses.empty();
   for (const NodeState* node : nodes) {
     const bool active = is_active_member(input, *node);
-    // An active member can be spared only after the dead nodes before it have been replaced.
-    if (!active || is_active_member(input, *nodes.front())) {
+    // An active member can be spared only after the dead nodes before it have been replaced. It
+    // would be refused now, so it is left to the checks in its own steps.
+    const bool follows_dead_node = active && !is_active_member(input, *nodes.front());
+    if (!follows_dead_node) {
       RETURN_IF_ERROR(require_retirable(input, *node, params.lose_after));
     }
     if (params.automatic) {
@@ -129,6 +141,7 @@ Result<Plan> plan(const PolicyInput& input, const ReplaceParams& params) {
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
                      const ReplaceParams& params) {
   if (is_retirement_committed(input, operation)) return rest_of_retirement(operation);
+  // The current step may be that of the old machine, or of its successor.
   const NodeId& current = operation.steps[operation.current].node;
   const NodeId& old = *std::ranges::find(params.nodes, configured_name(current), configured_name);
   const NodeState* predecessor = input.fleet.find(old);
@@ -138,8 +151,10 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
   if (is_retiring(input.state, old)) append_steps(steps, old, {StepKind::Reinstate});
   // A successor that is already retiring belongs to a suspended operation.
   if (successor == nullptr || is_retiring(input.state, successor->name)) return steps;
-  if (is_active_member(input, *successor) && predecessor->phase != Phase::Online)
-    return rest_of_retirement(operation);
+  // Going back would destroy a working member in favor of one that is unreachable.
+  const bool has_taken_over =
+      is_active_member(input, *successor) && predecessor->phase != Phase::Online;
+  if (has_taken_over) return rest_of_retirement(operation);
   append_retirement(input, steps, successor->name);
   return steps;
 }

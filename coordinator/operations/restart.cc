@@ -1,4 +1,8 @@
 // `skep restart`: restarts members one at a time, and stops at the first failure.
+//
+// Start ends only when the member is serving again, so the next one is not reserved before that,
+// and whatever breaks one member does not reach the others. Packages are updated and the machine is
+// rebooted while the member is stopped, so neither can interrupt it.
 
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"

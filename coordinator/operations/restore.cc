@@ -1,4 +1,16 @@
 // `skep restore`: replaces the data of all members with a backup (policy/recovery/restore.h).
+//
+// The order of the steps puts all slow or doubtful work before the one that cannot be undone:
+// 1. StageRestore builds the copy on one node, the *staging node*, while the cluster keeps serving.
+// 2. DrainCluster and FlushArchive shut the clients out, and then archive their last transactions,
+//    so that a later restore can return to the present data.
+// 3. CommitRestore, the *switch*, makes the copy the cluster's data.
+// 4. StartRestored bootstraps from it, and ReapplyAccounts brings its users up to date.
+//    JoinRestored waits until the other members have copied it.
+//
+// The old data is normally set aside. With --discard-old-data, the staging node deletes its own
+// before staging, and the others theirs after the copy has started. The invariant is that some
+// member has the old data until the restored data has served.
 
 #include "coordinator/policy/recovery/restore.h"
 
@@ -21,7 +33,8 @@
 namespace skep::coordinator::operations {
 namespace {
 
-/// Returns the node on which to stage the copy, or null. The writer is spared that load.
+/// Returns the node on which to stage the copy, or null. It will bootstrap the cluster, so it must
+/// be one that stays. A working volume and Docker matter most. The writer is spared the load.
 const NodeState* choose_staging_node(const PolicyInput& input,
                                      const std::optional<NodeId>& writer) {
   const auto rank = [&](const NodeState& node) {
@@ -39,8 +52,9 @@ const NodeState* choose_staging_node(const PolicyInput& input,
   return best;
 }
 
-/// Returns the other data nodes, in the order in which they give up their old data. The last one
-/// archives the last transactions, so it is the writer if possible.
+/// Returns the other data nodes, in the order in which they give up their old data. The last one is
+/// the fallback, so it must be serving. It also archives the last transactions, so it is the writer
+/// if possible.
 std::vector<NodeId> discard_order(const PolicyInput& input, const NodeId& staging,
                                   const std::optional<NodeId>& writer) {
   std::vector<NodeId> order;
@@ -65,9 +79,9 @@ Result<void> check_can_discard(const PolicyInput& input, const RestoreParams& pa
          .fix = {"Repair the difference as `skep why` says, then run `skep backup create`.",
                  "skep acknowledge  # or give up those rows"}});
   }
-  if (!require_running_cluster(input) || order.empty() ||
-      !is_known_serving(input, *input.fleet.find(order.back())) ||
-      current_operation(input.state) != nullptr) {
+  const bool has_fallback = require_running_cluster(input) && !order.empty() &&
+                            is_known_serving(input, *input.fleet.find(order.back()));
+  if (!has_fallback || current_operation(input.state) != nullptr) {
     return refusal(
         Reason::NodeCannotBeSpared,
         "--discard-old-data needs two data nodes that serve, and no other operation. Nothing was "
@@ -97,6 +111,7 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
   }
   const NodeId& source = staging->name;
 
+  // A restore may be the only way out of another operation, such as an upgrade that cannot finish.
   Plan result{.title = "Restore backup " + params.target.backup,
               .steps = {{CheckRestore, source}},
               .is_repair = unfinished_restore(input.state) == nullptr};
@@ -112,8 +127,9 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
   append_steps(result.steps, params.discards ? discarding.back() : writer.value_or(source),
                {DrainCluster, FlushArchive});
   append_steps(result.steps, source, {CommitRestore, StartRestored});
-  if (input.config.accounts.spec != protocol::AccountsSpec{} || input.state.has(fact::kHasAccounts))
-    append_steps(result.steps, source, {ReapplyAccounts});
+  const bool manages_accounts =
+      input.config.accounts.spec != protocol::AccountsSpec{} || input.state.has(fact::kHasAccounts);
+  if (manages_accounts) append_steps(result.steps, source, {ReapplyAccounts});
   for (const NodeId& node : discarding) result.steps.push_back({DiscardReplaced, node});
   if (input.fleet.nodes.size() > 1) result.steps.push_back({JoinRestored});
   return result;

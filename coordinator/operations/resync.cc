@@ -1,4 +1,9 @@
 // `skep resync`: replaces a member's data with a copy from a donor.
+//
+// The member stops first, which fixes its position, so that the next step can check that the donor
+// has all of its transactions. Without its data directory, it then gets a full copy (SST) from
+// Galera. The old data is set aside, not overwritten, because it may have rows that no other member
+// has. Only --discard-old-data deletes it.
 
 #include "coordinator/policy/recovery/resync.h"
 

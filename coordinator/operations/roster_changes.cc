@@ -1,3 +1,11 @@
+// The roster is the set of machines that the cluster consists of right now. A node in skep.yaml can
+// have several machines in turn. Some reuse its name, and a *successor*, which runs beside the old
+// machine, gets the next one: sw2-gen2.
+//
+// Invariant: a new machine inherits nothing by accident. Facts are stored by machine name, and the
+// old machine's key, membership or permit would all be wrong for an empty one. Forgetting a machine
+// therefore deletes every fact about it, and the few that must survive are named explicitly.
+
 #include "coordinator/operations/roster_changes.h"
 
 #include <algorithm>
@@ -41,6 +49,8 @@ FactUpdates unset_machine_facts(const ClusterState& state, const NodeId& machine
   return facts;
 }
 
+/// An open intent would pass to the next machine of this name. With a bootstrap, for example, the
+/// other members would wait for an empty machine to start the cluster.
 void close_machine_intents(const ClusterState& state, const NodeId& machine,
                            std::vector<Entry>& entries) {
   using enum IntentKind;
@@ -75,7 +85,8 @@ FactUpdates removal_facts(const ClusterState& state, const NodeId& machine) {
   return facts;
 }
 
-/// The next machine of this name takes over the overlay address and the role of the old one.
+/// The next machine of this name takes over the overlay address and the role of the old one, and
+/// its place in a rollout of settings.
 void replace_in_place(const PolicyInput& input, const ReplaceParams& params, const NodeConfig& old,
                       FactUpdates& facts) {
   facts.keep(fact::kNodeNumber.of(old.name));
@@ -86,8 +97,11 @@ void replace_in_place(const PolicyInput& input, const ReplaceParams& params, con
     return facts.keep(fact::kPrivateAddress.of(old.name));
   }
   if (!params.addresses.empty()) facts.append(new_machine_facts(params, old, old.name));
-  // The host's disk may turn up again, with rows that the others continued without.
-  if (params.lose_after && find_removal_risk(input, *input.fleet.find(old.name), std::nullopt)) {
+  // The host's disk may turn up again, with rows that the others continued without. An excluded
+  // node is never chosen for a bootstrap.
+  const bool needed_consent_to_loss =
+      params.lose_after && find_removal_risk(input, *input.fleet.find(old.name), std::nullopt);
+  if (needed_consent_to_loss) {
     facts.set(fact::kExcluded.of(old.name),
               Exclusion{protocol::Position{input.state.get(fact::kStateUuid), *params.lose_after}});
   }
@@ -106,6 +120,7 @@ std::vector<Entry> add_successor(const PolicyInput& input, const ReplaceParams& 
                                  const NodeConfig& old) {
   const NodeId name = successor_name(old.name);
   FactUpdates facts = new_machine_facts(params, old, name);
+  // Otherwise a machine that never comes up would hold up every recovery and every permit.
   facts.set(fact::kNeverJoined.of(name), true);
   Config grown = input.config;
   grown.nodes.push_back({.name = name});
@@ -121,14 +136,20 @@ std::vector<Entry> forget_machine(const PolicyInput& input, const Operation& ope
   const auto current = fact::kCurrentMachine.of(listed_name.value);
   const auto* replace = std::get_if<ReplaceParams>(&operation.params);
 
+  const bool has_successor =
+      input.fleet.find(successor) != nullptr && !is_retiring(input.state, successor);
+  const bool ends_deleted_node =
+      old.listing == Listing::Deleted && input.state.get(current) == node.name;
+  const bool is_replaced_in_place = old.listing == Listing::Current && replace != nullptr &&
+                                    std::ranges::count(replace->nodes, node.name) > 0;
+
   FactUpdates facts = removal_facts(input.state, node.name);
-  if (input.fleet.find(successor) != nullptr && !is_retiring(input.state, successor)) {
+  if (has_successor) {
     facts.set(current, successor);
-  } else if (old.listing == Listing::Deleted && input.state.get(current) == node.name) {
+  } else if (ends_deleted_node) {
     // Otherwise a node that is added under this name again would get the kept machine.
     if (!has_kept_machine(input.state, listed_name)) facts.unset(current);
-  } else if (old.listing == Listing::Current && replace != nullptr &&
-             std::ranges::count(replace->nodes, node.name) > 0) {
+  } else if (is_replaced_in_place) {
     replace_in_place(input, *replace, old, facts);
   } else if (old.listing == Listing::Current) {
     // The node is still in skep.yaml, and this run may go on to create its next machine.
@@ -163,6 +184,8 @@ std::vector<Entry> keep_machine(const PolicyInput& input, const Operation& opera
   return entries;
 }
 
+// The epoch is not reset. kWipedEpoch makes the bootstraps up to it count for nothing, so the next
+// one may start with an empty database.
 std::vector<Entry> forget_cluster(const ClusterState& state) {
   FactUpdates facts{{fact::kStateUuid, kUnset},       {fact::kHighestSeqno, kUnset},
                     {fact::kLastStoppedNode, kUnset}, {fact::kLastStoppedPosition, kUnset},

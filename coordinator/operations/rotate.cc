@@ -1,4 +1,9 @@
 // `skep rotate`: replaces credentials that the cluster itself uses. See policy/security/rotation.h.
+//
+// All nodes accept the new credentials (Distribute) before any uses them (Activate), and all use
+// them before any stops accepting the old ones (Retire). No two nodes ever reject each other. The
+// rolling restart comes after Retire, so that no connection that an old certificate authenticated
+// outlives it. Settle deletes the old material last.
 
 #include "common/explanation.h"
 #include "common/reasons/operations.h"

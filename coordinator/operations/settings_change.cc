@@ -1,4 +1,7 @@
 // Chooses the operation that makes MariaDB's image and settings match skep.yaml.
+//
+// A change within a release series can be rolled back, but an upgrade to another series cannot. An
+// upgrade therefore needs a backup, and any other change that comes with it is rolled out first.
 
 #include <fmt/format.h>
 
@@ -30,9 +33,9 @@ Result<void> check_series_change(const PolicyInput& input, const std::string& to
         return upgrade != nullptr && upgrade->to.series == to;
       });
   // With a repository, the upgrade takes the backup itself.
-  if (to == from || started || input.config.backup.enabled ||
-      input.request.options<UpRequest>().backup_confirmed)
-    return {};
+  const bool has_backup =
+      input.config.backup.enabled || input.request.options<UpRequest>().backup_confirmed;
+  if (to == from || started || has_backup) return {};
   return refusal(Reason::BackupNotConfirmed,
                  fmt::format("upgrading MariaDB from {} to {} requires a backup", from, to),
                  {.cause = "The upgrade cannot be undone, except by restoring that backup."});
@@ -52,7 +55,8 @@ Result<std::optional<OperationParams>> implied_settings_change(const PolicyInput
   const protocol::ServerSettings& current = input.state.get(fact::kServerSettings);
   if (current.series == desired.series) return Implied{ReconfigureParams{current, desired}};
   const protocol::ServerSettings prepared = before_upgrade(current, desired);
-  if (prepared != current && series == current.series)
+  const bool upgrade_has_begun = series != current.series;
+  if (prepared != current && !upgrade_has_begun)
     return Implied{ReconfigureParams{current, prepared}};
   return Implied{UpgradeParams{current, desired}};
 }

@@ -62,6 +62,7 @@ Result<std::vector<NodeId>> rollout_order(const PolicyInput& input) {
   ASSIGN_OR_RETURN(auto order, rolling_order(input, {}));
   std::ranges::stable_partition(
       order, [&](const NodeId& name) { return !input.fleet.find(name)->arbitrator; });
+  // The first data node keeps its place. The writer goes behind the arbitrators again.
   if (!order.empty()) put_writer_last(input, std::span(order).subspan(1));
   return order;
 }

@@ -1,4 +1,9 @@
 // Moves the members to a later release series of MariaDB, one at a time (galera.md 11).
+//
+// MariaDB cannot be downgraded, so the first SwitchSeries is the point of no return. Every node is
+// validated and checked before it. The backup comes after those checks, so that it is as recent as
+// possible. Then each member in turn stops cleanly, starts with the new series and runs
+// mariadb-upgrade, before the next one is touched.
 
 #include <algorithm>
 
@@ -21,10 +26,11 @@ Result<Plan> plan(const PolicyInput& input, const UpgradeParams& params) {
     append_steps(result.steps, name, {ValidateSettings});
     if (has_data(name)) append_steps(result.steps, name, {CheckUpgrade});
   }
+  // A node has the new series already if an earlier upgrade has missed some of the others.
   const bool started = data_series(input) == params.to.series;
-  if (input.config.backup.enabled && !input.request.options<UpRequest>().backup_confirmed &&
-      !started)
-    append_steps(result.steps, nodes.front(), {BackUp});
+  const bool takes_backup = input.config.backup.enabled &&
+                            !input.request.options<UpRequest>().backup_confirmed && !started;
+  if (takes_backup) append_steps(result.steps, nodes.front(), {BackUp});
   for (const NodeId& name : nodes) {
     if (node_settings(input.state, name) != params.to)
       append_steps(result.steps, name, {Reserve, AwaitSynced, Drain, Stop, SwitchSeries, Start});
@@ -41,7 +47,8 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
                           std::ranges::any_of(input.fleet.nodes, [&](const NodeState& node) {
                             return node_settings(input.state, node.name) != params.to;
                           });
-  if (incomplete || data_series(input) != params.to.series) return Steps{};
+  const bool is_past_point_of_no_return = data_series(input) == params.to.series;
+  if (incomplete || !is_past_point_of_no_return) return Steps{};
   return refusal(Reason::OperationIrreversible,
                  "the upgrade cannot be aborted: a member already has MariaDB " + params.to.series,
                  {.cause = "MariaDB cannot be downgraded.", .fix = {"skep operation resume"}});
