@@ -1,3 +1,16 @@
+// What does this node know about the members, and how sure is it?
+//
+// The observer probes each data member over SQL. A probe returns a *sample*: the member's status,
+// its *view* (Galera's list of the members in its component) and the routing tables. A
+// MemberTracker turns the samples of one member into this node's *verdict* on it. Two things
+// overrule that verdict: the newest Primary view, and the *votes* of a majority of the nodes that
+// cannot reach the member.
+//
+// Two invariants keep the nodes from fighting over the writer:
+// - The writer record that a node follows does not go back to an older version, whichever member
+//   it is read from. follow_record() has the one exception.
+// - A node's own network trouble is never `certain`, and only a certain verdict moves the writer.
+
 #include "agent/routing/observer.h"
 
 #include <algorithm>
@@ -12,7 +25,9 @@ namespace skep::agent::routing {
 namespace {
 
 constexpr Duration kProbeInterval{2'000};
+/// After expect_change(), the interval starts at this and doubles with each probe.
 constexpr Duration kMinProbeInterval{25};
+/// While the latest probe contradicts the verdict.
 constexpr Duration kConfirmationInterval{500};
 /// A node without a working member is not notified of views, so it polls while the writer fails.
 constexpr Duration kFailoverInterval{100};
@@ -36,11 +51,17 @@ bool is_data_member(const protocol::Peer& peer) {
   return !peer.arbitrator && !peer.private_address.empty();
 }
 
+/// `view` is the newest sample from the Primary component. A member that it does not list cannot
+/// commit. Without such a sample, no member is known to be outside.
 bool is_outside(const Sample* view, const protocol::Peer& peer) {
   return view != nullptr && !contains(view->view_hosts, peer.private_address);
 }
 
 /// Overrules the verdict on `member` if a majority of the nodes cannot reach it.
+///
+/// One node cannot tell a member's fault from its own, so it must not move everybody's writer. The
+/// majority is one of the nodes in the spec, not of those that have voted. It binds a node that
+/// does reach the member too, which could otherwise propose that member as the writer.
 void count_votes(const protocol::NodeSpec& spec, const Tables& tables, Member& member) {
   std::size_t nodes = 0;
   std::vector<std::string> against;
@@ -51,7 +72,9 @@ void count_votes(const protocol::NodeSpec& spec, const Tables& tables, Member& m
     if (row != tables.unreachable.end() && contains(row->second, member.peer.node.value))
       against.push_back(peer.node.value);
   }
-  if (2 * against.size() <= nodes || member.usability == Usability::Down) return;
+  const bool is_majority = 2 * against.size() > nodes;
+  // Down is the stronger verdict: it closes the routes even to the last member.
+  if (!is_majority || member.usability == Usability::Down) return;
   if (member.usability != Usability::Unreachable)
     member.evidence = join(against, ", ") + " cannot connect";
   member.usability = Usability::Unreachable;
@@ -59,11 +82,15 @@ void count_votes(const protocol::NodeSpec& spec, const Tables& tables, Member& m
   member.unreachable_only_here = false;
 }
 
-/// A node that has no member of its own in the Primary component and reaches no other is cut off.
-/// Otherwise, probes that all fail may only mean that the members are overloaded.
+/// Makes a node that is cut off refuse its clients, so that they try another node. It cannot read
+/// a new view or the votes, so it would otherwise keep its routes for the whole partition.
+///
+/// Probes that all fail may only mean that the members are overloaded, and closing every route
+/// would turn that into an outage. So the node's own member, if it has one, must be down as well.
 void detect_isolation(const protocol::NodeSpec& spec, Snapshot& snapshot) {
   const Member* own = snapshot.find(spec.node);
-  if (snapshot.sees_primary || (own != nullptr && own->usability != Usability::Down)) return;
+  const bool own_may_be_up = own != nullptr && own->usability != Usability::Down;
+  if (snapshot.sees_primary || own_may_be_up) return;
   for (Member& member : snapshot.members) {
     if (!std::exchange(member.unreachable_only_here, false)) continue;
     member.usability = Usability::Down;
@@ -89,7 +116,9 @@ void Observer::expect_change(Tick now) {
 }
 
 void Observer::hurry(Tick now) {
-  if (std::exchange(hurry_until_, now + 2 * kHandoverInterval) <= now) expect_change(now);
+  const bool was_hurrying = now < hurry_until_;
+  hurry_until_ = now + 2 * kHandoverInterval;
+  if (!was_hurrying) expect_change(now);
 }
 
 std::vector<protocol::Peer> Observer::start_probes(Tick now) {
@@ -121,7 +150,9 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
   add_time(target.response_times, now - target.started_at);
   const auto* rows = result ? std::get_if<RemoteRows>(&*result) : nullptr;
   add_time(target.round_trips, rows != nullptr ? rows->round_trip : Duration{0});
-  // The first round also waits for the verdict on a member that answers but seems to be down.
+
+  // The first round also waits for the verdict on a member that answers but seems to be down. It
+  // may only be just behind the high-water mark, which is no reason to disturb its clients.
   const bool undecided = result && before == Usability::Unknown && target.tracker.is_changing() &&
                          !target.tracker.sample();
   if (!undecided) target.observed_at = target.started_at;
@@ -135,12 +166,9 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
                                          {"verdict", protocol::to_string(verdict.usability)},
                                          {"evidence", verdict.evidence}});
   }
-  if (node == record_.writer && result && verdict.usability != Usability::Down) {
-    writer_failing_since_.reset();
-  } else if (node == record_.writer && !writer_failing_since_) {
-    writer_failing_since_ = now;
-    expect_change(now);
-  }
+  if (node == record_.writer)
+    track_writer(result.has_value() && verdict.usability != Usability::Down, now);
+  // After a failed probe, the sample is an old one.
   if (const auto& sample = target.tracker.sample(); sample && result) {
     target.accepts_our_proxy = sample->accepts_our_proxy;
     if (sample->tables) follow_record(sample->tables->record, now);
@@ -150,12 +178,27 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
   target.due = now + interval(target, local, now);
 }
 
+/// A writer that starts to fail is the first sign of a failover, so all members are probed at once.
+void Observer::track_writer(bool is_up, Tick now) {
+  if (is_up) {
+    writer_failing_since_.reset();
+  } else if (!writer_failing_since_) {
+    writer_failing_since_ = now;
+    expect_change(now);
+  }
+}
+
+/// Adopts `record` unless it is older than the one that this node follows. A member that lags has
+/// an older one, and so has a table that was loaded from a dump. Following that would send the
+/// clients back to a former writer.
 void Observer::follow_record(const WriterRecord& record, Tick now) {
-  // A recovery can take the seqno back, and the table would then refuse the remembered version.
+  // The exception: a recovery can take the seqno back, and with it the highest valid version. The
+  // remembered version and its successors would then be invalid, so the writer could not move.
   const Sample* newest = newest_sample(false);
-  const bool too_high =
+  const bool own_is_invalid =
       newest != nullptr && record_.version > max_writer_version(newest->last_committed);
-  if (record == record_ || (record.version < record_.version && !too_high)) return;
+  const bool is_outdated_record = record.version < record_.version && !own_is_invalid;
+  if (record == record_ || is_outdated_record) return;
   record_ = record;
   record_since_ = now;
   writer_failing_since_.reset();
@@ -166,11 +209,13 @@ Duration Observer::interval(const Target& target, const LocalMember& local, Tick
   Duration longest = target.tracker.is_changing() ? kConfirmationInterval : kProbeInterval;
   const bool failing_over =
       writer_failing_since_ && now - *writer_failing_since_ < kMaxFailoverTime;
-  if (failing_over && !local.synced && target.tracker.sample() && !target.tracker.is_changing())
-    longest = kFailoverInterval;
-  // At a fixed interval, probes would fall into step with a member that pauses periodically.
-  if (longest == kProbeInterval && target.answered &&
-      std::ranges::max(target.response_times) >= kSlowResponse)
+  const bool may_show_successor = target.tracker.sample() && !target.tracker.is_changing();
+  if (failing_over && !local.synced && may_show_successor) longest = kFailoverInterval;
+  // At a fixed interval, probes would fall into step with a member that pauses periodically. Steps
+  // of 0.618 s, the golden ratio, spread them over a second without a random source.
+  const bool has_been_slow =
+      target.answered && std::ranges::max(target.response_times) >= kSlowResponse;
+  if (longest == kProbeInterval && has_been_slow)
     longest -= Duration(target.probes * 618U % 1'000U);
   if (now < hurry_until_) longest = std::min(longest, kHandoverInterval);
   return std::clamp(now - change_expected_at_, kMinProbeInterval, longest);
@@ -184,6 +229,8 @@ std::optional<Tick> Observer::due() const {
   return earliest;
 }
 
+/// A member that lags, or has not noticed a partition yet, still reports an old view as Primary.
+/// So the order is that of Galera's view numbers and seqnos. The probe's time only breaks ties.
 const Sample* Observer::newest_sample(bool with_tables) const {
   const auto key = [](const Target& target) {
     const Sample& sample = *target.tracker.sample();
@@ -201,21 +248,27 @@ const Sample* Observer::newest_sample(bool with_tables) const {
 Member Observer::assess(const Target& target) const {
   const MemberTracker& tracker = target.tracker;
   const Usability usability = tracker.verdict().usability;
-  const bool steady =
-      !tracker.is_changing() && (!tracker.access_error() || usability == Usability::RejectsQueries);
+  // A probe without access does not confirm the verdict, unless that is the verdict's own cause.
+  const bool is_confirmed = !tracker.access_error() || usability == Usability::RejectsQueries;
+  const bool steady = !tracker.is_changing() && is_confirmed;
+  // The fault may be this node's. Only count_votes() can make this verdict certain.
   const bool unreachable = usability == Usability::Unreachable;
-  Member member{.peer = target.peer,
-                .usability = usability,
-                .evidence = tracker.verdict().evidence,
-                .certain = steady && !unreachable && !tracker.verdict().catching_up &&
-                           target.observed_at >= record_since_,
-                .responds = steady && tracker.sample(),
-                .unreachable_only_here = unreachable,
-                .accepts_our_proxy = target.accepts_our_proxy,
-                .access_error = tracker.access_error(),
-                .response_time = median_time(target.response_times),
-                .round_trip = median_time(target.round_trips)};
-  if (target.answered && tracker.sample() && target.observed_at >= record_since_)
+  // Another node may have chosen this member just after it recovered. A probe that started before
+  // this node saw that record may show the old fault, and must not undo the choice.
+  const bool is_newer_than_record = target.observed_at >= record_since_;
+  Member member{
+      .peer = target.peer,
+      .usability = usability,
+      .evidence = tracker.verdict().evidence,
+      .certain = steady && !unreachable && !tracker.verdict().catching_up && is_newer_than_record,
+      .responds = steady && tracker.sample(),
+      .unreachable_only_here = unreachable,
+      .accepts_our_proxy = target.accepts_our_proxy,
+      .access_error = tracker.access_error(),
+      .response_time = median_time(target.response_times),
+      .round_trip = median_time(target.round_trips)};
+  // An older "off" proves nothing: the previous writer may have started its scheduler since.
+  if (target.answered && tracker.sample() && is_newer_than_record)
     member.runs_events = tracker.sample()->runs_events;
   return member;
 }
@@ -229,6 +282,8 @@ std::optional<Snapshot> Observer::snapshot(const protocol::NodeSpec& spec, Tick 
   std::size_t in_view = 0;
   for (const protocol::Peer& peer : spec.peers) {
     if (!is_data_member(peer)) continue;
+    // Galera's quorum has decided this, so it needs neither a confirmation nor a vote. That is why
+    // a failover follows a view change at once.
     if (is_outside(view, peer)) {
       result.members.push_back({.peer = peer, .usability = Usability::Down, .certain = true});
       continue;
@@ -240,8 +295,11 @@ std::optional<Snapshot> Observer::snapshot(const protocol::NodeSpec& spec, Tick 
                      std::ranges::count(spec.endpoint.differing, peer.node) > 0;
     if (result.tables) count_votes(spec, *result.tables, member);
     if (const auto& sample = targets_.at(peer.node).tracker.sample(); sample && sample->tables) {
+      // A rotation may go on only once every member accepts the new password, hence the lowest.
       const std::uint64_t revision = sample->tables->account.revision;
       result.account_revision = std::min(revision, result.account_revision.value_or(revision));
+      // Members have different records of one version only if the table has been tampered with.
+      // The nodes would alternate between the two. TableUpdater::next_record() settles that.
       const WriterRecord& record = sample->tables->record;
       if (record.version == record_.version && record != record_) result.record_disputed = true;
     }

@@ -32,6 +32,9 @@ void read_status(std::string_view name, const std::string& value, Sample& sample
 
 RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& member) {
   RunRemoteSql sql = monitor_session(spec, member);
+  // No statement writes or waits for other members. Otherwise, whatever blocks commits, such as a
+  // long ALTER TABLE, would make all members look dead at once.
+  //
   // A member that rejects queries still answers the first two.
   sql.statements.emplace_back("SHOW GLOBAL STATUS LIKE 'wsrep_%'");
   sql.statements.emplace_back(
@@ -63,9 +66,10 @@ Result<Sample> read_sample(const EffectResult& result) {
   sample.wsrep_on = variables[0][1] != "0";
   sample.rejects_queries = variables[0][2] != "NONE";
   sample.runs_events = variables[0][5] == "ON";
+  // The probe comes from the proxy's address, and USER() shows that address as the member sees it.
+  const std::string& user = variables[0][4];
   for (const std::string& network : split(variables[0][3], ',')) {
-    if (network == "*" || variables[0][4].ends_with("@" + trim(network)))
-      sample.accepts_our_proxy = true;
+    if (network == "*" || user.ends_with("@" + trim(network))) sample.accepts_our_proxy = true;
   }
   sample.tables =
       remote->completed.size() > kTablesQuery

@@ -7,7 +7,10 @@ namespace skep::agent::routing {
 void Router::set_spec(const protocol::NodeSpec& spec, Tick now) {
   const bool enabled =
       !spec.down && !spec.galera.state_uuid.empty() && !spec.endpoint.monitor.password.empty();
-  if (!enabled || (spec_ && spec_->galera.state_uuid != spec.galera.state_uuid)) {
+  // A restore gives the cluster a new UUID, under which the writer record starts again at
+  // version 1. An observer that remembered the old record would ignore the new ones as outdated.
+  const bool has_new_uuid = spec_ && spec_->galera.state_uuid != spec.galera.state_uuid;
+  if (!enabled || has_new_uuid) {
     spec_.reset();
     observer_ = {};
     status_ = {};
@@ -54,6 +57,7 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
       requests.push_back({{RequestKind::Clients}, *std::move(sql)});
     if (auto sql = events_.next(*spec_, *snapshot, now))
       requests.push_back({{RequestKind::Events}, *std::move(sql)});
+    // The nodes learn of each other's progress in a handover only through probes, and clients wait.
     if (status_.proxy_holding || has_clients_to_close(*snapshot)) observer_.hurry(now);
   }
   for (const protocol::Peer& member : observer_.start_probes(now))
@@ -77,6 +81,7 @@ void Router::on_result(const RequestId& id, const EffectResult& result, Tick now
     case RequestKind::Catalog:
     case RequestKind::Handover:
     case RequestKind::Repair:
+      // Another node's write may have won, so the outcome is read back instead of being assumed.
       tables_.on_result(id.kind, result, now);
       observer_.expect_change(now);
       break;

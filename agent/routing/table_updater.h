@@ -40,6 +40,12 @@ class TableUpdater {
                                           Tick now);
   void repair(const protocol::NodeSpec& spec, const Snapshot& snapshot, const LocalMember& local,
               Tick now, std::vector<Request>& requests);
+  /// Returns whether to repair a damaged table or a failing login now. Also updates error().
+  bool track_damage(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                    const LocalMember& local, Tick now);
+  /// Returns whether to give the monitor account the passwords of `spec` now.
+  bool track_revision(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                      const LocalMember& local, Tick now);
 
   Pacer record_;
   Pacer reachability_;

@@ -1,3 +1,13 @@
+// The SQL through which the nodes agree on a writer.
+//
+// Galera does the hard part: only the Primary component can commit, and of two concurrent writes to
+// one row, only the first passes certification. store_record() adds that the version of the writer
+// record only rises. Together, they give each version exactly one writer.
+//
+// The tables are in the users' database, where an administrator or a dump can put anything. So the
+// parsers skip what no agent can have written, check_tables() finds it, and
+// repair_tables_and_account() replaces the table. The agents then write their rows back.
+
 #include "agent/routing/tables.h"
 
 #include <fmt/format.h>
@@ -27,6 +37,8 @@ constexpr std::string_view kWritable = "Select,Insert,Update";
 /// A key ignores trailing spaces, so such a row would take the place of the node's own.
 constexpr std::string_view kHasPlainName = "node NOT LIKE '% '";
 
+/// Each definition is a name, the columns, the key and a condition that every valid row meets. The
+/// version of another cluster's writer record says nothing about our seqno, so that row is valid.
 constexpr std::array kRoutingTables{
     RoutingTable{{"writer",
                   "cluster char(36), node varchar(255), version bigint(20) unsigned,"
@@ -69,6 +81,7 @@ std::string account_row(const protocol::NodeSpec& spec) {
   return base_table("monitor_account") + " WHERE cluster = " + quote_string(spec.cluster.value);
 }
 
+/// Leaves out the rows of nodes that are no longer in the spec, which nobody keeps up to date.
 std::string rows_of_peers(std::string_view table, const protocol::NodeSpec& spec) {
   std::string nodes = "NULL";
   for (const protocol::Peer& peer : spec.peers) nodes += ", " + quote_string(peer.node.value);
@@ -135,10 +148,13 @@ Tables parse_tables(const Rows& rows, std::int64_t seqno) {
       tables.unreachable[NodeId(row[1])] = split(row[2], ',');
     } else if (row[0] == "account") {
       tables.account = {parse_integer<std::uint64_t>(row[2]).value_or(0), row[3] == "1"};
-    } else if (parse_integer_into(row[2], record.version) &&
-               record.version <= max_writer_version(seqno) &&
-               parse_integer_into(row[3], record.switchover)) {
-      tables.record = std::move(record);
+    } else {
+      // A node never goes back from a version that it has seen. One impossibly high version would
+      // therefore make it ignore all real records from then on.
+      const bool is_valid = parse_integer_into(row[2], record.version) &&
+                            record.version <= max_writer_version(seqno) &&
+                            parse_integer_into(row[3], record.switchover);
+      if (is_valid) tables.record = std::move(record);
     }
   }
   return tables;
@@ -177,6 +193,8 @@ std::map<NodeId, HandoverRecord> parse_handovers(const Rows& rows) {
   return handovers;
 }
 
+// A node that proposes from an old snapshot offers a version that is already taken, and changes
+// nothing. `version` is assigned last, because each assignment sees the results of those before it.
 std::string store_record(const protocol::NodeSpec& spec, const WriterRecord& record) {
   return upsert("writer", spec, record.writer,
                 fmt::format("{}, {}", record.version, record.switchover),
@@ -207,6 +225,7 @@ std::string store_handover(const protocol::NodeSpec& spec, const HandoverRecord&
 }
 
 bool is_outdated(const AccountRecord& account, const protocol::MonitorLogin& login) {
+  // A node whose spec is behind must not bring back a retired password.
   if (account.revision != login.revision) return account.revision < login.revision;
   return !account.requires_tls && !login.authorities.empty();
 }
@@ -233,6 +252,8 @@ RunSql repair_tables_and_account(const protocol::NodeSpec& spec, std::uint64_t m
   RunSql sql = root_session(spec);
   for (const RoutingTable& table : kRoutingTables)
     std::ranges::move(repair_table(table.definition), std::back_inserter(sql.statements));
+  // The server compares the revisions itself. An agent with a retired password cannot log in to
+  // read them, and takes that for a broken account.
   sql.statements.push_back(fmt::format(
       "IF NOT EXISTS (SELECT 1 FROM {0} AND revision > {1} AND revision <= {2}) THEN"
       " CREATE USER IF NOT EXISTS {3}; ALTER USER {3} ACCOUNT UNLOCK PASSWORD EXPIRE NEVER;"

@@ -1,3 +1,15 @@
+// Should the writer move, and to which member?
+//
+// The *writer* is the member that gets the clients of the writer port. The *writer record*, a
+// replicated row with a version, names it. Every node runs these rules on its own Snapshot, and may
+// propose the next version. The first proposal to commit wins (store_record() in tables.cc).
+//
+// Galera certifies the writes of all members, so a wrong choice loses no commit. But every move
+// closes clients' connections. So, unless the operator asks for a *switchover*, the writer moves
+// only to a member of a strictly better class, and only on evidence that is certain. Otherwise, a
+// member that keeps crashing would take the clients back each time, and two nodes with different
+// observations would move the writer back and forth.
+
 #include "agent/routing/writer_choice.h"
 
 #include <algorithm>
@@ -12,8 +24,14 @@ namespace {
 /// Another node may have chosen the writer under a newer spec, in which it is no longer drained.
 constexpr Duration kSpecDeliveryTime{2'000};
 
-/// The best first.
-enum class WriterClass : std::uint8_t { Usable, Desynced, Differs, Drained, Unfit };
+/// How well a member would do as the writer. The best is first, so `<` means "better than".
+enum class WriterClass : std::uint8_t {
+  Usable,
+  Desynced,  // It is exempt from flow control, as a donor is, and may lag.
+  Differs,   // Its accounts, schemas or rows are not those of the other members.
+  Drained,   // Planned work is about to stop it.
+  Unfit,
+};
 
 WriterClass writer_class(const Member& member) {
   const bool usable = member.usability == Usability::Usable;
@@ -22,26 +40,40 @@ WriterClass writer_class(const Member& member) {
   return usable ? WriterClass::Usable : WriterClass::Desynced;
 }
 
-/// A difference does not remove the current writer: only the operator can tell which copy is right.
+/// Returns the class of a member that would become the writer. A difference counts only here. It
+/// does not remove the current writer, because only the operator can tell which copy is right.
 WriterClass candidate_class(const Member& member) {
   return std::max(writer_class(member),
                   member.differs ? WriterClass::Differs : WriterClass::Usable);
 }
 
+/// A request stays in the spec after it has been carried out. The record keeps its number, `last`,
+/// so that the request does not move the writer back after a later failover.
+///
 /// The coordinator counts on from the recorded number, so after the highest one it starts again.
 bool is_new_request(const protocol::Switchover& request, std::uint64_t last) {
   return last == std::numeric_limits<std::uint64_t>::max() ? request.number != last
                                                            : request.number > last;
 }
 
-/// In doubt, the current writer counts as usable.
+/// Returns the class that a member has to beat. In doubt, the current writer counts as usable,
+/// which no member can beat.
 WriterClass current_class(const Snapshot& snapshot) {
   const Member* writer = snapshot.find(snapshot.record.writer);
+  // The record names no member of this node's spec: there has been no writer yet, or it has been
+  // removed. But if the spec lacks a member of Galera's view, that new member may be the writer.
   if (writer == nullptr) return snapshot.spec_outdated ? WriterClass::Usable : WriterClass::Unfit;
   if (!writer->certain) return WriterClass::Usable;
   const WriterClass found = writer_class(*writer);
-  const bool too_soon = found == WriterClass::Drained && snapshot.record_age < kSpecDeliveryTime;
-  return too_soon ? WriterClass::Usable : found;
+  const bool drain_may_be_over =
+      found == WriterClass::Drained && snapshot.record_age < kSpecDeliveryTime;
+  return drain_may_be_over ? WriterClass::Usable : found;
+}
+
+/// Returns whether skep.reachability already says that `voter` cannot reach `member`.
+bool is_vote_stored(const Tables& tables, const NodeId& voter, const Member& member) {
+  const auto vote = tables.unreachable.find(voter);
+  return vote != tables.unreachable.end() && contains(vote->second, member.peer.node.value);
 }
 
 }  // namespace
@@ -50,10 +82,14 @@ std::optional<WriterRecord> propose_writer(const Snapshot& snapshot,
                                            const protocol::Switchover& request) {
   const WriterRecord& current = snapshot.record;
   const Member* requested = snapshot.find(request.node);
-  if (is_new_request(request, current.switchover) && requested != nullptr && requested->responds &&
-      writer_class(*requested) == WriterClass::Usable) {
+  // A switchover waits until its member is fully usable. The rule below could otherwise move the
+  // writer away again, and the request would be used up.
+  const bool can_take_over = requested != nullptr && requested->responds &&
+                             writer_class(*requested) == WriterClass::Usable;
+  if (is_new_request(request, current.switchover) && can_take_over)
     return WriterRecord{current.version + 1, request.node, request.number};
-  }
+
+  // Among equals, the first in the spec wins, so the nodes usually propose the same member.
   std::optional<WriterRecord> proposal;
   WriterClass best = current_class(snapshot);
   for (const Member& member : snapshot.members) {
@@ -68,13 +104,14 @@ const Member* likely_successor(const Snapshot& snapshot, const NodeId& self) {
   const Member* writer = snapshot.find(snapshot.record.writer);
   if (writer == nullptr || !snapshot.tables) return nullptr;
   const bool is_down = writer->usability == Usability::Down && writer->certain;
+  // Unreachable counts even without a majority. While commits are blocked, no vote can be stored,
+  // and SQL does not show the view that has dropped a crashed writer.
   if (!is_down && writer->usability != Usability::Unreachable) return nullptr;
-  // The other nodes have seen this node's vote, and disagree.
-  const auto vote = snapshot.tables->unreachable.find(self);
-  if (writer->unreachable_only_here && vote != snapshot.tables->unreachable.end() &&
-      contains(vote->second, writer->peer.node.value)) {
-    return nullptr;
-  }
+  // This node's vote has been committed and has found no majority. So the fault is probably in this
+  // node's own path to the writer, and no successor is coming.
+  const bool is_outvoted =
+      writer->unreachable_only_here && is_vote_stored(*snapshot.tables, self, *writer);
+  if (is_outvoted) return nullptr;
   const auto successor = std::ranges::find_if(snapshot.members, [](const Member& member) {
     return member.responds && candidate_class(member) == WriterClass::Usable;
   });
