@@ -1,3 +1,8 @@
+// The member's half of a drain. A proxy knows which connections should go, but only the member
+// knows which are in a transaction. So each proxy lists its clients' addresses in skep.handover
+// (proxy_driver.cc), and each agent closes those that it finds on its own member. It spares open
+// transactions, unless the proxy has marked its list as *forced* because their time is up.
+
 #include "agent/routing/client_mover.h"
 
 #include <algorithm>
@@ -26,9 +31,11 @@ std::vector<std::string> listed_clients(const Snapshot& snapshot, bool forced) {
 std::optional<RunSql> next_move(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
   const Member* own = snapshot.find(spec.node);
   if (own == nullptr || own->usability == Usability::Down) return std::nullopt;
+  // Forced lists come first, because their proxies are about to cut the connections themselves.
   for (const bool forced : {true, false}) {
     const std::vector<std::string> clients = listed_clients(snapshot, forced);
-    // Sessions on the Unix socket and the server's own threads have no port.
+    // The lists are untrusted, and must match only clients. Sessions on the Unix socket and the
+    // server's own threads have no port.
     const std::string condition = "HOST LIKE '%:%' AND HOST IN (" + join(clients, ", ") + ")";
     if (!clients.empty())
       return forced ? close_connections(condition) : close_idle_connections(condition);

@@ -49,7 +49,8 @@ std::optional<CallConsul> DnsPublisher::choose_call(const protocol::NodeSpec& sp
                       .path = "/v1/agent/service/" + (removing_ ? "deregister/" + id : "register"),
                       .body = body};
   };
-  // A node that reaches no member would not learn of a new writer.
+  // A node that reaches no member would not learn of a new writer. It withdraws its entry, or the
+  // name would resolve to both the old writer and the new one.
   const Member* writer = active_writer(snapshot);
   const bool known = writer != nullptr && (snapshot.sees_primary || !writer->unreachable_only_here);
   std::string body =
@@ -64,7 +65,8 @@ std::optional<CallConsul> DnsPublisher::choose_call(const protocol::NodeSpec& sp
     const char* tags = role == DnsRole::Reader ? R"("Tags":["reader"])" : R"("Tags":[])";
     const ClientPath own = client_path(spec, spec.self());
     body = role == DnsRole::Absent ? "" : service_body(kMemberId, own, tags);
-    if (member_ != body || (!body.empty() && now >= resend_at_)) {
+    const bool is_resend_due = !body.empty() && now >= resend_at_;
+    if (member_ != body || is_resend_due) {
       member_ = body;
       resend_at_ = now + kResendInterval;
       return send(kMemberId, body);
@@ -80,11 +82,14 @@ void DnsPublisher::on_result(const EffectResult& result, Tick now) {
   in_flight_ = false;
   // Consul may answer the removal of an unknown service with an error.
   const auto body = http_body(result);
-  if (removing_ ? result && !consul::is_denied(result) : body && body->has_value()) {
+  const bool succeeded =
+      removing_ ? result && !consul::is_denied(result) : body && body->has_value();
+  if (succeeded) {
     if (member_) member_listed_ = !member_->empty();
     listed_writer_ = sent_writer_;
     return;
   }
+  // Consul may have restarted without its services, so both are sent again.
   member_.reset();
   writer_.reset();
   listed_writer_ = {};

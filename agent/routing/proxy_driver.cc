@@ -1,3 +1,17 @@
+// How does the local HAProxy get from the state that it has to the routes (routes.h)?
+//
+// The driver observes the proxy, computes the desired state and sends the difference. Two things
+// take time, and need the other nodes:
+//
+// - A *drain* moves clients off a member without breaking their transactions. The proxy cannot see
+//   transactions through TLS. So it lists the clients in its row of skep.handover, and the member's
+//   agent closes each one between two transactions (client_mover.h).
+// - An *exclusive handover* keeps the old and the new writer from having clients at the same time,
+//   because a lock from GET_LOCK exists on one member only. The writer port *holds* new connections
+//   until every proxy has reported in skep.handover that it has left the old writer.
+//
+// Each wait for another node has a time limit, so a dead agent can only delay the clients.
+
 #include "agent/routing/proxy_driver.h"
 
 #include <algorithm>
@@ -17,7 +31,8 @@ constexpr Duration kHoldMargin = kForcedClosingTime + 5s;
 /// A busy proxy may miss a call or two before it counts as down.
 constexpr std::uint32_t kMaxProxyFailures = 3;
 
-/// A restarted agent that cannot read the writer record changes no other routes than these.
+/// A restarted agent that cannot read the writer record changes no other routes than these. The
+/// proxy has kept running, and its routes are more likely right than a guess.
 haproxy::Port without_down_members(haproxy::Port port, const Snapshot& snapshot) {
   std::erase_if(port.servers, [&](const haproxy::Server& server) {
     const Member* member = snapshot.find(server.node);
@@ -42,6 +57,7 @@ bool is_holding(const haproxy::Port& port) {
   });
 }
 
+/// Returns whether a member other than `writer` has connections through `port`, or may get some.
 bool leads_elsewhere(const haproxy::Port& port, const NodeId& writer) {
   return std::ranges::any_of(port.servers, [&](const haproxy::Server& server) {
     return server.node != writer && !is_hold(server) &&
@@ -49,6 +65,8 @@ bool leads_elsewhere(const haproxy::Port& port, const NodeId& writer) {
   });
 }
 
+/// Returns whether every proxy has reported that it leads to no member but the recorded writer. A
+/// report names the record's version, so one from an earlier handover does not count.
 bool have_all_proxies_followed(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
   if (!snapshot.tables || !snapshot.tables->handovers) return false;
   const auto& handovers = *snapshot.tables->handovers;
@@ -66,14 +84,17 @@ std::optional<CallProxy> ProxyDriver::next(const protocol::NodeSpec& spec,
   if (in_flight_) return std::nullopt;
   std::optional<CallProxy> change;
   const bool was_closing = closing_;
+  // A failed call may have been applied in part, so the proxy is observed before the next change.
   if (observed_ && failures_ == 0 && snapshot) {
     haproxy::State desired = desired_state(spec, *snapshot, now);
-    // Only the repetition of a change has to wait.
-    if (!changing_ || desired != desired_ || now >= due_)
-      change = haproxy::change_state(*observed_, desired);
+    // A new route goes out at once. Only the repetition of a change has to wait.
+    const bool is_early_repetition = changing_ && desired == desired_ && now < due_;
+    if (!is_early_repetition) change = haproxy::change_state(*observed_, desired);
     desired_ = std::move(desired);
   }
-  if (!change && now < due_ && closing_ == was_closing) return std::nullopt;
+  // A change of `closing_` changes what has to be observed: the list of clients.
+  const bool must_observe = now >= due_ || closing_ != was_closing;
+  if (!change && !must_observe) return std::nullopt;
   in_flight_ = true;
   changing_ = change.has_value();
   if (change) return change;
@@ -89,11 +110,13 @@ haproxy::State ProxyDriver::desired_state(const protocol::NodeSpec& spec, const 
             .reader = without_down_members(observed_->reader, snapshot)};
   }
   const protocol::EndpointSpec& endpoint = spec.endpoint;
+  // Stopping the proxy would cut all its connections, whichever member they lead to.
   const bool will_stop =
       spec.task && spec.task->kind == protocol::TaskKind::Drain && !spec.task->keeps_proxy;
   stop_expected_since_ =
       will_stop ? std::optional(stop_expected_since_.value_or(now)) : std::nullopt;
 
+  // In an exclusive handover, new clients wait for the old ones, so those get no time to linger.
   PortPlan writer{writer_access(snapshot),
                   endpoint.exclusive_handover ? Duration{0} : endpoint.drain_timeout};
   const bool holding = must_hold(spec, snapshot, now);
@@ -103,39 +126,60 @@ haproxy::State ProxyDriver::desired_state(const protocol::NodeSpec& spec, const 
       .reader = desired_port(spec, snapshot, {reader_access(snapshot), endpoint.drain_timeout},
                              observed_->reader, reader_drains_, now)};
   if (holding) desired.writer.listening = !spec.self().drained;
-  // Closing that server would close the connections that are waiting for their next retry.
+  // After a hold, the hold server is only drained. Closing it would close the connections that are
+  // waiting for their next retry.
   if (holding || std::ranges::any_of(observed_->writer.servers, is_hold)) {
     desired.writer.servers.push_back(
         {NodeId(std::string(haproxy::kHoldServer)), spec.self().private_address + kClosedPort,
          holding ? haproxy::ServerState::Ready : haproxy::ServerState::Draining});
   }
+  // The other proxies open the new writer on this report. So it rests on the observed state, not on
+  // the desired one, which the proxy may not have reached yet.
   if (endpoint.exclusive_handover && !leads_elsewhere(observed_->writer, snapshot.record.writer))
     handover_.version = snapshot.record.version;
   return desired;
 }
 
-/// An exclusive handover lasts until every proxy has left the previous writer, or that is down. A
-/// node whose agent does not respond delays it only for a limited time.
+/// Returns whether new connections to the writer port must wait for an exclusive handover.
 bool ProxyDriver::must_hold(const protocol::NodeSpec& spec, const Snapshot& snapshot, Tick now) {
+  // A handover begins when the port leads to anything but the recorded writer. That includes the
+  // hold server, so an agent that restarts during a handover continues it.
   for (const haproxy::Server& server : observed_->writer.servers) {
-    if (server.state == haproxy::ServerState::Ready && server.node != snapshot.record.writer &&
-        !holding_since_) {
+    const bool is_former_route =
+        server.state == haproxy::ServerState::Ready && server.node != snapshot.record.writer;
+    if (is_former_route && !holding_since_) {
       previous_writer_ = server.node;
       holding_since_ = now;
     }
   }
   if (!holding_since_) return false;
+
+  // The locks of a member that is down are gone, so a failover does not wait.
   const Member* previous = snapshot.find(previous_writer_);
+  const bool previous_may_have_locks =
+      previous == nullptr || previous->usability != Usability::Down;
+  // By then, every agent that works has closed its proxy's connections to the previous writer. One
+  // that is down never reports. The handover goes on without it, and is then not exclusive.
+  const bool has_timed_out =
+      now - *holding_since_ >= spec.endpoint.transaction_timeout + kHoldMargin;
   const bool holds = spec.endpoint.exclusive_handover && active_writer(snapshot) != nullptr &&
-                     (previous == nullptr || previous->usability != Usability::Down) &&
-                     !have_all_proxies_followed(spec, snapshot) &&
-                     now - *holding_since_ < spec.endpoint.transaction_timeout + kHoldMargin;
+                     previous_may_have_locks && !have_all_proxies_followed(spec, snapshot) &&
+                     !has_timed_out;
+  // The start is kept until the proxy has stopped holding. The loop above would otherwise take the
+  // hold server for a new handover, and the time limit would start again.
   if (holds || is_holding(observed_->writer)) return holds;
   holding_since_.reset();
   previous_writer_ = {};
   return false;
 }
 
+/// Returns the servers that one port should have. The proxy closes the connections of any other.
+///
+/// A drain escalates, so that each step breaks only what the one before could not move:
+/// 1. For the drain timeout, the clients may leave by themselves.
+/// 2. For the transaction timeout, the member closes those that are between transactions.
+/// 3. For kForcedClosingTime, the member closes the rest, and rolls their transactions back.
+/// 4. The proxy closes what is left, in case the member's agent is down.
 haproxy::Port ProxyDriver::desired_port(const protocol::NodeSpec& spec, const Snapshot& snapshot,
                                         const PortPlan& plan, const haproxy::Port& observed,
                                         DrainStarts& starts, Tick now) {
@@ -144,13 +188,14 @@ haproxy::Port ProxyDriver::desired_port(const protocol::NodeSpec& spec, const Sn
   const Duration transaction_timeout = spec.endpoint.transaction_timeout;
   const Duration stop_overdue =
       stop_expected_since_ ? now - *stop_expected_since_ - spec.endpoint.drain_timeout : -1ms;
+  // A proxy that is about to stop takes step 2 for all its clients.
+  const bool empties_proxy = stop_overdue >= 0s && stop_overdue < transaction_timeout;
   for (std::size_t i = 0; i < plan.access.size(); ++i) {
     const protocol::Peer& peer = snapshot.members[i].peer;
     const auto server = std::ranges::find(observed.servers, peer.node, &haproxy::Server::node);
     const bool in_use =
         server != observed.servers.end() && server->state != haproxy::ServerState::Closed;
-    if (in_use && stop_overdue >= 0s && stop_overdue < transaction_timeout)
-      request_closing(*server, false);
+    if (in_use && empties_proxy) request_closing(*server, false);
     if (plan.access[i] == Access::Open) {
       port.servers.push_back(
           {peer.node, peer.private_address + ":" + std::to_string(peer.client_port)});
@@ -161,9 +206,12 @@ haproxy::Port ProxyDriver::desired_port(const protocol::NodeSpec& spec, const Sn
     if (plan.access[i] == Access::Drain) {
       starts[peer.node] = before.contains(peer.node) ? before.at(peer.node) : now;
       const Duration overdue = now - starts[peer.node] - plan.drain_timeout;
+      // A server that is still Ready may have got a connection since it was observed.
       const bool is_empty =
           server->state == haproxy::ServerState::Draining && server->connections == 0;
-      if (overdue >= (is_empty ? 0s : transaction_timeout + kForcedClosingTime)) continue;
+      const bool is_drain_over =
+          overdue >= (is_empty ? 0s : transaction_timeout + kForcedClosingTime);
+      if (is_drain_over) continue;
       if (overdue >= 0s) request_closing(*server, overdue >= transaction_timeout);
       if (overdue < 0s) due_ = std::min(due_, now - overdue);
     }
@@ -176,6 +224,8 @@ haproxy::Port ProxyDriver::desired_port(const protocol::NodeSpec& spec, const Sn
 void ProxyDriver::request_closing(const haproxy::Server& server, bool forced) {
   if (server.connections == 0) return;
   closing_ = true;
+  // The row has one flag for all its clients. A forced list therefore displaces the others, whose
+  // transactions must not be rolled back yet.
   if (forced && !std::exchange(handover_.forced, true)) handover_.clients.clear();
   if (forced != handover_.forced) return;
   for (const std::string& client : server.clients) {
