@@ -1,3 +1,13 @@
+// Might this node's member have accounts or tables that no other member has?
+//
+// An SST replaces all of a member's data with a donor's, so a table that this member alone has
+// would be lost. The *marker* is a file on the data volume that makes the Galera reconciler set the
+// data aside first. It has to be written in advance: a member that needs an SST is no longer
+// running, and cannot be compared.
+//
+// The evidence is each member's *catalog*, the checksums in skep.catalog (odd_catalogs.h). Both
+// creating and removing the marker need a majority that agrees. In doubt, it stays as it is.
+
 #include "agent/routing/difference_marker.h"
 
 #include <string>
@@ -33,15 +43,20 @@ std::optional<Effect> DifferenceMarker::next(const protocol::NodeSpec& spec,
     catalogs_ = std::move(catalogs);
     unchanged_since_ = now;
   }
+  if (in_flight_ || now < retry_at_) return std::nullopt;
+  // The table may still have this member's checksums from before DDL or an SST.
   const auto own = catalogs_.find(spec.node);
-  if (in_flight_ || now < retry_at_ || !local.synced || own == catalogs_.end() ||
-      own->second != local.catalog)
-    return std::nullopt;
+  const bool own_row_is_current =
+      local.synced && own != catalogs_.end() && own->second == local.catalog;
+  if (!own_row_is_current) return std::nullopt;
 
+  // Without a majority, find_odd_catalogs() returns its last argument. The two calls pass opposite
+  // assumptions, so that neither `differs` nor `agrees` is true then.
   const bool differs = now - unchanged_since_ >= kDifferenceConfirmation &&
                        find_odd_catalogs(spec.peers, catalogs_, {}).contains(spec.node);
   const bool agrees = !find_odd_catalogs(spec.peers, catalogs_, {spec.node}).contains(spec.node);
-  if ((!differs && !agrees) || marked_ == differs) return std::nullopt;
+  const bool is_in_doubt = !differs && !agrees;
+  if (is_in_doubt || marked_ == differs) return std::nullopt;
   marked_ = differs;
   in_flight_ = true;
   const std::string path = spec.disk.mysql_path + "/" + std::string(datadir::kDiffersName);

@@ -1,3 +1,14 @@
+// How does each member learn whether an event is enabled?
+//
+// MariaDB gives an event the status of its statement only on the member that ran it. The others
+// store SLAVESIDE_DISABLED, for ENABLE and DISABLE alike, so a new writer would not know what to
+// run. The agent of the member that knows therefore records the status in skep.event_status. The
+// other agents apply it with an ALTER EVENT that is not replicated.
+//
+// A row counts only for the definition that it was recorded for, which the event's time of
+// modification identifies. An event without such a row stays off: it is *held*. In the SQL below,
+// `e` is an event in mysql.event, and `s` is its row in skep.event_status.
+
 #include "agent/routing/event_queries.h"
 
 #include <fmt/format.h>
@@ -14,6 +25,9 @@
 namespace skep::agent::routing {
 namespace {
 
+/// This member knows the status of `e`, and the table has no row, or one for an older definition,
+/// or one that says "enabled" although the event is disabled or the row is from before a restore.
+///
 /// `modified` has whole seconds, so a status is recorded only once its second is over. An event
 /// that has run for the last time is disabled without being modified.
 constexpr std::string_view kIsUnrecorded =
@@ -21,7 +35,9 @@ constexpr std::string_view kIsUnrecorded =
     " OR s.modified < UNIX_TIMESTAMP(e.modified) OR s.modified = UNIX_TIMESTAMP(e.modified)"
     " AND s.enabled AND (e.status = 'DISABLED' OR s.cluster <> {}))";
 
-/// The numbers are those of EventNeed. A row from before a restore can only disable an event.
+/// The numbers are those of EventNeed. A row from before a restore has another cluster's UUID. It
+/// can only disable an event, because the event may still be running where the backup came from.
+/// Overdue events come first, so that the limit cannot hide them from a scheduler that is starting.
 constexpr std::string_view kSelectEvents = R"sql(
 SELECT *, past AND (need = 1 OR status = 'ENABLED') AS overdue FROM (SELECT CASE
     WHEN {unrecorded} THEN 0
@@ -94,6 +110,7 @@ RunSql record_events(const protocol::NodeSpec& spec) {
                    base_table("event_status"), protocol::kEventKey)});
 }
 
+// A replicated ALTER EVENT would set the event to SLAVESIDE_DISABLED on all other members again.
 RunSql change_locally(std::vector<std::string> statements) {
   statements.insert(statements.begin(), "SET wsrep_on = OFF, sql_log_bin = OFF");
   return event_session(std::move(statements));
@@ -113,6 +130,8 @@ std::string set_event_status(const ScheduledEvent& event, bool enabled, bool onl
                      "collation"_a = quote_string(event.collation));
 }
 
+// The writer may have moved since the agent's last probe. With wsrep_sync_wait, the member first
+// applies all that the cluster has committed, and fails outside the Primary component.
 RunSql start_scheduler(const protocol::NodeSpec& spec, std::uint64_t version) {
   return event_session(
       {"SET wsrep_sync_wait = 1",

@@ -1,3 +1,16 @@
+// Should this node's member run MariaDB's event scheduler now?
+//
+// Every member has every event, and the writes of an event are replicated. Two schedulers would
+// therefore do each run twice, and Galera would see nothing wrong with that. So only the writer
+// runs one, and a missed run is preferred to a repeated one.
+//
+// Each agent controls only its own member. It stops the scheduler as soon as the member is not the
+// writer. The new writer's agent does not rely on that: it starts its own only after its probes
+// have shown the others off. Those outside the Primary component cannot commit, and do not count.
+//
+// The agent also copies each event's status between its member and skep.event_status, because
+// MariaDB does not replicate that (event_queries.cc).
+
 #include "agent/routing/event_scheduler.h"
 
 #include <algorithm>
@@ -52,34 +65,48 @@ std::optional<RunSql> EventScheduler::next(const protocol::NodeSpec& spec, const
                                            Tick now) {
   const Member* own = snapshot.find(spec.node);
   if (own == nullptr) return std::nullopt;
+  // The agent may have started the scheduler before it was restarted itself.
   if (std::exchange(first_call_, false)) may_be_on_ = is_wanted(spec);
   const bool is_down = own->usability == Usability::Down;
   const bool is_writer = snapshot.record.writer == spec.node && !is_down;
+  // Even the writer yields to another scheduler. If that member's agent is down, nothing stops it,
+  // and events run once only if this one is off.
   const bool taken_over = find_other_scheduler(spec, snapshot) != nullptr;
   const bool allowed = is_writer && !is_importing(spec) && !taken_over;
   const bool may_run = allowed && is_wanted(spec);
   const std::string obstacle = describe_obstacle(spec, snapshot, now);
 
   status_.running = !is_down && own->runs_events.value_or(status_.running);
-  if (status_.running || !is_writer || !is_wanted(spec) || is_importing(spec)) stopped_since_ = now;
+  const bool should_be_running = is_writer && is_wanted(spec) && !is_importing(spec);
+  if (status_.running || !should_be_running) stopped_since_ = now;
   const std::string& cause = obstacle.empty() ? error_ : obstacle;
   status_.obstacle = now - stopped_since_ >= kReportObstacleAfter ? cause : "";
 
-  // A scheduler that was started by hand may stay on while its member is the writer.
-  const bool must_stop = (may_be_on_ && !may_run) || (own->runs_events == true && !allowed);
+  // The first case needs no probe, because a member that is cut off or overloaded gives none. The
+  // second is for a scheduler that was started by hand, which may stay on while it is `allowed`.
+  const bool has_lost_right = may_be_on_ && !may_run;
+  const bool runs_without_right = own->runs_events == true && !allowed;
+  const bool must_stop = has_lost_right || runs_without_right;
   if (must_stop) {
+    // These may include a start.
     changes_.clear();
     starting_ = false;
   }
   if (awaiting_ != Awaiting::Nothing) return std::nullopt;
   // A restarted agent needs the record to know the writer, but not to know that its member is out.
-  if (must_stop && (snapshot.record.version > 0 || is_down)) {
+  // If it waited for the record while it is cut off, the member would rejoin with its scheduler on.
+  const bool knows_role = snapshot.record.version > 0 || is_down;
+  if (must_stop && knows_role) {
     if (now < next_stop_) return std::nullopt;
     awaiting_ = Awaiting::Stop;
-    // After a failover, a run that was frozen or cut off may be one that the successor repeats.
-    return stop_scheduler(is_down || (taken_over && !is_writer));
+    // After a switchover, the runs in progress may finish. After a failover, a run that was frozen
+    // or cut off may be one that the successor repeats.
+    const bool kills_runs = is_down || (taken_over && !is_writer);
+    return stop_scheduler(kills_runs);
   }
 
+  // A start takes two steps: select the events, and then act on them in plan_changes(). It must be
+  // permitted from the first to the second, or the list of overdue events could be out of date.
   const bool may_start = may_run && obstacle.empty() && own->runs_events == false;
   starting_ = starting_ && may_start;
   if (events_) plan_changes(spec, snapshot, may_run);
@@ -103,9 +130,13 @@ std::string EventScheduler::describe_obstacle(const protocol::NodeSpec& spec,
     return member.usability != Usability::Down && !member.runs_events;
   });
   const Member* other = find_other_scheduler(spec, snapshot);
-  if (other != nullptr || snapshot.record.writer != spec.node || snapshot.spec_outdated ||
-      (has_unknown && snapshot.record_age < kUnknownSchedulerTimeout))
-    last_seen_elsewhere_ = now;
+  // A member that gives no answer may be the old writer. The wait for it is limited, or a single
+  // unreachable member would stop all events.
+  const bool awaits_probe = has_unknown && snapshot.record_age < kUnknownSchedulerTimeout;
+  // A member that the spec lacks is not probed at all.
+  const bool may_run_elsewhere = other != nullptr || snapshot.record.writer != spec.node ||
+                                 snapshot.spec_outdated || awaits_probe;
+  if (may_run_elsewhere) last_seen_elsewhere_ = now;
   if (other != nullptr)
     return "the scheduler of " + other->peer.node.value + " is on, and its agent does not stop it";
   const bool recent = std::min(now - last_seen_elsewhere_, snapshot.record_age) < kSchedulerGap;
@@ -124,6 +155,7 @@ void EventScheduler::plan_changes(const protocol::NodeSpec& spec, const Snapshot
     if (skip) log::warn("overdue_event_disabled", {{"name", display_name(event)}});
     if (skip || event.need == EventNeed::Disable)
       changes_.push_back(change_locally({set_event_status(event, false, skip)}));
+    // On any other member than the writer, a scheduler that is still on would run the event too.
     if (!skip && event.need == EventNeed::Enable)
       changes_.push_back(change_locally({set_event_status(event, true, !may_run)}));
     if (event.need == EventNeed::Held && status_.held.size() < kMaxHeldNames)
