@@ -22,6 +22,8 @@ std::optional<Membership> parse_membership(const EffectResult& result) {
     const std::string process = text_between(line, "member: ", " ");
     if (!process.empty()) membership.others.push_back(process);
   }
+  // A process that has started but not joined has written its own UUID beside the previous view. It
+  // was never in that view, so there is nothing for the other members to drop.
   if (std::erase(membership.others, membership.self) != 1) return std::nullopt;
   return membership;
 }

@@ -1,3 +1,17 @@
+// When may this member stop waiting for a peer sooner than usual?
+//
+// Galera blocks all writes until it has dropped a crashed member, which takes 6 s. When the
+// coordinator relays that a peer's process has exited (exit_detector.h), this member shortens its
+// timeouts, so that Galera gets there in 1 s. Galera still decides who is dropped and who has
+// quorum, so no report, true or false, can lose a commit.
+//
+// The risk is to availability: the short timeouts also apply between the survivors, and a stall of
+// half a second can then split them. So the timeouts are short only while the reported process is
+// in the view, and are restored after kViewTimeout at the latest. The original values are written
+// to the *undo file* before they are changed, so that a restarted agent can restore them.
+//
+//   Idle -> CheckView -> ReadTimeouts -> WriteUndo -> Shorten -> AwaitView -> Restore -> RemoveUndo
+
 #include "agent/failover/timeout_override.h"
 
 #include "agent/effects/results.h"
@@ -15,7 +29,10 @@ constexpr Duration kUndoRetryDelay{1'000};
 
 void TimeoutOverride::on_report(const protocol::MemberExited& report,
                                 const protocol::NodeSpec& spec, Tick now) {
-  if (step_ != Step::Idle || !spec.galera.fast_failover || spec.paused) return;
+  // A second override would read the short timeouts as the originals, and make them permanent.
+  if (step_ != Step::Idle) return;
+  if (!spec.galera.fast_failover || spec.paused) return;
+  // Survivors without a majority cannot go on writing, however soon they drop the process.
   if (!report.leaves_majority()) return;
   report_ = report;
   deadline_ = now + kViewTimeout;
@@ -61,12 +78,15 @@ TimeoutOverride::Step TimeoutOverride::advance(const EffectResult& result, Tick 
     case Step::ReadUndo:
       return on_undo_file(result);
     case Step::CheckView:
+      // A report can arrive after Galera has dropped the process. Acting on it is all risk.
       return is_reported_view(result) ? Step::ReadTimeouts : Step::Idle;
     case Step::ReadTimeouts:
       return on_timeouts(result);
     case Step::WriteUndo:
+      // Nothing is shortened without the undo file. A failed write may have left one all the same.
       return result && now < deadline_ ? Step::Shorten : Step::Restore;
     case Step::Shorten:
+      // The options are set one at a time, so some may be short even after a failure.
       if (!result) {
         log::warn("fast_failover_failed", {{"message", result.error().message}});
         return Step::Restore;
@@ -77,7 +97,8 @@ TimeoutOverride::Step TimeoutOverride::advance(const EffectResult& result, Tick 
     case Step::AwaitView:
       return is_reported_view(result) && now < deadline_ ? Step::AwaitView : Step::Restore;
     case Step::Restore:
-      // A server that has exited needs nothing restored.
+      // This is repeated until it works, and the undo file stays until then. Only a server that has
+      // exited needs nothing restored: the short timeouts were in its memory alone.
       if (!result && result.error().code != Code::NotFound) return Step::Restore;
       log::info("fast_failover_ended", {{"restored", format_timeouts(original_)}});
       return Step::RemoveUndo;
@@ -89,6 +110,8 @@ TimeoutOverride::Step TimeoutOverride::advance(const EffectResult& result, Tick 
   return Step::Idle;
 }
 
+/// An undo file means that the agent was stopped during an override. Until the file has been read,
+/// the server's timeouts may be the short ones, so no report is accepted.
 TimeoutOverride::Step TimeoutOverride::on_undo_file(const EffectResult& result) {
   const auto text = file_text(result);
   if (!text) return Step::ReadUndo;
@@ -100,6 +123,7 @@ TimeoutOverride::Step TimeoutOverride::on_undo_file(const EffectResult& result) 
 
 TimeoutOverride::Step TimeoutOverride::on_timeouts(const EffectResult& result) {
   const auto current = read_timeouts(result);
+  // What cannot be read could not be restored.
   if (!current) return Step::Idle;
   original_ = *current;
   return Step::WriteUndo;

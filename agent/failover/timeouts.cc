@@ -10,6 +10,7 @@ namespace {
 
 constexpr Duration kProviderTimeout{3'000};
 
+/// The values go back into SQL without escaping, so they may have only these characters.
 bool is_duration(std::string_view text) {
   return !text.empty() && text.find_first_not_of("PYDTHMS.0123456789") == std::string_view::npos;
 }
@@ -53,6 +54,7 @@ std::optional<Timeouts> read_timeouts(const EffectResult& result) {
 }
 
 // The suspect timeout is shortened last and restored first, so that it always exceeds the periods.
+// A member would otherwise suspect a healthy peer between two of its messages.
 RunSql shorten_timeouts(const std::string& socket) {
   return set_options(socket, {"evs.keepalive_period=PT0.1S", "evs.join_retrans_period=PT0.1S",
                               "evs.suspect_timeout=PT0.5S"});
