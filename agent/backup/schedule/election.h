@@ -44,7 +44,7 @@ struct MemberView {
   bool synced = true;
   bool has_binlog = true;
   bool has_job_elsewhere = false;  // Another candidate is running a job.
-  std::uint64_t heartbeat = 0;     // The holder keeps changing it. 0 if it is too old for that.
+  std::uint64_t heartbeat = 0;     // The holder keeps changing it. 0 if it has written none.
   ArchivedRun archived{};
   std::uint64_t gap = 0;               // Changes when a service has recorded a gap.
   bool is_first = false;               // No other data member precedes it in the view.
@@ -88,6 +88,10 @@ class Election {
                                  Tick now);
 
  private:
+  std::optional<RoleChange> next_as_holder(const MemberView& view, const Candidate& self, bool busy,
+                                           Tick now);
+  std::optional<RoleChange> next_while_vacant(const MemberView& view, const Candidate& self,
+                                              Tick now);
   /// Only this node's monotonic clock counts, so a wrong clock removes no holder.
   bool is_holder_silent(const MemberView& view, Tick now);
 
