@@ -1,3 +1,15 @@
+// From which node may Galera be bootstrapped?
+//
+// A bootstrap makes one node a Primary Component (the part of a cluster that accepts writes) by
+// itself. Its data becomes the cluster's history, and the others copy it, either incrementally
+// (IST) or in full (SST). Galera does not check the choice, so these rules keep two invariants:
+// there is only one Primary Component, and no committed transaction is lost unless the operator
+// has accepted that. choose_bootstrap_node() applies them in order. Source: galera.md 2.5.
+//
+// A position is a state UUID, which names a history, and a seqno within it. The ledger (the
+// coordinator's database) pins the UUID after the first bootstrap, and keeps the high-water mark:
+// the highest seqno that was seen committed. An epoch is the number of a bootstrap attempt.
+
 #include "coordinator/policy/bringup/gate_bootstrap.h"
 
 #include <fmt/format.h>
@@ -29,6 +41,9 @@ BootstrapDecision bootstrap_from(const RecoveredPosition& node, std::optional<Po
 }
 
 /// Defers the bootstrap until every node has reported its position and promised the epoch.
+///
+/// A majority is not enough, unlike in Raft. Galera acknowledges a commit before the other members
+/// have applied it, so after a crash any one node may have the only copy.
 std::optional<BootstrapDecision> check_all_reported(const BootstrapHistory& history,
                                                     std::span<const RecoveredPosition> nodes) {
   for (const RecoveredPosition& node : nodes) {
@@ -37,12 +52,16 @@ std::optional<BootstrapDecision> check_all_reported(const BootstrapHistory& hist
           Reason::AwaitingPositions,
           "waiting for every node's position before bootstrapping: " + node.unavailable);
     }
-    // A delayed report may predate the position recovery.
-    if (node.data == DataState::HasState && !node.running &&
-        node.position.uuid == protocol::kZeroUuid) {
+    // A delayed report may predate the position recovery. The node would then not be a candidate,
+    // although it may have the newest data.
+    const bool awaits_position_recovery = node.data == DataState::HasState && !node.running &&
+                                          node.position.uuid == protocol::kZeroUuid;
+    if (awaits_position_recovery) {
       return defer_bootstrap(Reason::AwaitingPositions,
                              "waiting for " + node.node.value + " to recover its position");
     }
+    // An agent that is still in an earlier epoch could carry out that epoch's bootstrap beside this
+    // one. Its position may also be from before that attempt.
     if (node.promised_epoch != history.epoch) {
       return defer_bootstrap(
           Reason::AwaitingEpochPromise,
@@ -54,10 +73,12 @@ std::optional<BootstrapDecision> check_all_reported(const BootstrapHistory& hist
 }
 
 /// Accepts a running Primary Component if it is this cluster's, and refuses if it is not.
+/// A bootstrap beside it would give two clusters that both accept writes.
 std::optional<BootstrapDecision> check_existing_primary(const BootstrapHistory& history,
                                                         std::span<const RecoveredPosition> nodes) {
   for (const RecoveredPosition& node : nodes) {
     if (!node.running || !node.primary) continue;
+    // Before a UUID is pinned, only the node that we told to bootstrap can have become Primary.
     const bool ours = history.state_uuid.empty() ? node.node == history.last_bootstrap_node
                                                  : node.uuid == history.state_uuid;
     if (!ours && history.state_uuid.empty()) {
@@ -78,6 +99,7 @@ std::optional<BootstrapDecision> check_existing_primary(const BootstrapHistory& 
 }
 
 /// Defers the bootstrap while a member is running, because it could still become Primary.
+/// Its position is not final either.
 std::optional<BootstrapDecision> check_none_running(std::span<const RecoveredPosition> nodes) {
   const auto node = std::ranges::find_if(nodes, &RecoveredPosition::running);
   if (node == nodes.end()) return std::nullopt;
@@ -86,6 +108,11 @@ std::optional<BootstrapDecision> check_none_running(std::span<const RecoveredPos
                                      node->arbitrator ? "garbd" : "MariaDB", node->node.value));
 }
 
+/// Chooses the node for a cluster that has no pinned UUID yet.
+///
+/// A retry stays on the node of the earlier attempt, which may have created a database with a UUID
+/// of its own. A bootstrap elsewhere would pin another UUID, and that node could then never join.
+/// check_unknown_data() has already shown that all other nodes are empty.
 BootstrapDecision choose_first_bootstrap(const BootstrapHistory& history,
                                          std::span<const RecoveredPosition> nodes) {
   const auto last = std::ranges::find(nodes, history.last_bootstrap_node, &RecoveredPosition::node);
@@ -102,14 +129,29 @@ BootstrapDecision choose_first_bootstrap(const BootstrapHistory& history,
   return bootstrap_from(*last, std::nullopt, "this node's earlier attempt left no usable data");
 }
 
+/// Returns whether the node has complete data of this cluster's history. An excluded node does not
+/// count: the cluster went on without it, so its seqnos may stand for other transactions.
 bool is_candidate(const BootstrapHistory& history, const RecoveredPosition& node) {
   return node.data == DataState::HasState && node.position.usable() &&
          node.position.uuid == history.state_uuid && !node.excluded;
 }
 
-/// Returns the candidate with the highest seqno, or null. Ties go, in this order, to the node that
-/// needs no forced SST, that has no interrupted schema change, that was ahead of its cluster (its
-/// last seqno is a write, not a view change), and that stopped last.
+/// Decides between two candidates with the same seqno. They normally have the same rows. The first
+/// three rules cover the cases in which they do not (divergence.h).
+bool wins_seqno_tie(const BootstrapHistory& history, const RecoveredPosition& node,
+                    const RecoveredPosition& best) {
+  // A node that awaits a forced SST is on the branch that an earlier bootstrap gave up.
+  if (node.force_sst != best.force_sst) return best.force_sst;
+  // An interrupted schema change may or may not be applied. All others would need an SST.
+  if (node.interrupted_ddl != best.interrupted_ddl) return best.interrupted_ddl;
+  // On a node that was ahead of its cluster the last seqno is a write, not a view change.
+  if (node.ahead_of) return true;
+  if (best.ahead_of) return false;
+  return node.node == history.last_stopped;
+}
+
+/// Returns the candidate with the highest seqno, or null. All members apply transactions in the
+/// order of their seqnos, so that node has every transaction that another candidate has.
 const RecoveredPosition* best_candidate(const BootstrapHistory& history,
                                         std::span<const RecoveredPosition> nodes) {
   const RecoveredPosition* best = nullptr;
@@ -117,13 +159,7 @@ const RecoveredPosition* best_candidate(const BootstrapHistory& history,
     if (!is_candidate(history, node)) continue;
     const bool ahead = best == nullptr || node.position.seqno > best->position.seqno;
     const bool tied = best != nullptr && node.position.seqno == best->position.seqno;
-    const bool wins_by_recency = tied && (node.ahead_of.has_value() ||
-                                          (node.node == history.last_stopped && !best->ahead_of));
-    const bool wins_by_ddl = tied && node.interrupted_ddl != best->interrupted_ddl
-                                 ? best->interrupted_ddl
-                                 : wins_by_recency;
-    const bool wins_tie = tied && node.force_sst != best->force_sst ? best->force_sst : wins_by_ddl;
-    if (ahead || wins_tie) best = &node;
+    if (ahead || (tied && wins_seqno_tie(history, node, *best))) best = &node;
   }
   return best;
 }
@@ -154,6 +190,8 @@ BootstrapDecision refuse_without_candidate(const BootstrapHistory& history,
 }
 
 /// Refuses to bootstrap from inconsistent data if the forced SSTs would overwrite consistent data.
+/// A member that lost a consistency vote (galera.md 2.10) has rows that the majority rejected, so
+/// its seqno does not show that it has everything. It is still used if nothing better is left.
 std::optional<BootstrapDecision> check_consistent(const BootstrapHistory& history,
                                                   const RecoveredPosition& best,
                                                   std::span<const RecoveredPosition> nodes) {
@@ -170,13 +208,15 @@ std::optional<BootstrapDecision> check_consistent(const BootstrapHistory& histor
       best.node);
 }
 
-BootstrapDecision choose_highest_position(const BootstrapHistory& history,
-                                          std::span<const RecoveredPosition> nodes) {
+/// Refuses if a node has data of another history. Seqnos of different UUIDs cannot be compared, and
+/// the node would lose that data to an SST when it joins. Only the operator knows if it matters.
+std::optional<BootstrapDecision> check_single_history(const BootstrapHistory& history,
+                                                      std::span<const RecoveredPosition> nodes) {
   for (const RecoveredPosition& node : nodes) {
-    const bool foreign = node.data == DataState::HasState &&
-                         node.position.uuid != protocol::kZeroUuid &&
-                         node.position.uuid != history.state_uuid;
-    if (foreign) {
+    const bool has_other_history = node.data == DataState::HasState &&
+                                   node.position.uuid != protocol::kZeroUuid &&
+                                   node.position.uuid != history.state_uuid;
+    if (has_other_history) {
       return refuse_bootstrap(
           Reason::DataUuidMismatch,
           fmt::format("cannot bootstrap: the data on {} ({}) does not have the cluster's state "
@@ -186,35 +226,52 @@ BootstrapDecision choose_highest_position(const BootstrapHistory& history,
           node.node);
     }
   }
+  return std::nullopt;
+}
+
+/// Refuses if transactions that were seen committed are on none of the nodes, as when the disk with
+/// the newest data was lost. Comparing the nodes with each other cannot show that.
+///
+/// --lose-after must name exactly the best seqno, so that it cannot accept a greater loss than the
+/// operator was shown. It does not apply while a node that may have the rest is not in skep.yaml.
+std::optional<BootstrapDecision> check_not_below_mark(const BootstrapHistory& history,
+                                                      const RecoveredPosition& best) {
+  const std::int64_t shortfall = history.highest_seqno - best.position.seqno;
+  if (shortfall <= 0) return std::nullopt;
+  const std::string from = std::to_string(best.position.seqno);
+  const std::string below = fmt::format(
+      "cannot bootstrap: seqno {} was committed, but the highest available is {} on {}. ",
+      history.highest_seqno, from, best.node.value);
+  if (!history.unlisted_nodes.empty()) {
+    return refuse_bootstrap(
+        Reason::NodeNotInConfig,
+        below + "The rest may be on " + history.unlisted_nodes + ". Add it back to skep.yaml");
+  }
+  if (history.lose_after == best.position.seqno) return std::nullopt;
+  BootstrapDecision choice = refuse_bootstrap(
+      Reason::BelowHighWaterMark,
+      fmt::format("{}This would lose up to {} transactions, plus any that Skep did not observe. "
+                  "Bring back the missing disk, or accept the loss with `{} --lose-after {}`",
+                  below, shortfall, history.command, from));
+  choice.gate.lose_after = best.position.seqno;
+  return choice;
+}
+
+/// Chooses the node for a cluster that has a pinned UUID.
+BootstrapDecision choose_highest_position(const BootstrapHistory& history,
+                                          std::span<const RecoveredPosition> nodes) {
+  if (auto refused = check_single_history(history, nodes)) return *refused;
   const RecoveredPosition* best = best_candidate(history, nodes);
   if (best == nullptr) return refuse_without_candidate(history, nodes);
   if (auto refused = check_consistent(history, *best, nodes)) return *refused;
-  const std::string from = std::to_string(best->position.seqno);
-  const std::int64_t shortfall = history.highest_seqno - best->position.seqno;
-  const bool loss_accepted = shortfall > 0 && history.lose_after == best->position.seqno;
-  if (shortfall > 0 && (!loss_accepted || !history.unlisted_nodes.empty())) {
-    const std::string below = fmt::format(
-        "cannot bootstrap: seqno {} was committed, but the highest available is {} on {}. ",
-        history.highest_seqno, from, best->node.value);
-    if (!history.unlisted_nodes.empty()) {
-      return refuse_bootstrap(
-          Reason::NodeNotInConfig,
-          below + "The rest may be on " + history.unlisted_nodes + ". Add it back to skep.yaml");
-    }
-    BootstrapDecision choice = refuse_bootstrap(
-        Reason::BelowHighWaterMark,
-        fmt::format("{}This would lose up to {} transactions, plus any that Skep did not observe. "
-                    "Bring back the missing disk, or accept the loss with `{} --lose-after {}`",
-                    below, shortfall, history.command, from));
-    choice.gate.lose_after = best->position.seqno;
-    return choice;
-  }
+  if (auto refused = check_not_below_mark(history, *best)) return *refused;
   Divergence diverged = find_divergence(*best, nodes);
   if (!diverged.conflict.empty())
     return refuse_bootstrap(Reason::HistoriesDiverged, std::move(diverged.conflict));
+  const bool loss_accepted = best->position.seqno < history.highest_seqno;
   BootstrapDecision choice = bootstrap_from(
       *best, best->position,
-      "this node has the highest seqno, " + from +
+      "this node has the highest seqno, " + std::to_string(best->position.seqno) +
           (loss_accepted ? "; the operator accepted losing later transactions" : ""));
   if (best->interrupted_ddl)
     choice.message += "; a schema change was interrupted, so check whether it was applied";
@@ -227,9 +284,12 @@ BootstrapDecision choose_highest_position(const BootstrapHistory& history,
 std::optional<Gate> check_unknown_data(const BootstrapHistory& history,
                                        std::span<const RecoveredPosition> nodes) {
   if (!history.state_uuid.empty()) return std::nullopt;
+  // A first bootstrap starts from nothing, and the SSTs that follow would overwrite such data.
   const auto node = std::ranges::find_if(nodes, [&history](const RecoveredPosition& entry) {
-    const bool known = entry.node == history.last_bootstrap_node && !entry.foreign;
-    return !known && entry.unavailable.empty() && entry.data != DataState::Empty;
+    const bool has_files = entry.unavailable.empty() && entry.data != DataState::Empty;
+    // The name alone is not enough: the attempt may have died before it checked the directory.
+    const bool from_our_attempt = entry.node == history.last_bootstrap_node && !entry.foreign;
+    return has_files && !from_our_attempt;
   });
   if (node == nodes.end()) return std::nullopt;
   return Gate::refuse(
@@ -248,6 +308,7 @@ BootstrapDecision choose_bootstrap_node(const BootstrapHistory& history,
   CHECK(!nodes.empty(), "a cluster without nodes");
   if (auto choice = check_all_reported(history, nodes)) return *choice;
   if (auto choice = check_existing_primary(history, nodes)) return *choice;
+  // This precedes the wait for running members, which would hide the refusal.
   if (auto gate = check_unknown_data(history, nodes)) return {.gate = std::move(*gate)};
   if (auto choice = check_none_running(nodes)) return *choice;
   return history.state_uuid.empty() ? choose_first_bootstrap(history, nodes)
@@ -278,12 +339,12 @@ BootstrapHistory bootstrap_history(const ClusterState& state) {
                            .state_uuid = state.get(fact::kStateUuid),
                            .highest_seqno = state.get(fact::kHighestSeqno),
                            .last_stopped = state.get(fact::kLastStoppedNode)};
-  // Ignore bootstraps whose data has since been wiped.
+  // Ignore bootstraps whose data has since been wiped, and refused ones, which wrote nothing.
   const Epoch wiped = state.get(fact::kWipedEpoch);
   for (const Intent& intent : state.intents) {
-    const bool counts = intent.kind() == IntentKind::Bootstrap && intent_epoch(intent) > wiped &&
-                        !intent.outcome.refused;
-    if (counts) history.last_bootstrap_node = intent.node;
+    const bool may_have_left_data = intent.kind() == IntentKind::Bootstrap &&
+                                    intent_epoch(intent) > wiped && !intent.outcome.refused;
+    if (may_have_left_data) history.last_bootstrap_node = intent.node;
   }
   return history;
 }

@@ -37,9 +37,11 @@ Gate gate_endpoint(const PolicyInput& input) {
   const Membership members = membership(input.fleet, uuid);
   const auto writer = current_writer(input.fleet, input.now.tick);
   for (const NodeState& node : input.fleet.nodes) {
-    if (!describe_not_serving(node, members, uuid).empty() || is_paused(input.state, node.name) ||
-        input.state.get(fact::kMaintenance.of(node.name)) != Maintenance::None)
-      continue;
+    const bool is_serving = describe_not_serving(node, members, uuid).empty();
+    const bool is_out_on_purpose =
+        is_paused(input.state, node.name) ||
+        input.state.get(fact::kMaintenance.of(node.name)) != Maintenance::None;
+    if (!is_serving || is_out_on_purpose) continue;
     const std::string problem = describe_not_routed(input, node, writer);
     if (problem.empty()) continue;
     return {.reason = Reason::EndpointNotReady,

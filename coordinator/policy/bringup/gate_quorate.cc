@@ -10,6 +10,8 @@ namespace skep::coordinator {
 Gate gate_quorate(const PolicyInput& input) {
   // Once Consul has formed, each server can rejoin on its own.
   if (is_gate_open(input.state, fact::kQuorateGate)) return Gate::pass();
+  // A majority is not enough the first time. Consul's `bootstrap_expect` is the number of servers,
+  // and it holds no election until that many have found each other.
   const auto& nodes = input.fleet.nodes;
   const std::size_t required = count_servers(nodes);
   std::size_t available = 0;

@@ -27,7 +27,8 @@ std::uint32_t next_number(std::set<std::uint32_t>& taken) {
   return number;
 }
 
-/// Returns the numbers of nodes that are in skep.yaml or may still be running.
+/// Returns the numbers of nodes that are in skep.yaml or may still be running. The number
+/// determines the overlay address, so giving one away would put two members on one address.
 std::set<std::uint32_t> taken_numbers(const Config& config, const ClusterState& state) {
   std::set<std::uint32_t> taken;
   for (const NodeId& node : state.facts.nodes_with(fact::kNodeNumber)) {

@@ -1,3 +1,21 @@
+// When does a Galera bootstrap begin and end, and what must the ledger remember of it?
+//
+// A bootstrap makes one node a cluster by itself; gate_bootstrap.cc chooses that node. Two at once
+// would give two clusters that both accept writes. Each attempt therefore has a number, its epoch,
+// and goes through three steps, each of which is in the ledger before a node learns of it:
+//
+// 1. raise_epoch() starts an epoch. Each agent acknowledges it, and drops any earlier attempt.
+// 2. begin_bootstrap() opens an intent, which names the node and its position (UUID and seqno).
+// 3. end_bootstrap() closes the intent. Success opens the bootstrap gate, so that the others may
+//    join. Failure leads back to step 1.
+//
+// The epoch is not raised here while its intent is open, so a coordinator that restarts continues
+// the same attempt.
+//
+// An excluded node is one that a recovery went on without. Its divergence point is the last
+// position that it is known to share with the cluster. It may rejoin only if it is not beyond that
+// point (gate_excluded()), so a point that is too high lets different rows in unnoticed.
+
 #include "coordinator/policy/bringup/plan_bootstrap.h"
 
 #include <fmt/format.h>
@@ -69,14 +87,16 @@ const Intent* open_bootstrap(const PolicyInput& input) {
   return bootstrap != nullptr && bootstrap->state == IntentState::Open ? bootstrap : nullptr;
 }
 
+/// Returns the state UUID of a member that is Synced in a Primary Component, or "". A cluster that
+/// formed without state has the zero UUID (galera.md 2.4), which must never be pinned.
 std::string synced_uuid(const NodeState& node) {
   if (node.phase != Phase::Online || !node.health) return {};
   const protocol::GaleraSample& sample = node.health->galera;
   const bool synced =
       sample.answered && sample.cluster_status == "Primary" && sample.state == "Synced";
-  const bool real =
+  const bool names_a_history =
       parse_position(sample.state_uuid + ":0") && sample.state_uuid != protocol::kZeroUuid;
-  return synced && real ? sample.state_uuid : std::string{};
+  return synced && names_a_history ? sample.state_uuid : std::string{};
 }
 
 /// The seqnos above `common` are about to be reused, so excluded nodes now diverge there at latest.
@@ -98,6 +118,8 @@ std::vector<Entry> bootstrap_entries(const PolicyInput& input, Intent bootstrap,
   const Intent* open = open_recovery(input.state);
   const bool excludes_nodes = open != nullptr && !excluded_nodes(*open).empty();
   if (excludes_nodes) put.facts.set(fact::kGroupEpoch, epoch);
+  // Diverged nodes have the right UUID and a plausible seqno, so Galera would let them join by IST.
+  // The mark holds until the node is a member again (needs_forced_sst()), even in a later epoch.
   std::vector<NodeId> force_sst = choice.divergence.force_sst;
   if (excludes_nodes && choice.divergence.force_sst_on_excluded) {
     std::ranges::copy(excluded_nodes(*open), std::back_inserter(force_sst));
@@ -116,11 +138,14 @@ std::vector<Entry> bootstrap_entries(const PolicyInput& input, Intent bootstrap,
   const auto& from = choice.source->from;
   if (from)
     lower_divergence_points(input.state, {from->uuid, common >= 0 ? common : from->seqno}, put);
-  // If the operator accepted a loss or excluded nodes, agents must lower their marks too.
+  // If the operator accepted a loss or excluded nodes, agents must lower their high-water marks
+  // too. Otherwise learn_high_water_mark() would take the old mark back, and block the next
+  // bootstrap.
   const bool accepts_loss = from && from->seqno < input.state.get(fact::kHighestSeqno);
   if (accepts_loss) put.facts.set(fact::kHighestSeqno, from->seqno);
   if (accepts_loss || excludes_nodes) put.facts.set(fact::kSeqnoLoweredEpoch, epoch);
-  // A schema change and the source's GTID are not committed together.
+  // A schema change and the source's GTID are not committed together, so a live import cannot
+  // tell whether to repeat it.
   if (input.state.has(fact::kImportSource) &&
       input.fleet.find(bootstrap.node)->position_findings().interrupted_ddl)
     put.facts.set(fact::kImportInterruptedDdl, true);
@@ -128,8 +153,11 @@ std::vector<Entry> bootstrap_entries(const PolicyInput& input, Intent bootstrap,
   return {std::move(put), Begin{std::move(bootstrap)}};
 }
 
-/// Adopts a higher high-water mark from an agent, in case the ledger is an old copy. Ignores
-/// excluded nodes, and agents that do not yet know that the mark was lowered.
+/// Adopts a higher high-water mark (the highest seqno seen committed) from an agent. An old copy of
+/// the ledger would otherwise allow a bootstrap from data that lacks the later commits.
+///
+/// The marks of excluded nodes are ignored, as are those of agents that do not yet know that the
+/// mark was lowered. They count transactions that the operator has already given up.
 std::optional<Decision> learn_high_water_mark(const PolicyInput& input) {
   const ClusterState& state = input.state;
   std::int64_t highest = state.get(fact::kHighestSeqno);
@@ -137,9 +165,10 @@ std::optional<Decision> learn_high_water_mark(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (!node.hello || is_excluded(state, node.name)) continue;
     const protocol::PersistentState& persisted = node.hello->persistent_state;
-    const bool counts = persisted.state_uuid == state.get(fact::kStateUuid) &&
-                        persisted.seqno_reset_epoch >= state.get(fact::kSeqnoLoweredEpoch);
-    if (!counts || persisted.highest_seqno <= highest) continue;
+    const bool is_of_current_history =
+        persisted.state_uuid == state.get(fact::kStateUuid) &&
+        persisted.seqno_reset_epoch >= state.get(fact::kSeqnoLoweredEpoch);
+    if (!is_of_current_history || persisted.highest_seqno <= highest) continue;
     highest = persisted.highest_seqno;
     witness = node.name;
   }
@@ -150,17 +179,24 @@ std::optional<Decision> learn_high_water_mark(const PolicyInput& input) {
                   .message = fmt::format("the agent saw seqno {} committed", highest)};
 }
 
+/// Returns whether `galera`, the node's report about its member, describes this attempt. An agent
+/// repeats old reports for a new spec, and those would blame the attempt for an earlier failure.
+bool reports_on_this_attempt(const NodeState& node, const ReconcilerStatus& galera) {
+  const bool online = node.phase == Phase::Online && node.health;
+  const bool was_told = node.spec.sent && node.spec.sent->galera.bootstrap_node == node.name;
+  const bool is_fresh = galera.report.generation >= node.spec.assign.generation &&
+                        node.observed_for_current_spec(galera);
+  return online && was_told && is_fresh;
+}
+
 /// Returns why the bootstrap has failed, or nullopt while it may still succeed.
+///
+/// Only the node's own report can fail it. Silence cannot, however long it lasts: the node may be
+/// Primary behind a partition.
 std::optional<IntentOutcome> bootstrap_failure(const PolicyInput& input,
                                                const NodeState& bootstrap_node) {
   const ReconcilerStatus* reconciler = bootstrap_node.reconciler(protocol::reconciler::kGalera);
-  const bool reported = bootstrap_node.phase == Phase::Online && bootstrap_node.health &&
-                        bootstrap_node.spec.sent &&
-                        bootstrap_node.spec.sent->galera.bootstrap_node == bootstrap_node.name &&
-                        reconciler != nullptr &&
-                        reconciler->report.generation >= bootstrap_node.spec.assign.generation &&
-                        bootstrap_node.observed_for_current_spec(*reconciler);
-  if (!reported) return {};
+  if (reconciler == nullptr || !reports_on_this_attempt(bootstrap_node, *reconciler)) return {};
   const bool running = bootstrap_node.health->galera.container_running;
   const bool interrupted = bootstrap_node.galera_findings().bootstrap_interrupted;
   if (interrupted && !running)
@@ -178,6 +214,7 @@ std::optional<IntentOutcome> bootstrap_failure(const PolicyInput& input,
   const Tick now = input.now.tick;
   if (!idle || now - bootstrap_node.spec.generation_sent_at < kBootstrapStartTimeout) return {};
   if (now - reconciler->state_since < kBootstrapIdleTimeout) return {};
+  // The member was restarted as a joiner, and looks for a cluster that it never created.
   if (interrupted)
     return IntentOutcome{"the bootstrap was interrupted, and MariaDB has no cluster to join"};
   if (running) return std::nullopt;
@@ -199,8 +236,20 @@ const NodeState* find_restored_primary(const PolicyInput& input) {
 
 /// Only one node has the restored copy, so its bootstrap need not wait for another that has failed.
 bool is_skipped_by_restore(const PolicyInput& input, const NodeState& node) {
-  return predates_restore(input.state, node.name) && awaits_restored_bootstrap(input.state) &&
-         (node.phase != Phase::Online || stuck_error(node, input.now.tick));
+  const bool has_only_old_data =
+      predates_restore(input.state, node.name) && awaits_restored_bootstrap(input.state);
+  if (!has_only_old_data) return false;
+  return node.phase != Phase::Online || stuck_error(node, input.now.tick);
+}
+
+/// Returns whether a bootstrap is safe without the nodes that are missing from skep.yaml, whose
+/// positions we cannot ask for.
+bool can_bootstrap_without_unlisted(const PolicyInput& input, const BootstrapHistory& history) {
+  // Another copy of the ledger may have bootstrapped a new cluster, but only on the first node.
+  if (history.state_uuid.empty()) return !is_first_node_unlisted(input);
+  // An unlisted node cannot be ahead if a listed one was the last to shut down cleanly. The
+  // high-water mark is no substitute, because it misses the commits just before a crash.
+  return input.fleet.find(input.state.get(fact::kLastMember)) != nullptr;
 }
 
 }  // namespace
@@ -221,6 +270,7 @@ std::vector<RecoveredPosition> recovered_positions(const PolicyInput& input) {
   std::vector<RecoveredPosition> all;
   all.reserve(input.fleet.nodes.size());
   for (const NodeState& node : input.fleet.nodes) {
+    // A machine that never joined, or that left its data with the others, cannot be the newest.
     if (is_detached(input.state, node.name)) continue;
     if (is_skipped_by_restore(input, node)) continue;
     if (!is_excluded_by_open_recovery(input.state, node.name))
@@ -231,6 +281,7 @@ std::vector<RecoveredPosition> recovered_positions(const PolicyInput& input) {
 
 BootstrapDecision decide_bootstrap(const PolicyInput& input) {
   const ClusterState& state = input.state;
+  // A recovery follows a crash, after which any node may have the newest data.
   const std::string unlisted = open_recovery(state) == nullptr ? "" : unlisted_node_names(input);
   if (!unlisted.empty()) {
     return {
@@ -257,12 +308,8 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input) {
   if (positions.empty())
     return {.gate = Gate::wait(Reason::AwaitingPositions, "waiting for a node to report its data")};
   BootstrapDecision choice = choose_bootstrap_node(history, positions);
-  // An unlisted node cannot be ahead if a listed one was the last to shut down cleanly.
-  const bool has_last_member = input.fleet.find(state.get(fact::kLastMember)) != nullptr;
-  // Another copy of the ledger may have bootstrapped a new cluster, but only on the first node.
-  const bool harmless =
-      history.state_uuid.empty() ? !is_first_node_unlisted(input) : has_last_member;
-  if (!choice.source || history.unlisted_nodes.empty() || harmless) return choice;
+  if (!choice.source || history.unlisted_nodes.empty()) return choice;
+  if (can_bootstrap_without_unlisted(input, history)) return choice;
   return {.gate = Gate::refuse(
               Reason::NodeNotInConfig,
               fmt::format("cannot bootstrap: {} may have the newest data but is not in {}. Add it "
@@ -274,14 +321,15 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input) {
 std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Epoch epoch = state.get(fact::kEpoch);
-  if (is_gate_open(state, fact::kBootstrapGate) || epoch == 0 ||
-      bootstrap_intent(state, epoch) != nullptr) {
-    return std::nullopt;
-  }
+  if (is_gate_open(state, fact::kBootstrapGate)) return std::nullopt;
+  const bool epoch_is_unused = epoch != 0 && bootstrap_intent(state, epoch) == nullptr;
+  if (!epoch_is_unused) return std::nullopt;
   // A stopped cluster does not start on data that is about to be replaced.
   if (is_staging_restore(state) && open_recovery(state) == nullptr && input.request.maintains())
     return std::nullopt;
+  // The choice below is checked against the mark, so the mark must be complete first.
   if (auto learned = learn_high_water_mark(input)) return learned;
+  // This only saves work: both outcomes below need a node that answers SQL or is networked.
   const auto may_be_first = [](const NodeState& node) {
     return (node.health && node.health->galera.answered) ||
            verified_stage(node, true) >= Stage::Networked;
@@ -297,6 +345,7 @@ std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
                     .message = choice.message};
   }
   const NodeState* bootstrap_node = input.fleet.find(choice.source->node);
+  // Wait for the chosen node. Taking one that is ready sooner could lose transactions.
   if (verified_stage(*bootstrap_node, true) < Stage::Networked) return std::nullopt;
   const auto& from = choice.source->from;
   const Intent intent{
@@ -314,6 +363,7 @@ std::optional<Decision> end_bootstrap(const PolicyInput& input) {
   if (bootstrap == nullptr) return std::nullopt;
   const NodeState* bootstrap_node = input.fleet.find(bootstrap->node);
   if (bootstrap_node == nullptr) {
+    // A node that is merely missing from skep.yaml may still carry out the bootstrap.
     if (!is_gone(input, bootstrap->node)) return std::nullopt;
     const std::string gone = "the bootstrap node was removed from the cluster";
     return Decision{.entries = {End::failed(*bootstrap, gone)},
@@ -323,7 +373,10 @@ std::optional<Decision> end_bootstrap(const PolicyInput& input) {
   }
   const std::string& pinned = input.state.get(fact::kStateUuid);
   const std::string uuid = synced_uuid(*bootstrap_node);
-  if (!uuid.empty() && (pinned.empty() || pinned == uuid)) {
+  // The first bootstrap defines the cluster's UUID. A later one that comes up with another UUID has
+  // started a new history, and the others would overwrite their data if they joined it.
+  const bool serves_our_history = !uuid.empty() && (pinned.empty() || pinned == uuid);
+  if (serves_our_history) {
     return Decision{.entries = {bootstrapped_facts(input, bootstrap_node->name, uuid,
                                                    bootstrap->as<BootstrapIntent>().from),
                                 End::done(*bootstrap, uuid)},

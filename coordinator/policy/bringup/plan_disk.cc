@@ -1,3 +1,7 @@
+// A disk grant lets an agent erase a disk that is not empty. It must therefore end as soon as it
+// has served its purpose. A grant that stayed open could later erase data that the operator never
+// saw, because a device path can name another disk on another machine.
+
 #include "coordinator/policy/bringup/plan_disk.h"
 
 namespace skep::coordinator {
@@ -21,7 +25,8 @@ std::optional<Decision> end_disk_grant(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     const Intent* grant = input.state.open(IntentKind::DiskGrant, node.name);
     if (grant == nullptr) continue;
-    // The grant must not carry over to a replacement machine.
+    // The grant must not carry over to a replacement machine. Without an agent, the node is either
+    // not installed yet or has lost its machine. Only in the first case does the grant name one.
     if (!input.state.has(fact::kAgentKey.of(node.name))) {
       const std::string& id = grant->as<DiskGrantIntent>().machine_id;
       const bool same_machine =
