@@ -1,3 +1,10 @@
+// Which members are known to hold different rows?
+//
+// For each table that differs, the ledger divides the members into numbered groups that agree with
+// each other. Group 0 agreed with the majority when the table was compared. Two members are in the
+// same overall group only if they agree about every table. The record keeps possibly unique rows
+// from being destroyed, so an acknowledgement silences the alert but does not erase the groups.
+
 #include "coordinator/policy/recovery/data_differences.h"
 
 #include <algorithm>
@@ -17,7 +24,8 @@ bool is_resolved(const TableDifference& difference) {
   return odd_members(difference.groups).empty();
 }
 
-/// Leaves two members in one of `groups` only if they are in one of `by` as well.
+/// Leaves two members in one of `groups` only if they are in one of `by` as well. A member keeps
+/// the number 0 only if it has it in both. One that is not listed counts as 0.
 void split_groups(const DataGroups& by, DataGroups& groups) {
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> numbers{{{0, 0}, 0}};
   for (const auto& [node, group] : by) groups.try_emplace(node, 0);
@@ -69,6 +77,7 @@ bool has_unique_rows(const ClusterState& state, const NodeId& node) {
   const auto own = state.find(fact::kDataGroup.of(node));
   if (!own) return false;
   const DataGroups groups = recorded_data_groups(state);
+  // Even a member that is not odd can have the only copy, as when one of two members differs.
   const bool is_alone = std::ranges::count(groups, *own, &DataGroups::value_type::second) == 1;
   return has_odd_data(state, node) || (is_alone && groups.size() > 1);
 }
@@ -76,6 +85,7 @@ bool has_unique_rows(const ClusterState& state, const NodeId& node) {
 TableDifferences recorded_differences(const ClusterState& state) {
   const DataGroups members = recorded_data_groups(state);
   TableDifferences differences = state.get(fact::kTableDifferences);
+  // A ledger of Skep 1.0 has only the overall groups. Treat them as one table without a name.
   if (differences.empty()) differences.push_back({.groups = members});
   for (TableDifference& difference : differences)
     std::erase_if(difference.groups,
@@ -89,6 +99,7 @@ void add_difference(TableDifference difference, TableDifferences& differences) {
     return std::ranges::find(differences, difference.table, &TableDifference::table);
   };
   if (find() == differences.end() && differences.size() >= kMaxTableDifferences) {
+    // Beyond the limit, forget the table's name, but not which members differ.
     difference.table = {};
     if (find() != differences.end()) split_groups(find()->groups, difference.groups);
   }

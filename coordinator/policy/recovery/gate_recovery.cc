@@ -1,3 +1,14 @@
+// Is `skep recover` safe now, and may a node that it went on without come back?
+//
+// A recovery stops all members and bootstraps Galera again from the highest position (seqno). That
+// overrides Galera's quorum, so these rules take its place: no Primary Component (the part of a
+// cluster that accepts writes) may exist, here or behind a partition. Otherwise two would accept
+// writes, and one side's would be lost. Source: galera.md 2.5.
+//
+// Every node must therefore either report that it is not Primary, or be named with --missing and
+// be off. The recovery excludes a missing node. It may have transactions that the others lack, so
+// gate_excluded() checks it when it returns. A view is Galera's list of the current members.
+
 #include "coordinator/policy/recovery/gate_recovery.h"
 
 #include <fmt/format.h>
@@ -37,9 +48,11 @@ std::vector<NodeId> former_members(const PolicyInput& input) {
   return all;
 }
 
-/// Describes the majority that the missing nodes may form, or returns "" if they form none. Also
-/// checks the last views: they may be smaller than the ledger's list, or an adopted ledger may not
-/// know all members.
+/// Describes the majority that the missing nodes may form, or returns "" if they form none.
+///
+/// Galera's quorum is a majority of the last view, not of all nodes. If two of five members crashed
+/// earlier, two of the other three are enough. So this checks the saved views as well as the
+/// ledger's members, of which an adopted ledger may not even know all.
 std::string describe_missing_majority(const PolicyInput& input) {
   const std::vector<NodeId>& missing = input.request.options<RecoverRequest>().missing;
   const std::vector<NodeId> all = former_members(input);
@@ -55,7 +68,10 @@ std::string describe_missing_majority(const PolicyInput& input) {
   }
   for (const auto& [view, here] : holders) {
     const std::size_t size = view.members;
-    if (size <= here || 2 * std::min(missing.size(), size - here) <= size) continue;
+    if (size <= here) continue;
+    // We know the view's size but not its names. Assume that its other members are missing nodes.
+    const std::size_t missing_from_view = std::min(missing.size(), size - here);
+    if (2 * missing_from_view <= size) continue;
     return "a majority of the last view, which had " + std::to_string(size) + " members";
   }
   return "";
@@ -64,15 +80,19 @@ std::string describe_missing_majority(const PolicyInput& input) {
 /// The bootstrap node is a Primary Component by itself until another member joins.
 bool may_serve_alone(const ClusterState& state, const NodeState& node, const Fleet& fleet) {
   const Intent* bootstrap = bootstrap_intent(state, state.get(fact::kEpoch));
-  if (bootstrap == nullptr || bootstrap->node != node.name ||
-      bootstrap->state == IntentState::Failed)
-    return false;
+  // An open intent counts too: the node may have become Primary just after we lost contact.
+  const bool may_have_bootstrapped = bootstrap != nullptr && bootstrap->node == node.name &&
+                                     bootstrap->state != IntentState::Failed;
+  if (!may_have_bootstrapped) return false;
   return std::ranges::none_of(fleet.nodes, [&](const NodeState& other) {
     return other.name != node.name && is_member(state, other.name);
   });
 }
 
 /// Opens if a missing node is known to be off. Otherwise it could be Primary behind a partition.
+///
+/// The provider's word is always enough. The operator's (--assume-off) is enough if a mistake would
+/// leave only a minority running, which accepts no writes, or if there is no provider to ask.
 Gate gate_powered_off(const PolicyInput& input, const NodeState& node) {
   const std::string& name = node.name.value;
   if (node.phase == Phase::Online) {
@@ -80,8 +100,10 @@ Gate gate_powered_off(const PolicyInput& input, const NodeState& node) {
         Reason::MissingNodeOnline,
         "cannot exclude " + name + ": it is online. If its disk is lost, power it off first");
   }
+  // A machine that is not running normally, such as a paused guest, can still resume.
   const bool may_run = node.machine && node.machine->may_run;
-  if (node.phase == Phase::Absent && !may_run) return Gate::pass();
+  const bool is_confirmed_off = node.phase == Phase::Absent && !may_run;
+  if (is_confirmed_off) return Gate::pass();
   if (node.phase == Phase::Unknown)
     return Gate::wait(Reason::AwaitingProvider,
                       "waiting for the provider to report the power state of " + name);
@@ -89,7 +111,8 @@ Gate gate_powered_off(const PolicyInput& input, const NodeState& node) {
   const bool knows_power_state = input.config.capabilities.manages_machines;
   const std::string majority = describe_missing_majority(input);
   const bool alone = may_serve_alone(input.state, node, input.fleet);
-  if (knows_power_state && (!majority.empty() || alone)) {
+  const bool may_have_quorum = !majority.empty() || alone;
+  if (knows_power_state && may_have_quorum) {
     return Gate::refuse(
         Reason::MissingNodesMayBePrimary,
         fmt::format("cannot exclude {}: {}, so it may still be Primary. The provider must report "
@@ -107,6 +130,8 @@ Gate gate_powered_off(const PolicyInput& input, const NodeState& node) {
                                   name, why));
 }
 
+/// Returns whether no node would be left to bootstrap from. An arbitrator has no data, and a
+/// detached machine has either never joined or has left for good.
 bool excludes_all_data(const PolicyInput& input) {
   return std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
     return node.arbitrator || is_detached(input.state, node.name) ||
@@ -114,7 +139,8 @@ bool excludes_all_data(const PolicyInput& input) {
   });
 }
 
-/// Opens when every node that is not missing is online and has sent two samples.
+/// Opens when every node that is not missing is online and has sent two samples. A silent node
+/// could be Primary or have the newest data, so the operator must name it to go on without it.
 Gate gate_others_online(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (is_listed(input.request.options<RecoverRequest>().missing, node.name)) continue;
@@ -128,6 +154,9 @@ Gate gate_others_online(const PolicyInput& input) {
 
 /// Returns a refusal message if the request conflicts with the open recovery, or "". The request
 /// may repeat that recovery, or exclude a further node that it is waiting for.
+///
+/// It may not replace a recovery whose bootstrap is under way, because that node can become Primary
+/// at any moment. The exception is a request that excludes this very node, which must then be off.
 std::string describe_conflicting_recovery(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* open = open_recovery(state);
@@ -152,6 +181,31 @@ std::string describe_unknown_position(const RecoveredPosition& recovered) {
   return "";
 }
 
+/// Refuses if a member that we can see accepts writes, or may do so.
+Gate gate_no_member_serving(const PolicyInput& input) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (!is_primary(node)) continue;
+    return Gate::refuse(
+        Reason::PrimaryExists,
+        node.name.value +
+            " is Primary, so no recovery is needed. Run `skep up` to bring back the other members");
+  }
+  // A failed probe proves nothing. A member at its connection limit turns the agent away, but goes
+  // on serving its clients.
+  for (const NodeState& node : input.fleet.nodes) {
+    const bool online = node.phase == Phase::Online && node.health;
+    if (!online || !node.health->galera.may_serve) continue;
+    const std::string& name = node.name.value;
+    return Gate::refuse(
+        Reason::MemberMayBeServing,
+        fmt::format("cannot recover: MariaDB on {0} accepts connections but does not answer the "
+                    "agent ({1}), so it may be serving. If it is hung, run "
+                    "`skep ssh {0} -- docker restart db-{2}`",
+                    name, describe_phase(node.health->galera), configured_name(node.name).value));
+  }
+  return Gate::pass();
+}
+
 }  // namespace
 
 Gate gate_recovery(const PolicyInput& input) {
@@ -165,7 +219,9 @@ Gate gate_recovery(const PolicyInput& input) {
     return Gate::refuse(Reason::ClusterStopped,
                         "`skep down` or `skep rebuild` is unfinished. Run `skep up` to finish it");
   }
-  if (open_recovery(state) == nullptr && !is_gate_open(state, fact::kBootstrapGate)) {
+  const bool was_shut_down =
+      open_recovery(state) == nullptr && !is_gate_open(state, fact::kBootstrapGate);
+  if (was_shut_down) {
     return Gate::refuse(
         Reason::ClusterStopped,
         "the cluster was shut down cleanly and needs no recovery. Run `skep up` to start it. If a "
@@ -178,26 +234,10 @@ Gate gate_recovery(const PolicyInput& input) {
                     "Add it back. If it is permanently lost and powered off, then run `{}`",
                     names, input.config.path, recover_command(input.config.capabilities, names)));
   }
-  for (const NodeState& node : input.fleet.nodes) {
-    if (!is_primary(node)) continue;
-    return Gate::refuse(
-        Reason::PrimaryExists,
-        node.name.value +
-            " is Primary, so no recovery is needed. Run `skep up` to bring back the other members");
-  }
-  for (const NodeState& node : input.fleet.nodes) {
-    const bool online = node.phase == Phase::Online && node.health;
-    if (!online || !node.health->galera.may_serve) continue;
-    const std::string& name = node.name.value;
-    return Gate::refuse(
-        Reason::MemberMayBeServing,
-        fmt::format("cannot recover: MariaDB on {0} accepts connections but does not answer the "
-                    "agent ({1}), so it may be serving. If it is hung, run "
-                    "`skep ssh {0} -- docker restart db-{2}`",
-                    name, describe_phase(node.health->galera), configured_name(node.name).value));
-  }
+  if (Gate gate = gate_no_member_serving(input); !gate.open) return gate;
   if (const std::string message = describe_conflicting_recovery(input); !message.empty())
     return Gate::refuse(Reason::RecoveryInProgress, message);
+  // The agent of a paused node changes nothing, so it would not stop its member.
   if (std::string message = describe_blocking_pause(input, "a recovery"); !message.empty()) {
     return Gate::refuse(Reason::NodePaused, std::move(message));
   }
@@ -229,6 +269,11 @@ std::string recover_command(ProviderCapabilities provider, const std::string& no
 
 Gate gate_excluded(const PolicyInput& input, const NodeState& node) {
   if (!is_excluded(input.state, node.name)) return Gate::pass();
+  // The cluster was bootstrapped from `from`, and has since given the seqnos above it to new
+  // transactions. A node beyond `from` has other transactions under those seqnos. Galera compares
+  // only UUID and seqno, so it would send just the later write sets (IST), and the node would be
+  // Synced with different rows. A full copy (SST) would destroy those transactions instead.
+  // A node at or below `from` has a prefix of the cluster's history, and can join as usual.
   const auto& from = input.state.get(fact::kExcluded.of(node.name)).diverged_at;
   const RecoveredPosition recovered = recovered_position(node);
   if (std::string why = describe_unknown_position(recovered); !from || !why.empty()) {

@@ -1,3 +1,13 @@
+// Is the cluster in a full outage that Galera will not end by itself, and who has to end it?
+//
+// In a full outage, no member is in a Primary Component (the part of a cluster that accepts
+// writes). Each member saves its last view, the list of that component's members. Galera restores
+// the component when all of them are back with that view (pc.recovery, galera.md 2.1).
+//
+// A recovery stops all members, so one that starts too early interrupts a cluster that was about to
+// return. These rules therefore wait, and count doubt as "no outage". They do not choose the data:
+// the bootstrap rules (bringup/gate_bootstrap.cc) do, however the recovery began.
+
 #include "coordinator/policy/recovery/outage.h"
 
 #include <fmt/format.h>
@@ -17,6 +27,16 @@
 namespace skep::coordinator {
 namespace {
 
+/// Returns whether the node has finished examining its member since it ceased to be Primary. An
+/// earlier report may show a view that is gone, or lack one that was saved since.
+bool has_checked_saved_view(const NodeState& node) {
+  const ReconcilerStatus* galera = node.reconciler(protocol::reconciler::kGalera);
+  if (galera == nullptr || !node.history.non_primary_since) return false;
+  const bool has_result = galera->report.state != protocol::ReconcilerState::Pending &&
+                          galera->report.state != protocol::ReconcilerState::Working;
+  return has_result && galera->observed_at >= *node.history.non_primary_since;
+}
+
 /// Returns whether Galera may still restore a Primary Component. That requires a saved view that
 /// all of its members still have. Also true while a node has not checked.
 bool may_restore_primary(const PolicyInput& input) {
@@ -24,13 +44,9 @@ bool may_restore_primary(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (is_detached(input.state, node.name)) continue;
     // A node that has not joined since the last bootstrap does not start MariaDB.
-    if (node.arbitrator || (node.spec.sent && !node.spec.sent->galera.run)) continue;
-    const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
-    const bool observed = reconciler != nullptr && node.history.non_primary_since &&
-                          reconciler->observed_at >= *node.history.non_primary_since &&
-                          reconciler->report.state != protocol::ReconcilerState::Pending &&
-                          reconciler->report.state != protocol::ReconcilerState::Working;
-    if (!observed) return true;
+    const bool is_held_back = node.spec.sent && !node.spec.sent->galera.run;
+    if (node.arbitrator || is_held_back) continue;
+    if (!has_checked_saved_view(node)) return true;
     if (const auto& view = node.galera_findings().restorable_view) ++holders[*view];
   }
   return std::ranges::any_of(holders,
@@ -44,8 +60,10 @@ bool is_long_non_primary(const NodeState& node, Tick now, Duration timeout = kPr
   if (node.phase != Phase::Online || !node.health || is_primary(node)) return false;
   const bool reached =
       verified_stage(node, true) >= required_stage || node.health->galera.container_running;
-  return reached && node.history.non_primary_since &&
-         now - *node.history.non_primary_since >= timeout && now - node.phase_since >= timeout;
+  if (!reached || !node.history.non_primary_since) return false;
+  // Time spent offline does not count, because the member may have been Primary meanwhile.
+  const bool was_watched_throughout = now - node.phase_since >= timeout;
+  return was_watched_throughout && now - *node.history.non_primary_since >= timeout;
 }
 
 /// Returns whether the node is offline and we have stopped waiting for it.
@@ -73,8 +91,10 @@ Maintenance only_member_maintenance(const PolicyInput& input) {
 
 std::optional<Error> check_outage(const PolicyInput& input) {
   const ClusterState& state = input.state;
-  if (!is_gate_open(state, fact::kBootstrapGate) || open_recovery(state) != nullptr)
-    return std::nullopt;
+  const bool should_be_serving =
+      is_gate_open(state, fact::kBootstrapGate) && open_recovery(state) == nullptr;
+  if (!should_be_serving) return std::nullopt;
+  // It is an outage only if every node has either waited in vain, or is unreachable.
   std::vector<NodeId> waiting;
   std::vector<NodeId> unreachable;
   std::string why;
@@ -92,9 +112,10 @@ std::optional<Error> check_outage(const PolicyInput& input) {
       why += (why.empty() ? "" : ", ") + describe_node(node);
       if (node.refused) why += ": " + one_line(node.refused->message);
     } else {
-      return std::nullopt;
+      return std::nullopt;  // This node is Primary, or may still become so.
     }
   }
+  // If we reach no node at all, the cluster may be well and the coordinator cut off.
   if (waiting.empty()) return std::nullopt;
   if (const std::string names = paused_node_names(input); !names.empty()) {
     return refusal(Reason::OutageNodePaused,
@@ -133,7 +154,10 @@ bool may_recover_unasked(const PolicyInput& input) {
 }
 
 bool needs_automatic_recovery(const PolicyInput& input) {
+  // A recovery must stop every member and read its position. It could do neither on these nodes.
   if (!paused_node_names(input).empty() || !unlisted_node_names(input).empty()) return false;
+  // An operation has stopped the only member on purpose. That is no outage until it is to start
+  // again. It then has no cluster to join, so it needs a bootstrap without any wait.
   if (const Maintenance maintenance = only_member_maintenance(input);
       maintenance >= Maintenance::Stopped) {
     if (maintenance != Maintenance::Starting) return false;
@@ -146,7 +170,8 @@ bool needs_automatic_recovery(const PolicyInput& input) {
   const Duration timeout = may_restore ? kPrimaryRestoreTimeout : kUnrestorableViewTimeout;
   const bool all_non_primary = std::ranges::all_of(input.fleet.nodes, [&](const NodeState& node) {
     if (is_detached(input.state, node.name)) return true;
-    // While a component forms, nodes briefly report different views.
+    // While a component forms, nodes briefly report different views. That looks as if no view could
+    // be restored, and a recovery would stop the members just as they become Primary.
     const bool view_stable = may_restore || input.now.tick - node.history.view_since >= timeout;
     return view_stable && is_long_non_primary(node, input.now.tick, timeout);
   });

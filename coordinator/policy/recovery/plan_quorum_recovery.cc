@@ -1,3 +1,17 @@
+// How do Consul and the swarm get a leader again, if a recovery goes on without most of their
+// voters?
+//
+// Both use Raft, which cannot even remove a voter without a majority. The way out is to force one
+// survivor to form a new group from its own state: Consul's peers.json, and Docker's
+// --force-new-cluster. That is safe only because gate_recovery() has shown the missing nodes to be
+// off. Galera's rows are in neither group, but its network depends on them.
+//
+// The invariant: no node is told to leave the swarm and rejoin until a survivor has reported that
+// it forced a new one. The survivor may find a leader after all, and do nothing. Managers that left
+// on the request alone would then destroy a working quorum.
+//
+// A server is a node that votes in both groups. A request is identified by its recovery's epoch.
+
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
 
 #include <algorithm>
@@ -32,7 +46,9 @@ FactUpdates request_quorum_recovery(const PolicyInput& input,
   if (!swarm_policy(input).has_raft_group(RaftGroup::Swarm)) return updates;
   const QuorumRecoveryRequest& previous = state.get(fact::kQuorumRecovery);
   const bool confirmed = state.get(fact::kSwarmRecoveryResult).number == previous.epoch;
-  if (previous.epoch == 0 || previous.survivor == request.survivor || confirmed) return updates;
+  const bool is_left_unanswered =
+      previous.epoch != 0 && previous.survivor != request.survivor && !confirmed;
+  if (!is_left_unanswered) return updates;
   auto unconfirmed = unconfirmed_requests(state);
   unconfirmed.insert(unconfirmed.begin(), previous);
   updates.set(fact::kUnconfirmedRecoveries, std::move(unconfirmed));
@@ -40,6 +56,7 @@ FactUpdates request_quorum_recovery(const PolicyInput& input,
 }
 
 /// If a superseded request did force a new swarm, the other nodes must still be told to rejoin.
+/// The managers that it dropped would otherwise wait for a leader forever.
 std::optional<Decision> confirm_superseded_request(const PolicyInput& input) {
   for (const auto& [epoch, name] : unconfirmed_requests(input.state)) {
     const NodeState* survivor = input.fleet.find(name);
@@ -73,17 +90,25 @@ std::optional<Decision> plan_late_quorum_recovery(const PolicyInput& input,
                                                   const std::vector<NodeId>& missing, Epoch epoch) {
   const ClusterState& state = input.state;
   const Epoch requested = state.get(fact::kQuorumRecovery).epoch;
-  if (std::max(requested, state.get(fact::kSwarmForcedEpoch)) >= epoch) return std::nullopt;
+  const bool is_already_handled = std::max(requested, state.get(fact::kSwarmForcedEpoch)) >= epoch;
+  if (is_already_handled) return std::nullopt;
+  // The ledger says who should be a manager, but Raft counts those that are. So count again, by the
+  // roles that Docker reports.
   const Survivors named = surviving_servers(input.fleet.nodes, missing);
   // Excluded servers cannot be asked, so assume that each of them was a manager.
   Survivors managers{.total = named.total - named.remaining.size(), .remaining = {}};
   for (const NodeState& node : input.fleet.nodes) {
-    const bool is_named = std::ranges::find(named.remaining, node.name) != named.remaining.end();
-    if (is_named && !has_swarm_wait_expired(node, input.now.tick)) return std::nullopt;
+    const bool is_remaining_server =
+        std::ranges::find(named.remaining, node.name) != named.remaining.end();
+    // A server that is not waiting for the swarm may have a leader, and then nothing is forced.
+    if (is_remaining_server && !has_swarm_wait_expired(node, input.now.tick)) return std::nullopt;
     const bool online = node.phase == Phase::Online && node.health;
     const auto role = online ? node.health->swarm_role : protocol::SwarmRole::None;
-    if (is_named ? role == protocol::SwarmRole::Worker : role != protocol::SwarmRole::Manager)
-      continue;
+    // A server counts unless it says that it is a worker, and any other node only if it says that
+    // it is a manager.
+    const bool has_vote = is_remaining_server ? role != protocol::SwarmRole::Worker
+                                              : role == protocol::SwarmRole::Manager;
+    if (!has_vote) continue;
     ++managers.total;
     managers.remaining.push_back(node.name);
   }
@@ -125,7 +150,8 @@ std::optional<Decision> end_quorum_recovery(const PolicyInput& input) {
                                            : survivor->consul_findings().quorum_recovery;
     const bool forced = result.state == QuorumRecoveryState::Forced;
     const bool finished = forced || result.state == QuorumRecoveryState::LeaderPresent;
-    if (result.number != request.epoch || !finished || input.state.get(key) == result) continue;
+    const bool answers_request = result.number == request.epoch && finished;
+    if (!answers_request || input.state.get(key) == result) continue;
     const std::string name = describe_group(group);
     Put put{{{key, result}}};
     // Otherwise keep the old epoch: some nodes may still have to rejoin after that recovery.

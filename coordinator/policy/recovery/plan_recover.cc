@@ -1,3 +1,10 @@
+// Starts, restarts and ends a recovery from a full outage. plan_recover.h describes the procedure.
+//
+// gate_recovery.cc and outage.cc decide whether one may start, and the usual bootstrap rules choose
+// the node. This file keeps the ledger right in between. Its invariant: a node is excluded (left
+// out, and checked before it rejoins) whenever the cluster may have gone on without it. An
+// exclusion is pending until a bootstrap succeeds, and then records where the two histories part.
+
 #include "coordinator/policy/recovery/plan_recover.h"
 
 #include <algorithm>
@@ -12,6 +19,11 @@
 namespace skep::coordinator {
 namespace {
 
+/// Returns the transaction that starts a recovery without the nodes in `missing`.
+///
+/// The new epoch (bootstrap attempt number) makes all reported positions obsolete. Closing the
+/// bootstrap gate and withdrawing the memberships keeps the members stopped while new ones are
+/// read.
 Decision start_recovery(const PolicyInput& input, const std::vector<NodeId>& missing,
                         std::string message) {
   const ClusterState& state = input.state;
@@ -22,16 +34,21 @@ Decision start_recovery(const PolicyInput& input, const std::vector<NodeId>& mis
     // If a recovery is being restarted, kMember was already cleared.
     if (state.has(member)) {
       put.facts.set(fact::kMemberBeforeRecovery.of(node.name), state.get(member));
+      // A member has had its forced SST. Without kMember, the old mark would demand another.
       put.facts.unset(fact::kForceSstEpoch.of(node.name));
     }
     put.facts.unset(member);
     put.facts.unset(fact::kJoinAllowed.of(node.name));
+    // The node may have joined unobserved and have the newest rows, so it must be a candidate.
     if (is_readmitted(state, node.name)) put.facts.unset(fact::kExcluded.of(node.name));
+    // Stopping the member deletes its saved view, which gate_recovery() needs for a second request.
     put.facts.set(fact::kLastView.of(node.name), last_view(input, node));
   }
   for (const NodeId& node : missing) {
-    const bool diverged = is_excluded(state, node) && !is_readmitted(state, node);
-    if (!diverged) put.facts.set(fact::kExcluded.of(node), Exclusion{});
+    // A node that is excluded twice keeps its first divergence point. The cluster's seqno may have
+    // passed the node's since, and a later point would hide that it has rows of its own.
+    const bool is_still_excluded = is_excluded(state, node) && !is_readmitted(state, node);
+    if (!is_still_excluded) put.facts.set(fact::kExcluded.of(node), Exclusion{});
     put.facts.unset(fact::kMemberBeforeRecovery.of(node));
   }
   put.facts.append(quorum_recovery_facts(input, missing, epoch));
@@ -71,13 +88,14 @@ std::optional<Decision> begin_recovery(const PolicyInput& input) {
   const Intent* open = open_recovery(state);
   if (input.request.kind() == RunKind::Recover) {
     const std::vector<NodeId>& missing = input.request.options<RecoverRequest>().missing;
-    if ((open != nullptr && excluded_nodes(*open) == missing) || !gate_recovery(input).open) {
-      return std::nullopt;
-    }
+    const bool is_already_open = open != nullptr && excluded_nodes(*open) == missing;
+    if (is_already_open || !gate_recovery(input).open) return std::nullopt;
     return open == nullptr
                ? start_recovery(input, missing, "requested by the operator")
                : restart_recovery(input, missing, "the operator excluded " + join_names(missing));
   }
+  // An automatic recovery never excludes a node. It compares all positions, so it gives up no data
+  // and needs nobody's consent.
   if (open != nullptr || !is_gate_open(state, fact::kBootstrapGate)) return std::nullopt;
   if (!may_recover_unasked(input) || !needs_automatic_recovery(input)) return std::nullopt;
   return start_recovery(input, {}, "all nodes are online, but no member is Primary");
@@ -98,6 +116,7 @@ std::optional<Decision> readmit_returned_nodes(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* open = open_recovery(state);
   if (open == nullptr || is_gate_open(state, fact::kBootstrapGate)) return std::nullopt;
+  // A node that is back may have the newest data, so take it in while the choice is still open.
   // Even a failed bootstrap may have committed transactions that the excluded nodes lack.
   const bool bootstrapped_since = std::ranges::any_of(state.intents, [&](const Intent& entry) {
     return entry.kind() == IntentKind::Bootstrap && intent_epoch(entry) >= intent_epoch(*open);

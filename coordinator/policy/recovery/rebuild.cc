@@ -1,3 +1,10 @@
+// When may `skep rebuild` start, and what does the ledger record of it?
+//
+// A rebuild stops the cluster, erases the state of Docker and Consul on every node, and starts it
+// again. The database's files are kept. The erasure must reach all nodes or none: a Consul server
+// that kept its Raft state would not belong to the group that the others form. A rebuild therefore
+// starts only with all nodes online, and with no other change of the cluster unfinished.
+
 #include "coordinator/policy/recovery/rebuild.h"
 
 #include <algorithm>
@@ -63,7 +70,8 @@ std::optional<Error> find_rebuild_conflict(const PolicyInput& input) {
 std::optional<Error> find_rebuild_obstacle(const PolicyInput& input) {
   if (auto conflict = find_rebuild_conflict(input)) return conflict;
   for (const NodeState& node : input.fleet.nodes) {
-    if (node.phase == Phase::Online && node.hello && !node.refused) continue;
+    const bool follows_our_specs = node.phase == Phase::Online && node.hello && !node.refused;
+    if (follows_our_specs) continue;
     const std::string& name = node.name.value;
     return refuse_rebuild(
         Reason::NodeUnreachable, name + " is not online",
@@ -74,8 +82,8 @@ std::optional<Error> find_rebuild_obstacle(const PolicyInput& input) {
 }
 
 FactUpdates begin_erasure(const PolicyInput& input) {
-  // A restored ledger may not know the last number. Each number reaches the agents in a spec whose
-  // generation is at least as high.
+  // Each erasure needs a number that no agent has seen, but a restored ledger may not know the last
+  // one. Each number reaches the agents in a spec whose generation is at least as high.
   Generation newest = input.state.get(fact::kGeneration);
   for (const NodeState& node : input.fleet.nodes)
     newest = std::max(newest, node.hello->persistent_state.generation);
@@ -110,6 +118,7 @@ std::optional<Decision> end_rebuild(const PolicyInput& input) {
   const ClusterState& state = input.state;
   if (!state.has(fact::kRebuilding) || !is_gate_open(state, fact::kBootstrapGate))
     return std::nullopt;
+  // An excluded node may be unable to rejoin until the operator acts, so it is not waited for.
   const auto is_back = [&](const NodeState& node) {
     return is_excluded(state, node.name) ||
            (is_member(state, node.name) && verified_stage(node, true) == protocol::Stage::Serving);

@@ -1,3 +1,15 @@
+// What the ledger says about outage recoveries (plan_recover.h), and which members must be stopped.
+//
+// A node that a recovery goes on without passes through these states:
+//
+//   pending      The operator named it as missing. If it returns before a bootstrap has begun, the
+//                exclusion is dropped.
+//   excluded     The cluster was bootstrapped without it, at Exclusion::diverged_at. It may have
+//                other transactions above that seqno, so it is fenced: its member is kept stopped.
+//   readmitted   Its position was not above that seqno, and it was allowed to join.
+//
+// is_excluded() is true in all three. The exclusion ends when the node is seen Synced.
+
 #include "coordinator/policy/recovery/recovery_state.h"
 
 #include <algorithm>
@@ -31,18 +43,25 @@ bool is_readmitted(const ClusterState& state, const NodeId& node) {
 
 bool is_fenced(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
+  // A Primary Component may have restored itself just as the recovery began. It then ends the
+  // recovery, and stopping it would cause a second outage.
+  if (is_primary(node)) return false;
   // After `skep down` there is no member to stop, and Docker is not running.
-  if (is_primary(node) || !is_gate_open(state, fact::kQuorateGate)) return false;
+  if (!is_gate_open(state, fact::kQuorateGate)) return false;
+  // A machine that never joined, or has left for good, has no position that matters.
   if (is_detached(state, node.name)) return false;
+  // Excluded nodes that ran could restore their old view, and form a second Primary Component.
   if (is_excluded(state, node.name)) return !is_join_allowed(state, node.name);
+  // Once the bootstrap node is chosen, the join gate decides who starts.
   const Epoch epoch = state.get(fact::kEpoch);
-  if (is_gate_open(state, fact::kBootstrapGate) || bootstrap_intent(state, epoch) != nullptr)
-    return false;
+  const bool awaits_positions =
+      !is_gate_open(state, fact::kBootstrapGate) && bootstrap_intent(state, epoch) == nullptr;
+  if (!awaits_positions) return false;
+  if (open_recovery(state) != nullptr) return true;
   // After a failed bootstrap, the member may wait forever for its last view. It would then block
   // the next attempt.
   const Intent* last = !state.has(fact::kStateUuid) ? nullptr : bootstrap_intent(state, epoch - 1);
-  return open_recovery(state) != nullptr ||
-         (last != nullptr && last->state == IntentState::Failed && last->node == node.name);
+  return last != nullptr && last->state == IntentState::Failed && last->node == node.name;
 }
 
 bool is_recovery_complete(const PolicyInput& input) {

@@ -1,3 +1,10 @@
+// When may the cluster switch to a restored copy of its data, and what does that switch record?
+//
+// A restore first stages the copy on one node, beside the live data, under a new state UUID. Until
+// the switch, it can be aborted. The switch is one ledger transaction, and it is final: the old
+// history must never serve again. Its seqnos are usually higher than the copy's, so only the UUID
+// keeps it from winning the next bootstrap. restore.h describes the whole procedure.
+
 #include "coordinator/policy/recovery/restore.h"
 
 #include <algorithm>
@@ -28,8 +35,11 @@ std::optional<Error> check_restore_quorum(const PolicyInput& input,
   const bool formed = is_gate_open(input.state, fact::kQuorateGate);
   const bool excluded = std::ranges::all_of(
       offline, [&](const NodeId& node) { return is_excluded(input.state, node); });
-  if (formed ? servers.has_quorum() || excluded : servers.remaining.size() == servers.total)
-    return std::nullopt;
+  // Once formed, a majority is enough. Excluded nodes were dealt with by the recovery that excluded
+  // them, which restores the quorum if it has to (plan_quorum_recovery.h).
+  const bool can_have_leader =
+      formed ? servers.has_quorum() || excluded : servers.remaining.size() == servers.total;
+  if (can_have_leader) return std::nullopt;
   const std::string names = join_names(offline);
   const std::string give_up =
       formed ? recover_command(input.config.capabilities, names) : "skep replace " + names;
@@ -40,6 +50,8 @@ std::optional<Error> check_restore_quorum(const PolicyInput& input,
 }
 
 /// A member that is left behind in the Primary Component would keep accepting writes.
+/// An offline agent does not show whether its member runs, but Galera does: the cluster is then
+/// larger than the number of running members that we can reach.
 std::optional<Error> check_members_reachable(const PolicyInput& input,
                                              const std::vector<NodeId>& offline) {
   const auto running = std::ranges::count_if(input.fleet.nodes, [](const NodeState& node) {
@@ -55,6 +67,7 @@ std::optional<Error> check_members_reachable(const PolicyInput& input,
                   .fix = {"skep up  # restarts the agent", "Or power the machine off."}});
 }
 
+/// Clears the positions, differences and tasks that refer to the old data.
 FactUpdates forget_replaced_history(const ClusterState& state) {
   FactUpdates facts{{fact::kLastCommonPosition, kUnset},
                     {fact::kLastStoppedNode, kUnset},
@@ -136,9 +149,12 @@ std::vector<Entry> switch_to_staged_copy(const PolicyInput& input, const Restore
   const Position& staged = state.get(fact::kStagedPosition);
   const Epoch epoch = state.get(fact::kEpoch) + 1;
   FactUpdates facts = forget_replaced_history(state);
+  // Only the copy has this UUID, so only it can be bootstrapped. The old high-water mark would
+  // refuse that bootstrap as a loss of data.
   facts.set(fact::kStateUuid, staged.uuid);
   facts.set(fact::kHighestSeqno, staged.seqno);
   facts.set(fact::kRestoreEpoch, epoch);
+  // This renames the Galera cluster, so that a member that missed the restore cannot connect.
   facts.set(fact::kGroupEpoch, epoch);
   facts.set(fact::kRestoredBackup, params.from_cluster.empty() ? params.target.backup : "");
   for (const NodeState& node : input.fleet.nodes) {
@@ -147,6 +163,7 @@ std::vector<Entry> switch_to_staged_copy(const PolicyInput& input, const Restore
     if (is_excluded(state, node.name)) facts.set(fact::kExcluded.of(node.name), Exclusion{staged});
   }
   facts.unset(fact::kExcluded.of(source));
+  // Another cluster's backup brings that cluster's accounts, so no password counts as applied.
   if (params.origin != state.get(fact::kClusterId)) {
     for (const auto& [user, id] : state.facts.all(fact::kAppliedPassword))
       facts.unset(fact::kAppliedPassword.of(user));
@@ -159,9 +176,10 @@ std::vector<Entry> switch_to_staged_copy(const PolicyInput& input, const Restore
 
 Result<void> check_no_suspended_restore(const Facts& facts) {
   for (const Operation& operation : facts.get(fact::kOperations)) {
-    if (!std::holds_alternative<RestoreParams>(operation.params) || is_final(operation.state) ||
-        has_switched_data(operation.steps))
-      continue;
+    const bool has_yet_to_switch = std::holds_alternative<RestoreParams>(operation.params) &&
+                                   !is_final(operation.state) &&
+                                   !has_switched_data(operation.steps);
+    if (!has_yet_to_switch) continue;
     return refusal(Reason::OperationInProgress, "a restore was interrupted. Nothing was changed",
                    {.fix = {"skep operation abort  # keeps the present data",
                             "skep operation resume  # or replace it"}});

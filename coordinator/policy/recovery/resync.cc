@@ -1,3 +1,10 @@
+// Whose data may replace a member's, and what must not happen to a member that differs?
+//
+// Galera does not notice if members hold different rows, until a write set fails on one of them.
+// Skep's own comparisons can, but they do not show which member is right. So a member that is known
+// to differ is neither destroyed, nor made the writer, nor chosen as a donor (the source of a full
+// copy, or SST) without the operator. `skep resync` repairs it with an SST from one chosen donor.
+
 #include "coordinator/policy/recovery/resync.h"
 
 #include <fmt/format.h>
@@ -49,9 +56,9 @@ Error unique_rows_refusal(const NodeId& node, ReasonCode difference) {
 
 Result<void> check_no_unique_rows(const View& view, const std::vector<NodeId>& nodes) {
   for (const NodeView& node : view.nodes) {
-    if (!node.health || node.condition == NodeCondition::Lost ||
-        std::ranges::count(nodes, node.name) == 0)
-      continue;
+    // The rows of a lost machine cannot be saved, so they must not block its replacement.
+    const bool is_reachable = node.health && node.condition != NodeCondition::Lost;
+    if (!is_reachable || std::ranges::count(nodes, node.name) == 0) continue;
     for (const ActiveCondition& condition : node.verdict.conditions) {
       if (condition.reason == Reason::DataDiffers || condition.reason == Reason::SchemasDiffer ||
           condition.reason == Reason::AccountsDiffer)
@@ -65,7 +72,10 @@ Result<NodeId> avoid_differing_writer(const View& view, const NodeId& requested)
   std::vector<NodeId> differing;
   NodeId alternative;
   for (const NodeView& node : view.nodes) {
-    if (requested.empty() ? node.name == view.writer : node.name != requested) continue;
+    // Without a request, the operation could choose any member but the present writer.
+    const bool could_be_chosen =
+        requested.empty() ? node.name != view.writer : node.name == requested;
+    if (!could_be_chosen) continue;
     if (is_known_to_differ(node)) {
       differing.push_back(node.name);
     } else if (alternative.empty() && !node.arbitrator && serves_clients(node)) {
@@ -102,8 +112,10 @@ Result<NodeId> choose_resync_donor(const View& view, const NodeId& node) {
         donor = other.name;
     }
   }
-  if (!donor.empty() && (differing.empty() || std::ranges::count(differing, node) > 0))
-    return donor;
+  // If only other members differ, the operator may have decided that those are right. A copy from
+  // our choice would then give `node` the same wrong data again.
+  const bool is_direction_clear = differing.empty() || std::ranges::count(differing, node) > 0;
+  if (!donor.empty() && is_direction_clear) return donor;
   if (differing.empty()) {
     return refusal(Reason::NoResyncDonor, "no other member is serving, so there is no data to copy",
                    {.fix = {"skep status"}});
@@ -140,11 +152,12 @@ Result<void> check_resync_space(const NodeState& node, const NodeState& donor, b
 
 NodeId required_donor(const ClusterState& state, const NodeId& node) {
   const ResyncParams* resync = current_resync(state);
+  if (resync == nullptr || resync->node != node) return {};
+  // Galera would otherwise pick any donor, including one with the data that is being replaced.
+  const bool has_been_stopped = state.get(fact::kMaintenance.of(node)) >= Maintenance::Stopped;
   // After a new bootstrap, the donor may have to wait for this member to join first.
-  const bool required = resync != nullptr && resync->node == node &&
-                        state.get(fact::kMaintenance.of(node)) >= Maintenance::Stopped &&
-                        state.get(fact::kResyncEpoch) == state.get(fact::kEpoch);
-  return required ? resync->donor : NodeId{};
+  const bool is_same_epoch = state.get(fact::kResyncEpoch) == state.get(fact::kEpoch);
+  return has_been_stopped && is_same_epoch ? resync->donor : NodeId{};
 }
 
 bool is_seen_by_resync_donor(const PolicyInput& input, const NodeState& member) {
@@ -154,6 +167,8 @@ bool is_seen_by_resync_donor(const PolicyInput& input, const NodeState& member) 
   if (galera == nullptr || galera->report.reason != Reason::AgentLockedOut) return false;
   const NodeState* donor = input.fleet.find(resync->donor);
   if (donor == nullptr || !is_known_serving(input, *donor)) return false;
+  // The donor reports only the size of its view. That proves that `member` is in it only if every
+  // node is, apart from the resynced one while it is stopped.
   const auto expected = std::ranges::count_if(input.fleet.nodes, [&](const NodeState& node) {
     return node.name != resync->node || (node.health && node.health->galera.container_running);
   });
