@@ -1,3 +1,17 @@
+// What must the ledger (the coordinator's database) record next?
+//
+// next_decision() lists all steps. This file also has the small ones, and the two guards of the
+// cluster's history: the high-water mark and check_history(). Nodes act only on what the ledger
+// says, so each step is recorded before it takes effect, and is found again after a crash.
+//
+// - An incarnation lasts from one start of the cluster to the next `skep down`. Gates (points at
+//   which nodes wait for each other) and memberships store the incarnation in which they were
+//   reached, so a new incarnation resets them all at once.
+// - An epoch is the number of a Galera bootstrap attempt (bringup/plan_bootstrap.cc).
+// - An intent records an action from before its start until its result is known.
+// - A server is a node that votes in Consul and manages the swarm.
+// - An excluded node is one that an outage recovery went on without (recovery/plan_recover.h).
+
 #include "coordinator/policy/plan.h"
 
 #include <fmt/format.h>
@@ -48,6 +62,7 @@ std::optional<Decision> begin_incarnation(const PolicyInput& input) {
   const bool gone = input.request.brings_up() && is_swarm_gone(input);
   if (!is_down_complete(state) && !gone) return std::nullopt;
   const std::uint64_t incarnation = current_incarnation(state) + 1;
+  // The new epoch makes every node report its position again before Galera is bootstrapped.
   Put put{{{fact::kDown, kUnset},
            {fact::kIncarnation, incarnation},
            {fact::kIncarnationBaseGeneration, state.get(fact::kGeneration)},
@@ -55,14 +70,16 @@ std::optional<Decision> begin_incarnation(const PolicyInput& input) {
            {fact::kNetworkId, kUnset},
            {fact::kEpoch, state.get(fact::kEpoch) + 1}}};
   for (const NodeState& node : input.fleet.nodes) {
+    // The permission to join ends here. The node may have used it unobserved and have the newest
+    // rows, so it must be a candidate for the bootstrap.
     if (is_readmitted(state, node.name)) put.facts.unset(fact::kExcluded.of(node.name));
   }
   // If the demotion of one of two servers was interrupted, Consul still needs both votes.
   if (input.fleet.nodes.size() == 2) {
     for (const NodeState& node : input.fleet.nodes) {
-      if (!node.server && state.has(fact::kAgentKey.of(node.name)) &&
-          !is_detached(state, node.name))
-        put.facts.set(fact::kServer.of(node.name), true);
+      const bool takes_part =
+          state.has(fact::kAgentKey.of(node.name)) && !is_detached(state, node.name);
+      if (takes_part && !node.server) put.facts.set(fact::kServer.of(node.name), true);
     }
   }
   // If only the swarm is gone, Consul still has its quorum.
@@ -97,6 +114,7 @@ bool was_demoted(const PolicyInput& input, const Intent* creation) {
   return creator != nullptr && !creator->server;
 }
 
+/// Chooses one server to create the overlay network, and later records the network's ID.
 std::optional<Decision> plan_network(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* creation = state.intent(NetworkCreateIntent{current_incarnation(state)});
@@ -113,6 +131,8 @@ std::optional<Decision> plan_network(const PolicyInput& input) {
   if (creator == nullptr) return std::nullopt;
   const std::string id = creator->network_findings().network_id;
   const ReconcilerStatus* reconciler = creator->reconciler(protocol::reconciler::kNetwork);
+  // An agent repeats old reports, which may name the network of an earlier incarnation. A non-empty
+  // `id` comes from `reconciler`, so that is not null.
   if (id.empty() || !creator->observed_in_this_run(*reconciler)) return std::nullopt;
   return Decision{.entries = {Put{{{fact::kNetworkId, id}}}, End::done(*creation, id)},
                   .node = creation->node,
@@ -126,6 +146,9 @@ std::optional<Decision> begin_quorum_recovery(const PolicyInput& input) {
 
 /// Excluded nodes that return together can restore their own last view. That forms a second
 /// Primary Component with the same state UUID, which must not count as the cluster.
+///
+/// The UUID cannot tell the two apart, so this looks for a node that is not excluded and has the
+/// same view (Galera's numbered list of members). `node` must have a health sample.
 bool is_in_separate_primary(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
   if (!is_excluded(state, node.name) || is_join_allowed(state, node.name)) return false;
@@ -136,6 +159,8 @@ bool is_in_separate_primary(const PolicyInput& input, const NodeState& node) {
   });
 }
 
+/// Records the nodes that have joined. A member may restart without asking, and loses the marks
+/// that kept its data apart, so it must have been seen in this cluster's Primary Component.
 std::optional<Decision> record_members(const PolicyInput& input) {
   if (!is_gate_open(input.state, fact::kBootstrapGate)) return std::nullopt;
   const std::string& uuid = input.state.get(fact::kStateUuid);
@@ -146,7 +171,8 @@ std::optional<Decision> record_members(const PolicyInput& input) {
       input.fleet.nodes, [&](const NodeState& node) { return !is_member(input.state, node.name); });
   for (const NodeState& node : input.fleet.nodes) {
     const bool joined = is_synced(node, uuid) || is_arbitrating(node, members);
-    if (node.spec.first_generation == 0 || !joined || is_in_separate_primary(input, node)) continue;
+    const bool was_sent_spec = node.spec.first_generation != 0;
+    if (!was_sent_spec || !joined || is_in_separate_primary(input, node)) continue;
     if (is_member(input.state, node.name)) continue;
     // A joiner can become Synced while it is being stopped for its removal.
     if (input.state.has(fact::kHasLeft.of(node.name))) continue;
@@ -163,11 +189,13 @@ std::optional<Decision> record_members(const PolicyInput& input) {
       .entries = {put}, .event = EventKind::MemberJoined, .message = names + " joined the cluster"};
 }
 
+/// Gives the next node its turn to join (bringup/gate_join.h), if a Synced member can be its donor.
 std::optional<Decision> begin_join(const PolicyInput& input) {
   if (!is_gate_open(input.state, fact::kBootstrapGate)) return std::nullopt;
   const std::string& uuid = input.state.get(fact::kStateUuid);
   const Membership now = membership(input.fleet, uuid);
-  const NodeState* next = now.highest_seqno < 0 ? nullptr : next_joiner(input);
+  const bool has_donor = now.highest_seqno >= 0;
+  const NodeState* next = has_donor ? next_joiner(input) : nullptr;
   if (next == nullptr || is_join_allowed(input.state, next->name)) return std::nullopt;
   const Incarnation incarnation = current_incarnation(input.state);
   return Decision{.entries = {Put{{{fact::kJoinAllowed.of(next->name), incarnation},
@@ -185,6 +213,10 @@ std::string describe_permit_end(const PolicyInput& input, const NodeState& holde
   return is_permit_stale(input, holder) ? "the node had already used this permit number" : "";
 }
 
+/// Revokes, releases or grants the permit, which lets one node at a time make a disruptive change.
+///
+/// Revoking and releasing are separate steps. Until the holder acknowledges the revocation, it may
+/// still begin a restart, and a second node that restarted with it could cost the quorum.
 std::optional<Decision> plan_permits(const PolicyInput& input) {
   for (const Intent& intent : input.state.intents) {
     if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;
@@ -242,7 +274,9 @@ std::optional<Error> check_unknown_primary(const PolicyInput& input) {
 }  // namespace
 
 std::optional<Decision> next_decision(const PolicyInput& input) {
-  // In bring-up order. The first step that has something to record wins.
+  // In bring-up order. The first step that has something to record wins, and the list then starts
+  // again. A step thus runs only when all before it are up to date: for example, a node that has
+  // returned is readmitted before a bootstrap could begin without it.
   static constexpr std::array kSteps{plan_resume,
                                      record_security_settings,
                                      begin_incarnation,
@@ -278,6 +312,7 @@ std::optional<Decision> plan_high_water_mark(const PolicyInput& input) {
   const std::string& uuid = input.state.get(fact::kStateUuid);
   std::int64_t best = -1;
   for (const NodeState& node : input.fleet.nodes) {
+    // The seqnos of another history or branch would demand data that this cluster never had.
     if (!is_synced(node, uuid) || is_in_separate_primary(input, node)) continue;
     best = std::max(best, node.health->galera.last_committed);
   }
@@ -288,20 +323,26 @@ std::optional<Decision> plan_high_water_mark(const PolicyInput& input) {
 std::optional<Error> check_history(const PolicyInput& input) {
   const std::string& uuid = input.state.get(fact::kStateUuid);
   if (uuid.empty()) return check_unknown_primary(input);
+  // A restore has pinned its new UUID, while members may still be running with the old one.
   if (awaits_restored_bootstrap(input.state)) return std::nullopt;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || !node.health) continue;
     const protocol::GaleraSample& sample = node.health->galera;
     // A joiner reports Primary shortly before it has a state UUID (galera.md 1.5).
     if (sample.state_uuid.empty() || predates_restore(input.state, node.name)) continue;
-    if (sample.answered && sample.cluster_status == "Primary" && sample.state_uuid != uuid) {
+    const bool claims_quorum = sample.answered && sample.cluster_status == "Primary";
+    if (claims_quorum && sample.state_uuid != uuid) {
       return refusal(Reason::MemberUuidMismatch,
                      describe_uuid_mismatch(node.name, sample.state_uuid, uuid));
     }
   }
   const std::int64_t best = membership(input.fleet, uuid).highest_seqno;
   const std::int64_t highest = input.state.get(fact::kHighestSeqno);
-  if (best >= 0 && best + kMaxServingLag < highest) {
+  // Galera can restore a cluster from a member that lagged, with the right UUID and no error
+  // (galera.md 10.5). The seqno then falls below the mark. The margin allows for the case that the
+  // member that set the mark is gone, and the others are still applying its last write sets.
+  const bool went_backwards = best >= 0 && best + kMaxServingLag < highest;
+  if (went_backwards) {
     return refusal(
         Reason::CommittedRowsLost,
         fmt::format("committed transactions are missing: the cluster is at seqno {}, but {} was "
