@@ -325,7 +325,7 @@ std::string describe_unknown_primary(const NodeId& node, const std::string& uuid
 
 std::string describe_uuid_mismatch(const NodeId& node, const std::string& uuid,
                                    const std::string& pinned) {
-  // All of them must stop first, or one that rejoins would bridge both clusters (galera.md 1.2).
+  // All of them must stop first, or one that rejoins would bridge both clusters.
   return fmt::format(
       "MariaDB on {0} is Primary with state UUID {1}, but the cluster's is {2}. If other nodes "
       "have the right data, save what you need from {0} and stop every member with the wrong UUID "
