@@ -287,7 +287,7 @@ std::optional<Decision> next_decision(const PolicyInput& input) {
                                      plan_swarm,
                                      plan_network,
                                      begin_recovery,
-                                     readmit_returned_nodes,
+                                     include_returned_nodes,
                                      begin_quorum_recovery,
                                      end_quorum_recovery,
                                      raise_epoch,

@@ -140,7 +140,7 @@ Outcome destroy_machine(const StepInput& input) {
   if (!risk) return request_destruction(input, node);
   // A machine that was taken for dead can return at any moment before it is destroyed.
   const bool has_rejoined = is_active_member(input, node) && !is_detached(input.state, input.name);
-  if (has_rejoined) return keep_rejoined_member(input);
+  if (has_rejoined) return stop_or_keep_rejoined_member(input);
   return await_safe_removal(input, std::move(*risk));
 }
 

@@ -42,7 +42,7 @@ Outcome await_safe_removal(const StepInput& input, Error risk) {
   return Failed{std::move(risk)};
 }
 
-Outcome keep_rejoined_member(const StepInput& input) {
+Outcome stop_or_keep_rejoined_member(const StepInput& input) {
   const std::string message = input.name.value + " has rejoined the cluster";
   const bool can_stop = std::ranges::any_of(input.operation.steps, [&](const Step& step) {
     return step.kind == StepKind::Reserve && step.node == input.name;

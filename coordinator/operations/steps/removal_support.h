@@ -15,6 +15,6 @@ Outcome await_safe_removal(const StepInput& input, Error risk);
 
 /// For a member that was taken for dead but is active: goes back to stop it cleanly if the
 /// operation has the steps for that, and fails otherwise.
-Outcome keep_rejoined_member(const StepInput& input);
+Outcome stop_or_keep_rejoined_member(const StepInput& input);
 
 }  // namespace skep::coordinator::operations

@@ -34,7 +34,7 @@ namespace {
 
 /// How long a machine that is silent or broken gets to take part in its own removal.
 constexpr Duration kRetirementGrace{30'000};
-/// How long another member may be out of service before the stopped one is started again.
+/// After this long in the step, any obstacle starts the stopped member again.
 constexpr Duration kStoppedTimeout{10'000};
 
 Outcome mark_retiring(const StepInput& input) {
@@ -55,8 +55,9 @@ bool is_state_unclear(const StepInput& input, const NodeState& node) {
   return !is_off && silence <= kRetirementGrace;
 }
 
-/// After a Release, the member needs time to rejoin. Stop skips it meanwhile, as it is not active
-/// yet, but it must not be taken for dead.
+/// A Release starts the member again, and takes the operation back to its Reserve step. The member
+/// needs time to rejoin. Stop skips it meanwhile, as it is not active yet, but it must not be taken
+/// for dead.
 bool may_be_restarting(const StepInput& input, const NodeState& node) {
   const Operation& operation = input.operation;
   const bool follows_stop =
@@ -161,7 +162,7 @@ Outcome verify_removal(const StepInput& input) {
   if (!is_retiring(input.state, input.name)) return mark_retiring(input);
   if (maintenance_of(input) == Maintenance::Stopped) return verify_stopped_member(input, node);
   // The member was not stopped, because it was not active. Make sure that this is still so.
-  if (is_active_member(input, node)) return keep_rejoined_member(input);
+  if (is_active_member(input, node)) return stop_or_keep_rejoined_member(input);
   if (may_be_restarting(input, node)) return Wait{"waiting for the member to start"};
   if (is_state_unclear(input, node)) return Wait{describe_node(node)};
   if (auto risk = find_removal_risk(input, node, accepted_loss(input.operation)))
@@ -169,7 +170,8 @@ Outcome verify_removal(const StepInput& input) {
   return Done{};
 }
 
-/// Undoes the steps above. The member then starts, and votes again, by the usual rules.
+/// Ends the retirement, and cancels a pending destruction. The member then starts, and votes again,
+/// by the usual rules.
 Outcome reinstate_machine(const StepInput& input) {
   return Done{{Put{{{fact::kRetiring.of(input.name), kUnset},
                     {fact::kMachineToDestroy.of(input.name), kUnset}}},

@@ -27,7 +27,7 @@ bool all_servers_report(const Fleet& fleet, std::string_view reconciler,
 bool needs_new_intent(const PolicyInput& input, const Intent* creation) {
   // A creator that is only offline keeps the job: it may have done it, and there must not be two.
   return creation == nullptr ||
-         (creation->state == IntentState::Open && is_gone(input, creation->node));
+         (creation->state == IntentState::Open && was_removed(input, creation->node));
 }
 
 Decision begin_creation(const PolicyInput& input, const IntentParams& params, EventKind event,

@@ -63,9 +63,12 @@ Put bootstrapped_facts(const PolicyInput& input, const NodeId& first, const std:
            {fact::kExcluded.of(first), kUnset},
            {fact::kPredatesRestore.of(first), kUnset},
            {fact::kMemberBeforeRecovery.of(first), kUnset}}};
+  // A single node is already the complete cluster.
   if (input.fleet.nodes.size() == 1)
     put.facts.set(fact::kFormedEpoch, input.state.get(fact::kEpoch));
   const Intent* open = open_recovery(input.state);
+  // If the first node was on a branch of its own (divergence.h), the histories split where that
+  // branch began, below the position of the bootstrap.
   const auto common = input.state.find(fact::kLastCommonPosition);
   for (const NodeId& node : open == nullptr ? std::vector<NodeId>{} : excluded_nodes(*open)) {
     const auto excluded = fact::kExcluded.of(node);
@@ -75,7 +78,9 @@ Put bootstrapped_facts(const PolicyInput& input, const NodeId& first, const std:
       put.facts.set(excluded,
                     Exclusion{common.value_or(divergence_point(input.state, *open, *from))});
     } else {
-      put.facts.unset(excluded);  // A Primary was already running, so nothing diverged.
+      // Galera has kept or restored its Primary Component by itself. Under its quorum rules, the
+      // node cannot have committed anything beside that.
+      put.facts.unset(excluded);
     }
   }
   if (common) put.facts.unset(fact::kLastCommonPosition);
@@ -198,6 +203,7 @@ std::optional<IntentOutcome> bootstrap_failure(const PolicyInput& input,
   const ReconcilerStatus* reconciler = bootstrap_node.reconciler(protocol::reconciler::kGalera);
   if (reconciler == nullptr || !reports_on_this_attempt(bootstrap_node, *reconciler)) return {};
   const bool running = bootstrap_node.health->galera.container_running;
+  // A stopped member reports this only for a cluster's first bootstrap, which has no clients yet.
   const bool interrupted = bootstrap_node.galera_findings().bootstrap_interrupted;
   if (interrupted && !running)
     return IntentOutcome{"the bootstrap was interrupted before anything was committed"};
@@ -245,7 +251,8 @@ bool is_skipped_by_restore(const PolicyInput& input, const NodeState& node) {
 /// Returns whether a bootstrap is safe without the nodes that are missing from skep.yaml, whose
 /// positions we cannot ask for.
 bool can_bootstrap_without_unlisted(const PolicyInput& input, const BootstrapHistory& history) {
-  // Another copy of the ledger may have bootstrapped a new cluster, but only on the first node.
+  // A new cluster bootstraps on its lowest-numbered data node. If that one is unlisted, another
+  // copy of the ledger may already have told it to.
   if (history.state_uuid.empty()) return !is_first_node_unlisted(input);
   // An unlisted node cannot be ahead if a listed one was the last to shut down cleanly. The
   // high-water mark is no substitute, because it misses the commits just before a crash.
@@ -324,7 +331,8 @@ std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
   if (is_gate_open(state, fact::kBootstrapGate)) return std::nullopt;
   const bool epoch_is_unused = epoch != 0 && bootstrap_intent(state, epoch) == nullptr;
   if (!epoch_is_unused) return std::nullopt;
-  // A stopped cluster does not start on data that is about to be replaced.
+  // While a restore prepares its copy, only `skep up` or a recovery starts a stopped cluster. Its
+  // data is about to be replaced.
   if (is_staging_restore(state) && open_recovery(state) == nullptr && input.request.maintains())
     return std::nullopt;
   // The choice below is checked against the mark, so the mark must be complete first.
@@ -332,7 +340,7 @@ std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
   // This only saves work: both outcomes below need a node that answers SQL or is networked.
   const auto may_be_first = [](const NodeState& node) {
     return (node.health && node.health->galera.answered) ||
-           verified_stage(node, true) >= Stage::Networked;
+           verified_stage(node, /*this_run_only=*/true) >= Stage::Networked;
   };
   if (std::ranges::none_of(input.fleet.nodes, may_be_first)) return std::nullopt;
   const BootstrapDecision choice = decide_bootstrap(input);
@@ -346,7 +354,8 @@ std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
   }
   const NodeState* bootstrap_node = input.fleet.find(choice.source->node);
   // Wait for the chosen node. Taking one that is ready sooner could lose transactions.
-  if (verified_stage(*bootstrap_node, true) < Stage::Networked) return std::nullopt;
+  if (verified_stage(*bootstrap_node, /*this_run_only=*/true) < Stage::Networked)
+    return std::nullopt;
   const auto& from = choice.source->from;
   const Intent intent{
       .node = bootstrap_node->name, .params = BootstrapIntent{epoch, from}, .at = input.now.utc};
@@ -364,7 +373,7 @@ std::optional<Decision> end_bootstrap(const PolicyInput& input) {
   const NodeState* bootstrap_node = input.fleet.find(bootstrap->node);
   if (bootstrap_node == nullptr) {
     // A node that is merely missing from skep.yaml may still carry out the bootstrap.
-    if (!is_gone(input, bootstrap->node)) return std::nullopt;
+    if (!was_removed(input, bootstrap->node)) return std::nullopt;
     const std::string gone = "the bootstrap node was removed from the cluster";
     return Decision{.entries = {End::failed(*bootstrap, gone)},
                     .node = bootstrap->node,

@@ -33,8 +33,9 @@ bool is_in_use(const PolicyInput& input, const SpareHost& spare) {
                              [&](const auto& kept) { return has_address(kept.second); });
 }
 
-/// Each failed attempt moves on to the next spare. A host that has been a node before comes last:
-/// it may be broken, or still have its old data.
+/// `attempt` counts the replacements that could not be started, and each moves on to the next
+/// spare. A host that has been a node before comes last: it may be broken, or still have its old
+/// data.
 const SpareHost* choose_spare(const PolicyInput& input, const std::string& zone,
                               std::size_t attempt) {
   std::vector<const SpareHost*> spares;
@@ -63,8 +64,8 @@ bool is_subject_of_operation(const ClusterState& state, const NodeId& node) {
 }
 
 /// Returns whether the replacement of `gone` may suspend `operation` for the time of a full copy.
-/// One that is blocked is probably waiting for just that. Others soon end or get blocked, apart
-/// from those that only wait for work that goes on meanwhile.
+/// It may if that is blocked, probably by the lost node, or only waits for work that goes on
+/// meanwhile. Any other operation soon ends or gets blocked.
 bool may_suspend(const ClusterState& state, const Operation& operation, const NodeId& gone) {
   const NodeId& subject = operation.steps[operation.current].node;
   // That node would stay out of service for the whole copy, in addition to the lost one.
@@ -78,16 +79,17 @@ bool may_suspend(const ClusterState& state, const Operation& operation, const No
 }  // namespace
 
 bool is_gone(const PolicyInput& input, const NodeState& node) {
-  const bool agent_answers = node.phase == Phase::Online || node.phase == Phase::Refused;
-  if (agent_answers) return false;
+  // A refused node needs the operator, so it never counts as lost.
+  if (node.phase == Phase::Online || node.phase == Phase::Refused) return false;
   const std::string& uuid = input.state.get(fact::kStateUuid);
   const Membership members = membership(input.fleet, uuid);
   std::size_t present = 0;
   std::size_t largest_view = 0;
   for (const NodeState& other : input.fleet.nodes) {
-    if (holds_data(other, uuid))
+    const bool answers_in_primary = holds_data(other, uuid);
+    if (answers_in_primary)
       largest_view = std::max<std::size_t>(largest_view, other.health->galera.size);
-    if (holds_data(other, uuid) || is_arbitrating(other, members)) ++present;
+    if (answers_in_primary || is_arbitrating(other, members)) ++present;
   }
   // Without a majority this is an outage, or the service is on the small side of a partition.
   const bool reaches_majority = 2 * present > input.fleet.nodes.size();

@@ -138,7 +138,7 @@ bool is_new_server_starting(const PolicyInput& input, const NodeState& node) {
 bool may_promote_new_machine(const PolicyInput& input, const NodeState& node,
                              const NodeState* changing) {
   if (changing != nullptr && is_new_server_starting(input, *changing)) return false;
-  return verified_stage(node, true) >= protocol::Stage::Prepared;
+  return verified_stage(node, /*this_run_only=*/true) >= protocol::Stage::Prepared;
 }
 
 bool may_change_role_now(const PolicyInput& input, const NodeState& node,

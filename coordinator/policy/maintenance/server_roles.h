@@ -1,9 +1,10 @@
 // Moves the server role (Consul voter and swarm manager) between nodes as the roster or
 // consul.servers changes.
 //
-// One node changes at a time, and every promotion comes before any demotion, so the number of
-// voters never drops below what the cluster will have in the end. A new machine is promoted before
-// it starts Consul. A running member restarts Consul in its new role, under a permit.
+// Every promotion comes before any demotion, so the number of voters never drops below what the
+// cluster will have in the end. Running members change one at a time: each restarts Consul in its
+// new role, under a permit. A new machine is promoted before it starts Consul. That can happen
+// during a member's change, and fact::kChangingRole then names only the new machine.
 
 #pragma once
 

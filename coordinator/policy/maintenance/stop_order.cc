@@ -110,7 +110,7 @@ Gate wait_for_node(const PolicyInput& input, ReasonCode reason, const std::strin
                    const NodeId& node) {
   std::string text = message + ": " + describe_awaited_node(input, node);
   // If the node was removed, another one takes over its task.
-  const bool can_progress = input.fleet.find(node) != nullptr || is_gone(input, node);
+  const bool can_progress = input.fleet.find(node) != nullptr || was_removed(input, node);
   return can_progress ? Gate::wait(reason, std::move(text))
                       : Gate::refuse(Reason::NodeNotInConfig, std::move(text));
 }
@@ -119,7 +119,7 @@ bool is_unenrolled(const ClusterState& state, const NodeId& node) {
   return !state.has(fact::kAgentKey.of(node));
 }
 
-bool is_gone(const PolicyInput& input, const NodeId& node) {
+bool was_removed(const PolicyInput& input, const NodeId& node) {
   return input.fleet.find(node) == nullptr && !input.state.has(fact::kNotAdopted.of(node));
 }
 

@@ -50,6 +50,6 @@ Gate wait_for_node(const PolicyInput& input, ReasonCode reason, const std::strin
 bool is_unenrolled(const ClusterState& state, const NodeId& node);
 
 /// Returns whether the node has been removed. Whatever it had started will never finish.
-bool is_gone(const PolicyInput& input, const NodeId& node);
+bool was_removed(const PolicyInput& input, const NodeId& node);
 
 }  // namespace skep::coordinator

@@ -32,9 +32,9 @@ Divergence find_rollback_divergence(const RecoveredPosition& bootstrap_node,
       continue;
     const bool same_branch = node.ahead_of == bootstrap_node.ahead_of;
     // The first seqno after the divergence is the new view, not a client's write.
-    const std::int64_t rows = node.position.seqno - diverged.last_common - 1;
+    const std::int64_t own_transactions = node.position.seqno - diverged.last_common - 1;
     // A node that was ahead at another seqno is on a third branch.
-    const bool has_own_writes = !same_branch && (node.ahead_of || rows > 0);
+    const bool has_own_writes = !same_branch && (node.ahead_of || own_transactions > 0);
     if (has_own_writes) {
       diverged.conflict = fmt::format(
           "cannot bootstrap: {} (seqno {}) and {} (seqno {}) have different transactions after "
@@ -46,7 +46,7 @@ Divergence find_rollback_divergence(const RecoveredPosition& bootstrap_node,
     }
     // Galera has zeroed the UUID of a node that was ahead, so B in the example needs an SST too.
     // That loses nothing, because A is on the same branch and has the highest seqno.
-    const bool has_only_the_new_view = rows == 0;
+    const bool has_only_the_new_view = own_transactions == 0;
     if (node.ahead_of || has_only_the_new_view) diverged.force_sst.push_back(node.node);
   }
   return diverged;
@@ -58,7 +58,8 @@ Divergence find_divergence(const RecoveredPosition& bootstrap_node,
                            std::span<const RecoveredPosition> nodes) {
   Divergence diverged = find_rollback_divergence(bootstrap_node, nodes);
   // If the bootstrap node is on a branch of its own, every other node may differ from it. That
-  // includes the excluded ones, which are not in `nodes`.
+  // includes those that this recovery excludes. Unlike those excluded earlier, they are not in
+  // `nodes`.
   diverged.force_sst_on_excluded = bootstrap_node.interrupted_ddl || bootstrap_node.force_sst;
   for (const RecoveredPosition& node : nodes) {
     if (node.node == bootstrap_node.node || node.data != DataState::HasState) continue;

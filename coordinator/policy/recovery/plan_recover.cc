@@ -41,7 +41,8 @@ Decision start_recovery(const PolicyInput& input, const std::vector<NodeId>& mis
     put.facts.unset(fact::kJoinAllowed.of(node.name));
     // The node may have joined unobserved and have the newest rows, so it must be a candidate.
     if (is_readmitted(state, node.name)) put.facts.unset(fact::kExcluded.of(node.name));
-    // Stopping the member deletes its saved view, which gate_recovery() needs for a second request.
+    // Stopping the member deletes its saved view, which gate_recovery() needs for a second
+    // `skep recover --missing`.
     put.facts.set(fact::kLastView.of(node.name), last_view(input, node));
   }
   for (const NodeId& node : missing) {
@@ -51,6 +52,7 @@ Decision start_recovery(const PolicyInput& input, const std::vector<NodeId>& mis
     if (!is_still_excluded) put.facts.set(fact::kExcluded.of(node), Exclusion{});
     put.facts.unset(fact::kMemberBeforeRecovery.of(node));
   }
+  // Without the missing nodes, Consul and the swarm may need a new quorum too.
   put.facts.append(quorum_recovery_facts(input, missing, epoch));
   const Intent intent{.params = RecoveryIntent{epoch, missing}, .at = input.now.utc};
   return {.entries = {Begin{intent}, put},
@@ -68,14 +70,14 @@ Decision restart_recovery(const PolicyInput& input, const std::vector<NodeId>& m
   if (bootstrap != nullptr && bootstrap->state == IntentState::Open) {
     entries.push_back(End::failed(*bootstrap, message));
   }
-  Put readmitted{};
+  Put exclusions{};
   for (const NodeId& name : excluded_nodes(open)) {
     // An exclusion from an earlier recovery stays, with its divergence point.
     if (is_exclusion_pending(state, name) && !is_listed(missing, name)) {
-      readmitted.facts.unset(fact::kExcluded.of(name));
+      exclusions.facts.unset(fact::kExcluded.of(name));
     }
   }
-  entries.push_back(std::move(readmitted));
+  entries.push_back(std::move(exclusions));
   Decision decision = start_recovery(input, missing, message);
   decision.entries.insert(decision.entries.begin(), entries.begin(), entries.end());
   return decision;
@@ -112,12 +114,12 @@ std::vector<Entry> force_recovery(const PolicyInput& input, const std::string& c
   return entries;
 }
 
-std::optional<Decision> readmit_returned_nodes(const PolicyInput& input) {
+std::optional<Decision> include_returned_nodes(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* open = open_recovery(state);
   if (open == nullptr || is_gate_open(state, fact::kBootstrapGate)) return std::nullopt;
   // A node that is back may have the newest data, so take it in while the choice is still open.
-  // Even a failed bootstrap may have committed transactions that the excluded nodes lack.
+  // After any attempt it is too late: even a failed one may have committed transactions.
   const bool bootstrapped_since = std::ranges::any_of(state.intents, [&](const Intent& entry) {
     return entry.kind() == IntentKind::Bootstrap && intent_epoch(entry) >= intent_epoch(*open);
   });

@@ -28,7 +28,7 @@ std::optional<Decision> begin_recovery(const PolicyInput& input);
 /// They end any recovery or bootstrap in progress, with `cause` as the outcome.
 std::vector<Entry> force_recovery(const PolicyInput& input, const std::string& cause);
 /// Restarts the recovery with any excluded nodes that came online before the bootstrap.
-std::optional<Decision> readmit_returned_nodes(const PolicyInput& input);
+std::optional<Decision> include_returned_nodes(const PolicyInput& input);
 /// Closes the intent once the bootstrap gate is open again.
 std::optional<Decision> end_recovery(const PolicyInput& input);
 

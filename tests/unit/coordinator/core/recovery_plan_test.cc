@@ -286,11 +286,11 @@ TEST_F(RecoveryPlanTest, ExcludedNodesInSeparatePrimaryHaveNotJoined) {
 // That bootstrap may have committed rows that diverge from the excluded node's.
 TEST_F(RecoveryPlanTest, DoesNotReadmitNodeAfterBootstrapWithoutIt) {
   (void)begin_without({node(3)});
-  EXPECT_TRUE(readmit_returned_nodes(input()));
+  EXPECT_TRUE(include_returned_nodes(input()));
   state.apply(Begin{{.node = node(1), .params = BootstrapIntent{2, Position{kUuid, 100}}}});
   state.apply(End::failed(state.intents.back(), "it died"));
   state.apply(Put{{{fact::kEpoch, 3U}}});
-  EXPECT_FALSE(readmit_returned_nodes(input()));
+  EXPECT_FALSE(include_returned_nodes(input()));
 }
 
 TEST_F(RecoveryPlanTest, SuggestsExcludingCancelledGuest) {
@@ -457,7 +457,7 @@ TEST_F(RecoveryPlanTest, RefusesFirstBootstrapIfFirstNodeIsUnlisted) {
 
 TEST_F(RecoveryPlanTest, KeepsGaleraClusterNameIfAllNodesReturn) {
   (void)begin_without({node(3)});
-  const auto taken = readmit_returned_nodes(input());
+  const auto taken = include_returned_nodes(input());
   ASSERT_TRUE(taken);
   for (const Entry& entry : taken->entries) state.apply(entry);
   report_positions(state.get(fact::kEpoch));
