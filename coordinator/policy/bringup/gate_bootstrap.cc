@@ -78,6 +78,9 @@ std::optional<BootstrapDecision> check_existing_primary(const BootstrapHistory& 
                                                         std::span<const RecoveredPosition> nodes) {
   for (const RecoveredPosition& node : nodes) {
     if (!node.running || !node.primary) continue;
+    // Nodes that an earlier recovery excluded can restore their old view. It has the right UUID,
+    // but lacks everything that the cluster has committed since.
+    if (node.excluded) continue;
     // Before a UUID is pinned, only the node that we told to bootstrap can have become Primary.
     const bool ours = history.state_uuid.empty() ? node.node == history.last_bootstrap_node
                                                  : node.uuid == history.state_uuid;

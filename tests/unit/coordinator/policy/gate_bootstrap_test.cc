@@ -321,6 +321,15 @@ TEST_F(GateBootstrapTest, DoesNotBootstrapIfAPrimaryExists) {
   EXPECT_EQ(choice.primary, NodeId("sw1"));
 }
 
+TEST_F(GateBootstrapTest, NeverAcceptsThePrimaryOfAnExcludedNode) {
+  history.state_uuid = kUuid;
+  RecoveredPosition abandoned = running("sw1", kUuid);
+  abandoned.excluded = true;
+  const auto choice = choose({abandoned, with_data("sw2", 42)});
+  EXPECT_FALSE(choice.primary);
+  EXPECT_EQ(choice.gate.reason, Reason::MemberStillRunning);
+}
+
 TEST_F(GateBootstrapTest, RefusesAPrimaryWithAnotherUuid) {
   history.state_uuid = kUuid;
   const Gate split = choose({running("sw1", kOther), empty("sw2")}).gate;
