@@ -335,6 +335,10 @@ std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node
   }
   if (!safely_stopped) {
     if (auto refused = check_galera_removal(view, *found, lose_after)) return refused;
+  } else if (!loss_accepted) {
+    // The last member to stop has all of the cluster's history, but not a branch beside it.
+    if (auto refused = check_ahead_of_cluster(*found, view.highest_seqno, lose_after))
+      return refused;
   }
   for (const protocol::RaftGroup group : swarm_policy(view.swarm_kind).raft_groups()) {
     // A stopped group has no quorum to lose.

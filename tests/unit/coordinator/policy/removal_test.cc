@@ -64,6 +64,19 @@ TEST(RemovalSafetyTest, AllowsRemovingAStoppedNodeUnlessItStoppedLast) {
   EXPECT_THAT(blocking_reason(view), HasSubstr("sw2 may have the only copy"));
 }
 
+TEST(RemovalSafetyTest, TheLastMemberDoesNotVouchForANodeThatWasAhead) {
+  View view = sample::healthy();
+  for (NodeView& node : view.nodes) {
+    node.health = protocol::Health{};
+    node.stage = Stage::Prepared;
+  }
+  view.nodes[0].position = {
+      .source = PositionSource::StoppedLast, .uuid = view.state_uuid, .seqno = view.highest_seqno};
+  view.nodes[1].position = {
+      .source = PositionSource::AheadOfCluster, .uuid = view.state_uuid, .seqno = 86};
+  EXPECT_THAT(blocking_reason(view), HasSubstr("has transactions that the cluster lacks"));
+}
+
 TEST(RemovalSafetyTest, RefusesANodeThatMayHaveTheNewestData) {
   View view = sample::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
