@@ -41,17 +41,6 @@ namespace {
 using protocol::ReconcilerState;
 using protocol::Stage;
 
-/// Returns the lowest position that this recovery has bootstrapped from. Even an interrupted
-/// attempt has assigned seqnos that mean something else on the excluded nodes.
-Position divergence_point(const ClusterState& state, const Intent& open, Position from) {
-  for (const Intent& entry : state.intents) {
-    const auto* bootstrap = std::get_if<BootstrapIntent>(&entry.params);
-    if (bootstrap == nullptr || bootstrap->epoch < intent_epoch(open) || !bootstrap->from) continue;
-    from.seqno = std::min(from.seqno, bootstrap->from->seqno);
-  }
-  return from;
-}
-
 /// Returns the facts that mark the cluster as bootstrapped, with `first` as its only member.
 Put bootstrapped_facts(const PolicyInput& input, const NodeId& first, const std::string& uuid,
                        const std::optional<Position>& from = {}) {
@@ -67,23 +56,19 @@ Put bootstrapped_facts(const PolicyInput& input, const NodeId& first, const std:
   if (input.fleet.nodes.size() == 1)
     put.facts.set(fact::kFormedEpoch, input.state.get(fact::kEpoch));
   const Intent* open = open_recovery(input.state);
-  // If the first node was on a branch of its own (divergence.h), the histories split where that
-  // branch began, below the position of the bootstrap.
-  const auto common = input.state.find(fact::kLastCommonPosition);
   for (const NodeId& node : open == nullptr ? std::vector<NodeId>{} : excluded_nodes(*open)) {
     const auto excluded = fact::kExcluded.of(node);
     // A node that has not rejoined since an earlier exclusion diverged at that earlier position.
     if (node == first || input.state.get(excluded).diverged_at) continue;
     if (from) {
-      put.facts.set(excluded,
-                    Exclusion{common.value_or(divergence_point(input.state, *open, *from))});
+      put.facts.set(excluded, Exclusion{divergence_point(input.state, *open).value_or(*from)});
     } else {
       // Galera has kept or restored its Primary Component by itself. Under its quorum rules, the
       // node cannot have committed anything beside that.
       put.facts.unset(excluded);
     }
   }
-  if (common) put.facts.unset(fact::kLastCommonPosition);
+  if (input.state.has(fact::kLastCommonPosition)) put.facts.unset(fact::kLastCommonPosition);
   return put;
 }
 

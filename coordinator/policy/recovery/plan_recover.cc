@@ -71,9 +71,15 @@ Decision restart_recovery(const PolicyInput& input, const std::vector<NodeId>& m
     entries.push_back(End::failed(*bootstrap, message));
   }
   Put exclusions{};
+  const auto diverged_at = divergence_point(state, open);
   for (const NodeId& name : excluded_nodes(open)) {
     // An exclusion from an earlier recovery stays, with its divergence point.
-    if (is_exclusion_pending(state, name) && !is_listed(missing, name)) {
+    if (!is_exclusion_pending(state, name)) continue;
+    if (diverged_at) {
+      // The attempt may have committed. If this node bootstrapped next, the attempt's node would
+      // look as if it were merely behind, and would rejoin by IST with different rows.
+      exclusions.facts.set(fact::kExcluded.of(name), Exclusion{*diverged_at});
+    } else if (!is_listed(missing, name)) {
       exclusions.facts.unset(fact::kExcluded.of(name));
     }
   }

@@ -28,6 +28,21 @@ const std::vector<NodeId>& excluded_nodes(const Intent& recovery) {
   return recovery.as<RecoveryIntent>().excluded;
 }
 
+std::optional<protocol::Position> divergence_point(const ClusterState& state,
+                                                   const Intent& recovery) {
+  // Even an interrupted attempt has assigned seqnos that mean something else on the excluded nodes.
+  std::optional<protocol::Position> lowest;
+  for (const Intent& entry : state.intents) {
+    const auto* attempt = std::get_if<BootstrapIntent>(&entry.params);
+    if (attempt == nullptr || attempt->epoch < intent_epoch(recovery) || !attempt->from) continue;
+    if (!lowest || attempt->from->seqno < lowest->seqno) lowest = attempt->from;
+  }
+  if (!lowest) return std::nullopt;
+  // If the bootstrap node was on a branch of its own (divergence.h), the histories split where that
+  // branch began, which is further down.
+  return state.find(fact::kLastCommonPosition).value_or(*lowest);
+}
+
 bool is_excluded_by_open_recovery(const ClusterState& state, const NodeId& node) {
   const Intent* open = open_recovery(state);
   return open != nullptr && is_listed(excluded_nodes(*open), node);

@@ -16,6 +16,11 @@ const Intent* open_recovery(const ClusterState& state);
 /// Returns the nodes that the recovery excludes, even those that are no longer in skep.yaml.
 const std::vector<NodeId>& excluded_nodes(const Intent& recovery);
 
+/// Returns the last position that the recovery's excluded nodes can share with the cluster, or
+/// nullopt if it has not attempted a bootstrap.
+std::optional<protocol::Position> divergence_point(const ClusterState& state,
+                                                   const Intent& recovery);
+
 bool is_excluded_by_open_recovery(const ClusterState& state, const NodeId& node);
 
 /// Returns whether any recovery excluded the node and it has not rejoined. Its data may have

@@ -281,6 +281,26 @@ TEST_P(NodeLostInRecoveryTest, SecondRecoveryCanExcludeIt) {
 
 INSTANTIATE_TEST_SUITE_P(BeforeAndAfterBootstrap, NodeLostInRecoveryTest, testing::Values(0U, 1U));
 
+// sw2's attempt has given the seqnos above its position a meaning that differs from sw3's.
+TEST_F(RecoverTest, SecondRecoveryKeepsAnExclusionThatABootstrapHasFollowed) {
+  harness.agent(2).database.seqno += 5;
+  harness.agent(3).database.seqno += 50;
+  power_cycle_all({1, 2});
+  harness.on_step = [this](Duration) {
+    if (harness.ledger().intents(IntentKind::Bootstrap).size() == 2) harness.power_off(2);
+  };
+  EXPECT_NE(failure(recover({node(3)})), "");
+  harness.on_step = {};
+  ASSERT_EQ(harness.ledger().intents(IntentKind::Bootstrap).back().node, node(2));
+
+  harness.start(3);
+  harness.advance(Duration(20'000));
+  recover({node(2)});
+  EXPECT_EQ(harness.ledger().intents(IntentKind::Bootstrap).back().node, node(1));
+  EXPECT_THAT(failure(harness.up()), HasSubstr("may exist only here"));
+  EXPECT_FALSE(harness.agent(3).database.primary);
+}
+
 // A permit requires the other nodes to serve, but they are excluded.
 TEST_F(RecoverTest, FailsIfPermitWaitsForExcludedNodes) {
   power_cycle_all({1});
