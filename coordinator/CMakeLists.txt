@@ -2,6 +2,10 @@
 skep_library(skep_server_options options/*.cc)
 target_link_libraries(skep_server_options PUBLIC skep_messages)
 
+# Pure code: the declarations of the keys of skep.yaml.
+skep_library(skep_settings config/settings/*.cc)
+target_link_libraries(skep_settings PUBLIC skep_messages)
+
 skep_library(skep_dump import/dump/*.cc)
 target_link_libraries(skep_dump PUBLIC skep_common)
 
@@ -12,7 +16,7 @@ skep_precompiled_headers(coordinator_headers
 skep_library(skep_coordinator_core model/*.cc model/*/*.cc health/*.cc)
 skep_sources(skep_coordinator_core policy/*.cc policy/*/*.cc)
 skep_sources(skep_coordinator_core core/*.cc preflight/*.cc operations/*.cc operations/*/*.cc)
-target_link_libraries(skep_coordinator_core PUBLIC skep_messages skep_server_options)
+target_link_libraries(skep_coordinator_core PUBLIC skep_messages skep_server_options skep_settings)
 
 skep_library(skep_store store/*.cc)
 target_link_libraries(skep_store PUBLIC skep_coordinator_core PRIVATE skep_common SQLite::SQLite3)
@@ -20,7 +24,9 @@ target_link_libraries(skep_store PUBLIC skep_coordinator_core PRIVATE skep_commo
 add_compile_definitions(SKEP_VERSION="${PROJECT_VERSION}")
 
 skep_library(skep_config config/*.cc)
-target_link_libraries(skep_config PUBLIC skep_server_options skep_protocol PRIVATE yaml-cpp)
+target_link_libraries(skep_config
+  PUBLIC skep_server_options skep_settings skep_protocol
+  PRIVATE yaml-cpp)
 # `skep init` refers editors to this file, which has the same place in the tarball.
 configure_file(${PROJECT_SOURCE_DIR}/packaging/schema/skep.yaml.json
   ${PROJECT_BINARY_DIR}/share/skep/schema/skep.yaml.json COPYONLY)

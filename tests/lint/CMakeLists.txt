@@ -2,7 +2,7 @@ skep_test(layers_test layers_test.cc commands_test.cc)
 
 # Pure libraries must not reference any of the system functions in deny.txt.
 set(pure_libraries skep_common_pure skep_messages skep_agent_core skep_coordinator_core skep_render
-  skep_server_options skep_backup_core)
+  skep_server_options skep_settings skep_backup_core)
 list(TRANSFORM pure_libraries REPLACE "(.+)" "$<TARGET_FILE:\\1>")
 set(pure ${CMAKE_CURRENT_SOURCE_DIR}/pure)
 set(deny ${CMAKE_CURRENT_SOURCE_DIR}/deny.txt)
