@@ -55,9 +55,6 @@ void read_motd(Section& top, Config& config) {
 }
 
 void fill_defaults(Config& config) {
-  if (config.consul.image.empty()) config.consul.image = "skep/consul:1.8.7";
-  if (config.client.image.empty()) config.client.image = "skep/proxy:1";
-  if (config.probe_image.empty()) config.probe_image = "skep/probe:1";
   if (config.galera.cluster_name.empty()) config.galera.cluster_name = config.cluster;
   for (NodeConfig& node : config.nodes) {
     if (node.private_address.empty()) node.private_address = node.address;
@@ -88,6 +85,7 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
                            const options::FileSource& files) {
   ParsedConfig parsed;
   Config& config = parsed.config;
+  config = default_config();
   config.path = path;
   Diagnostics errors;
   Diagnostics warnings;
@@ -102,15 +100,8 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   Subnets subnets;
   Section top(errors, yaml.tree, "");
   read_cluster(errors, top, config);
-  top.read_choice("swarm", {"native", "classic"},
-                  [&](std::size_t n) { config.swarm = static_cast<protocol::SwarmKind>(n); });
+  top.read_declared(general_settings(config));
   const ProviderSchema& provider = read_provider(top, providers, config, subnets);
-  top.read_choice("recover", {"auto", "ask"},
-                  [&](std::size_t n) { config.recover = static_cast<RecoveryMode>(n); });
-  top.read_choice("slow_member", {"auto", "eject", "report"},
-                  [&](std::size_t n) { config.slow_member = static_cast<SlowMemberPolicy>(n); });
-  top.read_choice("drift", {"repair", "report"},
-                  [&](std::size_t n) { config.report_drift = n == 1; });
   read_motd(top, config);
   const Tree* nodes = top.find("nodes");
   config::read_nodes(errors, nodes, provider, config);

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,8 +16,10 @@ namespace skep::coordinator::config {
 
 /// A provider's share of what `skep init` writes and prints.
 struct Starter {
-  std::string text;         // From `provider:` to `network:`, commented as starter.cc describes.
+  std::string text;         // The keys `provider` and `nodes`, commented as starter.cc describes.
   std::string edit_hint{};  // What the operator must fill in first, as a sentence, if anything.
+  /// Values for keys outside the provider's section, by key. See Setting::initial.
+  std::map<std::string, std::string> initial{};
 };
 
 class ProviderSchema {
@@ -27,6 +30,9 @@ class ProviderSchema {
   virtual std::string name() const = 0;
   virtual ProviderCapabilities capabilities() const = 0;
   virtual Starter starter() const = 0;
+
+  /// Returns the declarations of the provider's section, bound to `config`.
+  virtual Settings settings(Config& /*config*/) const { return {}; }
 
   /// Reads the provider's section from `top`, the file's root, into Config::provider_settings.
   virtual void read_section(Section& /*top*/, Config& /*config*/, Subnets& /*subnets*/) const {}
@@ -48,6 +54,10 @@ class ProviderSchema {
 ParsedConfig parse(const std::string& path, const std::string& text,
                    std::span<const ProviderSchema* const> providers,
                    const options::FileSource& files);
+
+/// Returns a Config with the default of every setting, and one entry named "app" in each map of
+/// entries. The starter and the documentation bind the declarations to it.
+Config sample_config(const ProviderSchema& provider);
 
 /// Returns the commented skep.yaml that `skep init` writes.
 std::string starter_config(const ProviderSchema& provider, const std::string& cluster);

@@ -10,9 +10,6 @@
 namespace skep::coordinator::config {
 namespace {
 
-/// MariaDB's own upper bound for max_connections.
-constexpr std::uint64_t kMaxUserConnections = 100'000;
-
 struct NameRules {
   std::string punctuation;
   std::vector<std::string> reserved;  // In addition to all that start with "skep".
@@ -95,15 +92,12 @@ void read_user_password(Section& user, const std::string& name, AccountsConfig& 
 void read_database_user(Section section, const std::string& name, Config& config) {
   AccountsConfig& accounts = config.accounts;
   protocol::UserSpec user{.name = name};
+  section.read_declared(user_settings(user, accounts), "users.*");
   read_parsed_list(section, "grants", user.grants, parse_grant);
   read_parsed_list(section, "hosts", user.hosts, parse_client_host);
   const Tree* hosts = section.find("hosts");
   if (hosts != nullptr && hosts->kind == Tree::Kind::List && hosts->items.empty())
     section.add_error(*hosts, "hosts", "list at least one host, or remove the user");
-  section.read_number("max_connections", 0, kMaxUserConnections, [&](std::uint64_t n) {
-    user.max_connections = static_cast<std::uint32_t>(n);
-  });
-  section.read_bool("require_tls", user.require_tls);
   const Tree* requirement = section.find("require_tls");
   if (requirement != nullptr && user.require_tls && !config.security.tls)
     section.add_error(*requirement, "require_tls", "cannot be met, because security.tls is false");
@@ -130,6 +124,7 @@ void read_accounts(Section& top, Config& config) {
   const NameRules databases{"_$-", {"mysql", "sys", "information_schema", "performance_schema"}};
   for (const Entry& entry : named_entries(top, "databases", databases)) {
     Section section(top.errors(), entry.value, "databases." + entry.key);
+    section.read_declared(database_settings(), "databases.*");
     config.accounts.spec.databases.push_back({entry.key,
                                               read_encoding_name(section, "character_set"),
                                               read_encoding_name(section, "collation")});

@@ -138,9 +138,8 @@ void read_auto_replace(Section& top, Diagnostics& warnings, Config& config) {
   if (tree->kind != Tree::Kind::Map)
     return top.add_error(*tree, "auto_replace", "expected settings, such as {after: 30m}");
   Section section = top.section("auto_replace");
+  section.read_declared(auto_replace_settings(config));
   read_delay(section, *tree, config.auto_replace.after);
-  section.read_number("per_day", 1, kMaxNodes,
-                      [&](std::uint64_t n) { config.auto_replace.per_day = n; });
   read_price_limit(section, *tree, config);
   read_spares(section, *tree, config);
   warn_about_missing_spares(warnings, *tree, config);

@@ -1,15 +1,10 @@
 // Reads the `backup` section.
 
 #include "common/strings.h"
-#include "coordinator/config/period.h"
 #include "coordinator/config/readers.h"
 
 namespace skep::coordinator::config {
 namespace {
-
-constexpr std::uint64_t kMaxKeptBackups = 1'000;
-constexpr Duration kMaxBinlogRetention = std::chrono::days(365);
-constexpr Bytes kMinLocalBinlogSize = mib(64);
 
 /// Returns what is wrong with a location, or "". Never quotes it, because it may have a password.
 std::string find_location_defect(const std::string& location) {
@@ -84,35 +79,6 @@ void read_prune(Section& parent, BackupConfig& backup) {
   backup.append_only = true;
 }
 
-void read_retention(Section section, protocol::BackupRetention& keep) {
-  const auto read = [&](const char* key, std::uint64_t min, std::uint32_t& count) {
-    section.read_number(key, min, kMaxKeptBackups,
-                        [&](std::uint64_t n) { count = static_cast<std::uint32_t>(n); });
-  };
-  read("last", 1, keep.last);
-  read("daily", 0, keep.daily);
-  read("weekly", 0, keep.weekly);
-  read("monthly", 0, keep.monthly);
-  section.report_unknown_keys();
-}
-
-void read_binlog(Section section, BackupConfig& backup) {
-  section.read_bool("enabled", backup.binlog.enabled);
-  section.read_bytes("max_local_size", kMinLocalBinlogSize, backup.binlog.max_local_size);
-  const Tree* keep = section.find("keep");
-  std::string text;
-  if (keep != nullptr && section.read_scalar(*keep, section.full_key("keep"), text)) {
-    const Duration period = parse_period(text).value_or(Duration{0});
-    if (period > Duration{0} && period <= kMaxBinlogRetention) {
-      backup.keep.binlogs = period;
-    } else {
-      section.add_error(*keep, "keep",
-                        "\"" + text + "\" is not a time from 1m to 365d, such as 7d");
-    }
-  }
-  section.report_unknown_keys();
-}
-
 }  // namespace
 
 void read_backup(Section& top, Config& config) {
@@ -128,14 +94,16 @@ void read_backup(Section& top, Config& config) {
   backup.binlog.enabled = backup.enabled;
   if (value == nullptr) return;
   Section section = top.section("backup");
+  const Settings settings = backup_settings(config);
+  section.read_declared(settings);
   read_location_and_login(section, *value, config.capabilities.on_this_computer, backup);
-  section.read_string("password_file", backup.password_file);
-  section.read_bool("append_only", backup.append_only);
   read_prune(section, backup);
   read_backup_schedule(section, backup.schedule);
-  section.read_bool("replay", backup.replay);
-  read_retention(section.section("keep"), backup.keep);
-  read_binlog(section.section("binlog"), backup);
+  for (const char* key : {"keep", "binlog"}) {
+    Section inner = section.section(key);
+    inner.read_declared(settings);
+    inner.report_unknown_keys();
+  }
   section.report_unknown_keys();
 }
 

@@ -106,10 +106,7 @@ void read_client_tls(Section& client, Config& config) {
   const auto reject = [&](const std::string& message) { client.add_error(*value, "tls", message); };
   ClientTlsConfig& tls = config.client_tls;
   Section section = client.section("tls");
-  section.read_strings("names", tls.names);
-  section.read_string("certificate", tls.certificate_file);
-  section.read_string("key", tls.key_file);
-  section.read_string("ca", tls.ca_file);
+  section.read_declared(client_settings(config));
   section.report_unknown_keys();
 
   if (!config.security.tls) reject("has no effect, because security.tls is false; remove one");
@@ -150,8 +147,7 @@ void check_distinct_ports(Section& section, const Config& config) {
   if (writer == reader) conflict("writer_port", writer, "client.reader_port");
 }
 
-void read_publish(Section& section, Diagnostics& warnings, Config& config) {
-  section.read_bool("publish", config.galera.publish);
+void check_publish(Section& section, Diagnostics& warnings, const Config& config) {
   if (config.galera.publish) return;
   const Tree& value = *section.find("publish");
   const auto conflict = [&](const std::string& key) {
@@ -170,9 +166,9 @@ void read_publish(Section& section, Diagnostics& warnings, Config& config) {
 }  // namespace
 
 void read_client(Section section, Diagnostics& warnings, Config& config) {
-  read_image(section, config.client.image);
-  read_port(section, "writer_port", config.client.writer_port);
-  read_port(section, "reader_port", config.client.reader_port);
+  section.read_declared(client_settings(config));
+  check_client_port(section, "writer_port", config.client.writer_port);
+  check_client_port(section, "reader_port", config.client.reader_port);
   check_distinct_ports(section, config);
   read_drain_timeout(section, "drain_timeout", config.client.drain_timeout);
   read_drain_timeout(section, "transaction_timeout", config.client.transaction_timeout);
@@ -181,9 +177,7 @@ void read_client(Section section, Diagnostics& warnings, Config& config) {
   read_client_tls(section, config);
   read_docker_bridge(section, config);
   check_secure_transport(section, config);
-  read_publish(section, warnings, config);
-  section.read_choice("handover", {"overlap", "exclusive"},
-                      [&](std::size_t n) { config.client.exclusive_handover = n == 1; });
+  check_publish(section, warnings, config);
   if (config.client.exclusive_handover && !config.galera.publish)
     section.add_error(*section.find("handover"), "handover",
                       "exclusive needs the proxies, which `publish: false` stops");

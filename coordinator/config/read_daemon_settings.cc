@@ -120,9 +120,7 @@ void read_daemon_key(Section& settings, const Entry& entry, protocol::EngineSpec
 }  // namespace
 
 void read_daemon_settings(Section& section, protocol::EngineSpec& engine) {
-  section.read_strings("labels", engine.labels);
   check_daemon_format(section, "labels", "labels", section.find("labels"));
-  section.read_strings("insecure_registries", engine.insecure_registries);
   check_daemon_format(section, "insecure_registries", "insecure-registries",
                       section.find("insecure_registries"));
   const Tree* tree = section.find("settings");

@@ -24,19 +24,20 @@ void read_registries(Section& top, Config& config) {
   for (const Entry& entry : value->entries) {
     const std::string key = "registries." + entry.key;
     Section section(top.errors(), entry.value, key);
-    std::string user;
-    section.read_string("user", user);
+    RegistryAccount account;
+    section.read_declared(registry_settings(account), "registries.*");
     const auto password = read_password_source(section);
     section.report_unknown_keys();
     if (!is_registry_host(entry.key)) {
       top.errors().add(entry.location, key,
                        "not the host of a registry, such as docker.io or r.example.com:5000");
-    } else if (user.empty() || !password) {
+    } else if (account.user.empty() || !password) {
       top.errors().add(entry.location, key,
                        "expected a user, and a password as either {file: PATH} or "
                        "{command: [PROGRAM, ARGUMENT]}");
     } else {
-      config.registries[entry.key] = {user, *password};
+      account.password = *password;
+      config.registries[entry.key] = account;
     }
   }
 }
@@ -45,7 +46,7 @@ void read_classic(Section section, Config& config) {
   std::string& image = config.classic.manager_image;
   // Machines on this computer have no route to a registry.
   image = config.capabilities.on_this_computer ? kNoManagerImage : "swarm:1.2.9";
-  read_image(section, image, "manager_image");
+  section.read_declared(image_settings(config));
   if (image.find_first_of("/.~") == 0 || image.ends_with(".tar") || contains(image, ".tar."))
     config.classic.manager_archive = image;
   section.report_unknown_keys();

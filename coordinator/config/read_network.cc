@@ -79,6 +79,7 @@ void read_subnet(Section& section, const std::string& key, bool public_allowed, 
 }
 
 void read_network(Section section, Config& config, Subnets& subnets) {
+  section.read_declared(network_settings(config));
   bool public_allowed = false;
   section.read_bool("public_subnet", public_allowed);
   read_subnet(section, "private", public_allowed, config.private_subnet, subnets.private_network);
@@ -86,10 +87,6 @@ void read_network(Section section, Config& config, Subnets& subnets) {
   if (!subnets.overlay && subnets.private_network &&
       subnets.private_network->subnet.overlaps(*parse_cidr(config.overlay_subnet)))
     config.overlay_subnet = kAlternativeOverlay;
-  section.read_number("mtu", 576, 9216,
-                      [&](std::uint64_t n) { config.mtu = static_cast<std::uint32_t>(n); });
-  read_image(section, config.probe_image, "probe_image");
-  section.read_bool("firewall", config.firewall);
   section.report_unknown_keys();
 }
 

@@ -91,8 +91,7 @@ void read_node(Diagnostics& errors, const Tree& tree, std::size_t index,
     } else {
       reject_ssh_settings(section, config.provider);
     }
-    section.read_choice("role", {"data", "arbitrator"},
-                        [&](std::size_t n) { node.role = static_cast<NodeRole>(n); });
+    section.read_declared(node_settings(node), "nodes.*");
     read_zone(section, node.zone);
     const Tree* disk = section.find("disk");
     if (disk != nullptr && section.read_scalar(*disk, section.full_key("disk"), node.disk) &&

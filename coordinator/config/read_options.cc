@@ -13,7 +13,6 @@ namespace {
 
 options::OptionFile read_config_file(Section& galera, const options::FileSource& files,
                                      Config& config) {
-  galera.read_string("config_file", config.option_file);
   if (config.option_file.empty() || !files.read) return {};
   std::string series = config.galera.series;
   if (series.empty()) series = protocol::series_of_image(config.galera.image);
@@ -60,12 +59,12 @@ void read_options(Section& galera, Diagnostics& warnings, const options::FileSou
                             .has_gcache = config.galera.gcache.count > 0};
   if (const auto& binlog = config.backup.binlog; binlog.enabled)
     keys.archived_binlog_limit = binlog.max_local_size;
-  galera.read_choice("unreplicated_writes", {"reject", "allow", "convert"}, [&](std::size_t n) {
-    config.galera.converts_tables = n == 2;
-    if (n > 0) keys.wsrep_mode = n == 1 ? "" : protocol::kConvertingWsrepMode;
-  });
-  galera.read_choice("timers", {"default", "lan"},
-                     [&](std::size_t n) { keys.lan_timers = n == 1; });
+  const Settings declared = galera_settings(config);
+  const std::string unreplicated_writes = galera.read_choice(declared, "unreplicated_writes");
+  config.galera.converts_tables = unreplicated_writes == "convert";
+  if (unreplicated_writes == "allow") keys.wsrep_mode = "";
+  if (unreplicated_writes == "convert") keys.wsrep_mode = protocol::kConvertingWsrepMode;
+  keys.lan_timers = galera.read_choice(declared, "timers") == "lan";
   options::OptionFile written = read_config_file(galera, files, config);
   if (const Tree* settings = galera.find("settings")) {
     if (settings->kind != Tree::Kind::Map) {

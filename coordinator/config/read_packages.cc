@@ -94,13 +94,14 @@ void read_engine_source(Section& engine, Config& config) {
 }
 
 void read_packages(Section section, Config& config) {
-  section.read_bool("update", config.packages.update);
+  section.read_declared(package_settings(config));
   read_validated_list(section, "extra", config.packages.extra, is_package_name,
                       "is not a package name such as htop");
   section.report_unknown_keys();
 }
 
 void read_http_proxy(Section section, Config& config) {
+  section.read_declared(package_settings(config));
   const Tree* value = section.find("url");
   std::string url;
   if (value != nullptr && section.read_scalar(*value, section.full_key("url"), url)) {

@@ -1,4 +1,4 @@
-// Reads the sections that apply to every node: disks, resolv, engine, consul and galera.
+// Reads the sections that apply to every node: security, disks, resolv, engine, consul and galera.
 
 #include <algorithm>
 #include <string_view>
@@ -55,19 +55,15 @@ void read_docker_share(Section& section, protocol::DiskSpec& disk) {
 
 /// Docker's Enterprise Linux packages lack btrfs support. The agent would detect that too, but only
 /// after the guests were paid for.
-void read_file_system(Section& section, const std::string& el_os,
-                      protocol::FileSystem& file_system) {
-  using protocol::FileSystem;
-  section.read_choice("file_system", {"automatic", "xfs", "btrfs"},
-                      [&](std::size_t n) { file_system = static_cast<FileSystem>(n); });
-  if (el_os.empty() || file_system != FileSystem::Btrfs) return;
+void check_file_system(Section& section, const std::string& el_os,
+                       protocol::FileSystem file_system) {
+  if (el_os.empty() || file_system != protocol::FileSystem::Btrfs) return;
   section.add_error(*section.find("file_system"), "file_system",
                     "Docker does not support btrfs on " + el_os + "; use xfs");
 }
 
 /// In layout `plain`, the option would also apply to MariaDB's files, which btrfs advises against.
-void read_autodefrag(Section& section, protocol::DiskSpec& disk) {
-  section.read_bool("autodefrag", disk.autodefrag);
+void check_autodefrag(Section& section, const protocol::DiskSpec& disk) {
   const bool separate_btrfs =
       disk.layout == protocol::Layout::Lvm && disk.file_system == protocol::FileSystem::Btrfs;
   if (!disk.autodefrag || separate_btrfs) return;
@@ -119,43 +115,32 @@ void read_validated_list(Section& section, const std::string& key, std::vector<s
   });
 }
 
-void read_image(Section& section, std::string& out, const std::string& key) {
-  const Tree* value = section.find(key);
-  std::string text;
-  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), text)) return;
-  const bool valid = !text.empty() && !text.starts_with('-') &&
-                     text.find_first_of(" \t'\"\\$") == std::string::npos;
-  if (!valid) {
-    section.add_error(*value, key,
-                      "\"" + text + "\" is not an image name such as skep/mariadb:11.8");
-    return;
-  }
-  out = text;
+void read_security(Section section, Config& config) {
+  section.read_declared(security_settings(config));
+  section.report_unknown_keys();
 }
 
 void read_disks(Section section, const ProviderSchema& provider, Config& config) {
   protocol::DiskSpec& disk = config.disk;
-  section.read_choice("layout", {"automatic", "lvm", "plain"},
-                      [&](std::size_t n) { disk.layout = static_cast<protocol::Layout>(n); });
-  read_file_system(section, provider.os_without_btrfs(config), disk.file_system);
-  read_autodefrag(section, disk);
-  section.read_bool("erase_random", disk.erase_random);
+  section.read_declared(disk_settings(config));
+  check_file_system(section, provider.os_without_btrfs(config), disk.file_system);
+  check_autodefrag(section, disk);
   read_docker_share(section, disk);
-  section.read_bytes("mysql", mib(512), disk.mysql);
   read_path(section, "data_path", disk.mysql_path);
   section.report_unknown_keys();
 }
 
 void read_resolv(Section section, Config& config) {
-  section.read_strings("search", config.resolv.search);
+  section.read_declared(resolv_settings(config));
   read_addresses(section, "upstream", config.resolv.upstream);
   section.report_unknown_keys();
 }
 
 void read_engine(Section section, const ProviderSchema& provider, Config& config) {
   protocol::EngineSpec& engine = config.engine;
+  section.read_declared(engine_settings(config));
   read_engine_source(section, config);
-  read_storage_driver(section, provider, config);
+  apply_storage_driver(section, provider, config);
   const Tree* size = section.find("log_max_size");
   std::string text;
   if (size != nullptr && section.read_scalar(*size, section.full_key("log_max_size"), text)) {
@@ -170,15 +155,12 @@ void read_engine(Section section, const ProviderSchema& provider, Config& config
           "\"" + text + "\" is not a Docker log size; use a number with k, m or g, such as 10m");
     }
   }
-  section.read_number("log_max_file", 1, 1000, [&](std::uint64_t n) {
-    engine.log_max_file = static_cast<std::uint32_t>(n);
-  });
   read_daemon_settings(section, engine);
   section.report_unknown_keys();
 }
 
 void read_consul(Section section, Config& config) {
-  read_image(section, config.consul.image);
+  section.read_declared(consul_settings(config));
   const Tree* datacenter = section.find("datacenter");
   if (datacenter != nullptr &&
       section.read_scalar(*datacenter, section.full_key("datacenter"), config.consul.datacenter) &&
@@ -189,11 +171,10 @@ void read_consul(Section section, Config& config) {
   }
   read_server_limit(section, config);
   read_addresses(section, "recursors", config.consul.recursors);
-  section.read_bool("register_containers", config.consul.register_containers);
   section.report_unknown_keys();
 }
 
-void read_port(Section& client, const std::string& key, std::uint16_t& port) {
+void check_client_port(Section& client, const std::string& key, std::uint16_t port) {
   constexpr std::pair<std::uint16_t, std::string_view> kReservedPorts[] = {
       {22, "SSH"},
       {53, "Consul"},
@@ -206,7 +187,6 @@ void read_port(Section& client, const std::string& key, std::uint16_t& port) {
       {8302, "Consul"},
   };
   const Tree* value = client.find(key);
-  client.read_number(key, 1, 65535, [&](std::uint64_t n) { port = static_cast<std::uint16_t>(n); });
   for (const auto& [number, owner] : kReservedPorts) {
     if (value == nullptr || port != number) continue;
     client.add_error(
@@ -218,7 +198,8 @@ void read_port(Section& client, const std::string& key, std::uint16_t& port) {
 void read_galera(Section section, Diagnostics& warnings, const options::FileSource& files,
                  Config& config) {
   protocol::GaleraSpec& galera = config.galera;
-  read_image(section, galera.image);
+  const Settings settings = galera_settings(config);
+  section.read_declared(settings);
   read_version(section, galera);
   const Tree* name = section.find("cluster_name");
   if (name != nullptr &&
@@ -228,14 +209,11 @@ void read_galera(Section section, Diagnostics& warnings, const options::FileSour
                       "not a valid name (up to 32 letters, digits and hyphens)");
   }
   Section client = section.section("client");
-  read_port(client, "port", galera.client_port);
+  client.read_declared(settings);
+  check_client_port(client, "port", galera.client_port);
   client.report_unknown_keys();
-  section.read_bytes("buffer_pool", mib(32), galera.buffer_pool);
-  section.read_bytes("gcache", mib(16), galera.gcache);
   read_options(section, warnings, files, config);
   read_init_scripts(section, config);
-  section.read_bool("sentinel", galera.sentinel);
-  section.read_bool("fast_failover", galera.fast_failover);
   section.report_unknown_keys();
 }
 

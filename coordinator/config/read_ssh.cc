@@ -57,6 +57,7 @@ void read_ssh_word(Section& section, const std::string& key, std::string_view pu
 
 JumpHost read_jump_host(Section section, const Tree& tree, const Config& config) {
   JumpHost jump;
+  section.read_declared(jump_host_settings(jump));
   read_ssh_word(section, "address", "-._:", jump.address);
   const Tree* address = section.find("address");
   if (address == nullptr) {
@@ -65,9 +66,6 @@ JumpHost read_jump_host(Section section, const Tree& tree, const Config& config)
     section.add_error(*address, "address", "cannot include a port; use `port`");
   }
   read_ssh_word(section, "user", "-._@", jump.user);
-  section.read_number("port", 1, 65535,
-                      [&](std::uint64_t n) { jump.port = static_cast<std::uint16_t>(n); });
-  section.read_string("key", jump.key);
   if (const Tree* host_key = section.find("host_key")) {
     jump.host_key = parse_host_key(host_key->text);
     if (jump.host_key.empty()) section.add_error(*host_key, "host_key", kExpectedHostKey);
@@ -81,6 +79,7 @@ JumpHost read_jump_host(Section section, const Tree& tree, const Config& config)
 }  // namespace
 
 void read_ssh(Section section, Config& config) {
+  section.read_declared(ssh_settings(config));
   if (const Tree* jump = section.find("jump_host")) {
     if (config.capabilities.on_this_computer) {
       section.add_error(*jump, "jump_host", "does not apply to machines on this computer");

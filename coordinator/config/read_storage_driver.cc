@@ -1,4 +1,4 @@
-// Reads engine.storage_driver, which also settles what the section `disks` leaves automatic.
+// Checks engine.storage_driver, which also settles what the section `disks` leaves automatic.
 
 #include "common/strings.h"
 #include "coordinator/config/provider_schema.h"
@@ -6,13 +6,11 @@
 
 namespace skep::coordinator::config {
 
-void read_storage_driver(Section& engine, const ProviderSchema& provider, Config& config) {
+void apply_storage_driver(Section& engine, const ProviderSchema& provider, Config& config) {
   using protocol::FileSystem;
   using protocol::StorageDriver;
   const std::string key = "storage_driver";
   protocol::DiskSpec& disk = config.disk;
-  engine.read_choice(key, {"automatic", "btrfs", "overlay2", "devicemapper"},
-                     [&](std::size_t n) { disk.storage_driver = static_cast<StorageDriver>(n); });
   const auto reject = [&](std::string message) {
     engine.add_error(*engine.find(key), key, std::move(message));
   };

@@ -61,22 +61,18 @@ void read_verify_data(Section& section, Duration& interval) {
 
 void read_watch(Section section, Config& config) {
   WatchConfig& watch = config.watch;
+  section.read_declared(watch_settings(config));
   read_receiver_url(section, "webhook", "https://alerts.example.com/skep", watch.webhook);
   read_receiver_url(section, "slack", "https://hooks.slack.com/services/T0/B0/KEY", watch.slack);
   read_receiver_url(section, "alertmanager", "http://10.0.8.5:9093", watch.alertmanager);
   read_receiver_url(section, "heartbeat", "https://hc-ping.com/KEY", watch.heartbeat);
-  const Tree* command = section.find("command");
-  if (command != nullptr) {
-    section.read_strings("command", watch.command);
-    if (!watch.command.empty() && !watch.command.front().starts_with('/')) {
-      section.add_error(
-          *command, "command",
-          "\"" + watch.command.front() + "\" is not an absolute path such as /usr/local/bin/page");
-    }
+  if (!watch.command.empty() && !watch.command.front().starts_with('/')) {
+    section.add_error(
+        *section.find("command"), "command",
+        "\"" + watch.command.front() + "\" is not an absolute path such as /usr/local/bin/page");
   }
   read_listen_address(section, "metrics", watch.metrics);
   read_verify_data(section, watch.verify_data);
-  section.read_bool("standby", watch.standby);
   if (watch.standby && config.capabilities.on_this_computer) {
     section.add_error(
         *section.find("standby"), "standby",
@@ -87,14 +83,13 @@ void read_watch(Section section, Config& config) {
 
 void read_console(Section section, Config& config) {
   ConsoleConfig& console = config.console;
+  section.read_declared(console_settings(config));
   const auto address = read_listen_address(section, "listen", console.listen);
   const auto metrics = parse_listen_address(config.watch.metrics);
   if (address && metrics && share_a_port(*address, *metrics)) {
     section.add_error(*section.find("listen"), "listen",
                       "watch.metrics uses " + config.watch.metrics + "; choose another port");
   }
-  section.read_string("certificate", console.certificate_file);
-  section.read_string("key", console.key_file);
   if (console.certificate_file.empty() != console.key_file.empty()) {
     const char* given = console.key_file.empty() ? "certificate" : "key";
     section.add_error(*section.find(given), given, "set both `certificate` and `key`, or neither");

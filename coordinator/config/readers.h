@@ -1,7 +1,8 @@
 // The readers of skep.yaml's sections, and the checks that span sections.
 //
-// Each read_* function stores valid values in `config` and reports the others as errors. The
-// check_* functions run after all sections have been read.
+// Each read_* function first has Section::read_declared() store the ordinary settings of its table
+// in settings/. It then reads the others, and checks the values against each other. The check_*
+// functions run after all sections have been read.
 
 #pragma once
 
@@ -10,6 +11,7 @@
 
 #include "coordinator/config/config.h"
 #include "coordinator/config/section.h"
+#include "coordinator/config/settings/tables.h"
 #include "coordinator/options/my_cnf.h"
 
 namespace skep::coordinator::config {
@@ -33,21 +35,19 @@ class ProviderSchema;
 void read_subnet(Section& section, const std::string& key, bool public_allowed, std::string& out,
                  std::optional<ConfiguredSubnet>& configured);
 
-/// Reads the key `image`.
-void read_image(Section& section, std::string& out, const std::string& key = "image");
 /// Reads a list of strings. Each invalid item is dropped and reported, followed by `complaint`.
 void read_validated_list(Section& section, const std::string& key, std::vector<std::string>& out,
                          bool (*is_valid)(const std::string&), const std::string& complaint);
-/// Reads a port for clients, and rejects those that other services use on every node.
-void read_port(Section& client, const std::string& key, std::uint16_t& port);
+/// Rejects a port for clients that another service uses on every node.
+void check_client_port(Section& client, const std::string& key, std::uint16_t port);
 
 void read_network(Section section, Config& config, Subnets& subnets);
 void read_disks(Section section, const ProviderSchema& provider, Config& config);
 void read_resolv(Section section, Config& config);
 void read_engine(Section section, const ProviderSchema& provider, Config& config);
 /// Call this after read_disks() and read_engine_source().
-void read_storage_driver(Section& engine, const ProviderSchema& provider, Config& config);
-/// Reads `labels`, `insecure_registries` and `settings` in the section `engine`.
+void apply_storage_driver(Section& engine, const ProviderSchema& provider, Config& config);
+/// Checks `labels` and `insecure_registries`, and reads `settings`, in the section `engine`.
 void read_daemon_settings(Section& section, protocol::EngineSpec& engine);
 /// Reads the keys of `engine` that select Docker's packages.
 void read_engine_source(Section& engine, Config& config);

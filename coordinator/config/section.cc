@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <tuple>
 
+#include "common/check.h"
 #include "common/strings.h"
+#include "coordinator/config/period.h"
 #include "coordinator/config/spelling.h"
 
 namespace skep::coordinator::config {
@@ -94,6 +96,83 @@ bool Section::read_scalar(const Tree& value, const std::string& key, std::string
   return true;
 }
 
+void Section::read_declared(const Settings& settings, const std::string& parent) {
+  for (const Setting& setting : settings) {
+    const bool has_member = !std::holds_alternative<std::monostate>(setting.member);
+    if (has_member && parent_key(setting.key) == (parent.empty() ? path_ : parent))
+      read_member(setting);
+  }
+}
+
+void Section::read_member(const Setting& setting) {
+  const std::string key = last_key(setting.key);
+  const Member& member = setting.member;
+  switch (setting.type) {
+    case Type::Flag: {
+      bool flag = std::get<IntegerPointer>(member).get() != 0;
+      read_bool(key, flag);
+      return std::get<IntegerPointer>(member).set(flag);
+    }
+    case Type::Number:
+      return read_number(key, setting.range, std::get<IntegerPointer>(member));
+    case Type::Choice:
+      return read_choice(key, to_strings(setting.choices),
+                         [&](std::size_t index) { std::get<IntegerPointer>(member).set(index); });
+    case Type::Text:
+      return read_string(key, *std::get<std::string*>(member));
+    case Type::Image:
+      return read_image(key, *std::get<std::string*>(member));
+    case Type::Size:
+      return read_bytes(key, Bytes{setting.range.min}, *std::get<Bytes*>(member));
+    case Type::Period:
+      return read_period(setting, *std::get<Duration*>(member));
+    case Type::List:
+    case Type::Command:
+      return read_strings(key, *std::get<std::vector<std::string>*>(member));
+    default:
+      CHECK(false, "a setting of this type needs a hand-written reader instead of a member");
+  }
+}
+
+std::string Section::read_choice(const Settings& settings, const std::string& key) {
+  const auto setting = std::ranges::find_if(
+      settings, [&](const Setting& each) { return each.key == full_key(key); });
+  CHECK(setting != settings.end(), "the key is not declared");
+  std::size_t chosen = 0;
+  read_choice(key, to_strings(setting->choices), [&](std::size_t index) { chosen = index; });
+  return setting->choices.at(chosen);
+}
+
+void Section::read_period(const Setting& setting, Duration& out) {
+  const std::string key = last_key(setting.key);
+  const Tree* value = find(key);
+  std::string text;
+  if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
+  const Duration min(setting.range.min);
+  const Duration max(setting.range.max);
+  if (const auto period = parse_period(text); period >= min && period <= max) {
+    out = *period;
+    return;
+  }
+  const std::string examples = join_alternatives(to_strings(setting.examples));
+  add_error(*value, key,
+            "\"" + text + "\" is not a time from " + format_period(min) + " to " +
+                format_period(max) + (examples.empty() ? "" : ", such as " + examples));
+}
+
+void Section::read_image(const std::string& key, std::string& out) {
+  const Tree* value = find(key);
+  std::string text;
+  if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
+  const bool valid = !text.empty() && !text.starts_with('-') &&
+                     text.find_first_of(" \t'\"\\$") == std::string::npos;
+  if (valid) {
+    out = text;
+  } else {
+    add_error(*value, key, "\"" + text + "\" is not an image name such as skep/mariadb:11.8");
+  }
+}
+
 void Section::read_string(const std::string& key, std::string& out) {
   if (const Tree* value = find(key)) read_scalar(*value, full_key(key), out);
 }
@@ -109,8 +188,8 @@ void Section::read_bool(const std::string& key, bool& out) {
   }
 }
 
-void Section::read_number(const std::string& key, std::uint64_t min, std::uint64_t max,
-                          const std::function<void(std::uint64_t)>& set) {
+void Section::read_number(const std::string& key, Range range, IntegerPointer out) {
+  const auto [min, max] = range;
   const Tree* value = find(key);
   std::string text;
   if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
@@ -121,7 +200,7 @@ void Section::read_number(const std::string& key, std::uint64_t min, std::uint64
                   std::to_string(max));
     return;
   }
-  set(parsed);
+  out.set(parsed);
 }
 
 void Section::read_bytes(const std::string& key, Bytes min, Bytes& out) {

@@ -11,6 +11,7 @@
 #include "common/ipv4.h"
 #include "common/units.h"
 #include "coordinator/config/config.h"
+#include "coordinator/config/settings/setting.h"
 #include "coordinator/config/tree.h"
 
 namespace skep::coordinator::config {
@@ -41,11 +42,14 @@ class Section {
   const Tree* find(const std::string& key);
   Section section(const std::string& key);
 
+  /// Reads those of `settings` that are directly in this map and have a member. `parent` is the
+  /// map's key in the declarations, if that is not its path: "users.*" for "users.app".
+  void read_declared(const Settings& settings, const std::string& parent = "");
+  /// Reads a Choice that `settings` declare without a member. Returns the value or the default.
+  std::string read_choice(const Settings& settings, const std::string& key);
+
   void read_string(const std::string& key, std::string& out);
   void read_bool(const std::string& key, bool& out);
-  void read_number(const std::string& key, std::uint64_t min, std::uint64_t max,
-                   const std::function<void(std::uint64_t)>& set);
-  void read_bytes(const std::string& key, Bytes min, Bytes& out);
   void read_strings(const std::string& key, std::vector<std::string>& out);
   /// Calls `set` with the index of the value in `choices`.
   void read_choice(const std::string& key, const std::vector<std::string>& choices,
@@ -65,6 +69,12 @@ class Section {
   void report_unknown_keys();
 
  private:
+  void read_member(const Setting& setting);
+  void read_number(const std::string& key, Range range, IntegerPointer out);
+  void read_bytes(const std::string& key, Bytes min, Bytes& out);
+  void read_period(const Setting& setting, Duration& out);
+  void read_image(const std::string& key, std::string& out);
+
   Diagnostics& errors_;
   const Tree& tree_;
   std::string path_;

@@ -23,6 +23,10 @@ const ProviderType& provider_type(std::string_view name) {
   return **found;
 }
 
+config::Settings provider_settings(Config& config) {
+  return provider_type(config.provider).settings(config);
+}
+
 ParsedConfig parse_config(const std::string& path, const std::string& text,
                           const options::FileSource& files) {
   const auto types = provider_types();

@@ -18,6 +18,9 @@ std::span<const ProviderType* const> provider_types();
 /// Returns the provider called `name`, which must exist, as Config::provider does after parsing.
 const ProviderType& provider_type(std::string_view name);
 
+/// Returns the declarations of the provider that `config` selects, bound to `config`.
+config::Settings provider_settings(Config& config);
+
 /// Parses and validates `text`, collecting all errors. `path` is stored in the result but not read.
 /// Without `files`, the options in galera.config_file are left out.
 ParsedConfig parse_config(const std::string& path, const std::string& text,

@@ -47,9 +47,6 @@ void read_host(Section& section, NodeConfig& node) {
                        node.user.find_first_of(" @/'\"\\:") == std::string::npos;
     if (!valid) section.add_error(*user, "user", "\"" + node.user + "\" is not a valid user name");
   }
-  section.read_number("port", 1, 65535,
-                      [&](std::uint64_t n) { node.port = static_cast<std::uint16_t>(n); });
-  section.read_string("key", node.key);
 }
 
 void check_hosts(Diagnostics& errors, const Config& config, const Subnets& subnets) {

@@ -24,11 +24,6 @@ nodes:
     address: 10.0.8.12
   - name: sw3
     address: 10.0.8.13
-
-network:
-  private: 10.0.8.0/24             # the subnet in which the nodes reach each other
-#   subnet: 10.78.0.0/24           # Docker overlay network for replication traffic
-#   public_subnet: false           # true allows public address ranges
 )";
 
 class HostsType : public ProviderType {
@@ -37,7 +32,9 @@ class HostsType : public ProviderType {
   std::string summary() const override { return "your existing servers"; }
   ProviderCapabilities capabilities() const override { return {.manages_machines = false}; }
   config::Starter starter() const override {
-    return {.text = kHostsStarter, .edit_hint = "Edit it to add the addresses of your hosts."};
+    return {.text = kHostsStarter,
+            .edit_hint = "Edit it to add the addresses of your hosts.",
+            .initial = {{"network.private", "10.0.8.0/24"}}};
   }
 
   void read_node(config::Section& entry, const Config& /*config*/,

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "common/units.h"
+#include "coordinator/config/settings/setting.h"
 #include "coordinator/providers/local/system.h"
 
 namespace skep::coordinator {
@@ -23,4 +24,9 @@ struct LocalConfig {
   std::string subnet;        // If empty, a free subnet is chosen.
 };
 
+namespace config {
+
+Settings local_settings(LocalConfig& settings);
+
+}  // namespace config
 }  // namespace skep::coordinator

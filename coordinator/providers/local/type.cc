@@ -18,23 +18,10 @@ provider: local
 
 ## The nodes' host names. Use an odd number: the cluster serves only while a majority is up.
 nodes: [sw1, sw2, sw3]
-
-# local:
-#   machines: automatic            # vm or container; automatic needs a VM image and KVM for vm
-#   system: debian12               # or debian11, debian13, el, or the path of a root file system
-#   memory: 1536MiB                # for each VM
-#   cores: 2                       # for each VM
-#   disk: 8GiB                     # size of each machine's data disk
-#   subnet: 10.77.0.0/24           # example; by default Skep picks a free subnet
-
-# network:
-#   subnet: 10.78.0.0/24           # Docker overlay network for replication traffic
 )";
 
-/// Reads local.system. Any but the default implies containers.
-void read_system(config::Section& section, protocol::SwarmKind swarm, LocalConfig& settings) {
-  if (swarm == protocol::SwarmKind::Classic) settings.system = local::kClassicSwarmSystem;
-  section.read_string("system", settings.system);
+/// Checks local.system. Any but the default implies containers.
+void apply_system(config::Section& section, protocol::SwarmKind swarm, LocalConfig& settings) {
   const bool lacks_classic_engine =
       settings.system == "debian12" || settings.system == "debian13" || settings.system == "sid";
   if (swarm == protocol::SwarmKind::Classic && lacks_classic_engine) {
@@ -62,17 +49,17 @@ class LocalType : public ProviderType {
   ProviderCapabilities capabilities() const override { return {.on_this_computer = true}; }
   config::Starter starter() const override { return {.text = kLocalStarter}; }
 
+  config::Settings settings(Config& config) const override {
+    return config::local_settings(settings_as<LocalConfig>(config.provider_settings));
+  }
+
   void read_section(config::Section& top, Config& config, config::Subnets& subnets) const override {
     config::Section section = top.section(name());
-    auto& settings = settings_as<LocalConfig>(config.provider_settings);
-    section.read_choice("machines", {"automatic", "vm", "container"},
-                        [&](std::size_t n) { settings.machines = static_cast<MachineKind>(n); });
-    read_system(section, config.swarm, settings);
-    section.read_bytes("memory", mib(512), settings.memory);
-    section.read_number("cores", 1, 256,
-                        [&](std::uint64_t n) { settings.cores = static_cast<std::uint32_t>(n); });
-    section.read_bytes("disk", gib(2), settings.disk);
-    read_subnet(section, "subnet", false, settings.subnet, subnets.provider);
+    auto& own = settings_as<LocalConfig>(config.provider_settings);
+    if (config.swarm == protocol::SwarmKind::Classic) own.system = local::kClassicSwarmSystem;
+    section.read_declared(config::local_settings(own));
+    apply_system(section, config.swarm, own);
+    read_subnet(section, "subnet", false, own.subnet, subnets.provider);
     section.report_unknown_keys();
   }
 

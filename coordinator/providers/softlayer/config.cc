@@ -22,8 +22,6 @@ namespace {
 constexpr std::uint64_t kMaxDiskGb = 16'000;
 /// Devices 2 to 5. Device 0 is the boot disk and device 1 is swap.
 constexpr std::size_t kMaxDataDisks = 4;
-constexpr std::uint64_t kMaxId = INT64_MAX;
-constexpr std::uint64_t kMaxNicMbps = 10'000;
 
 /// Records the line of `key`, so that the later catalog check can point to it.
 void record_line(Section& section, const std::string& key, std::map<std::string, int>& lines) {
@@ -66,9 +64,8 @@ void read_disks(Section& section, GuestShape& shape) {
     shape.disks_gb.push_back(read_gigabytes(section, item, "disks"));
 }
 
-void read_size(Section& section, GuestShape& shape) {
+void check_size(Section& section, GuestShape& shape) {
   const Tree* flavor = section.find("flavor");
-  section.read_string("flavor", shape.flavor);
   for (const char* key : {"cores", "memory"}) {
     const Tree* other = section.find(key);
     if (other == nullptr) continue;
@@ -77,31 +74,24 @@ void read_size(Section& section, GuestShape& shape) {
                         "cannot be combined with `flavor`, which sets cores and memory");
     if (flavor == nullptr) shape.flavor.clear();
   }
-  section.read_number("cores", 1, 256,
-                      [&](std::uint64_t n) { shape.cores = static_cast<std::uint32_t>(n); });
-  section.read_bytes("memory", gib(1), shape.memory);
   if (const Tree* memory = section.find("memory");
       memory != nullptr && shape.memory.count % mib(1).count != 0) {
     section.add_error(*memory, "memory", "must be a whole number of MiB or GiB, such as 4GiB");
   }
 }
 
-void read_os(Section& section, GuestShape& shape) {
+void check_os(Section& section, GuestShape& shape) {
   const Tree* os = section.find("os");
   const Tree* image = section.find("image");
   if (os != nullptr && image != nullptr) {
     section.add_error(*image, "image", "cannot be combined with `os`; remove one of them");
   }
-  if (os != nullptr) shape.image.clear();
-  if (image != nullptr) shape.os.clear();
-  section.read_string("os", shape.os);
-  section.read_string("image", shape.image);
+  // A node's own choice replaces the one that it inherits.
+  if (os != nullptr && image == nullptr) shape.image.clear();
+  if (image != nullptr && os == nullptr) shape.os.clear();
 }
 
-void read_vlans(Section& section, GuestShape& shape) {
-  section.read_number("public_vlan", 1, kMaxId, [&](std::uint64_t id) { shape.public_vlan = id; });
-  section.read_number("private_vlan", 1, kMaxId,
-                      [&](std::uint64_t id) { shape.private_vlan = id; });
+void check_vlans(Section& section, const GuestShape& shape) {
   if (shape.public_vlan != 0 && shape.private_vlan == 0) {
     const Tree* value = section.find("public_vlan");
     if (value != nullptr) {
@@ -115,13 +105,11 @@ void read_vlans(Section& section, GuestShape& shape) {
   }
 }
 
-void read_credentials(Section section, CredentialSource& credentials) {
+void read_credentials(Section section, const Settings& settings) {
+  section.read_declared(settings);
   const Tree* file = section.find("file");
   const Tree* command = section.find("command");
   const Tree* environment = section.find("environment");
-  section.read_string("file", credentials.file);
-  section.read_strings("command", credentials.command);
-  section.read_bool("environment", credentials.environment);
   int given = 0;
   for (const Tree* item : {file, command, environment}) given += item == nullptr ? 0 : 1;
   const Tree* first = file != nullptr ? file : command != nullptr ? command : environment;
@@ -185,9 +173,7 @@ void read_route_check(Section& section, SoftLayerConfig& config) {
                       "expected ADDRESS:PORT, such as 10.0.80.11:53, or `off`");
 }
 
-void read_endpoint(Section& section, SoftLayerConfig& config) {
-  section.read_string("endpoint", config.endpoint);
-  section.read_string("token_endpoint", config.token_endpoint);
+void check_endpoints(Section& section) {
   for (const char* key : {"endpoint", "token_endpoint"}) {
     const Tree* value = section.find(key);
     if (value == nullptr) continue;
@@ -211,23 +197,13 @@ void read_endpoint(Section& section, SoftLayerConfig& config) {
 }  // namespace
 
 void read_guest(Section& section, GuestShape& shape) {
-  for (const char* key :
-       {"datacenter", "flavor", "cores", "memory", "os", "image", "storage", "boot_disk", "disks",
-        "nic_mbps", "billing", "private_only", "public_vlan", "private_vlan"}) {
-    record_line(section, key, shape.lines);
-  }
-  section.read_string("datacenter", shape.datacenter);
-  read_size(section, shape);
-  read_os(section, shape);
+  const Settings settings = guest_settings(shape);
+  for (const Setting& setting : settings) record_line(section, last_key(setting.key), shape.lines);
+  section.read_declared(settings, "softlayer");
+  check_size(section, shape);
+  check_os(section, shape);
   read_disks(section, shape);
-  section.read_choice("storage", {"san", "local"},
-                      [&](std::size_t n) { shape.local_disks = n == 1; });
-  section.read_number("nic_mbps", 1, kMaxNicMbps,
-                      [&](std::uint64_t n) { shape.nic_mbps = static_cast<std::uint32_t>(n); });
-  section.read_choice("billing", {"hourly", "monthly"},
-                      [&](std::size_t n) { shape.hourly = n == 0; });
-  section.read_bool("private_only", shape.private_only);
-  read_vlans(section, shape);
+  check_vlans(section, shape);
 }
 
 void read_softlayer(Section section, Config& config) {
@@ -237,26 +213,14 @@ void read_softlayer(Section section, Config& config) {
     record_line(section, key, softlayer.lines);
   }
   read_guest(section, softlayer.shape);
-  section.read_string("domain", softlayer.domain);
-  read_credentials(section.section("credentials"), softlayer.credentials);
-  read_endpoint(section, softlayer);
-  section.read_string("proxy", softlayer.proxy);
-  section.read_string("ca", softlayer.ca);
-  section.read_string("ssh_key", softlayer.ssh_key);
-  section.read_string("ssh_key_label", softlayer.ssh_key_label);
-  section.read_string("user_data", softlayer.user_data);
-  section.read_string("post_install", softlayer.post_install);
+  const Settings settings = softlayer_settings(softlayer);
+  section.read_declared(settings);
+  read_credentials(section.section("credentials"), settings);
+  check_endpoints(section);
   if (const Tree* script = section.find("post_install");
       script != nullptr && !softlayer.post_install.starts_with("https://")) {
     section.add_error(*script, "post_install", "must be an https:// URL");
   }
-  section.read_strings("tags", softlayer.tags);
-  section.read_choice("ssh_over", {"private", "public"},
-                      [&](std::size_t n) { softlayer.ssh_over_public = n == 1; });
-  section.read_choice("placement_group", {"auto", "required", "off"}, [&](std::size_t n) {
-    softlayer.placement = static_cast<PlacementPolicy>(n);
-  });
-  section.read_bool("trust_first_use", softlayer.trust_first_use);
   read_route_check(section, softlayer);
   read_extra(section, softlayer);
   section.report_unknown_keys();

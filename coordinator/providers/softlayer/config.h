@@ -85,6 +85,10 @@ auto& guest_shape(auto& node) {
 
 namespace config {
 
+Settings softlayer_settings(SoftLayerConfig& settings);
+/// The keys of the section that a node can override.
+Settings guest_settings(GuestShape& shape);
+
 void read_softlayer(Section section, Config& config);
 /// Reads a guest's settings from the section or from one node. Absent ones keep their value.
 void read_guest(Section& section, GuestShape& shape);

@@ -16,39 +16,6 @@ provider: softlayer
 ## The nodes' host names. Use an odd number: the cluster serves only while a majority is up.
 ## A node can override the guest settings below, as in {name: sw3, datacenter: mon01, cores: 8}.
 nodes: [sw1, sw2, sw3]
-
-softlayer:
-  ## A file with the lines "username = ..." and "api_key = ...", as slcli writes it.
-  ## Alternatives: {environment: true} or {command: [pass, show, softlayer]}.
-  credentials: {file: ~/.softlayer}
-  domain: example.com
-  datacenter: tor01
-#   os: ROCKYLINUX_9_64            # example; by default Skep chooses from what is on sale
-#   cores: 2                       # or replace cores and memory with `flavor: B1_2X4X25`
-#   memory: 4GiB
-#   boot_disk: 25GB
-#   disks: [100GB]                 # additional disks; Skep formats one of them
-#   storage: san                   # or local
-#   nic_mbps: 1000
-#   billing: hourly                # or monthly
-#   private_only: false            # true orders guests without a public address
-#   tags: []
-#   placement_group: auto          # keeps the guests on separate hypervisors; or required, off
-#   ssh_over: private              # or public, which needs `trust_first_use: true`
-#   route_check: 10.0.80.11:53     # must answer before anything is ordered; or off
-#   endpoint: public               # the API endpoint: public, private or a URL
-  ## Examples of settings that have no default:
-#   private_vlan: 7654321          # the VLAN's ID, not its number
-#   public_vlan: 1234567           # needs private_vlan
-#   ssh_key: ~/.ssh/id_ed25519.pub # without this, Skep generates a key pair
-#   user_data: cloud.yaml          # a cloud-init file
-#   post_install: https://example.com/script
-#   proxy: http://proxy.example.com:3128
-#   ca: /etc/ssl/company-ca.pem
-#   extra: {dedicatedAccountHostOnlyFlag: true}
-
-# network:
-#   subnet: 172.30.0.0/24          # Docker overlay network for replication traffic
 )";
 
 class SoftLayerType : public ProviderType {
@@ -59,6 +26,22 @@ class SoftLayerType : public ProviderType {
   config::Starter starter() const override {
     return {.text = kSoftLayerStarter,
             .edit_hint = "Edit it to add your credentials, domain and datacenter."};
+  }
+
+  config::Settings settings(Config& config) const override {
+    SoftLayerConfig& section = softlayer_config(config);
+    const config::Settings inherited = config::guest_settings(section.shape);
+    config::Settings all = config::softlayer_settings(section);
+    config::append(all, inherited);
+    for (NodeConfig& node : config.nodes) {
+      // A node's settings are listed only where they differ from the section's.
+      const config::Settings own = config::guest_settings(guest_shape(node));
+      for (std::size_t i = 0; i < own.size(); ++i) {
+        if (config::shown_value(own[i]) != config::shown_value(inherited[i]))
+          config::append(all, {own[i]}, node.name.value);
+      }
+    }
+    return all;
   }
 
   void read_section(config::Section& top, Config& config,
@@ -89,8 +72,8 @@ class SoftLayerType : public ProviderType {
   }
 
   std::vector<std::string*> paths(Config& config) const override {
-    SoftLayerConfig& settings = softlayer_config(config);
-    return {&settings.credentials.file, &settings.ssh_key, &settings.user_data, &settings.ca};
+    SoftLayerConfig& section = softlayer_config(config);
+    return {&section.credentials.file, &section.ssh_key, &section.user_data, &section.ca};
   }
 
   std::vector<std::string> service_files(const Config& config) const override {
