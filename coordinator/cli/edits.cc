@@ -12,6 +12,7 @@
 #include "coordinator/inputs/manager_archive.h"
 #include "coordinator/policy/explain/setting_changes.h"
 #include "coordinator/policy/security/accounts.h"
+#include "coordinator/providers/registry.h"
 #include "coordinator/render/changes/plan.h"
 #include "protocol/mariadb/server_settings.h"
 #include "protocol/options/member_options.h"
@@ -33,6 +34,16 @@ void add_node_list_edits(const Config& applied, const Config& desired,
   add_missing(applied, desired, PlanAction::Remove, "no longer listed");
 }
 
+/// Compares the contents of the files that skep.yaml names with the copies of the last `skep up`.
+Result<void> add_input_changes(const ClusterContext& context, const Config& applied,
+                               std::vector<PlanLine>& lines) {
+  RETURN_IF_ERROR(add_password_changes(context, lines));
+  RETURN_IF_ERROR(add_certificate_change(context, applied.client_tls, lines));
+  RETURN_IF_ERROR(add_backup_input_changes(context, lines));
+  add_manager_archive_change(context, lines);
+  return add_registry_changes(context, lines);
+}
+
 }  // namespace
 
 Result<void> add_edits_to_plan(const ClusterContext& context, View& view) {
@@ -46,13 +57,17 @@ Result<void> add_edits_to_plan(const ClusterContext& context, View& view) {
     for (Config* config : {&applied, &desired})
       config->galera.settings = options::without_secrets(config->galera.settings);
   }
-  add_setting_changes(applied, desired, view.plan, view.writer, !view.state_uuid.empty());
+  add_setting_changes(applied, desired, view.plan, view.writer, !view.state_uuid.empty(),
+                      provider_settings);
   add_account_changes(view.accounts.applied, desired.accounts, view.plan);
-  RETURN_IF_ERROR(add_password_changes(context, view.plan));
-  RETURN_IF_ERROR(add_certificate_change(context, applied.client_tls, view.plan));
-  RETURN_IF_ERROR(add_backup_input_changes(context, view.plan));
-  add_manager_archive_change(context, view.plan);
-  return add_registry_changes(context, view.plan);
+  std::vector<PlanLine> inputs;
+  const auto compared = add_input_changes(context, applied, inputs);
+  // If a key names another file with other contents, one line is enough.
+  std::erase_if(view.plan, [&](const PlanLine& line) {
+    return !line.disruptive && std::ranges::count(inputs, line.target, &PlanLine::target) > 0;
+  });
+  view.plan.insert(view.plan.end(), inputs.begin(), inputs.end());
+  return compared;
 }
 
 std::string edits_text(const Invocation& invocation, const ClusterContext& context, View view) {
@@ -64,7 +79,7 @@ std::string edits_text(const Invocation& invocation, const ClusterContext& conte
 
   std::string text = plan_lines_text(sanitize_view(view).plan, progress_style(invocation));
   if (!compared) text += "Not all could be compared: " + sanitize(compared.error().message) + "\n";
-  // The lines leave out how machines are created and reached.
+  // The lines hide secrets, and leave out comments.
   if (!is_applied(context) && can_read_applied_config(context))
     text +=
         "To see every edit, run: diff " + applied_config_path(context) + " " + context.file + "\n";

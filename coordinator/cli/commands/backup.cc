@@ -14,7 +14,7 @@
 #include "coordinator/cli/time_argument.h"
 #include "coordinator/cluster/applied_config.h"
 #include "coordinator/model/view/json_output.h"
-#include "coordinator/policy/spec/backup_spec.h"
+#include "coordinator/policy/explain/setting_changes.h"
 #include "coordinator/render/backup/events.h"
 #include "coordinator/render/backup/job.h"
 #include "coordinator/render/backup/list.h"

@@ -18,7 +18,7 @@
 namespace skep::coordinator {
 namespace {
 
-/// What an agent does that those of Skep 1.0 did not. New settings are in setting_changes.cc.
+/// What an agent does that those of Skep 1.0 did not. New settings are in config/settings.
 constexpr std::array kNewAgentBehaviors{
     "keep unarchived binlogs beyond backup.binlog.max_local_size",
     "keep MariaDB's temporary files on the data volume, from its next start",

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "coordinator/policy/spec/backup_spec.h"
+#include "coordinator/policy/explain/setting_changes.h"
 #include "coordinator/providers/registry.h"
 
 namespace skep::coordinator {
