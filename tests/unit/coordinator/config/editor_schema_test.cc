@@ -26,7 +26,8 @@ Json file_for(const Key& key) {
   Json file = Json::parse(R"({"cluster": "vega", "nodes": [{"name": "sw1"}],
     "users": {"localhost": null},
     "registries": {"localhost": {"user": "me", "password": {"file": "secret"}}}})");
-  if (contains(json_string(key.rules, "description"), "an existing host")) {
+  if (contains(json_string(key.rules, "description"), "For an existing host") ||
+      key.name == "auto_replace.spares") {
     file.update(Json::parse(R"({"provider": "hosts", "network": {"private": "10.0.8.0/24"},
       "nodes": [{"name": "sw1", "address": "10.0.8.11"}]})"));
   } else if (key.name.starts_with("ssh")) {
@@ -37,6 +38,9 @@ Json file_for(const Key& key) {
     file.update(Json::parse(R"({"provider": "softlayer", "softlayer":
       {"credentials": {"file": "secret"}, "domain": "example.com", "datacenter": "tor01"}})"));
   }
+  if (key.name == "auto_replace.per_day") file["auto_replace"]["after"] = "1h";
+  if (key.name.ends_with("environment_file")) file["backup"]["repository"] = "rest:https://a/b";
+  if (key.name.ends_with("public_vlan")) file["softlayer"]["private_vlan"] = 1;
   return file;
 }
 

@@ -5,28 +5,13 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "coordinator/config/tree.h"
 #include "coordinator/providers/registry.h"
+#include "tests/unit/coordinator/config/declarations.h"
 #include "tests/unit/coordinator/config/editor_schema.h"
 
 namespace skep::coordinator::editor_schema {
 
-/// Gives numbers and booleans their type, as an editor does for unquoted values.
-Json typed(const config::Tree& tree) {
-  using Kind = config::Tree::Kind;
-  if (tree.empty()) return nullptr;
-  if (tree.kind == Kind::Scalar) return parse_json(tree.text).value_or(Json(tree.text));
-  Json json = tree.kind == Kind::List ? Json::array() : Json::object();
-  for (const config::Tree& item : tree.items) json.push_back(typed(item));
-  for (const config::Entry& entry : tree.entries) json[entry.key] = typed(entry.value);
-  return json;
-}
-
-Json read_yaml(const std::string& text) {
-  const config::ParsedTree parsed = config::parse_tree(text);
-  EXPECT_TRUE(parsed.errors.empty()) << text;
-  return typed(parsed.tree);
-}
+using declarations::read_yaml;
 
 /// Returns each skep.yaml under packaging/, and the YAML blocks of the README and the guide.
 std::vector<std::string> documented_yaml() {
