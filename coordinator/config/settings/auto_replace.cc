@@ -34,7 +34,7 @@ Settings auto_replace_settings(Config& config) {
            "How long the machine must have been gone: from `1m` to `30d`, or `off`. Required.",
        .examples = {"off", "30m"},
        .schema = R"({"pattern": "^(off|[0-9]+[mhd])$"})",
-       .starter = "or a time such as 30m; see skep.yaml(5) for what that needs"},
+       .starter = "or a time such as 30m; see skep.yaml(5)"},
       {.key = "auto_replace.per_day",
        .type = Type::Number,
        .range = {1, kMaxNodes},

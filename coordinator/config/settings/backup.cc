@@ -33,7 +33,7 @@ const char* backup_starter_comment(const ProviderCapabilities& provider) {
            "`backup: false` turns them off.";
   }
   return "Backups. THERE ARE NONE until you name a repository (S3, SFTP, REST or a mounted share). "
-         "`backup: false` turns them off.";
+         "To do without, write `backup: false`.";
 }
 
 }  // namespace
