@@ -58,10 +58,10 @@ std::string unless_taken_over(const TaskInput& input, const std::string& sql) {
   return check_fence(input.context.spec, alter_request(input).id) + sql;
 }
 
-Error alter_refusal(const TaskInput& input, const std::string& objection,
-                    Explanation explanation = {
-                        .fix = {
-                            "Correct the change, or see \"What it refuses\" in altering.md."}}) {
+Error alter_refusal(
+    const TaskInput& input, const std::string& objection,
+    Explanation explanation = {
+        .fix = {"Correct the change, or see \"What it refuses\" in schema-changes.md."}}) {
   return refusal(Reason::AlterRefused,
                  "cannot alter " + to_string(alter_request(input).table) + ": " + objection +
                      ". The table was not changed",

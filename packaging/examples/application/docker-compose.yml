@@ -1,4 +1,4 @@
-# A web application that counts its visits in the database. See docs/applications.md.
+# A web application that counts its visits in the database. See docs/containers.md.
 version: "3.7"
 
 services:
