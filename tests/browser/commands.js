@@ -14,6 +14,7 @@ export async function open(page, url) {
 export const address = (page) => page.url();
 export const text = (page, selector) => page.locator(selector).first().innerText();
 export const count = (page, selector) => page.locator(selector).count();
+export const click = (page, selector) => page.locator(selector).first().click();
 export const type = (page, input) => page.keyboard.type(input);
 export const clipboard = (page) => page.evaluate(() => navigator.clipboard.readText());
 
@@ -70,6 +71,16 @@ export async function errors(page) {
   const disconnection = /Failed to (load resource|fetch)|network error|AbortError/;
   const unexpected = logged.filter((line) => !disconnection.test(line));
   return [...(await page.pageErrors()), ...unexpected].join("\n");
+}
+
+/** Opens each URL, and returns the URLs of everything that those pages request, one on a line. */
+export async function requests(page, ...urls) {
+  const requested = new Set();
+  const record = (request) => requested.add(request.url());
+  page.on("request", record);
+  for (const url of urls) await page.goto(url);
+  page.off("request", record);
+  return [...requested].join("\n");
 }
 
 /** Returns the total size of the page's files. */
