@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/reasons/health.h"
+#include "coordinator/model/view/condition_table.h"
 
 namespace skep::coordinator {
 namespace {
@@ -52,9 +53,8 @@ Utc parse_alert_time(const std::string& text) {
   return Utc(std::chrono::seconds(::timegm(&at)));
 }
 
-/// A stall has lasted that long before it becomes a condition.
 Duration fire_delay(const Problem& problem) {
-  return problem.reason == Reason::CommitsStalled ? Duration{0} : kAlertFireDelay;
+  return has_trait(problem.reason, Trait::AlertsAtOnce) ? Duration{0} : kAlertFireDelay;
 }
 
 std::string cooldown_key(const Problem& problem) {
@@ -114,10 +114,11 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
     const std::string& key = it->first;
     Entry& entry = it->second;
     const bool present = present_keys.contains(key);
-    const bool undetermined = unknown == Unknown::All ||
-                              (unknown == Unknown::AllButAvailability &&
-                               entry.problem.reason != Reason::ClusterNotServing) ||
-                              (unknown == Unknown::Health && needs_health_history(entry.problem));
+    const bool undetermined =
+        unknown == Unknown::All ||
+        (unknown == Unknown::AllButAvailability &&
+         entry.problem.reason != Reason::ClusterNotServing) ||
+        (unknown == Unknown::Health && !has_trait(entry.problem.reason, Trait::KnownAtStart));
     if (!present && undetermined) {
       ++it;
       continue;

@@ -6,38 +6,20 @@
 
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
-#include "common/reasons/preconditions.h"
-#include "common/reasons/state.h"
 #include "coordinator/model/view/availability.h"
+#include "coordinator/model/view/condition_table.h"
 #include "coordinator/model/view/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
 
-bool is_raft_condition(ReasonCode reason) {
-  return reason == Reason::ConsulQuorumLost || reason == Reason::ConsulVotersMissing ||
-         reason == Reason::ConsulNoLeader || reason == Reason::ConsulLeaderFlapping ||
-         reason == Reason::SwarmQuorumLost || reason == Reason::SwarmManagersMissing ||
-         reason == Reason::SwarmNoLeader;
-}
-
-/// These say what Skep has done about a node, or cannot do.
-bool is_about_coordinator(ReasonCode reason) {
-  return reason == Reason::OperationBlocked || reason == Reason::MemberEjected ||
-         reason == Reason::ReplacementHeld || reason == Reason::MachineKept ||
-         reason == Reason::StandbyTookOver;
-}
-
 /// Returns true if `condition` is explained by `nodes`, which are paused or already have an alert.
 bool is_redundant(const ActiveCondition& condition, const View& view,
                   const std::set<NodeId>& nodes) {
-  // The node's alert may have fired before these causes were known, or name only their effect.
-  if (condition.reason == Reason::VolumeUnresponsive || condition.reason == Reason::VolumeExhausted)
-    return false;
+  if (has_trait(condition.reason, Trait::OwnAlert)) return false;
   if (!condition.node.empty()) return nodes.contains(condition.node);
-  if (is_about_coordinator(condition.reason)) return false;
-  const bool about_raft = is_raft_condition(condition.reason);
-  return condition.severity == Severity::Critical ? about_raft && !view.serving : !nodes.empty();
+  if (condition.severity < Severity::Critical) return !nodes.empty();
+  return has_trait(condition.reason, Trait::QuietInOutage) && !view.serving;
 }
 
 void add_health_problems(const View& view, std::vector<Problem>& problems) {
@@ -47,7 +29,7 @@ void add_health_problems(const View& view, std::vector<Problem>& problems) {
     if (node.condition == NodeCondition::Paused) nodes.insert(node.name);
   }
   for (const ActiveCondition& condition : view.verdict.conditions) {
-    if (condition.reason == Reason::MembersMissing) continue;
+    if (has_trait(condition.reason, Trait::NoAlert)) continue;
     const std::string fix = condition.reason == Reason::OperationBlocked ? "skep operation show"
                             : condition.node.empty()                     ? "skep status"
                                                      : "skep why " + condition.node.value;
@@ -74,16 +56,6 @@ void add_backup_problems(const View& view, std::vector<Problem>& problems) {
 }
 
 }  // namespace
-
-bool needs_health_history(const Problem& problem) {
-  const ReasonCode reason = problem.reason;
-  return reason != Reason::NotMonitored && reason != Reason::ClusterNotServing &&
-         reason != Reason::NodeLost && reason != Reason::NodeRefused &&
-         reason != Reason::NodeNotServing && reason != Reason::OperationBlocked &&
-         reason != Reason::DataDiffers && reason != Reason::CommitsStalled &&
-         reason != Reason::MachineKept && reason != Reason::StandbyTookOver &&
-         reason != Reason::StandbyMissing && reason != Reason::StandbyNotReady;
-}
 
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix) {
   return {.reason = Reason::NotMonitored,

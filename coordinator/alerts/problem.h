@@ -27,10 +27,6 @@ struct Problem {
   bool operator==(const Problem&) const = default;
 };
 
-/// Returns whether a service that has just started needs minutes of health samples to notice
-/// `problem`. Until then, its absence does not mean that it has ended.
-bool needs_health_history(const Problem& problem);
-
 /// Returns the critical problem that monitoring has stopped or cannot start because of `cause`.
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix);
 /// Returns the status to show while monitoring is down: the `last` known status, with its ages

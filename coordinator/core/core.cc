@@ -224,10 +224,8 @@ void Core::record_run_summary(bool succeeded) {
   }
   // A successful command acknowledges latched conditions. Any that still apply are raised again.
   if ((run_.request().brings_up() || run_.request().kind() == RunKind::Down) && succeeded) {
-    for (const ReasonCode reason : kLatchedReasons) {
-      const auto key = fact::kLatchedCondition.of(to_string(reason));
-      if (run_.state().has(key)) put.facts.unset(key);
-    }
+    for (const auto& [reason, message] : run_.state().facts.all(fact::kLatchedCondition))
+      put.facts.unset(fact::kLatchedCondition.of(reason));
   }
   // The next bring-up estimates its remaining time from these durations.
   if (run_.request().kind() == RunKind::Up && succeeded && changes() > 0) {

@@ -101,7 +101,7 @@ void report_difference(const NodeState* node, const NodeState* reference, const 
                                           abbreviate_names(lines, lines.size()));
   lines.resize(std::min(lines.size(), kMaxDifferenceLines));
   conditions.set_node(node->name);
-  conditions.critical(part.reason, message).explanation = {
+  conditions.add(part.reason, message).explanation = {
       .cause = part.cause,
       .evidence = std::move(lines),
       .fix = {fmt::format("skep resync {} --from {}  # sets its data aside", name, donor),
@@ -131,16 +131,16 @@ bool allows_unreplicated_tables(const Config& config) {
 void check_unsafe_tables(const CatalogMembers& members, const Config& config,
                          Conditions& conditions) {
   if (const std::string names = list_tables(members, &Catalog::not_innodb); !names.empty()) {
-    Condition& condition = conditions.warn(Reason::TablesNotReplicated,
-                                           "Galera does not replicate the rows of " + names +
-                                               ". See \"Convert a table to InnoDB\" in health.md");
-    if (allows_unreplicated_tables(config)) condition.warning_after.reset();
+    conditions.add(Reason::TablesNotReplicated,
+                   "Galera does not replicate the rows of " + names +
+                       ". See \"Convert a table to InnoDB\" in health.md",
+                   mild_if(allows_unreplicated_tables(config)));
   }
   if (const std::string names = list_tables(members, &Catalog::without_primary_key);
       !names.empty()) {
-    conditions.info(Reason::TablesWithoutPrimaryKey,
-                    "no primary key on " + names +
-                        ". Add one: UPDATE and DELETE on such a table can stall the cluster");
+    conditions.add(Reason::TablesWithoutPrimaryKey,
+                   "no primary key on " + names +
+                       ". Add one: UPDATE and DELETE on such a table can stall the cluster");
   }
 }
 

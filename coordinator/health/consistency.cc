@@ -8,16 +8,12 @@
 
 #include "common/reasons/health.h"
 #include "common/time.h"
-#include "coordinator/health/limits.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/serving.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// All members normally report a view change within two samples.
-constexpr Duration kViewMismatchWarnAfter{10'000};
-constexpr Duration kViewMismatchCriticalAfter{30'000};
 /// About two minutes of samples from three members.
 constexpr std::size_t kMaxCommits = 256;
 constexpr std::size_t kDigestPrefixLength = 8;
@@ -83,8 +79,7 @@ void ConsistencyChecker::evaluate(const Fleet& fleet, const ExpectedMembers& exp
     std::string message = "members report different Galera views:";
     for (const auto& [view, names] : views) message += fmt::format(" {} in view {},", names, view);
     message.pop_back();
-    conditions.critical(Reason::ViewMismatch, std::move(message), kViewMismatchCriticalAfter,
-                        kViewMismatchWarnAfter);
+    conditions.add(Reason::ViewMismatch, std::move(message));
   }
   check_causal_reads(fleet, conditions);
   check_sentinels(fleet, conditions);
@@ -102,11 +97,10 @@ void ConsistencyChecker::check_causal_reads(const Fleet& fleet, Conditions& cond
              other.seqno > committed;
     });
     if (ahead == commits_.end()) continue;
-    Condition& behind = conditions.critical(
+    Condition& behind = conditions.add(
         Reason::CausalReadBehind,
         fmt::format("{} is at seqno {} after wsrep_sync_wait, although {} had already committed {}",
-                    node->name.value, committed, ahead->node.value, ahead->seqno),
-        kCausalCriticalAfter, Duration{0});
+                    node->name.value, committed, ahead->node.value, ahead->seqno));
     behind.subject = node->name.value;
   }
 }
@@ -124,9 +118,9 @@ void ConsistencyChecker::check_sentinels(const Fleet& fleet, Conditions& conditi
       if (a.heartbeat != b.heartbeat || (a.rows == b.rows && a.digest == b.digest)) continue;
       const std::uint64_t before = std::exchange(differing_heartbeat_, a.heartbeat);
       conditions
-          .critical(Reason::DataInconsistent,
-                    "members have different data in the sentinel table: " +
-                        describe_sentinel(*nodes[i]) + "; " + describe_sentinel(*nodes[k]))
+          .add(Reason::DataInconsistent, "members have different data in the sentinel table: " +
+                                             describe_sentinel(*nodes[i]) + "; " +
+                                             describe_sentinel(*nodes[k]))
           .latched = before != 0 && before != a.heartbeat;
       return;
     }
@@ -163,12 +157,12 @@ void ConsistencyChecker::check_for_lost_rows(const Fleet& fleet, const ExpectedM
   if (first == nullptr) return;
   const Rejoin& first_rejoin = rejoins_.at(first->name);
   // A member that is not reporting may be ahead, so latch only once all are reporting.
-  Condition& lost = conditions.critical(
+  Condition& lost = conditions.add(
       Reason::CommittedRowsLost,
       fmt::format(
           "committed rows are lost: {} became Primary at seqno {}, but the cluster had reached {}",
           first->name.value, first_rejoin.seqno, first_rejoin.high_water_mark),
-      all_reporting ? Duration{0} : kCausalCriticalAfter, kRecheckDelay);
+      mild_if(!all_reporting));
   lost.latched = all_reporting;
 }
 

@@ -22,9 +22,6 @@ namespace skep::coordinator {
 
 /// A reading of the sentinel table is ignored once it is this old. Agents take one every 10 s.
 inline constexpr Duration kMaxSentinelAge{25'000};
-/// How long a member may appear to lack committed transactions before that becomes critical. The
-/// delay lets a second reading of the sentinel table confirm the first.
-inline constexpr Duration kCausalCriticalAfter{12'000};
 
 class ConsistencyChecker {
  public:

@@ -15,7 +15,7 @@ namespace skep::coordinator {
 namespace {
 
 Condition& report_inconsistent_copy(const protocol::SetAsideData& data, Conditions& conditions) {
-  Condition& condition = conditions.critical(
+  Condition& condition = conditions.add(
       Reason::InconsistentDataSetAside,
       "data that was inconsistent with the cluster is set aside in " + data.path +
           (data.table.empty() ? "" : " (MariaDB's log names table " + data.table + ")"));
@@ -25,9 +25,8 @@ Condition& report_inconsistent_copy(const protocol::SetAsideData& data, Conditio
   return condition;
 }
 
-/// Only a warning, because a schema change is by far the likelier cause.
 Condition& report_interrupted_copy(const protocol::SetAsideData& data, Conditions& conditions) {
-  Condition& condition = conditions.warn(
+  Condition& condition = conditions.add(
       Reason::InterruptedDataSetAside,
       "MariaDB stopped without a valid state, and its data is set aside in " + data.path);
   condition.explanation.cause =
@@ -86,7 +85,7 @@ void check_data_report(const NodeState& node, const ClusterState& state, Conditi
 
   const std::string name = configured_name(node.name).value;
   Condition& condition =
-      conditions.critical(Reason::DataDiffers, "members hold different data in " + tables);
+      conditions.add(Reason::DataDiffers, "members hold different data in " + tables);
   condition.explanation = {
       .cause =
           "A write was not replicated (wsrep_on=OFF, or a table that is not InnoDB), or each "

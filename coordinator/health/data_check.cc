@@ -309,7 +309,7 @@ void check_scheduled_data_check(const PolicyInput& input, Conditions& conditions
   if (input.config.watch.verify_data == Duration{0} || (!failing && history.left_out.empty()) ||
       history.state_uuid != input.state.get(fact::kStateUuid))
     return;
-  conditions.warn(Reason::DataCheckIncomplete, "the service could not compare some of the rows")
+  conditions.add(Reason::DataCheckIncomplete, "the service could not compare some of the rows")
       .explanation = {.evidence = {failing ? check.page_error : history.left_out},
                       .fix = {"skep verify --data"}};
 }

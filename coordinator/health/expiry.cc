@@ -42,7 +42,8 @@ std::optional<Utc> supplied_expiry(const Config& config) {
 void check_certificate_expiry(const PolicyInput& input, const NodeState& node,
                               Conditions& conditions) {
   if (const auto& error = node.signing.error)
-    conditions.warn(error->reason, error->message).explanation = error->explanation;
+    conditions.relay(error->reason, error->message, Severity::Warning).explanation =
+        error->explanation;
   const IssuedCertificate* first = nullptr;
   for (const IssuedCertificate& issued : input.state.get(fact::kCertificates.of(node.name))) {
     if (!needs_certificate(input.config, node, issued.domain)) continue;
@@ -58,10 +59,8 @@ void check_certificate_expiry(const PolicyInput& input, const NodeState& node,
   const std::string message =
       describe_expiry(first->domain, "certificate", first->expires_at(), input.now.utc) +
       ". Run `" + command + "` to renew it";
-  Condition& condition = left <= std::min(kCertificateCritical, renewal_period / 4)
-                             ? conditions.critical(Reason::CertificateExpiring, message)
-                             : conditions.warn(Reason::CertificateExpiring, message);
-  condition.explanation = {
+  const bool is_imminent = left <= std::min(kCertificateCritical, renewal_period / 4);
+  conditions.add(Reason::CertificateExpiring, message, severe_if(is_imminent)).explanation = {
       .cause = "A certificate is renewed only while the service or `skep up` manages the node.",
       .fix = {command}};
 }
@@ -72,11 +71,8 @@ void check_supplied_certificate(const PolicyInput& input, Conditions& conditions
   const std::string message =
       describe_expiry(TrustDomain::Client, "certificate or its CA", *expires_at, input.now.utc) +
       ". Renew the files that client.tls names, then run `skep up`";
-  if (*expires_at - input.now.utc <= kCertificateCritical) {
-    conditions.critical(Reason::CertificateExpiring, message);
-  } else {
-    conditions.warn(Reason::CertificateExpiring, message);
-  }
+  const bool is_imminent = *expires_at - input.now.utc <= kCertificateCritical;
+  conditions.add(Reason::CertificateExpiring, message, severe_if(is_imminent));
 }
 
 void check_authorities(const PolicyInput& input, const Keyring& keyring, Conditions& conditions) {
@@ -84,20 +80,19 @@ void check_authorities(const PolicyInput& input, const Keyring& keyring, Conditi
     const Material& authority = keyring.active(input.state.facts, authority_of(domain));
     if (authority.public_part.empty() || !uses_authority(input.config, domain)) continue;
     const auto add = [&](ReasonCode reason, const std::string& problem, const std::string& command,
-                         bool critical) {
+                         Grade grade) {
       const std::string message = problem + ". Run `" + command + "`";
-      (critical ? conditions.critical(reason, message) : conditions.warn(reason, message)).subject =
-          to_string(domain);
+      conditions.add(reason, message, grade).subject = to_string(domain);
     };
     const std::string rotate = authority_rotation_command(domain);
     if (!authority.can_sign)
-      add(Reason::AuthorityKeyMissing, missing_authority_key(domain).message, rotate, false);
+      add(Reason::AuthorityKeyMissing, missing_authority_key(domain).message, rotate, Grade::Usual);
     const Duration left = authority.expires_at - input.now.utc;
     if (left > kAuthorityWarning) continue;
     const bool renewable = authority.can_sign && domain != TrustDomain::Client;
     add(Reason::AuthorityExpiring,
         describe_expiry(domain, "CA", authority.expires_at, input.now.utc),
-        renewable ? "skep up" : rotate, left <= kAuthorityCritical);
+        renewable ? "skep up" : rotate, severe_if(left <= kAuthorityCritical));
   }
 }
 

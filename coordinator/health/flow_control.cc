@@ -121,7 +121,7 @@ bool check_late_member(const PolicyInput& input, const NodeState& node, Conditio
   const std::string message =
       fmt::format("responds late, so each commit in the cluster waits about {} ms",
                   acknowledgement_time(fleet).count());
-  conditions.warn(Reason::MemberSlow, message).explanation = {
+  conditions.add(Reason::MemberSlow, message).explanation = {
       .cause =
           "Each commit waits until all members have received it. This one keeps pausing: it "
           "swaps, its hypervisor is overloaded, or its network loses packets.",
@@ -161,7 +161,7 @@ void check_cpu_starvation(const PolicyInput& input, const NodeState& node, Condi
   }
   if (!delays_busier_member || others_stalled > stalled / 2) return;
   const std::string& machine = node.name.value;
-  Condition& condition = conditions.warn(
+  Condition& condition = conditions.add(
       Reason::MemberSlow,
       fmt::format("MariaDB waits for the CPU {} % of the time, which delays the cluster's commits",
                   stalled));
@@ -186,7 +186,6 @@ constexpr double kSlowOnlyReplicaPause = 0.80;
 constexpr double kSlowMemberShare = 0.85;
 /// A member whose receive queue averages this many write sets is near its own limit.
 constexpr std::uint32_t kBusyReceiveQueue = 3;
-constexpr Duration kOverloadWarnAfter{60'000};
 
 double time_fraction(Duration part, Duration whole) {
   if (whole <= Duration{0}) return 0;
@@ -248,7 +247,7 @@ void check_slow_member(const PolicyInput& input, const NodeState& node, Conditio
   }
   const protocol::Workload& workload = *current_workload(node);
   const double paused = recently_paused(workload);
-  Condition& condition = conditions.warn(
+  Condition& condition = conditions.add(
       Reason::MemberSlow, fmt::format("cannot keep up with replication, so flow control pauses the "
                                       "cluster's writes {:.0f} % of the time",
                                       100 * paused));
@@ -270,7 +269,7 @@ void check_distant_member(const PolicyInput& input, const NodeState& node, Condi
   const std::string message =
       fmt::format("is {} ms away from the other nodes, so each commit waits about {} ms",
                   own.count(), wait.count());
-  conditions.warn(Reason::MemberDistant, message).explanation = {
+  conditions.add(Reason::MemberDistant, message).explanation = {
       .cause =
           "Each commit waits until all members have received it. This one is at another site, or "
           "its link is congested. It is not slow itself, so Skep does not eject it.",
@@ -298,12 +297,11 @@ void check_flow_control(const Fleet& fleet, Conditions& conditions) {
     paused = std::max(paused, recently_paused(*workload));
   }
   if (paused < kOverloadPause) return;
-  Condition& condition = conditions.warn(
+  Condition& condition = conditions.add(
       Reason::FlowControlHigh,
       fmt::format("writes arrive faster than the members apply them, so flow control pauses them "
                   "{:.0f} % of the time",
-                  100 * paused),
-      kOverloadWarnAfter);
+                  100 * paused));
   condition.explanation = {
       .cause =
           "No single member is slow. The cluster is at its write capacity, or is applying a "

@@ -13,7 +13,6 @@ namespace skep::coordinator {
 
 /// Adds Reason::MemberSlow if `node` keeps causing flow control while the other members keep up,
 /// if it responds later than its distance explains, or if it lacks CPU time.
-/// It is a warning at once, because the agent has already seen it last.
 void check_slow_member(const PolicyInput& input, const NodeState& node, Conditions& conditions);
 
 /// Adds Reason::MemberDistant if commits wait because `node` alone is far from all other nodes,

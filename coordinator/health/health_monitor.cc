@@ -44,7 +44,8 @@ bool is_torn_down(const PolicyInput& input) {
 }
 
 ExpectedMembers expected_members(const PolicyInput& input) {
-  ExpectedMembers expected{.state_uuid = input.state.get(fact::kStateUuid)};
+  ExpectedMembers expected{.state_uuid = input.state.get(fact::kStateUuid),
+                           .has_unlisted_nodes = !unlisted_node_names(input).empty()};
   const bool bootstrapped =
       is_gate_open(input.state, fact::kBootstrapGate) || open_recovery(input.state) != nullptr;
   if (is_torn_down(input) || !bootstrapped) return expected;
@@ -62,16 +63,14 @@ ExpectedMembers expected_members(const PolicyInput& input) {
 
 /// An operation may restart Docker, but a lasting hang is not part of its plan.
 void check_docker_in_maintenance(const NodeState& node, Conditions& conditions) {
-  constexpr Duration kPlannedDockerOutage{60'000};
   if (node.phase == Phase::Online && node.health && !node.health->engine_responsive)
-    conditions.warn(Reason::DockerUnresponsive, "Docker is not responding", kPlannedDockerOutage);
+    conditions.add(Reason::DockerUnresponsive, "Docker is not responding", Grade::Mild);
 }
 
 /// A command would fail with this error. The service keeps running and raises it as a condition.
 void check_outage(const PolicyInput& input, Conditions& conditions) {
   if (input.request.kind() != RunKind::Watch) return;
-  if (auto error = check_outage(input))
-    conditions.critical(error->reason, std::move(error->message));
+  if (auto error = check_outage(input)) conditions.add(error->reason, std::move(error->message));
 }
 
 void check_operation(const PolicyInput& input, Conditions& conditions) {
@@ -80,20 +79,19 @@ void check_operation(const PolicyInput& input, Conditions& conditions) {
   const std::string subject =
       "operation " + std::to_string(operation->id) + " (" + operation->title + ")";
   if (awaits_promotion(input.state, *operation)) {
-    conditions.warn(Reason::OperationSuspended,
-                    subject + " is unfinished. A standby continues it only after `skep promote`");
+    conditions.add(Reason::OperationSuspended,
+                   subject + " is unfinished. A standby continues it only after `skep promote`");
   } else if (operation->obstacle) {
-    conditions.warn(Reason::OperationBlocked,
-                    subject + " is blocked: " + operation->obstacle->message);
+    conditions.add(Reason::OperationBlocked,
+                   subject + " is blocked: " + operation->obstacle->message);
   } else if (!input.request.runs_operations() && operation == current_node_operation(input.state)) {
-    conditions.warn(Reason::OperationSuspended,
-                    subject + " is unfinished. Run `skep operation resume` to continue it");
+    conditions.add(Reason::OperationSuspended,
+                   subject + " is unfinished. Run `skep operation resume` to continue it");
   }
   const auto* ejection = std::get_if<EjectParams>(&operation->params);
   if (ejection == nullptr || !ejection->automatic) return;
   const std::string& name = ejection->node.value;
-  conditions
-      .warn(Reason::MemberEjected, name + " held back the commits, and is stopped for a while")
+  conditions.add(Reason::MemberEjected, name + " held back the commits, and is stopped for a while")
       .explanation = {
       .cause = "Skep starts it again after at most " + format_period(ejection->duration) +
                ". The cluster has less redundancy meanwhile.",
@@ -131,9 +129,9 @@ void HealthMonitor::forget(const NodeId& node) {
 }
 
 void HealthMonitor::restore_latched(const ClusterState& state, Tick now) {
-  for (const ReasonCode reason : kLatchedReasons) {
-    const std::string& message = state.get(fact::kLatchedCondition.of(to_string(reason)));
-    if (message.empty()) continue;
+  for (const auto& [name, message] : state.facts.all(fact::kLatchedCondition)) {
+    const ReasonCode reason = parse_reason(name).value_or(Reason::None);
+    if (!has_trait(reason, Trait::Latches)) continue;
     tracked_.try_emplace(
         {NodeId{}, reason, ""},
         TrackedCondition{.condition = {.reason = reason, .message = message, .latched = true},
@@ -157,15 +155,14 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_data_report(node, input.state, conditions);
     check_certificate_expiry(input, node, conditions);
     check_local_waits(node, conditions);
-    // Behind a stall, any member that waits would look slow.
-    if (!stalls_.is_stalled()) check_slow_member(input, node, conditions);
+    check_slow_member(input, node, conditions);
     check_distant_member(input, node, conditions);
     if (is_paused(input.state, node.name)) {
-      conditions.info(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
+      conditions.add(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
       continue;
     }
     if (const auto work = planned_maintenance(input.state, node)) {
-      conditions.info(Reason::NodeInMaintenance, *work);
+      conditions.add(Reason::NodeInMaintenance, *work);
       check_docker_in_maintenance(node, conditions);
       continue;
     }
@@ -173,8 +170,8 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     if (expected.members == 0 || !is_member(input.state, node)) continue;
     check_reports(node, conditions);
     if (predates_restore(input.state, node.name)) {
-      conditions.warn(Reason::AwaitingRestoredData,
-                      "has not joined since the restore. `skep up` or the service lets it join");
+      conditions.add(Reason::AwaitingRestoredData,
+                     "has not joined since the restore. `skep up` or the service lets it join");
       continue;
     }
     check_registration(node, conditions);
@@ -193,7 +190,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
       quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
     if (expected.members > 0 && !is_draining_for_restore(input.state))
       check_writer(input.fleet, now, conditions);
-    if (!stalls_.is_stalled()) check_flow_control(input.fleet, conditions);
+    check_flow_control(input.fleet, conditions);
     check_backup_reports(input, conditions);
     check_scheduled_data_check(input, conditions);
     check_import(input, conditions);
@@ -216,10 +213,6 @@ std::vector<Condition> HealthMonitor::track(const PolicyInput& input,
   std::vector<Condition> newly_critical;
   std::map<Key, TrackedCondition> tracked;
   for (Condition& condition : conditions) {
-    // A node that `skep state adopt` skipped sends no samples, but may be the leader.
-    const bool no_leader =
-        condition.reason == Reason::ConsulNoLeader || condition.reason == Reason::SwarmNoLeader;
-    if (no_leader && !unlisted_node_names(input).empty()) continue;
     const Key key{condition.node, condition.reason, condition.subject};
     const auto before = tracked_.find(key);
     const bool was_critical = before != tracked_.end() && before->second.critical;
@@ -266,9 +259,8 @@ std::vector<ActiveCondition> HealthMonitor::active_conditions(const NodeId& node
                    .explanation = condition.explanation});
   }
   // Among conditions of equal severity and age, damage to the data becomes the headline.
-  std::ranges::stable_partition(all, [](const ActiveCondition& active) {
-    return std::ranges::find(kLatchedReasons, active.reason) != kLatchedReasons.end();
-  });
+  std::ranges::stable_partition(
+      all, [](const ActiveCondition& active) { return has_trait(active.reason, Trait::Latches); });
   return all;
 }
 

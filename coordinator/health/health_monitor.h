@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include <array>
 #include <map>
 #include <string>
 #include <string_view>
@@ -11,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/reasons/health.h"
 #include "coordinator/health/catalog.h"
 #include "coordinator/health/consistency.h"
 #include "coordinator/health/quorum.h"
@@ -24,10 +22,6 @@
 #include "coordinator/model/view/verdict.h"
 
 namespace skep::coordinator {
-
-/// The conditions that latch: they stay active after their symptoms disappear. The coordinator
-/// stores them in its database until a command that changes the cluster succeeds.
-inline constexpr std::array kLatchedReasons{Reason::DataInconsistent, Reason::CommittedRowsLost};
 
 class HealthMonitor {
  public:

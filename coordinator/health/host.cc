@@ -17,8 +17,6 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr Duration kAgentSilentCriticalAfter{30'000};
-
 constexpr Duration kTimeToFullWarning{std::chrono::hours(24)};
 constexpr Duration kLongTermTimeToFullWarning{std::chrono::weeks(2)};
 constexpr Duration kTimeToFullCritical{std::chrono::hours(4)};
@@ -27,12 +25,6 @@ constexpr std::uint32_t kVolumeWarningPercent = 85;
 constexpr std::uint32_t kVolumeCriticalPercent = 95;
 /// Raft and leases tolerate a few seconds.
 constexpr Duration kCriticalClockOffset{5'000};
-constexpr Duration kClockSkewGrace{30'000};
-/// The agent checks only every few minutes, and the first sync after a boot takes minutes too.
-constexpr Duration kUnsynchronizedWarnAfter{15 * 60'000};
-/// Docker is probed every 30 s. One missed probe may be just a restart.
-constexpr Duration kDockerWarnAfter{35'000};
-constexpr Duration kDockerCriticalAfter{65'000};
 constexpr std::size_t kMaxDriftConditions = 8;
 
 /// Rounds down to the hour, as in "14:00 UTC on 2026-11-25".
@@ -46,11 +38,8 @@ void check_volumes(const protocol::Health& health, const Trend& trend, Now now,
   for (const auto& [name, percent] : health.disk_percent) {
     if (percent < kVolumeWarningPercent) continue;
     const std::string message = fmt::format("volume {} is {} % full", name, percent);
-    if (percent >= kVolumeCriticalPercent) {
-      conditions.critical(Reason::VolumeAlmostFull, message).subject = name;
-    } else {
-      conditions.warn(Reason::VolumeAlmostFull, message).subject = name;
-    }
+    const Grade grade = severe_if(percent >= kVolumeCriticalPercent);
+    conditions.add(Reason::VolumeAlmostFull, message, grade).subject = name;
   }
   for (const auto& [name, volume] : health.volumes) {
     auto left = trend.time_until_full(name);
@@ -58,23 +47,20 @@ void check_volumes(const protocol::Health& health, const Trend& trend, Now now,
     if (!left || *left > kLongTermTimeToFullWarning) continue;
     const std::string message = fmt::format("volume {} is filling up and will be full by {}", name,
                                             format_hour(now.utc + *left + std::chrono::hours(1)));
-    if (*left <= kTimeToFullCritical) {
-      conditions.critical(Reason::VolumeFillingUp, message).subject = name;
-    } else {
-      conditions.warn(Reason::VolumeFillingUp, message).subject = name;
-    }
+    const Grade grade = severe_if(*left <= kTimeToFullCritical);
+    conditions.add(Reason::VolumeFillingUp, message, grade).subject = name;
   }
 }
 
 void check_preconditions(const protocol::Health& health, Conditions& conditions) {
   for (const protocol::UnmetPrecondition& unmet : health.preconditions.unmet) {
     if (unmet.repairing) {
-      conditions.info(unmet.reason, unmet.message + "; repairing");
-    } else if (unmet.prevents == protocol::Prevents::Restart) {
-      conditions.critical(unmet.reason, unmet.message).explanation = unmet.explanation;
-    } else {
-      conditions.warn(unmet.reason, unmet.message).explanation = unmet.explanation;
+      conditions.relay(unmet.reason, unmet.message + "; repairing", Severity::Info);
+      continue;
     }
+    const Severity severity =
+        unmet.prevents == protocol::Prevents::Restart ? Severity::Critical : Severity::Warning;
+    conditions.relay(unmet.reason, unmet.message, severity).explanation = unmet.explanation;
   }
 }
 
@@ -85,9 +71,10 @@ void check_reconciler_warnings(const NodeState& node, Conditions& conditions) {
     if (report.state != protocol::ReconcilerState::Ready || report.reason == Reason::None) continue;
     if (report.reason == Reason::DriftNotRepaired) continue;  // Reported as DriftDetected.
     if (report.reason == Reason::AwaitingCertificate || report.reason == Reason::SwarmCaRotating) {
-      conditions.info(report.reason, report.message);
+      conditions.relay(report.reason, report.message, Severity::Info);
     } else {
-      conditions.warn(report.reason, report.message).explanation = report.explanation;
+      conditions.relay(report.reason, report.message, Severity::Warning).explanation =
+          report.explanation;
     }
   }
 }
@@ -96,11 +83,7 @@ void check_clock_offset(const protocol::Health& health, Conditions& conditions) 
   const Duration offset = std::chrono::abs(health.clock_offset);
   if (offset <= kMaxClockOffset) return;
   const std::string message = fmt::format("the clock is off by {} ms", health.clock_offset.count());
-  if (offset > kCriticalClockOffset) {
-    conditions.critical(Reason::ClockSkew, message, kClockSkewGrace, Duration{0});
-  } else {
-    conditions.warn(Reason::ClockSkew, message, kClockSkewGrace);
-  }
+  conditions.add(Reason::ClockSkew, message, severe_if(offset > kCriticalClockOffset));
 }
 
 /// Without a time server, nothing else would reveal that the clock drifts.
@@ -108,32 +91,29 @@ void check_time_sync(const NodeState& node, Conditions& conditions) {
   const ReconcilerStatus* time = node.reconciler(protocol::reconciler::kTime);
   const bool verified = time != nullptr && time->report.state == protocol::ReconcilerState::Ready;
   if (!verified || time->report.findings.time.offset) return;
-  conditions.warn(Reason::ClockUnsynchronized,
-                  "no time server is reachable, so the clock may be wrong",
-                  kUnsynchronizedWarnAfter);
+  conditions.add(Reason::ClockUnsynchronized,
+                 "no time server is reachable, so the clock may be wrong");
 }
 
 }  // namespace
 
 void check_host_health(const NodeState& node, const Trend& trend, Now now, Conditions& conditions) {
-  if (node.refused) conditions.critical(Reason::OperatorRequired, one_line(*node.refused));
+  if (node.refused) conditions.add(Reason::OperatorRequired, one_line(*node.refused));
   // The phase may have moved on from Lost, if the provider has since reported on the machine.
   const bool silent = node.last_seen && now.tick - *node.last_seen > kAgentSilenceTimeout;
   if (node.phase == Phase::Lost || silent) {
-    conditions.critical(Reason::AgentSilent,
-                        "the agent is not responding; the host, its network or the agent is down",
-                        kAgentSilentCriticalAfter, Duration{0});
+    conditions.add(Reason::AgentSilent,
+                   "the agent is not responding; the host, its network or the agent is down");
     return;
   }
   if (!node.health) return;
   const protocol::Health& health = *node.health;
   if (!health.engine_fault.empty()) {
-    conditions.critical(Reason::DockerCannotStartContainers,
-                        "Docker responds but cannot start containers: " + health.engine_fault);
-  } else if (!health.engine_responsive) {
-    conditions.critical(Reason::DockerUnresponsive, "Docker is not responding",
-                        kDockerCriticalAfter, kDockerWarnAfter);
+    conditions.add(Reason::DockerCannotStartContainers,
+                   "Docker responds but cannot start containers: " + health.engine_fault);
   }
+  if (!health.engine_responsive)
+    conditions.add(Reason::DockerUnresponsive, "Docker is not responding");
   check_preconditions(health, conditions);
   check_volumes(health, trend, now, conditions);
   check_clock_offset(health, conditions);
@@ -141,7 +121,7 @@ void check_host_health(const NodeState& node, const Trend& trend, Now now, Condi
   check_time_sync(node, conditions);
   for (std::size_t i = 0; i < std::min(health.drift.size(), kMaxDriftConditions); ++i) {
     const std::string& drift = health.drift[i];
-    conditions.warn(Reason::DriftDetected, "changed outside of Skep: " + drift).subject = drift;
+    conditions.add(Reason::DriftDetected, "changed outside of Skep: " + drift).subject = drift;
   }
 }
 

@@ -11,11 +11,7 @@ namespace {
 
 using protocol::ImportState;
 
-/// Another member takes over within seconds, and so does a replica reconnect.
-constexpr Duration kImportTakeoverTime{30'000};
 constexpr Duration kMaxImportLag{60'000};
-/// One large transaction causes a lag that passes by itself.
-constexpr Duration kImportLagTolerance{300'000};
 
 Explanation explain_stopped_import(const ImportView& view) {
   const std::string node = configured_name(view.status.follower).value;
@@ -86,13 +82,12 @@ void check_import(const PolicyInput& input, Conditions& conditions) {
   if (const auto& problem = view->problem) {
     const bool lasts = view->status.state == ImportState::CannotApply ||
                        input.state.get(fact::kImportInterruptedDdl);
-    conditions.warn(problem->reason, problem->message, lasts ? Duration{0} : kImportTakeoverTime)
-        .explanation = problem->explanation;
+    conditions.add(problem->reason, problem->message, severe_if(lasts)).explanation =
+        problem->explanation;
   } else if (view->status.lag > kMaxImportLag) {
     conditions
-        .warn(Reason::ImportLagging,
-              "the cluster is " + format_duration(*view->status.lag) + " behind " + view->source,
-              kImportLagTolerance)
+        .add(Reason::ImportLagging,
+             "the cluster is " + format_duration(*view->status.lag) + " behind " + view->source)
         .explanation = {"The source writes faster than one thread can apply its changes.",
                         {},
                         {"Keep the source's binary logs until the cluster has caught up.",

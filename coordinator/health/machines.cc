@@ -22,8 +22,8 @@ void check_due_replacement(const PolicyInput& input, const NodeState& node,
   const std::string& name = node.name.value;
   if (const auto& obstacle = node.replacement.obstacle) {
     Condition& held =
-        conditions.warn(Reason::ReplacementHeld,
-                        name + " is gone, but is not being replaced: " + obstacle->message);
+        conditions.add(Reason::ReplacementHeld,
+                       name + " is gone, but is not being replaced: " + obstacle->message);
     held.subject = name;
     held.explanation.fix = {"skep replace " + configured_name(node.name).value +
                             (input.config.capabilities.manages_machines ? "" : " --with ADDRESS")};
@@ -31,8 +31,8 @@ void check_due_replacement(const PolicyInput& input, const NodeState& node,
     const Duration left = *since + input.config.auto_replace.after - input.now.tick;
     const auto minutes = std::chrono::ceil<std::chrono::minutes>(std::max(left, Duration{1}));
     conditions.set_node(node.name);
-    conditions.info(Reason::ReplacementDue, "will be replaced within " + format_period(minutes) +
-                                                ", unless it returns or is paused");
+    conditions.add(Reason::ReplacementDue, "will be replaced within " + format_period(minutes) +
+                                               ", unless it returns or is paused");
     conditions.set_node({});
   }
 }
@@ -48,15 +48,14 @@ std::string describe_power(const PolicyInput& input, const NodeId& name,
 
 /// Planned work accepts this risk, but is not expected to keep a member out for long.
 void check_zones_during_maintenance(const PolicyInput& input, Conditions& conditions) {
-  constexpr Duration kUsualAbsence = std::chrono::minutes(10);
   for (const NodeState& node : input.fleet.nodes) {
     const bool is_out = input.state.get(fact::kMaintenance.of(node.name)) >= Maintenance::Stopped ||
                         input.state.open(IntentKind::Permit, node.name) != nullptr;
     const std::string risk = is_out ? describe_zone_risk(galera_voters(input), node.name) : "";
     if (risk.empty()) continue;
     conditions
-        .warn(Reason::ZoneHoldsQuorum, "while " + node.name.value + " is out of service, " + risk,
-              kUsualAbsence)
+        .add(Reason::ZoneHoldsQuorum, "while " + node.name.value + " is out of service, " + risk,
+             Grade::Mild)
         .explanation = {.cause = "Without that member, one zone has half of the votes.",
                         .fix = {"skep why " + configured_name(node.name).value}};
   }
@@ -82,7 +81,7 @@ void check_zones(const PolicyInput& input, Conditions& conditions) {
     quorums[*zone].emplace_back("Consul and the swarm");
 
   for (const auto& [zone, names] : quorums) {
-    Condition& risk = conditions.warn(
+    Condition& risk = conditions.add(
         Reason::ZoneHoldsQuorum,
         "losing the zone " + zone + " would cost the quorum of " + join(names, ", "));
     risk.subject = zone;
@@ -96,7 +95,7 @@ void check_replacements(const PolicyInput& input, Conditions& conditions) {
   for (const NodeState& node : input.fleet.nodes) check_due_replacement(input, node, conditions);
   const ProviderCapabilities& provider = input.config.capabilities;
   for (const auto& [name, machine] : input.state.facts.all(fact::kKeptMachine)) {
-    Condition& kept = conditions.warn(
+    Condition& kept = conditions.add(
         Reason::MachineKept, "the replaced machine " + name + " (" + machine.private_address +
                                  ") " + describe_power(input, NodeId(name), machine) +
                                  (provider.billed ? ", and is still billed" : ""));
@@ -111,7 +110,7 @@ void check_replacements(const PolicyInput& input, Conditions& conditions) {
 
 void check_standby(const ClusterState& state, Conditions& conditions) {
   if (!state.has(fact::kStandby)) return;
-  conditions.warn(Reason::StandbyTookOver, "the service is gone, and its standby has taken over")
+  conditions.add(Reason::StandbyTookOver, "the service is gone, and its standby has taken over")
       .explanation = {
       .cause =
           "A standby monitors the cluster and recovers it from outages, but does nothing else.",

@@ -8,7 +8,6 @@
 #include "common/reasons/galera.h"
 #include "common/reasons/health.h"
 #include "common/time.h"
-#include "coordinator/health/limits.h"
 #include "coordinator/health/trend.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/workload.h"
@@ -20,17 +19,14 @@ namespace {
 /// Fractions of the write sets that conflicted.
 constexpr double kConflictsWarning = 0.01;
 constexpr double kConflictsCritical = 0.05;
-/// In write sets. A healthy member had 4,439 right after a transfer (galera.md 6.2), so only a
-/// lasting backlog counts.
+/// In write sets.
 constexpr std::uint32_t kReceiveQueueWarning = 100;
 constexpr std::uint32_t kReceiveQueueCritical = 1'000;
-constexpr Duration kReceiveQueueCriticalAfter{60'000};
 /// In microseconds. The critical level is a fifth of evs.suspect_timeout.
 constexpr std::uint32_t kLatencyWarning = 100'000;
 constexpr std::uint32_t kLatencyCritical = 1'000'000;
-constexpr Duration kLatencyWarnAfter{60'000};
-constexpr Duration kLagWarnAfter{30'000};
-constexpr Duration kLagCriticalAfter{120'000};
+/// A starting member that has written to its files within this time is making progress.
+constexpr Duration kMaxStartupPause{30'000};
 /// The gcache should hold the writes of twice this time, so that a restarted member can use IST.
 constexpr Duration kTypicalRestartTime{60'000};
 
@@ -48,29 +44,26 @@ std::string percent(double fraction) {
 void check_unresponsive(const GaleraSample& sample, Conditions& conditions) {
   const protocol::GaleraTransfer& transfer = sample.transfer;
   if (transfer.in_progress && transfer.stalled < kTransferStallTimeout) {
-    return conditions.info(
-        Reason::TransferInProgress,
-        fmt::format("receiving a state transfer: {} so far, last progress {} ago",
-                    format_mib(transfer.bytes), whole_seconds(transfer.stalled)));
+    conditions.add(Reason::TransferInProgress,
+                   fmt::format("receiving a state transfer: {} so far, last progress {} ago",
+                               format_mib(transfer.bytes), whole_seconds(transfer.stalled)));
+    return;
   }
   if (transfer.in_progress) {
-    conditions.critical(Reason::TransferStalled,
-                        fmt::format("the state transfer has been stalled at {} for {}",
-                                    format_mib(transfer.bytes), whole_seconds(transfer.stalled)),
-                        kTransferStallTimeout, Duration{0});
+    conditions.add(Reason::TransferStalled,
+                   fmt::format("the state transfer has been stalled at {} for {}",
+                               format_mib(transfer.bytes), whole_seconds(transfer.stalled)));
     return;
   }
-  if (sample.phase == protocol::GaleraPhase::Starting &&
-      transfer.stalled < kUnresponsiveWarnAfter) {
-    conditions.warn(Reason::MemberUnresponsive, "MariaDB is starting, and is writing to its files",
-                    kUnresponsiveWarnAfter);
+  if (sample.phase == protocol::GaleraPhase::Starting && transfer.stalled < kMaxStartupPause) {
+    conditions.add(Reason::MemberUnresponsive, "MariaDB is starting, and is writing to its files",
+                   Grade::Mild);
     return;
   }
-  conditions.critical(
+  conditions.add(
       Reason::MemberUnresponsive,
       "MariaDB is running but not responding" +
-          (sample.phase == protocol::GaleraPhase::None ? "" : " (" + describe_phase(sample) + ")"),
-      kUnresponsiveCriticalAfter, kUnresponsiveWarnAfter);
+          (sample.phase == protocol::GaleraPhase::None ? "" : " (" + describe_phase(sample) + ")"));
 }
 
 void check_wsrep_state(const GaleraSample& sample, const ExpectedMembers& expected,
@@ -78,24 +71,20 @@ void check_wsrep_state(const GaleraSample& sample, const ExpectedMembers& expect
   // During an IST, a joiner is not ready and has been observed to report non-Primary.
   const bool joining = sample.state.starts_with("Joining");
   if (sample.cluster_status != "Primary" && !joining) {
-    conditions.critical(
+    conditions.add(
         Reason::MemberNotPrimary,
-        "MariaDB is not in a Primary Component: wsrep_cluster_status is " + sample.cluster_status,
-        kRecheckDelay);
-    return;
+        "MariaDB is not in a Primary Component: wsrep_cluster_status is " + sample.cluster_status);
   }
   if (!sample.ready && !joining) {
-    conditions.critical(Reason::WsrepNotReady,
-                        "MariaDB is in the Primary Component, but wsrep_ready is OFF",
-                        kNotReadyCriticalAfter);
+    conditions.add(Reason::WsrepNotReady,
+                   "MariaDB is in the Primary Component, but wsrep_ready is OFF");
   }
   if (sample.state == "Synced") return;
   const std::string message =
       "the Galera state is " + sample.state +
       (sample.phase == protocol::GaleraPhase::None ? "" : ": " + describe_phase(sample));
   // This is normal for donors and joiners, and takes longer the more data there is.
-  if (expected.is_join_progressing) return conditions.info(Reason::MemberNotSynced, message);
-  conditions.critical(Reason::MemberNotSynced, message, kMaxUnsyncedTime);
+  conditions.add(Reason::MemberNotSynced, message, mild_if(expected.is_join_progressing));
 }
 
 void check_state_uuid(const GaleraSample& sample, const ExpectedMembers& expected,
@@ -104,40 +93,34 @@ void check_state_uuid(const GaleraSample& sample, const ExpectedMembers& expecte
   if (sample.cluster_status != "Primary" && sample.state_uuid == protocol::kZeroUuid) return;
   // A joiner may not report a UUID yet (galera.md 1.5).
   if (sample.state != "Synced" && sample.state_uuid.empty()) return;
-  conditions.critical(Reason::MemberUuidMismatch, "state UUID " + sample.state_uuid +
-                                                      " does not match the cluster's UUID " +
-                                                      expected.state_uuid);
+  conditions.add(Reason::MemberUuidMismatch, "state UUID " + sample.state_uuid +
+                                                 " does not match the cluster's UUID " +
+                                                 expected.state_uuid);
 }
 
 void check_load(const GaleraSample& sample, const Trend& trend, Conditions& conditions) {
   const protocol::GaleraLoad& load = sample.load;
   if (const auto conflicts = trend.conflict_rate(); conflicts && *conflicts > kConflictsWarning) {
     const std::string message = percent(*conflicts) + " of recent write sets conflicted";
-    if (*conflicts > kConflictsCritical) {
-      conditions.critical(Reason::ConflictRateHigh, message);
-    } else {
-      conditions.warn(Reason::ConflictRateHigh, message);
-    }
+    conditions.add(Reason::ConflictRateHigh, message, severe_if(*conflicts > kConflictsCritical));
   }
   if (load.receive_queue > kReceiveQueueCritical && trend.is_queue_growing()) {
-    conditions.critical(
+    conditions.add(
         Reason::ReceiveQueueLong,
         fmt::format("the receive queue holds {} write sets and is growing", load.receive_queue),
-        kReceiveQueueCriticalAfter, Duration{0});
+        Grade::Severe);
   } else if (load.receive_queue > kReceiveQueueWarning) {
-    conditions.warn(Reason::ReceiveQueueLong,
-                    fmt::format("the receive queue holds {} write sets", load.receive_queue),
-                    kTrendWindow);
+    conditions.add(Reason::ReceiveQueueLong,
+                   fmt::format("the receive queue holds {} write sets", load.receive_queue));
   }
 }
 
 void check_latency(const protocol::GaleraLoad& load, const Trend& trend, Conditions& conditions) {
   if (load.latency_us <= kLatencyWarning || trend.is_view_recent()) return;
-  Condition& condition = conditions.warn(
+  Condition& condition = conditions.add(
       Reason::ReplicationLatencyHigh,
       fmt::format("the average replication latency is {} ms", load.latency_us / 1'000),
-      kLatencyWarnAfter);
-  if (load.latency_us > kLatencyCritical) condition.critical_after = kTrendWindow;
+      severe_if(load.latency_us > kLatencyCritical));
   condition.explanation = {
       .cause =
           "Each commit waits until all members have received it. The network is slow, or some "
@@ -150,32 +133,28 @@ void check_latency(const protocol::GaleraLoad& load, const Trend& trend, Conditi
 void check_donor(const GaleraSample& sample, Conditions& conditions) {
   const std::uint32_t queue = sample.load.receive_queue;
   if (queue <= kReceiveQueueWarning) return;
-  conditions.warn(
+  conditions.add(
       Reason::DonorQueueLong,
-      fmt::format("the receive queue holds {} write sets in state {}", queue, sample.state),
-      kTrendWindow);
+      fmt::format("the receive queue holds {} write sets in state {}", queue, sample.state));
 }
 
 /// Checks that the gcache covers the writes that another member would miss during a restart.
 void check_gcache(const protocol::Workload& workload, Conditions& conditions) {
   const auto window = ist_window(workload);
   if (!window || *window >= 2 * kTypicalRestartTime) return;
-  conditions.warn(Reason::GcacheTooSmall,
-                  fmt::format("the gcache holds only {} of writes, so a restarted member may need "
-                              "a full state transfer (SST)",
-                              whole_seconds(*window)),
-                  kTrendWindow);
+  conditions.add(Reason::GcacheTooSmall,
+                 fmt::format("the gcache holds only {} of writes, so a restarted member may need "
+                             "a full state transfer (SST)",
+                             whole_seconds(*window)));
 }
 
 /// A missing arbitrator leaves the cluster as exposed to the next failure as a missing data member.
 void check_arbitrator(const NodeState& node, const Membership& members, Conditions& conditions) {
   if (!node.health->galera.container_running) {
-    conditions.critical(Reason::MemberDown, "garbd is not running", kMemberDownCriticalAfter,
-                        Duration{0});
+    conditions.add(Reason::MemberDown, "garbd is not running");
   } else if (!is_arbitrating(node, members)) {
-    conditions.critical(Reason::ArbitratorNotVoting,
-                        "garbd is running, but is not in the view of the serving members",
-                        kUnresponsiveCriticalAfter, kUnresponsiveWarnAfter);
+    conditions.add(Reason::ArbitratorNotVoting,
+                   "garbd is running, but is not in the view of the serving members");
   }
 }
 
@@ -186,18 +165,16 @@ void check_member_health(const NodeState& node, const Trend& trend, const Member
   if (!node.health) return;
   if (node.arbitrator) return check_arbitrator(node, members, conditions);
   const GaleraSample& sample = node.health->galera;
-  if (!sample.fault.empty()) conditions.critical(Reason::MemberStartUnsafe, sample.fault);
+  if (!sample.fault.empty()) conditions.add(Reason::MemberStartUnsafe, sample.fault);
   if (!sample.container_running) {
-    conditions.critical(Reason::MemberDown, "MariaDB is not running", kMemberDownCriticalAfter,
-                        Duration{0});
+    conditions.add(Reason::MemberDown, "MariaDB is not running");
     return;
   }
   if (!sample.answered) return check_unresponsive(sample, conditions);
   // The agent keeps sending its last result while the probe hangs, for example on a hung disk.
   if (node.health->age > kMaxProbeAge) {
-    conditions.critical(Reason::MemberProbeStale,
-                        "the agent is online, but its MariaDB probe is hanging", kMaxProbeAge,
-                        Duration{0});
+    conditions.add(Reason::MemberProbeStale,
+                   "the agent is online, but its MariaDB probe is hanging");
   }
   check_state_uuid(sample, expected, conditions);
   check_wsrep_state(sample, expected, conditions);
@@ -208,9 +185,8 @@ void check_member_health(const NodeState& node, const Trend& trend, const Member
   if (node.health->workload) check_gcache(*node.health->workload, conditions);
   if (is_lagging(*node.health, members)) {
     const std::int64_t behind = members.highest_seqno - sample.last_committed;
-    conditions.critical(Reason::MemberLagging,
-                        fmt::format("{} write sets behind the most advanced member", behind),
-                        kLagCriticalAfter, kLagWarnAfter);
+    conditions.add(Reason::MemberLagging,
+                   fmt::format("{} write sets behind the most advanced member", behind));
   }
 }
 

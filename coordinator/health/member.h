@@ -14,22 +14,11 @@
 
 namespace skep::coordinator {
 
-/// How long a member may be not ready for queries before that becomes critical.
-inline constexpr Duration kNotReadyCriticalAfter{30'000};
-/// How long a member may be down before that becomes critical. A killed member is normally
-/// restarted and catches up within 4 s (galera.md 2.3).
-inline constexpr Duration kMemberDownCriticalAfter{30'000};
-/// How long a running MariaDB may fail to answer before that is a warning, and then critical.
-/// MariaDB does not respond during crash recovery, which takes minutes with a large redo log.
-inline constexpr Duration kUnresponsiveWarnAfter{30'000};
-inline constexpr Duration kUnresponsiveCriticalAfter{600'000};
 /// The age of an agent's latest probe result at which its health probe counts as stuck.
 /// A probe finishes within seconds even if Docker hangs, but never if the disk hangs.
 inline constexpr Duration kMaxProbeAge{60'000};
 /// A state transfer that makes no progress for this long raises a warning.
 inline constexpr Duration kTransferStallTimeout{300'000};
-/// How long a member may be in a state other than Synced, unless a join is making progress.
-inline constexpr Duration kMaxUnsyncedTime{3'600'000};
 
 /// What the Galera cluster should look like, according to the coordinator's records.
 struct ExpectedMembers {
@@ -43,6 +32,8 @@ struct ExpectedMembers {
   std::uint32_t in_maintenance = 0;
   /// Some member's join is making progress, so it and its donor are not expected to be Synced.
   bool is_join_progressing = false;
+  /// `skep state adopt` has skipped a node. It sends no samples, but may lead a Raft group.
+  bool has_unlisted_nodes = false;
 };
 
 /// Adds the conditions that currently apply to `node`, which must be an expected member.

@@ -7,7 +7,6 @@
 
 #include "common/reasons/health.h"
 #include "common/time.h"
-#include "coordinator/health/limits.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/model/policy_input.h"
@@ -16,8 +15,6 @@
 namespace skep::coordinator {
 namespace {
 
-/// Agents probe Docker every 30 s.
-constexpr Duration kMaxSwarmRoleAge{35'000};
 /// Consul elects a leader only when it loses one, so repeated elections suggest a bad network.
 constexpr Duration kLeaderChangesWindow{600'000};
 constexpr std::size_t kLeaderChangesWarning = 3;
@@ -35,7 +32,8 @@ struct VoterCount {
 
 VoterCount count_voters(const Fleet& fleet, const ExpectedMembers& expected,
                         protocol::RaftGroup group) {
-  VoterCount count{.total = count_servers(fleet.nodes)};
+  VoterCount count{.total = count_servers(fleet.nodes),
+                   .all_reporting = !expected.has_unlisted_nodes};
   for (const NodeState& node : fleet.nodes) {
     if (!node.server) continue;
     const bool reporting = node.phase == Phase::Online && node.health;
@@ -65,30 +63,24 @@ constexpr RaftReasons kConsulReasons{Reason::ConsulQuorumLost, Reason::ConsulVot
 constexpr RaftReasons kSwarmReasons{Reason::SwarmQuorumLost, Reason::SwarmManagersMissing,
                                     Reason::SwarmNoLeader};
 
-/// `max_age` is how old the reported roles can be.
 void check_raft_group(const VoterCount& voters, const RaftReasons& reasons,
-                      const std::string& label, Duration max_age, Duration leader_timeout,
-                      Conditions& conditions) {
+                      const std::string& label, Conditions& conditions) {
   if (voters.present <= voters.total / 2) {
     // After a quorum recovery, the remaining nodes have a leader without the original majority.
-    conditions.critical(
+    conditions.add(
         reasons.quorum_lost,
         fmt::format("{}: {} of {}, {}; missing {}", label, voters.present, voters.total,
-                    voters.has_leader ? "no redundancy" : "no majority", voters.missing),
-        max_age + kRaftCriticalAfter, max_age);
-    return;
+                    voters.has_leader ? "no redundancy" : "no majority", voters.missing));
   }
   if (voters.present + voters.paused < voters.total) {
-    conditions.warn(reasons.voters_missing,
-                    fmt::format("{}: {} of {}, missing {}", label, voters.present, voters.total,
-                                voters.missing),
-                    max_age + kRaftWarnAfter);
+    conditions.add(reasons.voters_missing,
+                   fmt::format("{}: {} of {}, missing {}", label, voters.present, voters.total,
+                               voters.missing));
   }
   // Each node reports only whether it is the leader itself, so a silent node may be. If there
   // really is none, the other nodes' reconcilers report that they are waiting for one.
   if (voters.has_leader || !voters.all_reporting) return;
-  conditions.critical(reasons.no_leader, label + ": no leader", leader_timeout,
-                      max_age + kRaftWarnAfter);
+  conditions.add(reasons.no_leader, label + ": no leader");
 }
 
 void check_galera_quorum(const Fleet& fleet, const ExpectedMembers& expected,
@@ -106,11 +98,10 @@ void check_galera_quorum(const Fleet& fleet, const ExpectedMembers& expected,
   });
   const std::string message = fmt::format("Galera: {} of {} members serving", present, desired);
   if (present < (desired - expected.in_maintenance) / 2 + 1) {
-    conditions.critical(Reason::MembersMissing,
-                        present == 0 ? "Galera: no member is serving" : message, kRecheckDelay,
-                        Duration{0});
+    conditions.add(Reason::MembersMissing, present == 0 ? "Galera: no member is serving" : message,
+                   Grade::Severe);
   } else if (!only_paused_missing) {
-    conditions.warn(Reason::MembersMissing, message, kMembersMissingWarnAfter);
+    conditions.add(Reason::MembersMissing, message);
   }
 }
 
@@ -136,19 +127,19 @@ void QuorumChecker::evaluate(const Fleet& fleet, const ClusterState& state,
   check_consul(fleet, expected, now, conditions);
   if (!has_voting_managers(state)) return;
   check_raft_group(count_voters(fleet, expected, protocol::RaftGroup::Swarm), kSwarmReasons,
-                   "swarm managers", kMaxSwarmRoleAge, kSwarmLeaderTimeout, conditions);
+                   "swarm managers", conditions);
 }
 
 void QuorumChecker::check_consul(const Fleet& fleet, const ExpectedMembers& expected, Tick now,
                                  Conditions& conditions) const {
   check_raft_group(count_voters(fleet, expected, protocol::RaftGroup::Consul), kConsulReasons,
-                   "Consul voters", Duration{0}, kRaftCriticalAfter, conditions);
+                   "Consul voters", conditions);
   const auto recent = std::ranges::count_if(
       leader_changes_, [&](Tick at) { return now - at <= kLeaderChangesWindow; });
   if (static_cast<std::size_t>(recent) < kLeaderChangesWarning) return;
-  conditions.warn(Reason::ConsulLeaderFlapping,
-                  fmt::format("Consul's leader changed {} times in {}", recent,
-                              format_duration(kLeaderChangesWindow)));
+  conditions.add(Reason::ConsulLeaderFlapping,
+                 fmt::format("Consul's leader changed {} times in {}", recent,
+                             format_duration(kLeaderChangesWindow)));
 }
 
 }  // namespace skep::coordinator

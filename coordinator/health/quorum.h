@@ -14,16 +14,6 @@
 
 namespace skep::coordinator {
 
-/// How long Galera may have fewer members than expected before that raises a warning.
-inline constexpr Duration kMembersMissingWarnAfter{30'000};
-/// How long a problem with a Raft group (the Consul servers or the swarm managers) must last to be
-/// a warning or critical, and how long the swarm may be without a leader.
-/// Agents probe their Consul role every 10 s and their swarm role every 30 s. These delays keep a
-/// single outdated result from raising an alert.
-inline constexpr Duration kRaftWarnAfter{10'000};
-inline constexpr Duration kRaftCriticalAfter{15'000};
-inline constexpr Duration kSwarmLeaderTimeout{75'000};
-
 class QuorumChecker {
  public:
   /// Tracks changes of the Consul leader. `at` is when `node.health` was observed.

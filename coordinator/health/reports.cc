@@ -14,7 +14,6 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr Duration kFirstSampleTimeout{30'000};
 /// At least two attempts of every probe.
 constexpr Duration kMaxReportAge{90'000};
 /// A scan of many tables takes minutes, is followed by a pause, and waits for DDL to end.
@@ -71,19 +70,18 @@ Explanation explain_missing_report(const NodeId& node, const std::string& part,
 void check_reports(const NodeState& node, Conditions& conditions) {
   if (node.phase == Phase::Lost || node.phase == Phase::Refused) return;
   if (node.phase != Phase::Online) {
-    conditions.warn(Reason::NoHealthSample,
-                    "the agent has not connected yet: " + node.phase_message, kFirstSampleTimeout);
+    conditions.add(Reason::NoHealthSample,
+                   "the agent has not connected yet: " + node.phase_message);
     return;
   }
   // A sample from before the agent connected may be from a previous boot.
   if (node.history.samples == 0 || !node.health) {
-    conditions.warn(Reason::NoHealthSample, "waiting for the agent's first health sample",
-                    kFirstSampleTimeout);
+    conditions.add(Reason::NoHealthSample, "waiting for the agent's first health sample");
     return;
   }
   for (const auto& [part, error] : overdue_parts(node)) {
     Condition& condition =
-        conditions.warn(Reason::ReportMissing, "the agent has no recent " + part + " report");
+        conditions.add(Reason::ReportMissing, "the agent has no recent " + part + " report");
     condition.subject = part;
     condition.explanation = explain_missing_report(node.name, part, error);
   }
@@ -100,9 +98,8 @@ void check_backup_reports(const PolicyInput& input, Conditions& conditions) {
       expected = node.name;
   }
   if (expected.empty()) return;
-  // The role is vacant for a moment whenever it moves.
-  Condition& condition = conditions.warn(
-      Reason::ReportMissing, "no node reports that it is making the backups", kMaxReportAge);
+  Condition& condition = conditions.add(
+      Reason::ReportMissing, "no node reports that it is making the backups", Grade::Mild);
   condition.subject = "backup";
   condition.explanation = {
       .cause = "Backups may not be made, and binlogs not archived.",

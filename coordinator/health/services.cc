@@ -11,10 +11,6 @@
 namespace skep::coordinator {
 namespace {
 
-/// The agent restarts a proxy within a second or two.
-constexpr Duration kProxyDownWarnAfter{10'000};
-constexpr Duration kProxyDownCriticalAfter{60'000};
-
 using protocol::ManagerRole;
 
 /// Returns None unless the node's manager has had its status for long enough to be judged.
@@ -48,7 +44,7 @@ void check_managed_engine(const NodeState& primary, const NodeState& node, Condi
   for (const protocol::ManagedEngine& engine : primary.health->manager.engines) {
     if (engine.node != node.name || engine.health == protocol::EngineHealth::Healthy) continue;
     const std::string health(protocol::to_string(engine.health));
-    conditions.warn(Reason::SwarmEngineUnhealthy, "the swarm schedules no containers on this node")
+    conditions.add(Reason::SwarmEngineUnhealthy, "the swarm schedules no containers on this node")
         .explanation = {
         .cause = "The primary manager must find the engine in Consul, and reach its port 2376.",
         .evidence = {primary.name.value + " reports it as " + health +
@@ -71,13 +67,13 @@ void check_proxy_health(const NodeState& node, Conditions& conditions) {
   const bool failing = report.reason == Reason::ProxyDown;
   if (failing || (!routing.proxy_up && !routing.members.empty())) {
     conditions
-        .critical(Reason::ProxyDown,
-                  "HAProxy is down, so this node's writer and reader ports do not work",
-                  kProxyDownCriticalAfter, failing ? Duration{0} : kProxyDownWarnAfter)
+        .add(Reason::ProxyDown,
+             "HAProxy is down, so this node's writer and reader ports do not work",
+             severe_if(failing))
         .explanation = std::move(explanation);
   } else if (report.reason == Reason::VirtualIpUnavailable) {
-    conditions.warn(report.reason, "this node cannot hold the virtual IP").explanation =
-        std::move(explanation);
+    conditions.add(Reason::VirtualIpUnavailable, "this node cannot hold the virtual IP")
+        .explanation = std::move(explanation);
   }
 }
 
@@ -85,7 +81,7 @@ void check_registration(const NodeState& node, Conditions& conditions) {
   if (node.phase != Phase::Online || !node.health) return;
   const auto& problems = node.health->registration_problems;
   if (problems.empty()) return;
-  conditions.warn(Reason::ContainerNotRegistered, problems.front()).explanation = {
+  conditions.add(Reason::ContainerNotRegistered, problems.front()).explanation = {
       .cause =
           "A container's published ports are not in Consul. A service name has up to 63 letters, "
           "digits, hyphens and underscores, and is not consul, galera or mariadb. The database is "
@@ -100,13 +96,13 @@ void check_manager_health(const Fleet& fleet, const NodeState& node, Conditions&
   if (node.phase != Phase::Online || !node.health) return;
   const ManagerRole role = settled_role(node);
   if (role == ManagerRole::Down && !has_manager_warning(node)) {
-    conditions.warn(Reason::SwarmManagerDown, "the swarm manager does not respond").explanation = {
+    conditions.add(Reason::SwarmManagerDown, "the swarm manager does not respond").explanation = {
         .cause = "Docker clients cannot use this node's manager. MariaDB does not need it.",
         .evidence = {node.health->manager.error},
         .fix = manager_fixes(node)};
   }
   if (role == ManagerRole::Replica && std::ranges::none_of(fleet.nodes, may_be_primary_manager)) {
-    conditions.warn(Reason::SwarmNoPrimary, "the swarm manager has no primary").explanation = {
+    conditions.add(Reason::SwarmNoPrimary, "the swarm manager has no primary").explanation = {
         .cause = "No manager can lock docker/swarm/leader in Consul, which needs a Consul leader.",
         .evidence = {"every manager that responds is a replica"},
         .fix = manager_fixes(node)};

@@ -245,7 +245,7 @@ void StallChecker::evaluate(const Fleet& fleet, Tick now, Conditions& conditions
   }
   const std::string message =
       fmt::format("no commit for {}: {}", whole_seconds(current_->duration), current_->cause);
-  Condition& condition = conditions.critical(Reason::CommitsStalled, message);
+  Condition& condition = conditions.add(Reason::CommitsStalled, message);
   condition.subject = current_->kind;  // Another kind of cause deserves another alert.
   condition.explanation = current_->explanation;
 }
@@ -255,7 +255,7 @@ void check_local_waits(const NodeState& node, Conditions& conditions) {
   const protocol::StallReport& report = node.health->stall;
   if (has_hung_disk(*node.health)) {
     conditions
-        .critical(Reason::VolumeUnresponsive, "the data volume " + describe_hung_disk(*node.health))
+        .add(Reason::VolumeUnresponsive, "the data volume " + describe_hung_disk(*node.health))
         .explanation = explain_hung_disk(node.name);
   }
   const bool is_locked = report.blocker && report.blocker->kind == BlockerKind::Lock;
@@ -268,7 +268,7 @@ void check_local_waits(const NodeState& node, Conditions& conditions) {
   const std::string message =
       fmt::format("{} waited for {}: {}", is_desynced ? "replication has" : "clients have",
                   whole_seconds(wait), cause.summary);
-  conditions.warn(Reason::TableLocked, message).explanation = std::move(cause.explanation);
+  conditions.add(Reason::TableLocked, message).explanation = std::move(cause.explanation);
 }
 
 }  // namespace skep::coordinator

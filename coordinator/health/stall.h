@@ -26,7 +26,6 @@ class StallChecker {
   /// Adds Reason::CommitsStalled once a stall has lasted about ten seconds.
   void evaluate(const Fleet& fleet, Tick now, Conditions& conditions);
 
-  bool is_stalled() const { return current_.has_value(); }
   /// Returns each reported stall once, after it has ended.
   std::optional<Stall> take_ended() { return std::exchange(ended_, std::nullopt); }
 

@@ -18,8 +18,6 @@ using protocol::Usability;
 /// About ten seconds of samples. A joiner's port is closed, and its peers need a moment to notice
 /// that it has opened.
 constexpr std::uint32_t kSamplesUntilRouted = 12;
-/// Routes change within a second, unless something is wrong.
-constexpr Duration kRouteChangeTimeout{10'000};
 
 bool should_be_routed(const NodeState& node) {
   return node.phase == Phase::Online && !node.arbitrator && node.health &&
@@ -107,10 +105,10 @@ void check_own_member(const Fleet& fleet, const NodeState& node, Tick now, Condi
       fault->summary + (is_writer   ? "; it is still the writer, as no other member has taken over"
                         : read_only ? "; it gets no writes and is out of DNS"
                                     : "; it is out of the endpoint and DNS");
-  const bool tolerable = !is_writer && (read_only || verdict.usability == Usability::Stale);
+  const bool still_answers = read_only || verdict.usability == Usability::Stale;
   fault->explanation.evidence = {verdict.evidence};
-  Condition& condition = tolerable ? conditions.warn(fault->reason, message)
-                                   : conditions.critical(fault->reason, message);
+  Condition& condition =
+      conditions.add(fault->reason, message, severe_if(still_answers && is_writer));
   condition.explanation = std::move(fault->explanation);
 }
 
@@ -122,7 +120,7 @@ void check_client_paths(const Fleet& fleet, const NodeState& node, Tick now,
     const NodeState* member = fleet.find(verdict.node);
     if (member == nullptr || !should_be_routed(*member) || !is_usable(fleet, member->name, now))
       continue;
-    Condition& condition = conditions.critical(
+    Condition& condition = conditions.add(
         Reason::ClientPathBroken, "this node cannot reach MariaDB on " + member->name.value);
     condition.subject = member->name.value;
     condition.explanation = blocked_path_advice(node.name);
@@ -138,9 +136,7 @@ void check_forwarding(const NodeState& node, Conditions& conditions) {
   if (drained || !report.proxy_up || report.proxy_holding || report.writer.empty() ||
       !report.proxy_writer.empty())
     return;
-  conditions
-      .critical(Reason::EndpointNotReady, "this node's proxy does not forward to the writer",
-                kRouteChangeTimeout)
+  conditions.add(Reason::EndpointNotReady, "this node's proxy does not forward to the writer")
       .explanation = {
       .cause =
           "The address from which the writer sees this node connect is not in its "
@@ -152,11 +148,11 @@ void check_forwarding(const NodeState& node, Conditions& conditions) {
 void check_events(const NodeState& node, Conditions& conditions) {
   const protocol::SchedulerStatus& scheduler = node.health->routing.scheduler;
   if (!scheduler.obstacle.empty()) {
-    conditions.warn(Reason::EventsNotRunning, "the writer cannot start the event scheduler")
+    conditions.add(Reason::EventsNotRunning, "the writer cannot start the event scheduler")
         .explanation = {.evidence = {scheduler.obstacle}, .fix = {"skep status"}};
   }
   if (!scheduler.running || scheduler.held.empty()) return;
-  conditions.warn(Reason::EventsHeld, "these events are off: " + join(scheduler.held, ", "))
+  conditions.add(Reason::EventsHeld, "these events are off: " + join(scheduler.held, ", "))
       .explanation = {
       .cause =
           "They were imported or restored, or the member on which they were changed failed before "
@@ -178,8 +174,8 @@ void check_usability(const Fleet& fleet, const NodeState& node, Tick now, Condit
       member_verdict(fleet, node.name, now).usability == Usability::RejectsQueries)
     return;
   conditions
-      .critical(Reason::RoutingTablesUnusable,
-                "the agent cannot use the routing tables, so the writer may not fail over")
+      .add(Reason::RoutingTablesUnusable,
+           "the agent cannot use the routing tables, so the writer may not fail over")
       .explanation = {
       .cause =
           "The routing tables in the database skep are locked or could not be repaired, or the "
@@ -194,9 +190,7 @@ void check_writer(const Fleet& fleet, Tick now, Conditions& conditions) {
     return should_be_routed(node) && routing_report(node, now) != nullptr;
   });
   if (!expected || current_writer(fleet, now)) return;
-  conditions
-      .critical(Reason::NoWriter, "there is no writer, so the writer port refuses clients",
-                kRouteChangeTimeout, Duration{0})
+  conditions.add(Reason::NoWriter, "there is no writer, so the writer port refuses clients")
       .explanation = {
       .cause = "No member of the Primary component accepts writes over the network.",
       .fix = {"skep status  # fix one member, and it becomes the writer"}};

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "common/explanation.h"
-#include "common/reasons/health.h"
 #include "coordinator/embedded/cluster_reader.h"
+#include "coordinator/model/view/condition_table.h"
 #include "coordinator/render/text.h"
 
 namespace skep::coordinator::verify {
@@ -46,7 +46,7 @@ VerifyCheck passed_health_check(CatalogState catalogs) {
 bool fails_verification(const View& view, const ActiveCondition& condition) {
   if (condition.severity == Severity::Critical) return true;
   if (condition.severity < Severity::Warning) return false;
-  if (condition.reason == Reason::TablesNotReplicated) return true;
+  if (has_trait(condition.reason, Trait::FailsVerify)) return true;
   return std::ranges::any_of(view.nodes, [&](const NodeView& node) {
     return node.name == condition.node && node.health &&
            std::ranges::count(node.health->preconditions.unmet, condition.reason,

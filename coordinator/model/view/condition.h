@@ -1,8 +1,7 @@
-// Health conditions: what a check finds now, and how long that may last before it raises an alert.
+// Health conditions: what the checks find now. condition_table.cc says how severe each one is.
 
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -13,6 +12,8 @@
 #include "common/reason.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "coordinator/model/view/condition_table.h"
+#include "coordinator/model/view/verdict.h"
 
 namespace skep::coordinator {
 
@@ -28,9 +29,18 @@ struct Condition {
   std::optional<Duration> warning_after;
   std::optional<Duration> critical_after;
   /// Once critical, it stays critical until the operator acts, because the damage is permanent.
+  /// A check may set this only if the condition has Trait::Latches.
   bool latched = false;
   Explanation explanation{};  // Shown by `skep why`.
 };
+
+constexpr Grade mild_if(bool is_mild) {
+  return is_mild ? Grade::Mild : Grade::Usual;
+}
+
+constexpr Grade severe_if(bool is_severe) {
+  return is_severe ? Grade::Severe : Grade::Usual;
+}
 
 /// Collects the conditions of one health evaluation.
 class Conditions {
@@ -38,28 +48,16 @@ class Conditions {
   /// Sets the node of the conditions that are added next. An empty ID means the cluster.
   void set_node(NodeId node) { node_ = std::move(node); }
 
-  /// Adds a condition that is displayed but never becomes a warning.
-  void info(ReasonCode reason, std::string message) {
-    // The message may quote untrusted text from a node.
-    message.resize(std::min(message.size(), kMaxConditionMessage));
-    conditions_.push_back({.node = node_, .reason = reason, .message = std::move(message)});
-  }
-  /// Adds a condition that becomes a warning once it has lasted `after`.
-  Condition& warn(ReasonCode reason, std::string message, Duration after = Duration{0}) {
-    info(reason, std::move(message));
-    conditions_.back().warning_after = after;
-    return conditions_.back();
-  }
-  /// Adds a condition that is critical once it has lasted `after`, and optionally a warning first.
-  Condition& critical(ReasonCode reason, std::string message, Duration after = Duration{0},
-                      std::optional<Duration> warning_after = std::nullopt) {
-    info(reason, std::move(message));
-    conditions_.back().warning_after = warning_after;
-    conditions_.back().critical_after = after;
-    return conditions_.back();
-  }
+  /// Adds a condition with the delays of its row in the table. The result is valid until the next
+  /// condition is added.
+  Condition& add(ReasonCode reason, std::string message, Grade grade = Grade::Usual);
 
-  std::vector<Condition> take() { return std::exchange(conditions_, {}); }
+  /// Adds a problem that an agent or another part of Skep has found and judged. It may have any
+  /// reason, and has `severity` at once.
+  Condition& relay(ReasonCode reason, std::string message, Severity severity);
+
+  /// Returns the conditions that no other one suppresses, and forgets all of them.
+  std::vector<Condition> take();
 
  private:
   NodeId node_;

@@ -1,11 +1,9 @@
 #include "coordinator/model/view/status_summary.h"
 
 #include <algorithm>
-#include <array>
 
-#include "common/reasons/clients.h"
-#include "common/reasons/galera.h"
 #include "common/strings.h"
+#include "coordinator/model/view/condition_table.h"
 
 namespace skep::coordinator {
 namespace {
@@ -21,11 +19,8 @@ bool accepts_clients(const NodeView& node) {
 }  // namespace
 
 bool is_unusable(const NodeView& node) {
-  static constexpr std::array kReasons{
-      Reason::MemberReadOnly,       Reason::MemberStale,           Reason::MemberNotReplicating,
-      Reason::MemberRejectsQueries, Reason::SqlTooManyConnections, Reason::ClientPortUnreachable};
   return std::ranges::any_of(node.verdict.conditions, [](const ActiveCondition& condition) {
-    return std::ranges::find(kReasons, condition.reason) != kReasons.end();
+    return has_trait(condition.reason, Trait::Unusable);
   });
 }
 

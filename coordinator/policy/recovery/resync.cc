@@ -17,7 +17,7 @@
 #include "common/reasons/galera.h"
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
-#include "common/reasons/preconditions.h"
+#include "coordinator/model/view/condition_table.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/bringup/gate_join.h"
 #include "coordinator/policy/maintenance/permit.h"
@@ -36,9 +36,7 @@ const ResyncParams* current_resync(const ClusterState& state) {
 bool is_known_to_differ(const NodeView& node) {
   return node.data_differs ||
          std::ranges::any_of(node.verdict.conditions, [](const ActiveCondition& condition) {
-           return condition.reason == Reason::AccountsDiffer ||
-                  condition.reason == Reason::DataFileDeleted ||
-                  condition.reason == Reason::SchemasDiffer;
+           return has_trait(condition.reason, Trait::UnfitDonor);
          });
 }
 
@@ -60,8 +58,7 @@ Result<void> check_no_unique_rows(const View& view, const std::vector<NodeId>& n
     const bool is_reachable = node.health && node.condition != NodeCondition::Lost;
     if (!is_reachable || std::ranges::count(nodes, node.name) == 0) continue;
     for (const ActiveCondition& condition : node.verdict.conditions) {
-      if (condition.reason == Reason::DataDiffers || condition.reason == Reason::SchemasDiffer ||
-          condition.reason == Reason::AccountsDiffer)
+      if (has_trait(condition.reason, Trait::UniqueRows))
         return unique_rows_refusal(node.name, condition.reason);
     }
   }

@@ -4,8 +4,8 @@
 
 #include "common/strings.h"
 #include "coordinator/config/config.h"
-#include "coordinator/health/health_monitor.h"
 #include "coordinator/model/nodes/managers.h"
+#include "coordinator/model/view/condition_table.h"
 #include "coordinator/render/changes/operation.h"
 #include "coordinator/render/status/node_json.h"
 #include "coordinator/render/status/status.h"
@@ -72,9 +72,8 @@ std::string serving_summary(const View& view, bool via_service, const Style& sty
 std::string latched_conditions_text(const View& view, const Style& style) {
   std::string text;
   for (const ActiveCondition& condition : view.verdict.conditions) {
-    const bool latched =
-        std::ranges::find(kLatchedReasons, condition.reason) != kLatchedReasons.end();
-    if (!latched || condition.severity != Severity::Critical) continue;
+    if (!has_trait(condition.reason, Trait::Latches) || condition.severity != Severity::Critical)
+      continue;
     text +=
         "\n" + hanging_text(paint(style, Color::Bad, "CRITICAL") + "  ", condition.message, style);
   }

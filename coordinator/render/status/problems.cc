@@ -9,6 +9,7 @@
 #include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
 #include "common/strings.h"
+#include "coordinator/model/view/condition_table.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/render/status/health.h"
 #include "coordinator/render/status/remedies.h"
@@ -69,30 +70,18 @@ Explanation explain_by_missing_nodes(const View& view) {
 /// Most conditions of the whole cluster follow from the state of a node or an operation.
 Explanation explain_cluster_condition(const View& view, const ActiveCondition& condition) {
   if (condition.explanation != Explanation{}) return condition.explanation;
-  switch (condition.reason) {
-    case Reason::MembersMissing:
-    case Reason::ConsulQuorumLost:
-    case Reason::ConsulVotersMissing:
-    case Reason::SwarmQuorumLost:
-    case Reason::SwarmManagersMissing:
-      return explain_by_missing_nodes(view);
-    case Reason::OperationBlocked:
-    case Reason::OperationSuspended: {
-      const OperationView* operation = current_operation(view);
-      Explanation explanation;
-      if (operation != nullptr && operation->obstacle)
-        explanation = operation->obstacle->explanation;
-      if (explanation.cause.empty()) {
-        explanation.cause = condition.reason == Reason::OperationBlocked
-                                ? "A step of the operation cannot continue safely."
-                                : "The command that ran the operation has exited.";
-      }
-      explanation.fix.emplace_back("skep operation show  # show how to continue or abort");
-      return explanation;
-    }
-    default:
-      return {};
+  if (has_trait(condition.reason, Trait::BlamesNodes)) return explain_by_missing_nodes(view);
+  const bool is_blocked = condition.reason == Reason::OperationBlocked;
+  if (!is_blocked && condition.reason != Reason::OperationSuspended) return {};
+  const OperationView* operation = current_operation(view);
+  Explanation explanation;
+  if (operation != nullptr && operation->obstacle) explanation = operation->obstacle->explanation;
+  if (explanation.cause.empty()) {
+    explanation.cause = is_blocked ? "A step of the operation cannot continue safely."
+                                   : "The command that ran the operation has exited.";
   }
+  explanation.fix.emplace_back("skep operation show  # show how to continue or abort");
+  return explanation;
 }
 
 void list_cluster_problems(const View& view, std::vector<ListedProblem>& list) {

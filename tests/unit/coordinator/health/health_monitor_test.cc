@@ -11,7 +11,6 @@
 #include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "coordinator/health/consistency.h"
-#include "coordinator/health/limits.h"
 #include "coordinator/health/member.h"
 #include "coordinator/health/quorum.h"
 #include "coordinator/health/trend.h"
@@ -30,6 +29,19 @@ using std::chrono::seconds;
 using testing::HasSubstr;
 
 constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
+
+// The delays that the table of conditions is expected to have.
+constexpr Duration kMemberDownCriticalAfter = seconds(30);
+constexpr Duration kRecheckDelay = Duration(2'500);
+constexpr Duration kNotReadyCriticalAfter = seconds(30);
+constexpr Duration kMaxUnsyncedTime = hours(1);
+constexpr Duration kMembersMissingWarnAfter = seconds(30);
+constexpr Duration kUnresponsiveWarnAfter = seconds(30);
+constexpr Duration kUnresponsiveCriticalAfter = minutes(10);
+constexpr Duration kCausalCriticalAfter = seconds(12);
+constexpr Duration kRaftWarnAfter = seconds(10);
+constexpr Duration kRaftCriticalAfter = seconds(15);
+constexpr Duration kSwarmLeaderTimeout = seconds(75);
 
 class HealthMonitorTest : public testing::Test {
  protected:
