@@ -48,6 +48,7 @@ void drop_unsafe_settings(RunState& run) {
 Core::Core(Config config, Request request, ClusterState state, Keyring keyring,
            std::string agent_version, Now now)
     : run_(std::move(config), std::move(request), std::move(state), now, std::move(keyring)),
+      monitor_(run_.state().facts, now),
       machines_(run_),
       sessions_(run_, monitor_, std::move(agent_version)),
       publisher_(run_),
@@ -181,6 +182,10 @@ void Core::evaluate_health() {
     run_.log_event(cleared.node, "", EventKind::HealthCleared,
                    "no longer critical: " + cleared.message, cleared.duration);
   }
+  if (run_.may_write() && !finished()) {
+    FactUpdates checkpoint = monitor_.take_checkpoint(run_.policy_input());
+    if (!checkpoint.empty()) run_.save(Put{std::move(checkpoint)});
+  }
   if (const NodeState* slow = monitor_.find_slow_member(run_.fleet(), run_.now().tick))
     operations_.on_slow_member(*slow);
   if (const auto stall = monitor_.take_ended_stall(); stall && run_.request().maintains()) {
@@ -222,6 +227,7 @@ void Core::record_run_summary(bool succeeded) {
     put.facts.set(fact::kLastSeen.of(node.name), last_seen);
     put.facts.set(fact::kLastStage.of(node.name), displayed_stage(run_.policy_input(), node));
   }
+  put.facts.append(monitor_.final_checkpoint(run_.policy_input()));
   // A successful command acknowledges latched conditions. Any that still apply are raised again.
   if ((run_.request().brings_up() || run_.request().kind() == RunKind::Down) && succeeded) {
     for (const auto& [reason, message] : run_.state().facts.all(fact::kLatchedCondition))

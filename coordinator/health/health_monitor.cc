@@ -30,6 +30,13 @@
 namespace skep::coordinator {
 namespace {
 
+/// How often ages and trends are saved. A crash loses at most this much of a condition's age.
+constexpr Duration kCheckpointInterval = std::chrono::minutes(5);
+/// A change of severity is saved sooner, but a flapping condition must not keep the disk busy.
+constexpr Duration kMinCheckpointInterval{30'000};
+/// Bounds the ledger. The oldest conditions are kept.
+constexpr std::size_t kMaxSavedAges = 256;
+
 /// Returns true if the node joined in this incarnation, or is expected back after a recovery.
 bool is_member(const ClusterState& state, const NodeState& node) {
   const std::uint64_t incarnation = current_incarnation(state);
@@ -114,6 +121,14 @@ Severity severity_after(const Condition& condition, Duration duration) {
 
 }  // namespace
 
+HealthMonitor::HealthMonitor(const Facts& facts, Now start)
+    : earlier_(facts.get(fact::kConditionAges), start),
+      ages_saved_at_(start.tick),
+      trends_saved_at_(start.tick) {
+  for (const NodeId& node : facts.nodes_with(fact::kTrendHistory))
+    trends_.try_emplace(node, facts.get(fact::kTrendHistory.of(node)), start);
+}
+
 void HealthMonitor::add_sample(const NodeState& node, const ClusterState& state, Now now) {
   if (!node.health) return;
   const Tick at = now.tick - node.health->age;
@@ -132,11 +147,12 @@ void HealthMonitor::restore_latched(const ClusterState& state, Tick now) {
   for (const auto& [name, message] : state.facts.all(fact::kLatchedCondition)) {
     const ReasonCode reason = parse_reason(name).value_or(Reason::None);
     if (!has_trait(reason, Trait::Latches)) continue;
+    const ConditionKey key{NodeId{}, reason, ""};
     tracked_.try_emplace(
-        {NodeId{}, reason, ""},
-        TrackedCondition{.condition = {.reason = reason, .message = message, .latched = true},
-                         .since = now,
-                         .critical = true});
+        key, TrackedCondition{.condition = {.reason = reason, .message = message, .latched = true},
+                              .since = now,
+                              .earlier_age = earlier_.age_of(key),
+                              .critical = true});
   }
 }
 
@@ -146,6 +162,8 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
   const Tick now = input.now.tick;
   Conditions conditions;
   const bool torn_down = is_torn_down(input);
+  earlier_.update(input.fleet, now);
+  if (torn_down) earlier_.forget_all();
   if (!torn_down) stalls_.evaluate(input.fleet, now, conditions);
   for (const NodeState& node : input.fleet.nodes) {
     conditions.set_node(node.name);
@@ -211,15 +229,18 @@ std::vector<Condition> HealthMonitor::track(const PolicyInput& input,
   const Tick now = input.now.tick;
   restore_latched(input.state, now);
   std::vector<Condition> newly_critical;
-  std::map<Key, TrackedCondition> tracked;
+  std::map<ConditionKey, TrackedCondition> tracked;
   for (Condition& condition : conditions) {
-    const Key key{condition.node, condition.reason, condition.subject};
+    const ConditionKey key{condition.node, condition.reason, condition.subject};
     const auto before = tracked_.find(key);
     const bool was_critical = before != tracked_.end() && before->second.critical;
     if (was_critical && before->second.condition.latched) continue;
-    TrackedCondition current{.condition = std::move(condition),
-                             .since = before == tracked_.end() ? now : before->second.since};
-    const Severity severity = severity_after(current.condition, now - current.since);
+    const bool is_new = before == tracked_.end();
+    TrackedCondition current{
+        .condition = std::move(condition),
+        .since = is_new ? now : before->second.since,
+        .earlier_age = is_new ? earlier_.age_of(key) : before->second.earlier_age};
+    const Severity severity = severity_after(current.condition, age(current, now));
     current.critical = severity == Severity::Critical;
     if (current.critical && (!was_critical || current.condition.latched)) {
       newly_critical.push_back(current.condition);
@@ -236,18 +257,96 @@ std::vector<Condition> HealthMonitor::track(const PolicyInput& input,
       cleared_.push_back({.node = condition.node,
                           .reason = condition.reason,
                           .message = condition.message,
-                          .duration = now - before.since});
+                          .duration = age(before, now)});
     }
   }
   tracked_ = std::move(tracked);
+  // From now on, a condition that ends and returns is a new one.
+  if (earlier_.is_settled(now)) {
+    for (const auto& [key, current] : tracked_) earlier_.forget(key);
+  }
   return newly_critical;
+}
+
+Duration HealthMonitor::age(const TrackedCondition& tracked, Tick now) const {
+  // Before the agents report, all members seem to be missing. With the age of a warning about one
+  // missing member, that would be critical at once.
+  const Duration earlier_age = earlier_.is_settled(now) ? tracked.earlier_age : Duration{0};
+  return earlier_age + (now - tracked.since);
+}
+
+std::map<ConditionKey, Severity> HealthMonitor::alarms(Tick now) const {
+  std::map<ConditionKey, Severity> found;
+  for (const auto& [key, tracked] : tracked_) {
+    const Severity severity = severity_after(tracked.condition, age(tracked, now));
+    if (severity >= Severity::Warning) found[key] = severity;
+  }
+  return found;
+}
+
+FactUpdates HealthMonitor::take_checkpoint(const PolicyInput& input) {
+  const Tick now = input.now.tick;
+  FactUpdates updates;
+  const Duration unsaved = now - ages_saved_at_;
+  const bool has_news = unsaved >= kMinCheckpointInterval && saved_alarms_ != alarms(now);
+  if (has_news || unsaved >= kCheckpointInterval) {
+    updates = age_updates(input);
+    ages_saved_at_ = now;
+    saved_alarms_ = alarms(now);
+  }
+  if (now - trends_saved_at_ >= kCheckpointInterval) {
+    updates.append(trend_updates(input));
+    trends_saved_at_ = now;
+  }
+  return updates;
+}
+
+FactUpdates HealthMonitor::final_checkpoint(const PolicyInput& input) const {
+  // A run that ends so early knows less than the ledger does.
+  if (!earlier_.is_settled(input.now.tick)) return {};
+  FactUpdates updates = age_updates(input);
+  updates.append(trend_updates(input));
+  return updates;
+}
+
+FactUpdates HealthMonitor::age_updates(const PolicyInput& input) const {
+  std::vector<ConditionAge> ages = earlier_.remaining();
+  std::erase_if(ages, [&](const ConditionAge& saved) {
+    return tracked_.contains({saved.node, saved.reason, saved.subject});
+  });
+  for (const auto& [key, tracked] : tracked_) {
+    const Condition& condition = tracked.condition;
+    if (condition.subject.size() > kMaxConditionMessage) continue;  // An agent may have chosen it.
+    ages.push_back({.node = condition.node,
+                    .reason = condition.reason,
+                    .subject = condition.subject,
+                    .age = age(tracked, input.now.tick),
+                    .seen_at = input.now.utc});
+  }
+  std::ranges::stable_sort(ages, std::ranges::greater{}, &ConditionAge::age);
+  ages.resize(std::min(ages.size(), kMaxSavedAges));
+  if (ages == input.state.get(fact::kConditionAges)) return {};
+  return {{fact::kConditionAges, std::move(ages)}};
+}
+
+FactUpdates HealthMonitor::trend_updates(const PolicyInput& input) const {
+  // What a command writes to the volumes is no trend.
+  if (input.request.kind() != RunKind::Watch) return {};
+  FactUpdates updates;
+  for (const NodeState& node : input.fleet.nodes) {
+    const auto trend = trends_.find(node.name);
+    if (trend == trends_.end() || node.phase != Phase::Online || node.history.samples == 0)
+      continue;
+    updates.set(fact::kTrendHistory.of(node.name), trend->second.history(input.now));
+  }
+  return updates;
 }
 
 std::vector<ActiveCondition> HealthMonitor::active_conditions(const NodeId& node, Tick now) const {
   std::vector<ActiveCondition> all;
   for (auto entry = tracked_.lower_bound({node, Reason::None, ""});
        entry != tracked_.end() && entry->second.condition.node == node; ++entry) {
-    const Duration duration = now - entry->second.since;
+    const Duration duration = age(entry->second, now);
     const Condition& condition = entry->second.condition;
     const bool latched = condition.latched && entry->second.critical;
     all.push_back({.node = condition.node,
@@ -280,23 +379,23 @@ const NodeState* HealthMonitor::find_slow_member(const Fleet& fleet, Tick now) c
 }
 
 Verdict HealthMonitor::node_health(const NodeState& node, Tick now) const {
-  Duration age{0};
-  if (node.health && node.last_seen) age = node.health->age + (now - *node.last_seen);
-  return make_verdict(active_conditions(node.name, now), "healthy", age);
+  Duration sample_age{0};
+  if (node.health && node.last_seen) sample_age = node.health->age + (now - *node.last_seen);
+  return make_verdict(active_conditions(node.name, now), "healthy", sample_age);
 }
 
 Verdict HealthMonitor::cluster_health(const Fleet& fleet, Tick now) const {
-  Duration age{0};
+  Duration sample_age{0};
   std::vector<ActiveCondition> all = active_conditions({}, now);
   for (const NodeState& node : fleet.nodes) {
     const Verdict health = node_health(node, now);
     // An offline node has its own condition, so its old sample does not age the whole result.
-    if (node.phase == Phase::Online) age = std::max(age, health.age);
+    if (node.phase == Phase::Online) sample_age = std::max(sample_age, health.age);
     for (const ActiveCondition& active : health.conditions) {
       if (active.severity >= Severity::Warning) all.push_back(active);
     }
   }
-  return make_verdict(std::move(all), "healthy", age);
+  return make_verdict(std::move(all), "healthy", sample_age);
 }
 
 }  // namespace skep::coordinator

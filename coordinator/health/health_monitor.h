@@ -1,17 +1,16 @@
 // Runs all health checks. A problem that a check finds is called a condition, and its severity
-// depends on how long it has lasted.
+// depends on how long it has lasted, in this run and in earlier ones.
 
 #pragma once
 
 #include <map>
-#include <string>
-#include <string_view>
-#include <tuple>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "coordinator/health/catalog.h"
 #include "coordinator/health/consistency.h"
+#include "coordinator/health/earlier_ages.h"
 #include "coordinator/health/quorum.h"
 #include "coordinator/health/stall.h"
 #include "coordinator/health/trend.h"
@@ -25,6 +24,10 @@ namespace skep::coordinator {
 
 class HealthMonitor {
  public:
+  HealthMonitor() = default;
+  /// Continues from the ages and trends that earlier runs have saved in `facts`.
+  HealthMonitor(const Facts& facts, Now start);
+
   /// Records `node.health`. Call once for each sample, after updating the node.
   void add_sample(const NodeState& node, const ClusterState& state, Now now);
 
@@ -36,8 +39,14 @@ class HealthMonitor {
   /// and whenever a node changes state.
   std::vector<Condition> evaluate(const PolicyInput& input, const Keyring& keyring = {});
 
-  /// Returns the member that alone has been holding back the commits for half a minute, provided
-  /// that nothing else is critical. Otherwise returns null.
+  /// Returns the updates that would let a run continue after a crash of this one. They are empty
+  /// most of the time. Call after evaluate().
+  FactUpdates take_checkpoint(const PolicyInput& input);
+  /// Returns the updates to save when the run ends.
+  FactUpdates final_checkpoint(const PolicyInput& input) const;
+
+  /// Returns the member that alone has been holding back the commits for half a minute of this run,
+  /// provided that nothing else is critical. Otherwise returns null.
   const NodeState* find_slow_member(const Fleet& fleet, Tick now) const;
 
   /// Returns the conditions that have stopped being critical since the last call.
@@ -54,24 +63,35 @@ class HealthMonitor {
  private:
   struct TrackedCondition {
     Condition condition;
+    /// When this run has found it. Automatic actions count from here, and never use age().
     Tick since;
-    bool critical = false;  // As of the last evaluation. Stays set if the condition is latched.
+    Duration earlier_age{0};  // For how long earlier runs have observed it.
+    bool critical = false;    // As of the last evaluation. Stays set if the condition is latched.
   };
-  using Key = std::tuple<NodeId, ReasonCode, std::string>;  // Node, reason, subject.
 
   /// Replaces the tracked conditions, and returns those that have become critical.
   std::vector<Condition> track(const PolicyInput& input, std::vector<Condition> conditions);
   /// Resumes tracking the latched conditions that are stored in `state`.
   void restore_latched(const ClusterState& state, Tick now);
   std::vector<ActiveCondition> active_conditions(const NodeId& node, Tick now) const;
+  /// Returns how long the condition has lasted, which decides its severity.
+  Duration age(const TrackedCondition& tracked, Tick now) const;
+  /// Returns the conditions that are a warning or critical.
+  std::map<ConditionKey, Severity> alarms(Tick now) const;
+  FactUpdates age_updates(const PolicyInput& input) const;
+  FactUpdates trend_updates(const PolicyInput& input) const;
 
   std::map<NodeId, Trend> trends_;
   ConsistencyChecker consistency_;
   CatalogChecker catalog_;
   QuorumChecker quorum_;
   StallChecker stalls_;
-  std::map<Key, TrackedCondition> tracked_;
+  std::map<ConditionKey, TrackedCondition> tracked_;
   std::vector<ActiveCondition> cleared_;
+  EarlierAges earlier_;
+  Tick ages_saved_at_{};
+  Tick trends_saved_at_{};
+  std::optional<std::map<ConditionKey, Severity>> saved_alarms_;  // As of `ages_saved_at_`.
 };
 
 }  // namespace skep::coordinator

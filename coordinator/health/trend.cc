@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/time.h"
+#include "coordinator/health/earlier_ages.h"
 
 namespace skep::coordinator {
 namespace {
@@ -54,12 +55,70 @@ std::optional<Duration> extrapolate(Bytes earlier, const protocol::Volume& volum
 
 }  // namespace
 
+Trend::Trend(const TrendHistory& history, Now now) {
+  const Duration unobserved = now.utc - history.saved_at;
+  const bool is_recent = std::chrono::abs(unobserved) < kMaxUnobservedTime;
+  // After the wall clock was set far back, nothing says how old the history is.
+  if (unobserved < Duration{0} && !is_recent) return;
+  const Tick saved_at = now.tick - std::max(unobserved, Duration{0});
+  for (const VolumeHistory& volume : history.volumes) {
+    const auto to_point = [&](const UsageRecord& record) {
+      return UsagePoint{saved_at - record.age,
+                        {volume.latest.size, record.used, volume.latest.reserved}};
+    };
+    for (const UsageRecord& record : volume.hourly)
+      hourly_usage_[volume.name].push_back(to_point(record));
+    if (!is_recent) continue;
+    for (const UsageRecord& record : volume.recent)
+      earlier_usage_[volume.name].push_back(to_point(record));
+  }
+  if (!is_recent || history.settled_view == 0) return;
+  view_ = history.settled_view;
+  view_since_ = now.tick - kMaxUnobservedTime;
+}
+
+TrendHistory Trend::history(Now now) const {
+  const auto to_records = [&](const std::deque<UsagePoint>& points) {
+    std::vector<UsageRecord> records;
+    for (const UsagePoint& point : points)
+      records.push_back({now.tick - point.at, point.volume.used});
+    return records;
+  };
+  TrendHistory saved{.saved_at = now.utc, .settled_view = view_is_recent_ ? 0 : view_};
+  for (const auto& [name, hourly] : hourly_usage_) {
+    if (saved.volumes.size() == kMaxVolumes) break;
+    VolumeHistory volume{
+        .name = name, .latest = hourly.back().volume, .hourly = to_records(hourly)};
+    if (const auto recent = usage_.find(name); recent != usage_.end()) {
+      volume.latest = recent->second.back().volume;
+      volume.recent = to_records(recent->second);
+    }
+    saved.volumes.push_back(std::move(volume));
+  }
+  return saved;
+}
+
+// Neither the time nor the growth between two runs counts. What a command has written meanwhile,
+// such as an import or a new image, says nothing about the next hours.
+void Trend::resume_usage(const std::string& name, const UsagePoint& first) {
+  const auto earlier = earlier_usage_.extract(name);
+  if (earlier.empty()) return;
+  const UsagePoint& last = earlier.mapped().back();
+  for (UsagePoint point : earlier.mapped()) {
+    const std::uint64_t shifted = point.volume.used.count + first.volume.used.count;
+    point.volume.used.count = shifted - std::min(shifted, last.volume.used.count);
+    point.at += first.at - last.at;
+    usage_[name].push_back(point);
+  }
+}
+
 void Trend::add_volumes(const std::map<std::string, protocol::Volume>& volumes, Tick at) {
   for (const auto& [name, volume] : volumes) {
     auto entry = usage_.find(name);
     if (entry == usage_.end()) {
       if (usage_.size() >= kMaxVolumes) continue;
       entry = usage_.try_emplace(name).first;
+      resume_usage(name, {at, volume});
     }
     auto& points = entry->second;
     // A different size means a new disk or file system, so the history no longer applies.
@@ -79,6 +138,7 @@ void Trend::add_sample(const protocol::Health& health, Tick at) {
     ignore_volumes_until_ = at + kTransferSettleTime;
   if (at < ignore_volumes_until_) {
     usage_.clear();
+    earlier_usage_.clear();
   } else {
     add_volumes(health.volumes, at);
   }

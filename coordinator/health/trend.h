@@ -9,6 +9,7 @@
 #include <string>
 
 #include "common/time.h"
+#include "coordinator/model/ledger/health_history.h"
 #include "protocol/messages.h"
 
 namespace skep::coordinator {
@@ -19,6 +20,13 @@ inline constexpr Duration kTrendInterval{10'000};
 
 class Trend {
  public:
+  Trend() = default;
+  /// Continues from what history() has returned in an earlier run.
+  Trend(const TrendHistory& history, Now now);
+
+  /// Returns what a later run needs to continue the forecasts.
+  TrendHistory history(Now now) const;
+
   /// Adds `health` to the history. `at` is when it was observed, on the coordinator's clock.
   void add_sample(const protocol::Health& health, Tick at);
 
@@ -47,6 +55,8 @@ class Trend {
     protocol::Volume volume;
   };
 
+  /// Moves the earlier run's recent points of volume `name` so that they end at `first`.
+  void resume_usage(const std::string& name, const UsagePoint& first);
   void add_volumes(const std::map<std::string, protocol::Volume>& volumes, Tick at);
 
   /// Disk usage is ignored until this time, because a state transfer refills the data directory.
@@ -58,6 +68,8 @@ class Trend {
   std::deque<std::uint32_t> queues_;  // The latest lengths of Galera's receive queue.
   std::map<std::string, std::deque<UsagePoint>> usage_;
   std::map<std::string, std::deque<UsagePoint>> hourly_usage_;
+  /// The recent points of an earlier run, until this run has its first sample of the volume.
+  std::map<std::string, std::deque<UsagePoint>> earlier_usage_;
 };
 
 }  // namespace skep::coordinator

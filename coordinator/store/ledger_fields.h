@@ -31,6 +31,28 @@ void fields(protocol::Is<KeptMachine> auto& m, auto&& f) {
   f("private_address", m.private_address);
   f("powered_off", m.powered_off);
 }
+void fields(protocol::Is<ConditionAge> auto& m, auto&& f) {
+  f("node", m.node);
+  f("reason", m.reason);
+  f("subject", m.subject);
+  f("age_ms", m.age);
+  f("seen_at_ms", m.seen_at);
+}
+void fields(protocol::Is<UsageRecord> auto& m, auto&& f) {
+  f("age_ms", m.age);
+  f("used", m.used);
+}
+void fields(protocol::Is<VolumeHistory> auto& m, auto&& f) {
+  f("name", m.name);
+  f("latest", m.latest);
+  f("recent", m.recent);
+  f("hourly", m.hourly);
+}
+void fields(protocol::Is<TrendHistory> auto& m, auto&& f) {
+  f("saved_at_ms", m.saved_at);
+  f("settled_view", m.settled_view);
+  f("volumes", m.volumes);
+}
 void fields(protocol::Is<CredentialState> auto& m, auto&& f) {
   f("version", m.version);
   f("phase", m.phase);

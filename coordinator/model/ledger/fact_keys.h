@@ -16,6 +16,7 @@
 #include "common/time.h"
 #include "coordinator/model/ledger/credential.h"
 #include "coordinator/model/ledger/data_check.h"
+#include "coordinator/model/ledger/health_history.h"
 #include "coordinator/model/ledger/operation.h"
 #include "protocol/mariadb/position.h"
 #include "protocol/report/findings.h"
@@ -92,7 +93,7 @@ using FactValue = std::variant<
     std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>, Maintenance,
     protocol::TaskSpec, protocol::ServerSettings, CredentialState, std::vector<IssuedCertificate>,
     protocol::SwarmKind, TableDifferences, DataCheckHistory, DataCheck, KeptMachine,
-    std::vector<Utc>, protocol::LedgerVersion>;
+    std::vector<Utc>, protocol::LedgerVersion, std::vector<ConditionAge>, TrendHistory>;
 
 enum class FactScope : std::uint8_t { Cluster, Node, Named };
 

@@ -27,7 +27,8 @@ bool is_lasting(FactId fact) {
   constexpr std::array kTransient{kHighestSeqno.id,     kGeneration.id,       kLastSeen.id,
                                   kLastStage.id,        kLastTask.id,         kDataCheck.id,
                                   kDataCheckHistory.id, kStepDuration.id,     kRequestNumber.id,
-                                  kRequestHolder.id,    kSubmittedRequest.id, kActiveAlert.id};
+                                  kRequestHolder.id,    kSubmittedRequest.id, kActiveAlert.id,
+                                  kConditionAges.id,    kTrendHistory.id};
   return std::ranges::count(kTransient, fact) == 0;
 }
 

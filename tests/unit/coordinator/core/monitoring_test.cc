@@ -156,6 +156,37 @@ TEST_F(MonitoringTest, LatchesLostRowsInLedgerUntilNextUp) {
   EXPECT_FALSE(is_reported(monitor()));
 }
 
+TEST_F(MonitoringTest, AConditionKeepsItsAgeThroughACrashButNotALongPause) {
+  const auto missing = [](const View& view) {
+    const auto& all = view.verdict.conditions;
+    const auto found = std::ranges::find(all, Reason::MembersMissing, &ActiveCondition::reason);
+    return found == all.end() ? ActiveCondition{} : *found;
+  };
+  harness.up();
+  harness.power_off(2);
+  // This run is cut off like a killed service, so only its checkpoints remain.
+  ASSERT_EQ(missing(monitor(2 * kMinute)).severity, Severity::Warning);
+  EXPECT_EQ(missing(monitor(Duration(5'000))).severity, Severity::Warning);
+
+  EXPECT_EQ(missing(harness.observe()).severity, Severity::Warning);
+  EXPECT_EQ(harness.writes(), 0U);
+
+  harness.advance(kMaxUnobservedTime);
+  EXPECT_EQ(missing(harness.observe()).severity, Severity::Info);
+}
+
+TEST_F(MonitoringTest, ACommandSavesTheAgesWhenItEnds) {
+  harness.up();
+  harness.agent(2).preconditions.unmet = {{.reason = Reason::DriftDetected}};
+  monitor();
+  ASSERT_FALSE(harness.up().error);
+  const auto ages = harness.ledger().get(fact::kConditionAges);
+  const auto drift = std::ranges::find(ages, Reason::DriftDetected, &ConditionAge::reason);
+  ASSERT_NE(drift, ages.end());
+  EXPECT_EQ(drift->seen_at, harness.now().utc);
+  EXPECT_GT(drift->age, Duration(25'000));
+}
+
 TEST_F(MonitoringTest, WaitsForOperatorIfRecoveryIsManual) {
   Config config = three_nodes();
   config.recover = RecoveryMode::Manual;

@@ -18,6 +18,7 @@
 #include "coordinator/model/nodes/transfer.h"
 #include "coordinator/model/view/condition.h"
 #include "coordinator/policy/recovery/plan_recover.h"
+#include "coordinator/policy/standby/revision.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -961,6 +962,192 @@ TEST_F(CatalogTest, NamesUnsafeTables) {
   catalog(2).not_innodb = {1, {"shop.old (MyISAM)"}};
   EXPECT_EQ(worst(), Reason::TablesNotReplicated);
   EXPECT_THAT(cluster().message, HasSubstr("shop.old (MyISAM)"));
+}
+
+/// Tests what one run passes on to the next.
+class NextRunTest : public HealthMonitorTest {
+ protected:
+  NextRunTest() { request = WatchRequest{}; }
+
+  PolicyInput input() const { return {config, request, state, fleet, now}; }
+
+  /// Ends the run, and starts another after `pause`. No agent has reported to that one yet.
+  void restart(Duration pause = seconds(1), Duration clock_step = {}) {
+    state.apply(Put{monitor.final_checkpoint(input())});
+    now.tick += pause;
+    now.utc += pause + clock_step;
+    fleet = make_fleet(config, now.tick);
+    monitor = HealthMonitor(state.facts, now);
+    evaluate();
+  }
+  void connect() {
+    for (NodeState& machine : fleet.nodes) machine.phase = Phase::Online;
+    report_all();
+  }
+  /// Returns the condition of sw2 or of the cluster. Its severity is Ok if there is none.
+  ActiveCondition find(ReasonCode reason) const {
+    for (const Verdict& verdict : {node_health(2), cluster()}) {
+      const auto found = std::ranges::find(verdict.conditions, reason, &ActiveCondition::reason);
+      if (found != verdict.conditions.end()) return *found;
+    }
+    return {.severity = Severity::Ok};
+  }
+  void set_docker_down(bool is_down) {
+    health(2).engine_responsive = !is_down;
+    report_all();
+  }
+  ActiveCondition docker() const { return find(Reason::DockerUnresponsive); }
+
+  /// Lets the data volume of sw2, which has 100 GiB, grow by `step` once a minute.
+  void fill(Bytes step, Duration time) {
+    protocol::Volume& volume = health(2).volumes["data"];
+    volume.size = gib(100);
+    for (Duration passed{0}; passed < time; passed += minutes(1)) {
+      volume.used.count += step.count;
+      now.tick += minutes(1);
+      now.utc += minutes(1);
+      report_all();
+    }
+  }
+};
+
+TEST_F(NextRunTest, KeepsAgeAndSeverityButDoesNotCountThePause) {
+  set_docker_down(true);
+  advance(seconds(40));
+  restart(minutes(5));
+  connect();
+  EXPECT_EQ(docker().severity, Severity::Warning);
+  EXPECT_EQ(docker().duration, seconds(40));
+  advance(seconds(26));
+  EXPECT_EQ(docker().severity, Severity::Critical);
+}
+
+TEST_F(NextRunTest, ForgetsAgesAfterALongPauseOrALargeStepOfTheClock) {
+  set_docker_down(true);
+  const auto age_after = [&](Duration pause, Duration clock_step) {
+    advance(seconds(40));
+    restart(pause, clock_step);
+    connect();
+    return docker().duration;
+  };
+  EXPECT_EQ(age_after(kMaxUnobservedTime, {}), seconds(0));
+  EXPECT_EQ(age_after(seconds(1), hours(1)), seconds(0));
+  EXPECT_EQ(age_after(seconds(1), -hours(1)), seconds(0));
+  EXPECT_EQ(age_after(seconds(1), -minutes(1)), seconds(40));
+  EXPECT_EQ(age_after(seconds(1), minutes(1)), seconds(80));
+}
+
+TEST_F(NextRunTest, AConditionThatEndedMeanwhileIsNewWhenItReturns) {
+  set_docker_down(true);
+  advance(seconds(40));
+  restart();
+  health(2).engine_responsive = true;
+  connect();
+  advance(seconds(10));
+  set_docker_down(true);
+  EXPECT_EQ(docker().duration, seconds(0));
+}
+
+TEST_F(NextRunTest, AnEarlierAgeIsUsedOnlyOnce) {
+  set_docker_down(true);
+  advance(seconds(40));
+  restart();
+  connect();
+  set_docker_down(false);
+  set_docker_down(true);
+  EXPECT_EQ(docker().duration, seconds(0));
+}
+
+TEST_F(NextRunTest, KeepsTheAgeThroughRunsToWhichTheNodeDoesNotReport) {
+  set_docker_down(true);
+  advance(seconds(40));
+  restart();
+  restart();
+  now.tick += minutes(1);
+  evaluate();
+  restart();
+  connect();
+  EXPECT_EQ(docker().duration, seconds(40));
+}
+
+TEST_F(NextRunTest, AnOldWarningIsNotCriticalWhileTheAgentsConnect) {
+  member(2) = {};
+  advance(minutes(1));
+  restart();
+  EXPECT_EQ(find(Reason::MembersMissing).severity, Severity::Warning);
+  connect();
+  EXPECT_EQ(find(Reason::MembersMissing).severity, Severity::Warning);
+  EXPECT_GE(find(Reason::MembersMissing).duration, seconds(58));
+}
+
+TEST_F(NextRunTest, AnEarlierAgeDoesNotEjectAMemberSooner) {
+  health(2).workload = protocol::Workload{};
+  protocol::Workload& workload = *health(2).workload;
+  workload.recent.period = workload.flow_control.requesting = seconds(10);
+  workload.recent.paused = workload.flow_control.paused = workload.flow_control.caused = seconds(9);
+  advance(minutes(1));
+  ASSERT_NE(monitor.find_slow_member(fleet, now.tick), nullptr);
+  restart();
+  connect();
+  advance(seconds(28));
+  EXPECT_GT(find(Reason::MemberSlow).duration, minutes(1));
+  EXPECT_EQ(monitor.find_slow_member(fleet, now.tick), nullptr);
+  advance(seconds(2));
+  EXPECT_NE(monitor.find_slow_member(fleet, now.tick), nullptr);
+}
+
+TEST_F(NextRunTest, CheckpointsAreRareAndNeedNoNewCopyForAStandby) {
+  restart();
+  connect();
+  const auto count_writes = [&](bool flaps) {
+    int writes = 0;
+    for (Duration passed{0}; passed < minutes(10); passed += kHeartbeatInterval) {
+      if (flaps) member(2).container_running = !member(2).container_running;
+      advance(kHeartbeatInterval);
+      const Put put{monitor.take_checkpoint(input())};
+      EXPECT_FALSE(has_lasting_change({put}));
+      state.apply(put);
+      if (!put.facts.empty()) ++writes;
+    }
+    return writes;
+  };
+  EXPECT_EQ(count_writes(false), 2);
+  EXPECT_THAT(count_writes(true), testing::AllOf(testing::Gt(2), testing::Le(22)));
+}
+
+TEST_F(NextRunTest, KeepsAForecast) {
+  fill(mib(100), minutes(20));
+  const Duration age = find(Reason::VolumeFillingUp).duration;
+  restart();
+  connect();
+  EXPECT_EQ(find(Reason::VolumeFillingUp).severity, Severity::Warning);
+  EXPECT_EQ(find(Reason::VolumeFillingUp).duration, age);
+}
+
+TEST_F(NextRunTest, WhatACommandHasWrittenIsNoTrend) {
+  fill(kib(1), minutes(20));
+  restart(minutes(5));
+  health(2).volumes["data"].used.count += gib(50).count;
+  connect();
+  fill(kib(1), minutes(11));
+  EXPECT_EQ(find(Reason::VolumeFillingUp).severity, Severity::Ok);
+}
+
+TEST_F(NextRunTest, ALongTermForecastSpansRuns) {
+  fill(mib(10), hours(30));
+  restart(hours(1));
+  connect();
+  EXPECT_EQ(find(Reason::VolumeFillingUp).severity, Severity::Ok);
+  fill(mib(10), hours(20));
+  EXPECT_EQ(find(Reason::VolumeFillingUp).severity, Severity::Warning);
+}
+
+TEST_F(NextRunTest, KeepsAWarningAboutLatency) {
+  member(2).load.latency_us = 200'000;
+  advance(minutes(3));
+  restart();
+  connect();
+  EXPECT_EQ(find(Reason::ReplicationLatencyHigh).severity, Severity::Warning);
 }
 
 }  // namespace health_monitor_test
