@@ -94,6 +94,7 @@ nav:
           - uninstalling.md
   - Troubleshoot:
       - Start here: runbook/README.md
+      - symptoms.md
       - runbook/codes.md
       - recovering.md
       - Members that differ: consistency.md
