@@ -10,4 +10,11 @@ window.Worker = class extends Worker {
   constructor() {
     super(URL.createObjectURL(new Blob([searchWorkerSource], { type: "text/javascript" })));
   }
+
+  // People paste error messages and options, in which the search would take these for operators.
+  postMessage(message) {
+    const isQuery = typeof message.data === "string";
+    const data = isQuery ? message.data.replace(/[:^~]|(^| )[-+]+/g, " ") : message.data;
+    super.postMessage({ ...message, data });
+  }
 };
