@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
+#include <set>
 #include <sstream>
 
 #include "common/reasons/agent.h"
@@ -286,30 +287,39 @@ constexpr std::size_t member_count() {
   }
 }
 
+struct IgnoreRow {
+  void operator()(const char*, const auto&) const {}
+};
+
+/// Checks the table of T, and those of all structs that T contains. Adds their names to `checked`.
 template <typename T>
-std::size_t row_count() {
-  std::size_t rows = 0;
-  T value;
-  fields(value, [&](const char*, auto&) { ++rows; });
-  return rows;
+void check_tables(std::set<std::string>& checked) {
+  if constexpr (requires { typename T::mapped_type; }) {
+    check_tables<typename T::mapped_type>(checked);
+  } else if constexpr (requires { typename T::value_type; }) {
+    check_tables<typename T::value_type>(checked);
+  } else if constexpr (requires(T value) { fields(value, IgnoreRow{}); }) {
+    std::size_t rows = 0;
+    T value;
+    fields(value, [&]<typename Member>(const char*, Member&) {
+      ++rows;
+      check_tables<Member>(checked);
+    });
+    const std::string name = testing::internal::GetTypeName<T>();
+    EXPECT_EQ(rows, member_count<T>()) << name;
+    checked.insert(name);
+  }
 }
 
-template <typename T>
-class TableTest : public testing::Test {};
-using Structs =
-    testing::Types<PersistentState, HostFacts, Hello, Permit, Report, GaleraSample, Health,
-                   LogLines, LogRequest, Refusal, MemberExited, Peer, PackagesSpec, ResolvSpec,
-                   EngineSpec, ConsulSpec, SwarmSpec, NetworkSpec, GaleraSpec, NodeSpec, Position,
-                   SavedView, QuorumRecovery, TimeFindings, PartitionFindings, EngineFindings,
-                   PositionFindings, ConsulFindings, SwarmFindings, NetworkFindings, FailedTransfer,
-                   GaleraFindings, Findings, JoinTokens, DatabaseSpec, GrantSpec, UserSpec,
-                   InitScript, AccountsSpec, AccountsResult, EngineVersion, HttpProxySpec,
-                   PackagesFindings, BackupSpec, RepositoryAccess, BackupJobRequest,
-                   BackupJobResult, BackupStatus, RepositorySummary>;
-TYPED_TEST_SUITE(TableTest, Structs);
-
-TYPED_TEST(TableTest, HasEveryField) {
-  EXPECT_EQ(row_count<TypeParam>(), member_count<TypeParam>());
+TEST(TableTest, HasEveryField) {
+  std::set<std::string> checked;
+  [&]<typename... Body>(std::type_identity<std::variant<Body...>>) {
+    (check_tables<Body>(checked), ...);
+  }(std::type_identity<Message>{});
+  check_tables<NodeSpec>(checked);
+  check_tables<RepositorySummary>(checked);
+  EXPECT_THAT(checked,
+              testing::IsSupersetOf({"skep::protocol::Blocker", "skep::protocol::DiskSpec"}));
 }
 
 }  // namespace codec_test
