@@ -1,7 +1,6 @@
 // Reads the `client` section, which configures the proxies.
 
 #include <algorithm>
-#include <chrono>
 
 #include "common/strings.h"
 #include "coordinator/config/host_name.h"
@@ -10,27 +9,11 @@
 namespace skep::coordinator::config {
 namespace {
 
-constexpr Duration kMaxDrainTimeout = std::chrono::minutes(10);
 /// Each one costs several rules in the host's firewall.
 constexpr std::size_t kMaxAllowedClients = 64;
 /// The certificate is sent with every connection.
 constexpr std::size_t kMaxCertificateNames = 64;
 constexpr const char* kDefaultBridgeAddress = "172.17.0.1";
-
-void read_drain_timeout(Section& section, const std::string& key, Duration& timeout) {
-  const Tree* value = section.find(key);
-  std::string text;
-  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), text)) return;
-  const bool minutes = text.ends_with('m');
-  const auto count = parse_integer<std::uint16_t>(text.substr(0, text.size() - 1));
-  const Duration parsed = std::chrono::seconds(count.value_or(0) * (minutes ? 60 : 1));
-  if (count && (minutes || text.ends_with('s')) && parsed <= kMaxDrainTimeout) {
-    timeout = parsed;
-  } else {
-    section.add_error(*value, key,
-                      "\"" + text + "\" is not a duration from 0s to 10m, such as 30s");
-  }
-}
 
 void read_virtual_ip(Section& section, Diagnostics& warnings, Config& config) {
   const Tree* value = section.find("virtual_ip");
@@ -170,8 +153,6 @@ void read_client(Section section, Diagnostics& warnings, Config& config) {
   check_client_port(section, "writer_port", config.client.writer_port);
   check_client_port(section, "reader_port", config.client.reader_port);
   check_distinct_ports(section, config);
-  read_drain_timeout(section, "drain_timeout", config.client.drain_timeout);
-  read_drain_timeout(section, "transaction_timeout", config.client.transaction_timeout);
   read_virtual_ip(section, warnings, config);
   read_allowed_clients(section, warnings, config);
   read_client_tls(section, config);

@@ -125,7 +125,8 @@ void Section::read_member(const Setting& setting) {
     case Type::Size:
       return read_bytes(key, Bytes{setting.range.min}, *std::get<Bytes*>(member));
     case Type::Period:
-      return read_period(setting, *std::get<Duration*>(member));
+    case Type::Timeout:
+      return read_duration(setting, *std::get<Duration*>(member));
     case Type::List:
     case Type::Command:
       return read_strings(key, *std::get<std::vector<std::string>*>(member));
@@ -143,21 +144,20 @@ std::string Section::read_choice(const Settings& settings, const std::string& ke
   return setting->choices.at(chosen);
 }
 
-void Section::read_period(const Setting& setting, Duration& out) {
+void Section::read_duration(const Setting& setting, Duration& out) {
   const std::string key = last_key(setting.key);
   const Tree* value = find(key);
   std::string text;
   if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
-  const Duration min(setting.range.min);
-  const Duration max(setting.range.max);
-  if (const auto period = parse_period(text); period >= min && period <= max) {
-    out = *period;
+  const auto parsed = setting.type == Type::Timeout ? parse_timeout(text) : parse_period(text);
+  if (parsed >= Duration(setting.range.min) && parsed <= Duration(setting.range.max)) {
+    out = *parsed;
     return;
   }
   const std::string examples = join_alternatives(to_strings(setting.examples));
   add_error(*value, key,
-            "\"" + text + "\" is not a time from " + format_period(min) + " to " +
-                format_period(max) + (examples.empty() ? "" : ", such as " + examples));
+            "\"" + text + "\" is not a time from " + range_of_durations(setting) +
+                (examples.empty() ? "" : ", such as " + examples));
 }
 
 void Section::read_image(const std::string& key, std::string& out) {

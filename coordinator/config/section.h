@@ -72,7 +72,7 @@ class Section {
   void read_member(const Setting& setting);
   void read_number(const std::string& key, Range range, IntegerPointer out);
   void read_bytes(const std::string& key, Bytes min, Bytes& out);
-  void read_period(const Setting& setting, Duration& out);
+  void read_duration(const Setting& setting, Duration& out);
   void read_image(const std::string& key, std::string& out);
 
   Diagnostics& errors_;

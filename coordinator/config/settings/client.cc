@@ -6,9 +6,7 @@
 namespace skep::coordinator::config {
 namespace {
 
-std::string seconds_text(Duration timeout) {
-  return std::to_string(timeout / std::chrono::seconds(1)) + "s";
-}
+constexpr Range kDrainRange = between(Duration{0}, std::chrono::minutes(10));
 
 std::string allowed_clients_text(const std::optional<std::vector<std::string>>& allowed) {
   if (!allowed) return "";
@@ -85,20 +83,19 @@ Settings client_settings(Config& config) {
        .member = &tls.ca_file,
        .description = "A PEM file with the certificate's CA."},
       {.key = "client.drain_timeout",
-       .type = Type::Text,
-       .shown = seconds_text(client.drain_timeout),
+       .type = Type::Timeout,
+       .range = kDrainRange,
+       .member = &client.drain_timeout,
        .description =
            "How long connections may stay on a node before planned work, or on the old writer "
-           "after a switchover: from 0s to 10m.",
-       .examples = {"1m"},
-       .schema = R"({"pattern": "^[0-9]+[sm]$"})"},
+           "after a switchover.",
+       .examples = {"1m"}},
       {.key = "client.transaction_timeout",
-       .type = Type::Text,
-       .shown = seconds_text(client.transaction_timeout),
-       .description =
-           "How much longer they may stay in order to finish a transaction: from 0s to 10m.",
-       .examples = {"1m"},
-       .schema = R"({"pattern": "^[0-9]+[sm]$"})"},
+       .type = Type::Timeout,
+       .range = kDrainRange,
+       .member = &client.transaction_timeout,
+       .description = "How much longer they may stay in order to finish a transaction.",
+       .examples = {"1m"}},
       {.key = "client.handover",
        .type = Type::Choice,
        .choices = {"overlap", "exclusive"},

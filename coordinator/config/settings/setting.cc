@@ -21,7 +21,7 @@ std::string member_text(const Setting& setting) {
     return integer_text(setting, number->get());
   if (const auto* text = std::get_if<std::string*>(member)) return **text;
   if (const auto* size = std::get_if<Bytes*>(member)) return exact_size(**size);
-  if (const auto* period = std::get_if<Duration*>(member)) return format_period(**period);
+  if (const auto* time = std::get_if<Duration*>(member)) return duration_text(setting, **time);
   if (const auto* list = std::get_if<std::vector<std::string>*>(member)) return join(**list, ", ");
   return "";
 }
@@ -98,6 +98,15 @@ std::string exact_size(Bytes size) {
   if (size.count % gib(1).count == 0) return std::to_string(size.count / gib(1).count) + " GiB";
   if (size.count % mib(1).count == 0) return std::to_string(size.count / mib(1).count) + " MiB";
   return std::to_string(size.count) + " B";
+}
+
+std::string duration_text(const Setting& setting, Duration duration) {
+  return setting.type == Type::Timeout ? format_timeout(duration) : format_period(duration);
+}
+
+std::string range_of_durations(const Setting& setting) {
+  return duration_text(setting, Duration(setting.range.min)) + " to " +
+         duration_text(setting, Duration(setting.range.max));
 }
 
 std::string flag_text(bool flag) {

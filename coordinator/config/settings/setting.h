@@ -24,8 +24,9 @@ enum class Type : std::uint8_t {
   Choice,
   Text,
   Image,
-  Size,    // "512MiB"
-  Period,  // "12h"
+  Size,     // "512MiB"
+  Period,   // "12h"
+  Timeout,  // "30s"
   List,
   Command,  // A list: a program and its arguments.
   // The remaining types need a hand-written reader.
@@ -60,7 +61,7 @@ enum class ApplyBy : std::uint8_t {
   Never,
 };
 
-/// Inclusive limits: in bytes for a Size, and in ticks of Duration for a Period.
+/// Inclusive limits: in bytes for a Size, and in ticks of Duration for a Period or a Timeout.
 struct Range {
   std::uint64_t min = 0;
   std::uint64_t max = INT64_MAX;
@@ -172,5 +173,9 @@ PlanValues plan_values(const Settings& settings);
 /// Does not round, so that different sizes never look equal. Returns "" for zero.
 std::string exact_size(Bytes size);
 std::string flag_text(bool flag);
+
+/// For a Period or a Timeout: return text such as "12h", and such as "0s to 600s".
+std::string duration_text(const Setting& setting, Duration duration);
+std::string range_of_durations(const Setting& setting);
 
 }  // namespace skep::coordinator::config

@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "common/strings.h"
-#include "coordinator/config/period.h"
 #include "tests/support/golden.h"
 #include "tests/unit/coordinator/config/declarations.h"
 
@@ -47,7 +46,8 @@ std::string describe_values(const Setting& setting) {
     case Type::Size:
       return min == 0 ? "" : "Minimum: " + config::exact_size(Bytes{min}) + ".";
     case Type::Period:
-      return "Range: " + format_period(Duration(min)) + " to " + format_period(Duration(max)) + ".";
+    case Type::Timeout:
+      return "Range: " + config::range_of_durations(setting) + ".";
     default:
       return "";
   }

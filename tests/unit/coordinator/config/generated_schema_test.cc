@@ -27,6 +27,9 @@ constexpr const char* kFrame = R"json({
     "period": {
       "type": "string", "pattern": "^[0-9]+[mhd]$",
       "patternErrorMessage": "Expected minutes, hours or days, such as 12h."},
+    "timeout": {
+      "type": "string", "pattern": "^[0-9]+[sm]$",
+      "patternErrorMessage": "Expected seconds or minutes, such as 30s."},
     "address": {
       "type": "string", "pattern": "^[0-9]+(\\.[0-9]+){3}$",
       "patternErrorMessage": "Expected an IPv4 address."},
@@ -77,6 +80,8 @@ Json rules_of_type(const Setting& setting) {
       return reference("size");
     case Type::Period:
       return reference("period");
+    case Type::Timeout:
+      return reference("timeout");
     case Type::Address:
       return reference("address");
     case Type::Subnet:

@@ -93,6 +93,7 @@ std::vector<Json> candidate_values(const Setting& setting) {
   if (setting.type == Type::Number) values = {setting.range.min, setting.range.max};
   if (setting.type == Type::Size) values.emplace_back("50GiB");
   if (setting.type == Type::Period) values.emplace_back("3d");
+  if (setting.type == Type::Timeout) values.emplace_back("7s");
   if (setting.type == Type::Text || setting.type == Type::Image) values.emplace_back("other");
   if (setting.type == Type::List || setting.type == Type::Command)
     values.push_back(Json::array({"other"}));
