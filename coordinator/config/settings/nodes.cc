@@ -49,6 +49,7 @@ Settings node_settings(NodeConfig& node) {
       {.key = "nodes.*.private_address",
        .type = Type::Address,
        .shown = node.private_address,
+       .apply = ApplyBy::MovedHost,
        .description =
            "For an existing host: the address in `network.private` at which the other nodes "
            "reach this one.",

@@ -52,6 +52,7 @@ enum class ApplyBy : std::uint8_t {
   EmptyDocker,
   NewHost,
   NewMachine,
+  MovedHost,
   ReplaceDocker,
   NewSpace,
   StoppedCluster,

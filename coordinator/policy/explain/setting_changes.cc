@@ -79,6 +79,8 @@ PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::s
       return note("applies only to new hosts; see `skep restart --update-packages`");
     case ApplyBy::NewMachine:
       return note("applies only to new machines");
+    case ApplyBy::MovedHost:
+      return note("the node must leave the swarm first; see SwarmAddressMismatch in the runbook");
     case ApplyBy::ReplaceDocker:
       restart("Docker and MariaDB where the version differs");
       if (line.action != PlanAction::RemoveSetting) break;

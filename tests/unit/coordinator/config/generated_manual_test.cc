@@ -81,6 +81,8 @@ std::string describe_change(ApplyBy apply) {
     case ApplyBy::NewHost:
     case ApplyBy::NewMachine:
       return "applies only to new machines";
+    case ApplyBy::MovedHost:
+      return "needs the node to leave the swarm first";
     case ApplyBy::StoppedCluster:
       return "needs `skep down` first";
     case ApplyBy::Rebuild:
