@@ -58,6 +58,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread  # same, with <string> in a PCH
     -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=  # keeps the checkout's path out of __FILE__
     -Wno-subobject-linkage  # mistakes the sources of a unity build for headers
+    # g++ spent an eighth of its time on garbage collection. It now starts that at 1.25 GiB.
+    --param=ggc-min-heapsize=655360
     -fpch-preprocess)  # lets ccache see which precompiled header a file uses
 else()
   # Clang reports what libstdc++ 12 uses inside std::stable_sort.
