@@ -1,0 +1,60 @@
+"""A cluster with its application and its watcher. Rounds share one for as long as it is sound."""
+
+import contextlib
+import shutil
+import time
+
+from application import Application
+from cluster import Cluster, CommandFailed
+from inventory import take_inventory
+from timeline import log, wait_for
+from watcher import Watcher
+
+
+class Installation:
+    def __init__(self, directory):
+        self.cluster = Cluster(directory)
+        self.application = None
+        self.watcher = None
+        self.inventory = set()  # What belongs to the cluster.
+        self.quiet_since = None  # Since when Skep has had no reason to raise anything.
+        self.judged_until = time.time()  # Harm before this time has been judged.
+        self.is_sound = True
+
+    def create(self):
+        log("suite", "creating a cluster")
+        self.cluster.create()
+        self.application = Application(self.cluster)
+        self.application.start()
+        self.watcher = Watcher(self.cluster, self.application)
+        self.quiet_since = time.time()
+        if not wait_for(lambda: self.cluster.json("status")["backup"]["restorable"], 300, 2):
+            raise CommandFailed("the new cluster makes no backup")
+        self.inventory = take_inventory(self.cluster)
+
+    def destroy(self):
+        if self.application:
+            self.application.stop()
+        if self.watcher:
+            self.watcher.stop()
+        self.cluster.destroy()
+
+    def save_evidence(self, directory):
+        """Keeps what a person would look at. Any part of it may be unavailable."""
+        shutil.rmtree(directory, ignore_errors=True)
+        directory.mkdir(parents=True)
+        shutil.copy(self.cluster.directory / "service.log", directory)
+        for command in "status", "why", "events", "operation list", "backup list":
+            with contextlib.suppress(CommandFailed):
+                result = self.cluster.run(*command.split(), timeout=30)
+                (directory / command.replace(" ", "-")).write_text(result.stdout + result.stderr)
+        for machine in self.cluster.machines():
+            for name, script in {
+                "journal": "journalctl --no-pager -n 3000",
+                "mariadb": f"timeout 10 docker logs --tail 2000 db-{machine.node} 2>&1",
+            }.items():
+                with contextlib.suppress(Exception):
+                    (directory / f"{machine.name}.{name}").write_text(machine.run(script))
+            with contextlib.suppress(Exception):
+                threads = machine.query("SHOW FULL PROCESSLIST", causal=False)
+                (directory / f"{machine.name}.threads").write_text("\n".join(map(str, threads)))
