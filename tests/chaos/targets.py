@@ -22,6 +22,7 @@ from timeline import log, sleep, wait_for
 
 FIFREEZE, FITHAW = 0xC0045877, 0xC0045878  # linux/fs.h
 TCP_REPAIR = 19  # linux/tcp.h
+BLOCK = 4096  # Bytes.
 
 
 class Target:
@@ -275,12 +276,13 @@ class Disk(Target):
 
 
 def overwrite_part(path, random):
-    """Replaces up to 4 kB somewhere in the file with random bytes, and returns the offset."""
+    """Replaces one block of the file with random bytes, and returns its offset."""
     with open(path, "r+b") as file:
-        size = file.seek(0, os.SEEK_END)
-        # The end of a tablespace or a log is often unused.
-        offset = file.seek(random.randrange(min(size, 1 << 21) // 4096 or 1) * 4096)
-        file.write(random.randbytes(min(size - offset, 4096)))
+        # Much of a tablespace or a log is unused, and holds only zeros.
+        start = file.read(1 << 22)
+        used = [at for at in range(0, len(start), BLOCK) if any(start[at : at + BLOCK])]
+        offset = file.seek(random.choice(used or [0]))
+        file.write(random.randbytes(len(start[offset : offset + BLOCK])))
     return offset
 
 
