@@ -8,7 +8,7 @@ LISTINGS = {
     "Docker volume": "docker volume ls --quiet",
     "file": "find /opt/mysql/* /opt/mysql/tmp/* /var/lib/skep/backup/* -maxdepth 0 || true",
     "temporary table": "find /opt/mysql/data -name '#sql*' || true",
-    "mount": "findmnt --list --noheadings --output TARGET | grep -v -e docker -e ^/run/user -e ^/dev",
+    "mount": "findmnt -ln --output TARGET | grep -v -e docker -e ^/run/user -e ^/dev",
     "failed unit": "systemctl list-units --failed --plain --no-legend | cut -d' ' -f1",
     "crash": "journalctl -qo cat _PID=1 | grep -E '^skep.*status=(6/ABRT|11/SEGV)' || true",
 }

@@ -87,8 +87,8 @@ def is_fair(plan):
         losing_data.add(plan.operation_role)
     kinds = [fault.kind for fault in plan.faults]
     shared_targets = [kind for kind in kinds if not kind.on_a_node]
-    has_room = len(kinds) == 1 or targets.Site not in kinds
-    return len(losing_data) <= 1 and len(shared_targets) <= 1 and has_room
+    is_site_alone = len(kinds) == 1 or targets.Site not in kinds
+    return len(losing_data) <= 1 and len(shared_targets) <= 1 and is_site_alone
 
 
 def make_plan(seed):
