@@ -26,6 +26,10 @@ class Installation:
         self.cluster.create()
         self.application = Application(self.cluster)
         self.application.start()
+        # Otherwise crash recovery would rebuild a corrupted page of the new tables from the log.
+        for machine in self.cluster.machines():
+            machine.query("CHECKSUM TABLE app.stock")  # Waits until the last one is filled.
+            machine.query("SET GLOBAL innodb_log_checkpoint_now = ON")
         self.watcher = Watcher(self.cluster, self.application)
         self.quiet_since = time.time()
         if not wait_for(lambda: self.cluster.json("status")["backup"]["restorable"], 300, 2):
