@@ -27,7 +27,9 @@ from watcher import describe
 # All in seconds.
 QUIET_PERIOD = 15
 ROUND_WITHOUT_FAULT = 60
-STEADY_PERIOD = 10  # For how long everything must work before the cluster counts as healed.
+# For how long everything must work before the cluster counts as healed. The pools renew all their
+# connections in that time, so that a member that has returned gets clients again.
+STEADY_PERIOD = 20
 PATIENCE = 150  # How long the operator waits while nothing is in progress.
 MAX_PATIENCE = 600
 CLEANUP_TIME = 120
@@ -279,7 +281,9 @@ class Round:
                     tables = ", ".join(
                         f"app.{name}" for (name,) in machine.query("SHOW TABLES IN app")
                     )
-                    checksums.add(machine.query(f"CHECKSUM TABLE {tables}"))
+                    rows = machine.query(f"CHECKSUM TABLE {tables}")
+                    checksums.add(rows)
+                    found += [f"{table} cannot be read" for table, value in rows if value is None]
                 except pymysql.Error as error:
                     found = [f"its data cannot be read: {error}"]
                 objections += [f"{machine.name}: {text}" for text in found if text]
