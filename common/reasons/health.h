@@ -18,6 +18,8 @@ REASON(AuthorityExpiring)  // A CA expires soon or has expired.
 REASON(AuthorityKeyMissing)  // A CA that `skep adopt` restored cannot sign until it is rotated.
 REASON(CertificateExpiring)  // The node's certificate expires soon or has expired.
 REASON(DataCheckIncomplete)  // A scheduled comparison of the rows left out a member or a table.
+REASON(DataCheckOverdue)  // The scheduled comparison of the rows has not ended in time.
+REASON(DataCorrupt)  // The member cannot read one of its tables.
 REASON(ClockSkew)  // The node's clock is too far off.
 REASON(ClockUnsynchronized)  // No time server answers, so the clock offset is unknown.
 REASON(DockerCannotStartContainers)  // Docker answers but fails to start containers.
@@ -36,6 +38,12 @@ REASON(MemberLagging)  // The member is many write sets behind the most advanced
 REASON(TransferInProgress)  // The member is receiving a state transfer.
 REASON(TransferStalled)  // A state transfer has stopped making progress.
 REASON(CommitsStalled)  // Commits are waiting, and none gets through. Subject: the cause.
+REASON(CommitsInterrupted)  // Commits keep pausing for seconds at a time.
+REASON(CommitsSlow)  // Commits take much longer than they usually do.
+REASON(ClientErrors)  // Valid statements keep failing on the member.
+REASON(LockWaitsHigh)  // Clients wait for locks much of the time.
+REASON(LinkUnstable)  // The overlay network keeps losing the node's packets.
+REASON(MemberFlapping)  // The member keeps dropping out or falling silent, and coming back.
 REASON(TableLocked)  // Clients wait for a table that a session has locked.
 REASON(VolumeUnresponsive)  // A write to the data volume does not complete.
 REASON(MemberSlow)  // The member holds back the writes of the whole cluster.
@@ -69,6 +77,7 @@ REASON(SwarmManagerDown)  // The node's manager of a classic swarm does not run 
 REASON(SwarmNoPrimary)  // The managers of a classic swarm have not elected a primary.
 REASON(SwarmEngineUnhealthy)  // The primary manager does not list the node's engine as Healthy.
 REASON(NotSwarmManager)  // The command needs a node that is a swarm manager.
+REASON(ServicePortUnavailable)  // The service cannot open a port. Subject: metrics or console.
 REASON(NotMonitored)  // Alert: the service is running but cannot monitor the cluster.
 REASON(TestAlert)  // Alert: sent by `skep alerts test`. Nothing is wrong.
 REASON(ClusterNotServing)  // Alert: no member accepts clients.

@@ -279,12 +279,55 @@ void fields(M& m, F&& f) {
   f("blocker", m.blocker);
 }
 
+template <Is<Episode> M, typename F>
+void fields(M& m, F&& f) {
+  f("age_ms", m.age);
+  f("length_ms", m.length);
+}
+
+template <Is<CommitLatency> M, typename F>
+void fields(M& m, F&& f) {
+  f("recent_ms", m.recent);
+  f("usual_ms", m.usual);
+}
+
+template <Is<ServerError> M, typename F>
+void fields(M& m, F&& f) {
+  f("number", m.number);
+  f("message", m.message);
+}
+
+template <Is<PeerHistory> M, typename F>
+void fields(M& m, F&& f) {
+  f("node", m.node);
+  f("lapses", m.lapses);
+  f("packet_loss", m.packet_loss);
+}
+
+template <Is<Outcomes> M, typename F>
+void fields(M& m, F&& f) {
+  f("commit_pauses", m.commit_pauses);
+  f("commit_latency", m.commit_latency);
+  f("lock_waits", m.lock_waits);
+  f("last_lock_holder", m.last_lock_holder);
+  f("server_errors", m.server_errors);
+  f("last_error", m.last_error);
+  f("peers", m.peers);
+}
+
+template <Is<TableCheck> M, typename F>
+void fields(M& m, F&& f) {
+  f("table", m.table);
+  f("error", m.error);
+}
+
 template <Is<SessionSummary> M, typename F>
 void fields(M& m, F&& f) {
   f("max_connections", m.max_connections);
   f("longest_transaction_ms", m.longest_transaction);
   f("applier_blocked", m.applier_blocked);
   f("statements", m.statements);
+  f("clients", m.clients);
 }
 
 template <Is<RecentWork> M, typename F>
@@ -324,6 +367,8 @@ void fields(M& m, F&& f) {
   f("period_ms", m.period);
   f("total_time_us", m.total_time_us);
   f("digests", m.digests);
+  f("recent_calls", m.recent_calls);
+  f("recent_period_ms", m.recent_period);
 }
 
 template <Is<Workload> M, typename F>
@@ -535,6 +580,8 @@ void fields(M& m, F&& f) {
   f("stall", m.stall);
   f("ledger", m.ledger);
   f("instance", m.instance);
+  f("outcomes", m.outcomes);
+  f("table_checks", m.table_checks);
 }
 
 template <Is<LogLines> M, typename F>
@@ -845,6 +892,7 @@ void fields(M& m, F&& f) {
   f("has_unique_rows", m.has_unique_rows);
   f("seqno_reset_epoch", m.seqno_reset_epoch);
   f("publish", m.publish);
+  f("suspect_tables", m.suspect_tables);
 }
 
 template <Is<Switchover> M, typename F>
@@ -875,6 +923,7 @@ void fields(M& m, F&& f) {
   f("monitor", m.monitor);
   f("switchover", m.switchover);
   f("differing", m.differing);
+  f("corrupt", m.corrupt);
 }
 
 template <Is<FirewallSpec> M, typename F>

@@ -15,9 +15,11 @@
 #include "protocol/backup/status.h"
 #include "protocol/encoding/enum_names.h"
 #include "protocol/report/catalog.h"
+#include "protocol/report/outcomes.h"
 #include "protocol/report/precondition_status.h"
 #include "protocol/report/routing_status.h"
 #include "protocol/report/stall.h"
+#include "protocol/report/table_check.h"
 #include "protocol/report/workload.h"
 #include "protocol/spec/live_import.h"
 #include "protocol/spec/manager.h"
@@ -187,6 +189,8 @@ struct Health {
   /// The ledger that the agent follows, according to its PersistentState on disk.
   LedgerVersion ledger{};
   InstanceId instance{};
+  Outcomes outcomes{};
+  std::vector<TableCheck> table_checks{};  // Since the server started. Usually empty.
   bool operator==(const Health&) const = default;
 };
 

@@ -32,6 +32,9 @@ struct QueryStatistics {
   Duration period{0};  // About five minutes, or less after a start.
   std::uint64_t total_time_us = 0;
   std::vector<QueryDigest> digests{};  // The result of top_digests().
+  /// The number of applications' statements in about the last ten seconds, and that time.
+  std::uint64_t recent_calls = 0;
+  Duration recent_period{0};
   bool operator==(const QueryStatistics&) const = default;
 };
 

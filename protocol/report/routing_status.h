@@ -23,14 +23,16 @@ enum class Usability : std::uint8_t {
   TooManyConnections,
   Unreachable,  // Its client port does not respond, although it is not known to be down.
   Down,         // Stopped, joining, or outside the Primary component.
+  Corrupt,      // It has a table that cannot be read, and a sound member is usable instead.
 };
 
-constexpr EnumNames<10> enum_names(Usability) {
+constexpr EnumNames<11> enum_names(Usability) {
   return {"unknown",         "usable",
           "desynced",        "read_only",
           "stale",           "not_replicating",
           "rejects_queries", "too_many_connections",
-          "unreachable",     "down"};
+          "unreachable",     "down",
+          "corrupt"};
 }
 
 /// One node's verdict on one data member.

@@ -17,10 +17,11 @@ enum class BlockerKind : std::uint8_t {
   WriteSet,      // One transaction that takes long to commit or to apply.
   Lock,          // A session holds a table lock or a global lock.
   Deadlock,      // Replication threads wait for each other's locks.
+  RowLock,       // A session's transaction holds rows that other clients wait for.
 };
 
-constexpr EnumNames<4> enum_names(BlockerKind) {
-  return {"schema_change", "write_set", "lock", "deadlock"};
+constexpr EnumNames<5> enum_names(BlockerKind) {
+  return {"schema_change", "write_set", "lock", "deadlock", "row_lock"};
 }
 
 /// The thread that other threads of the server are waiting for. Its strings are for display.
@@ -30,6 +31,11 @@ struct Blocker {
   bool replicated = false;    // The thread applies what a client has sent to another member.
   std::string table{};        // "shop.orders". Empty if unknown, and for a global lock.
   std::string progress{};     // "44 % of stage 1 of 4", "3000 rows changed". Empty if unknown.
+
+  /// Returns whether this is a known session, whose end would release the locks.
+  bool is_lock_holder() const {
+    return (kind == BlockerKind::Lock || kind == BlockerKind::RowLock) && thread.id != 0;
+  }
   bool operator==(const Blocker&) const = default;
 };
 

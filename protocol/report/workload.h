@@ -37,6 +37,7 @@ struct SessionSummary {
   Duration longest_transaction{0};
   bool applier_blocked = false;              // Unused since 1.1, which has StallReport::blocker.
   std::vector<RunningStatement> statements;  // Longest first.
+  std::optional<std::uint32_t> clients{};    // The connections other than Skep's own.
   bool operator==(const SessionSummary&) const = default;
 };
 

@@ -58,6 +58,8 @@ struct EndpointSpec {
   /// The members on which `skep verify --data` found other rows than on the rest. They become the
   /// writer only if no other member can.
   std::vector<NodeId> differing{};
+  /// The members that have a corrupt table. They get no clients while another member is usable.
+  std::vector<NodeId> corrupt{};
 
   Duration max_drain_time() const { return drain_timeout + transaction_timeout; }
   bool operator==(const EndpointSpec&) const = default;

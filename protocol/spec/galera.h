@@ -79,6 +79,8 @@ struct GaleraSpec {
   std::uint64_t recovery_generation = 0;
   bool publish = true;        // If false, clients can connect only on the overlay network.
   std::uint32_t segment = 0;  // gmcast.segment, from 1 to 255. 0 if the nodes have no zones.
+  /// The tables that are corrupt on some member, as in TableCheck. The agent reads each of them.
+  std::vector<std::string> suspect_tables{};
   bool operator==(const GaleraSpec&) const = default;
 };
 

@@ -26,6 +26,12 @@ protocol::Message without_new_fields(protocol::Message message) {
   static_assert(protocol::kVersionMinor == 2, "list the fields of the new minor version instead");
   if (auto* health = std::get_if<protocol::Health>(&message)) {
     for (protocol::MemberVerdict& member : health->routing.members) member.round_trip = {};
+    health->outcomes = {};
+    health->table_checks.clear();
+  }
+  if (auto* assign = std::get_if<protocol::Assign>(&message)) {
+    assign->spec.endpoint.corrupt.clear();
+    assign->spec.galera.suspect_tables.clear();
   }
   return message;
 }

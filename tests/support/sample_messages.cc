@@ -56,7 +56,8 @@ GaleraSpec sample_galera_spec() {
           .bootstrap_position = Position{kSampleUuid, 7},
           .state_uuid = kSampleUuid,
           .highest_seqno = 10'000,
-          .recovery_generation = 2};
+          .recovery_generation = 2,
+          .suspect_tables = {"shop/orders"}};
 }
 
 }  // namespace
@@ -143,17 +144,29 @@ StallReport sample_stall() {
 Workload sample_workload() {
   const Duration period{10'000};
   const RunningStatement statement{7, "app", "shop", period, "Sending data", "SELECT ?"};
-  return {.connections = 9,
-          .running_threads = 2,
-          .buffer_pool_pages = 8'112,
-          .free_pages = 7'394,
-          .gcache_size = mib(128),
-          .gcache_rate = kib(200),
-          .cpu_stall_percent = 4,
-          .recent = {period, 6'000, 1'000, 1'020, 3, 45'000, 12, period / 10, period / 100},
-          .flow_control = {2 * period, period / 5, period / 8, period, 21},
-          .sessions = SessionSummary{500, period, true, {statement}},
-          .queries = QueryStatistics{period, 90, {{"c0", "shop", "SELECT ?", 3, 80, 7}}}};
+  return {
+      .connections = 9,
+      .running_threads = 2,
+      .buffer_pool_pages = 8'112,
+      .free_pages = 7'394,
+      .gcache_size = mib(128),
+      .gcache_rate = kib(200),
+      .cpu_stall_percent = 4,
+      .recent = {period, 6'000, 1'000, 1'020, 3, 45'000, 12, period / 10, period / 100},
+      .flow_control = {2 * period, period / 5, period / 8, period, 21},
+      .sessions = SessionSummary{500, period, true, {statement}, 4},
+      .queries = QueryStatistics{period, 90, {{"c0", "shop", "SELECT ?", 3, 80, 7}}, 2, period}};
+}
+
+Outcomes sample_outcomes() {
+  const Episodes episodes{{Duration{9'000}, Duration{3'000}}};
+  return {.commit_pauses = episodes,
+          .commit_latency = {Duration{40}, Duration{3}},
+          .lock_waits = episodes,
+          .last_lock_holder = sample_stall().blocker,
+          .server_errors = episodes,
+          .last_error = ServerError{1034, "e"},
+          .peers = {{NodeId("sw2"), episodes, episodes}}};
 }
 
 }  // namespace
@@ -245,7 +258,9 @@ std::vector<Envelope> messages_of_all_kinds() {
                                              .position = "0-1-5",
                                              .lag = milliseconds(3000),
                                              .error = "e"},
-                 .stall = sample_stall()}},
+                 .stall = sample_stall(),
+                 .outcomes = sample_outcomes(),
+                 .table_checks = {{"shop/orders", "e"}}}},
       {5, LogLines{.container = "db-sw1", .lines = {"one", "two"}, .dropped = 3}},
       {6, LogRequest{.container = "db-sw1", .lines = 100}},
       {7, Refusal{.sequence = 2, .message = "term 2 is stale; this node has seen term 3"}},
