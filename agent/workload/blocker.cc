@@ -29,16 +29,21 @@ constexpr std::string_view kLocks = R"(SELECT THREAD_ID,
   GROUP BY THREAD_ID)";
 constexpr std::string_view kNoLocks = "SELECT 0 AS THREAD_ID, NULL AS locked, NULL AS written";
 
-/// An applier's time starts again with each event of a write set.
+/// An applier's time starts again with each event of a write set. INNODB_LOCKS has only the locks
+/// that are awaited, and those that keep them waiting.
 constexpr std::string_view kThreads = R"(SELECT ID, USER, DB, ROUND(GREATEST(TIME_MS,
   IF(USER = 'system user', IFNULL(TIMESTAMPDIFF(SECOND, trx_started, NOW()), 0) * 1000, 0))), STATE,
-  LEFT(INFO, 2000), STAGE, MAX_STAGE, FLOOR(PROGRESS), trx_rows_modified, locked, written
+  LEFT(INFO, 2000), STAGE, MAX_STAGE, FLOOR(PROGRESS), trx_rows_modified, locked, written,
+  IF(trx_state = 'LOCK WAIT', NULL, awaited)
 FROM information_schema.PROCESSLIST
   LEFT JOIN information_schema.INNODB_TRX ON trx_mysql_thread_id = ID
   LEFT JOIN ({}) AS locks ON THREAD_ID = ID
-WHERE ID <> CONNECTION_ID()
-  AND (USER = 'system user' OR locked IS NOT NULL OR INFO NOT LIKE 'SELECT%')
-ORDER BY USER = 'system user' OR locked IS NOT NULL DESC, TIME_MS DESC LIMIT 300)";
+  LEFT JOIN (SELECT lock_trx_id, MIN(REPLACE(lock_table, '`', '')) AS awaited
+    FROM information_schema.INNODB_LOCKS GROUP BY lock_trx_id) AS row_locks ON lock_trx_id = trx_id
+WHERE ID <> CONNECTION_ID() AND (USER = 'system user' OR INFO NOT LIKE 'SELECT%'
+  OR locked IS NOT NULL OR awaited IS NOT NULL)
+ORDER BY USER = 'system user' OR locked IS NOT NULL OR trx_state <=> 'RUNNING' AND awaited IS NOT NULL
+  DESC, TIME_MS DESC LIMIT 300)";
 
 struct Thread {
   protocol::RunningStatement statement;
@@ -47,6 +52,7 @@ struct Thread {
   std::string progress{};
   std::string locked{};  // The table on which it holds an explicit lock, or "." for a global lock.
   std::string written{};
+  std::string awaited{};  // A table in which others wait for its rows, unless it waits itself.
 
   bool is_in_state(std::string_view part) const { return contains(statement.state, part); }
   bool awaits_lock() const { return is_in_state("Waiting for") && is_in_state("lock"); }
@@ -70,9 +76,10 @@ std::optional<Thread> read_thread(const std::vector<std::string>& row) {
     Percent,
     Changed,
     Locked,
-    Written
+    Written,
+    Awaited
   };
-  if (row.size() != Written + 1) return std::nullopt;
+  if (row.size() != Awaited + 1) return std::nullopt;
   const auto number = [&](Column at) { return parse_integer<std::uint32_t>(row[at]).value_or(0); };
   const auto text = [](const std::string& cell) {
     return truncated(cell, protocol::kMaxStatementBytes);
@@ -86,7 +93,8 @@ std::optional<Thread> read_thread(const std::vector<std::string>& row) {
                 .is_applier = row[User] == "system user",
                 .rows_changed = number(Changed),
                 .locked = text(row[Locked]),
-                .written = text(row[Written])};
+                .written = text(row[Written]),
+                .awaited = text(row[Awaited])};
   if (number(Stages) > 0) {
     // MariaDB divides by an estimate of the rows, which can be too low.
     thread.progress = fmt::format("{} % of stage {} of {}", std::min(number(Percent), 99U),
@@ -105,7 +113,9 @@ const Thread* find_thread(const std::vector<Thread>& threads, Predicate matches)
 }
 
 protocol::Blocker blame(BlockerKind kind, const Thread& thread) {
-  const std::string& table = kind == BlockerKind::Lock ? thread.locked : thread.written;
+  const std::string& table = kind == BlockerKind::Lock      ? thread.locked
+                             : kind == BlockerKind::RowLock ? thread.awaited
+                                                            : thread.written;
   return {.kind = kind,
           .thread = thread.statement,
           .replicated = thread.is_applier,
@@ -170,6 +180,13 @@ std::optional<protocol::Blocker> blame_global_lock(const std::vector<Thread>& th
   return holder == nullptr ? std::nullopt : std::optional(blame(BlockerKind::Lock, *holder));
 }
 
+/// The others that hold rows are usually only waiting for the oldest, or for their commits.
+std::optional<protocol::Blocker> blame_row_locks(const std::vector<Thread>& threads) {
+  const Thread* holder = find_thread(
+      threads, [](const Thread& thread) { return !thread.is_applier && !thread.awaited.empty(); });
+  return holder == nullptr ? std::nullopt : std::optional(blame(BlockerKind::RowLock, *holder));
+}
+
 }  // namespace
 
 bool is_schema_change(std::string_view statement) {
@@ -201,7 +218,8 @@ std::optional<protocol::Blocker> find_blocker(const Rows& threads) {
   for (const std::vector<std::string>& row : threads.rows) {
     if (auto thread = read_thread(row)) all.push_back(*std::move(thread));
   }
-  for (const auto find : {blame_for_appliers, blame_for_clients, blame_global_lock}) {
+  for (const auto find :
+       {blame_for_appliers, blame_for_clients, blame_global_lock, blame_row_locks}) {
     if (auto blocker = find(all)) return blocker;
   }
   return std::nullopt;

@@ -131,6 +131,7 @@ DigestHistory::Interval DigestHistory::measure_growth(const Rows& digests, Durat
   }
   Interval interval{length};
   for (const auto& [row, measures, kept] : all) {
+    interval.calls += measures[Calls];
     interval.total_time_us += measures[TimeUs];
     if (!kept) continue;
     interval.growth.emplace_back(row->front(), measures);
@@ -156,6 +157,10 @@ void DigestHistory::summarize() {
     }
   }
   intervals_.erase(intervals_.begin(), interval);
+  if (!intervals_.empty()) {
+    summary.recent_calls = intervals_.back().calls;
+    summary.recent_period = intervals_.back().length;
+  }
   std::vector<QueryDigest> all;
   for (const auto& [id, sum] : sums_) {
     if (sum.calls > 0) all.push_back(sum);

@@ -33,6 +33,7 @@ class DigestHistory {
   using Measures = std::array<std::uint64_t, 3>;  // Calls, microseconds and rows examined.
   struct Interval {
     Duration length;
+    std::uint64_t calls = 0;
     std::uint64_t total_time_us = 0;
     /// Only of the costliest statements, because an application with many tables has any number.
     std::vector<std::pair<std::string, Measures>> growth{};

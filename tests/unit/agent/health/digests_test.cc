@@ -39,6 +39,14 @@ TEST_F(DigestsTest, CountsOnlyTheGrowthOfTheLastFiveMinutes) {
   EXPECT_EQ(history.summary()->period, 300s);
 }
 
+TEST_F(DigestsTest, CountsTheCallsOfTheLatestIntervalSeparately) {
+  read({row("a", 1'000)});
+  read({row("a", 1'500)});
+  read({row("a", 1'503), row("b", 5)});
+  EXPECT_EQ(history.summary()->recent_calls, 8U);
+  EXPECT_EQ(history.summary()->recent_period, 10s);
+}
+
 TEST_F(DigestsTest, RedactsAnOpenPreparedStatementAndDoesNotCountItTwice) {
   read({row("prepared", 0)});
   const auto digests = read({row("prepared", 9), row("prepared-1", 7, "DO ?, 'secret'")});
