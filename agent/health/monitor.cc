@@ -13,12 +13,14 @@
 #include "agent/health/backup_probe.h"
 #include "agent/health/consul_probe.h"
 #include "agent/health/container_probe.h"
+#include "agent/health/corruption_probe.h"
 #include "agent/health/cpu_pressure_probe.h"
 #include "agent/health/data_directory_probe.h"
 #include "agent/health/docker_probes.h"
 #include "agent/health/limits.h"
 #include "agent/health/manager_probe.h"
 #include "agent/health/member_probe.h"
+#include "agent/health/outcome_probes.h"
 #include "agent/health/server_probes.h"
 #include "agent/health/sessions_probe.h"
 #include "agent/health/stall_probes.h"
@@ -34,6 +36,11 @@ namespace {
 constexpr Duration kJoinerStalled{600'000};
 /// Consecutive failed starts that count as a Docker fault. A single one can have its own cause.
 constexpr std::uint32_t kFailedStartsForFault = 3;
+/// Some probe starts or ends at least once in two seconds, unless the agent itself is frozen.
+constexpr Duration kMaxQuietTime{3'000};
+/// A search for the cause of a stall can be wrong for a moment, while locks change hands.
+constexpr Duration kMinDeadlockTime{10'000};
+constexpr Duration kMinTransferStall{60'000};
 
 /// Calls `function` with the probe that has this id.
 template <typename Function>
@@ -63,6 +70,14 @@ auto with_probe(ProbeId id, Function function) {
       return function(TransferProbe());
     case ProbeId::Sentinel:
       return function(SentinelProbe());
+    case ProbeId::Commit:
+      return function(CommitProbe());
+    case ProbeId::ServerErrors:
+      return function(ServerErrorProbe());
+    case ProbeId::Link:
+      return function(LinkProbe());
+    case ProbeId::Corruption:
+      return function(CorruptionProbe());
     case ProbeId::Sessions:
       return function(SessionsProbe());
     case ProbeId::Digests:
@@ -172,6 +187,7 @@ bool HealthMonitor::can_start(std::size_t probe) const {
 }
 
 std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
+  note_activity(now);
   std::erase_if(attempts_, [this](const auto& entry) { return !is_enabled(entry.first); });
   std::vector<std::pair<ProbeId, Effect>> started;
   for (std::size_t i = 0; i < kProbeCount; ++i) {
@@ -179,7 +195,7 @@ std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
     const auto id = static_cast<ProbeId>(i);
     in_flight_[i] = true;
     if (reported_name(id, state_) != nullptr) attempts_.try_emplace(id, Attempt{now});
-    state_.due[i] = now;  // Tells the probe when it started.
+    state_.due[i] = state_.started[i] = now;
     if (id == ProbeId::Container) state_.check_container = false;
     with_probe(id, [&](const Probe& p) { p.on_start(state_, now); });
     started.emplace_back(id, with_probe(id, [&](const Probe& p) { return p.request(state_); }));
@@ -188,6 +204,7 @@ std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
 }
 
 void HealthMonitor::on_result(ProbeId probe, const EffectResult& result, Tick now) {
+  note_activity(now);
   in_flight_[static_cast<std::size_t>(probe)] = false;
   if (const auto attempt = attempts_.find(probe); attempt != attempts_.end()) {
     if (const auto error = probe_failure(result)) {
@@ -203,8 +220,13 @@ void HealthMonitor::on_result(ProbeId probe, const EffectResult& result, Tick no
   state_.schedule(probe, now + interval);
   // TransferProbe has stopped. Its last result would make a later shutdown look like a transfer.
   if (state_.member.answered) state_.run.sst_process = false;
+  if (probe == ProbeId::Member) expire_table_checks(state_, now);
   // The size of a donor's data tells how much its joiner has to receive.
   if (is_donor() && !was_donor) state_.schedule(ProbeId::DataDirectory, now);
+}
+
+void HealthMonitor::note_activity(Tick now) {
+  if (now - std::exchange(active_at_, now) > kMaxQuietTime) state_.awake_since = now;
 }
 
 std::optional<Tick> HealthMonitor::due() const {
@@ -231,6 +253,7 @@ void HealthMonitor::on_container_event(const std::string& action, Tick now) {
 }
 
 bool HealthMonitor::on_log_line(const std::string& line, Tick now) {
+  suspect_table_in(line, state_, now);
   if (!database::is_synced_line(line)) return false;
   state_.schedule(ProbeId::Member, now);
   return true;
@@ -309,6 +332,8 @@ protocol::Health HealthMonitor::sample(Tick now) const {
   health.set_aside = state_.set_aside;
   health.failing_probes = failing_probes(now);
   health.stall = report_stall(state_, now);
+  health.outcomes = report_outcomes(state_, now);
+  health.table_checks = report_table_checks(state_);
   if (BackupProbe().enabled(state_)) health.backup = state_.backup;
   if (health.galera.answered) {
     health.workload = state_.run.workload.summarize();
@@ -318,6 +343,18 @@ protocol::Health HealthMonitor::sample(Tick now) const {
     if (SessionsProbe().enabled(state_)) health.workload->sessions = state_.run.sessions;
   }
   return health;
+}
+
+bool HealthMonitor::has_deadlocked_appliers() const {
+  const MemberRun& run = state_.run;
+  if (!run.blocker || run.blocker->kind != protocol::BlockerKind::Deadlock) return false;
+  return run.blocked_since && run.blocker->thread.duration >= kMinDeadlockTime;
+}
+
+bool HealthMonitor::has_stalled_transfer(Tick now) const {
+  if (!state_.running() || state_.member.answered) return false;
+  const protocol::GaleraTransfer transfer = member(now).transfer;
+  return transfer.in_progress && transfer.stalled >= kMinTransferStall;
 }
 
 Serving HealthMonitor::serving(Tick now, bool docker_hung) const {

@@ -37,7 +37,8 @@ class HealthMonitor {
   /// Handles a Docker event of the member's container, such as "start" or "die".
   void on_container_event(const std::string& action, Tick now);
   /// Returns true and schedules an SQL probe if the line suggests that the member is now Synced.
-  /// Clients can forge log lines, so nothing else is concluded from them.
+  /// A table that the line complains about is read. Clients can forge log lines, so nothing is
+  /// concluded from them.
   bool on_log_line(const std::string& line, Tick now);
   /// Probes the member now, and frequently until the view change is over.
   void on_view_change(Tick now);
@@ -58,6 +59,10 @@ class HealthMonitor {
   /// Returns whether a disruptive change would interrupt the member.
   Serving serving(Tick now, bool docker_hung) const;
 
+  /// Returns whether the replication threads have been waiting for each other for a while.
+  bool has_deadlocked_appliers() const;
+  /// Returns whether the member is waiting for an SST that has written nothing for a minute.
+  bool has_stalled_transfer(Tick now) const;
   bool joining() const {
     return state_.running() && state_.member.state != "Synced" && !state_.arbitrator();
   }
@@ -79,6 +84,8 @@ class HealthMonitor {
   };
 
   bool is_enabled(ProbeId probe) const;
+  /// Notices when the agent has not been running, for example because its machine was frozen.
+  void note_activity(Tick now);
   bool can_start(std::size_t probe) const;
   std::vector<protocol::FailingProbe> failing_probes(Tick now) const;
 
@@ -86,6 +93,7 @@ class HealthMonitor {
   std::array<bool, kProbeCount> in_flight_{};
   std::map<ProbeId, Attempt> attempts_;
   bool has_context_ = false;
+  Tick active_at_{};
   std::uint32_t failed_starts_ = 0;
   std::string start_error_;
 };

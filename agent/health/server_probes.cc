@@ -61,18 +61,12 @@ Effect SentinelProbe::request(const HealthState& state) const {
                                   state.sentinel_missing);
 }
 
-void SentinelProbe::on_start(HealthState& state, Tick now) const {
-  state.run.causal_read_since = state.run.causal_read_since.value_or(now);
-}
-
 Duration SentinelProbe::on_result(const EffectResult& result, HealthState& state, Tick) const {
-  // A stall can outlast the probe's timeout.
-  if (result || !state.run.blocked_since) state.run.causal_read_since.reset();
   state.sentinel_missing = sentinel::is_table_missing(result);
   if (auto rows = sentinel::read(result)) {
     state.run.sentinel = std::move(rows);
     // A causal read covers the commits before its start, and takes seconds on a slow member.
-    state.run.sentinel_at = state.due[static_cast<std::size_t>(ProbeId::Sentinel)];
+    state.run.sentinel_at = state.started_at(ProbeId::Sentinel);
   }
   return kSentinelInterval;
 }

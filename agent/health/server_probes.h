@@ -29,7 +29,6 @@ class SentinelProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  void on_start(HealthState& state, Tick now) const override;
   Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 

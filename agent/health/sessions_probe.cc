@@ -20,7 +20,7 @@ constexpr Duration kMinCommitWait{1'000};
 /// A query that has timed out may still occupy a connection, so it is not repeated soon.
 constexpr Duration kSessionsRetryInterval{12'000};
 
-/// Returns four figures about the server, joined with each running statement if there is any.
+/// Returns six figures about the server, joined with each running statement if there is any.
 /// A session that is idle in a transaction has a row without a statement, as it may hold locks.
 /// The agent's own statements are left out. They use the socket, and begin with a comment. So are
 /// causal reads on the socket, which show as the state "starting".
@@ -31,7 +31,11 @@ constexpr const char* kSessionsQuery = R"(SELECT @@max_connections,
     AND STATE RLIKE '^Commit$|^Waiting (for (certification|TOI|flow|backup)|to execute in)'),
   (SELECT ROUND(MAX(TIME_MS)) FROM information_schema.PROCESSLIST
     WHERE USER <> 'system user' AND STATE LIKE 'Waiting for table%'),
-  ID, USER, DB, ROUND(TIME_MS), STATE, LEFT(INFO, 2000)
+  ID, USER, DB, ROUND(TIME_MS), STATE, LEFT(INFO, 2000),
+  (SELECT MAX(TIMESTAMPDIFF(MICROSECOND, trx_wait_started, NOW(3))) DIV 1000
+    FROM information_schema.INNODB_TRX),
+  (SELECT COUNT(*) FROM information_schema.PROCESSLIST
+    WHERE HOST NOT IN ('', 'localhost') AND USER NOT IN ('skep_monitor', 'unauthenticated user'))
 FROM (SELECT 1) AS one LEFT JOIN information_schema.PROCESSLIST
   ON ID <> CONNECTION_ID() AND USER NOT IN ('system user', 'skep_monitor') AND IF(INFO IS NULL,
     COMMAND = 'Sleep' AND TIME_MS >= 1000
@@ -39,7 +43,7 @@ FROM (SELECT 1) AS one LEFT JOIN information_schema.PROCESSLIST
     HOST <> 'localhost'
       OR (TIME_MS >= 1000 AND NOT (STATE <=> 'starting') AND INFO NOT LIKE '/* skep %'))
 ORDER BY TIME_MS DESC LIMIT )";
-constexpr std::size_t kSessionsColumns = 10;
+constexpr std::size_t kSessionsColumns = 12;
 
 std::uint32_t cell_number(const std::string& cell) {
   return parse_integer<std::uint32_t>(cell).value_or(0);
@@ -59,6 +63,7 @@ protocol::SessionSummary read_sessions(const Rows& rows) {
   for (const std::vector<std::string>& row : rows.rows) {
     sessions.max_connections = cell_number(row[0]);
     sessions.longest_transaction = std::chrono::seconds(cell_number(row[1]));
+    sessions.clients = cell_number(row[11]);
     const auto id = parse_integer<std::uint64_t>(row[4]);
     if (!id || sessions.statements.size() == protocol::kMaxRunningStatements) break;
     const std::string statement =
@@ -90,11 +95,17 @@ Duration SessionsProbe::on_result(const EffectResult& result, HealthState& state
   MemberRun& run = state.run;
   run.sessions.reset();
   run.commit_waiting_since.reset();
-  run.lock_wait = {};
+  run.lock_wait = run.row_lock_wait = {};
   const auto rows = as<Rows>(result);
   if (!rows || !is_session_list(*rows)) return kSessionsRetryInterval;
   run.sessions = read_sessions(*rows);
   run.lock_wait = Duration(cell_number(rows->rows[0][3]));
+  run.row_lock_wait = Duration(cell_number(rows->rows[0][10]));
+  if (run.has_lock_waits()) {
+    state.outcomes.lock_waits.add(now - kSessionsInterval, now);
+  } else {
+    state.outcomes.lock_waits.end();
+  }
   // That is the age of the statement, which may have spent most of it on other work.
   const Duration committing(cell_number(rows->rows[0][2]));
   if (committing >= kMinCommitWait)

@@ -41,6 +41,8 @@ void track_blocked_commits(HealthState& state, bool seqno_moved, Tick now) {
   } else if (!run.blocked_since && now - *waiting >= kMinSuspiciousWait) {
     run.blocked_since = std::max(*waiting, run.committed_at);
   }
+  if (run.blocked_since)
+    state.outcomes.commit_pauses.add(std::max(*run.blocked_since, state.awake_since), now);
   if (!BlockerProbe().enabled(state)) run.blocker.reset();
 }
 
@@ -57,7 +59,7 @@ protocol::StallReport report_stall(const HealthState& state, Tick now) {
 
 bool BlockerProbe::enabled(const HealthState& state) const {
   const MemberRun& run = state.run;
-  return state.member.answered && (run.blocked_since || run.lock_wait >= kMinSuspiciousWait);
+  return state.member.answered && (run.blocked_since || run.has_lock_waits());
 }
 
 Effect BlockerProbe::request(const HealthState& state) const {
@@ -70,6 +72,8 @@ Effect BlockerProbe::request(const HealthState& state) const {
 Duration BlockerProbe::on_result(const EffectResult& result, HealthState& state, Tick) const {
   const auto threads = as<Rows>(result);
   state.run.blocker = threads ? workload::find_blocker(*threads) : std::nullopt;
+  if (state.run.blocker && state.run.blocker->is_lock_holder())
+    state.outcomes.last_lock_holder = state.run.blocker;
   return kHeartbeatInterval;
 }
 

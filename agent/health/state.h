@@ -12,7 +12,9 @@
 #include "agent/clients/server_state.h"
 #include "agent/reconcilers/context.h"
 #include "agent/workload/digests.h"
+#include "agent/workload/episodes.h"
 #include "agent/workload/history.h"
+#include "agent/workload/latency.h"
 #include "common/time.h"
 #include "protocol/report/health.h"
 
@@ -32,6 +34,10 @@ enum class ProbeId : std::uint8_t {
   DataDirectory,
   Transfer,
   Sentinel,
+  Commit,
+  ServerErrors,
+  Link,
+  Corruption,
   Sessions,
   Digests,
   Blocker,
@@ -43,11 +49,24 @@ enum class ProbeId : std::uint8_t {
 };
 inline constexpr std::size_t kProbeCount = static_cast<std::size_t>(ProbeId::SetAside) + 1;
 
-/// Returns whether the probe waits for a server or a disk that may be busy.
+/// Returns whether the probe waits for a server, a disk or a network that may be busy.
 constexpr bool may_wait_long(ProbeId probe) {
   return probe == ProbeId::Sentinel || probe == ProbeId::Sessions || probe == ProbeId::Blocker ||
-         probe == ProbeId::DiskWrite || probe == ProbeId::Digests;
+         probe == ProbeId::DiskWrite || probe == ProbeId::Digests || probe == ProbeId::Commit ||
+         probe == ProbeId::ServerErrors || probe == ProbeId::Link || probe == ProbeId::Corruption;
 }
+
+/// The work of CorruptionProbe. Tables are named as in protocol::TableCheck.
+struct TableReads {
+  struct Result {
+    protocol::TableCheck check;
+    Tick valid_until;
+  };
+
+  std::vector<std::string> suspects;  // Those that are still to be read, oldest first.
+  std::string current;                // The one that is being read, if any.
+  std::map<std::string, Result> results;
+};
 
 /// What is known about the current run of the MariaDB container. Reset when it starts or stops.
 struct MemberRun {
@@ -81,11 +100,14 @@ struct MemberRun {
 
   // Stalls (stall_probes.h).
   Tick committed_at{};                       // When the seqno last changed.
-  std::optional<Tick> causal_read_since;     // The sentinel probe has not returned.
+  std::optional<Tick> causal_read_since;     // CommitProbe has not returned.
   std::optional<Tick> commit_waiting_since;  // The process list shows a client's commit waiting.
   std::optional<Tick> blocked_since;
   Duration lock_wait{0};
+  Duration row_lock_wait{0};  // Up to a second too long, as InnoDB reports only whole seconds.
   std::optional<protocol::Blocker> blocker;
+
+  TableReads table_reads;
 
   workload::History workload;
   workload::DigestHistory digests;
@@ -93,8 +115,23 @@ struct MemberRun {
   std::vector<std::string> cpu_pressure_paths;  // Those that have not yet been found missing.
   std::optional<std::uint32_t> cpu_stall_percent;
 
+  /// Some client has been waiting for a table or a row for longer than is normal under load.
+  bool has_lock_waits() const { return std::max(lock_wait, row_lock_wait) >= Duration{1'500}; }
   /// The server accepts connections, does not answer the agent, and is not known to lack quorum.
   bool may_serve_unseen() const { return sql_error && !database::is_outside_primary(server_state); }
+};
+
+/// The history behind protocol::Outcomes. It outlasts a restart of the member.
+struct OutcomeHistory {
+  workload::EpisodeLog commit_pauses;
+  workload::LatencyHistory commit_latency;
+  workload::EpisodeLog lock_waits;
+  std::optional<protocol::Blocker> last_lock_holder;
+  workload::EpisodeLog server_errors;
+  std::optional<protocol::ServerError> last_error;
+  std::map<NodeId, workload::EpisodeLog> packet_loss;  // By peer.
+  protocol::Peer probed_peer;                          // By the latest LinkProbe.
+  std::size_t link_probes = 0;
 };
 
 /// File system usage by name: "docker", "mysql" and "system".
@@ -111,9 +148,11 @@ struct HealthState {
   std::optional<Tick> view_changed_at;
 
   // Scheduling.
-  std::array<Tick, kProbeCount> due{};  // When each probe runs next, indexed by ProbeId.
-  bool check_container = false;         // Docker must be asked whether the container is running.
-  bool check_process = false;           // Docker and SQL both failed, so look for mariadbd.
+  std::array<Tick, kProbeCount> due{};      // When each probe runs next, indexed by ProbeId.
+  std::array<Tick, kProbeCount> started{};  // When each probe last started.
+  Tick awake_since{};            // The agent has been running without a pause since then.
+  bool check_container = false;  // Docker must be asked whether the container is running.
+  bool check_process = false;    // Docker and SQL both failed, so look for mariadbd.
 
   // MariaDB.
   std::optional<bool> container_running;  // Empty until it is known.
@@ -129,6 +168,7 @@ struct HealthState {
   /// The highest committed seqno seen under the cluster's own Galera state UUID, or -1.
   std::int64_t highest_seqno = -1;
   std::vector<protocol::SetAsideData> set_aside;
+  OutcomeHistory outcomes;
 
   // The host.
   protocol::ConsulRole consul_role = protocol::ConsulRole::None;
@@ -152,6 +192,7 @@ struct HealthState {
   /// Returns whether the spec asks for a running member.
   bool member_expected() const;
   void schedule(ProbeId probe, Tick when) { due[static_cast<std::size_t>(probe)] = when; }
+  Tick started_at(ProbeId probe) const { return started[static_cast<std::size_t>(probe)]; }
   /// Records whether the container runs. A change begins a new MemberRun.
   void set_running(bool is_running, Tick now);
 };

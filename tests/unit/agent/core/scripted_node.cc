@@ -189,6 +189,8 @@ std::size_t ScriptedNode::count(const std::string& effect) const {
 EffectResult ScriptedNode::execute(const Effect& effect) {
   if (const auto* file = std::get_if<ReadFile>(&effect)) return read(file->path);
   if (std::holds_alternative<ListDirectory>(effect)) return EffectResult(DirectoryListing{volume});
+  if (std::holds_alternative<Dial>(effect))
+    return EffectResult(DialResult{.outcome = DialOutcome::Refused});
   if (const auto* tool = std::get_if<RunTool>(&effect)) return run(tool->argv);
   if (const auto* file = std::get_if<ReplaceFile>(&effect)) {
     executed.push_back("store " + file->path);
@@ -215,6 +217,8 @@ EffectResult ScriptedNode::execute(const Effect& effect) {
     if (auto answer = fakes::answer_precondition(std::get<RunSql>(effect))) return *answer;
     const std::string& statement = std::get<RunSql>(effect).statements.back();
     if (contains(statement, "summary_by_digest")) return EffectResult(Rows{});
+    if (contains(statement, "history_long") || contains(statement, "'causal read'"))
+      return EffectResult(Rows{});
     const bool rows = statement.starts_with("SELECT COALESCE");
     if (rows || statement.starts_with("SELECT 0")) {
       executed.emplace_back(rows ? "read the sentinel" : "read the position");

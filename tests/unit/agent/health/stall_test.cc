@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "agent/health/member_probe.h"
-#include "agent/health/server_probes.h"
+#include "agent/health/outcome_probes.h"
 #include "agent/health/sessions_probe.h"
 #include "agent/health/stall_probes.h"
 #include "agent/workload/blocker.h"
@@ -22,6 +22,7 @@ struct ThreadRow {
   std::string rows_changed{};
   std::string locked{};
   std::string written{};
+  std::string awaited{};
 };
 
 std::optional<protocol::Blocker> blocker_among(const std::vector<ThreadRow>& threads) {
@@ -29,7 +30,7 @@ std::optional<protocol::Blocker> blocker_among(const std::vector<ThreadRow>& thr
   for (const ThreadRow& t : threads) {
     rows.rows.push_back({t.id, t.user, "shop", "9000", t.state, t.info, "1",
                          t.percent.empty() ? "0" : "4", t.percent, t.rows_changed, t.locked,
-                         t.written});
+                         t.written, t.awaited});
   }
   return workload::find_blocker(rows);
 }
@@ -99,6 +100,23 @@ TEST(Blocker, IsADeadlockIfOnlyAppliersHoldLocks) {
   EXPECT_EQ(blocker.value().kind, BlockerKind::Deadlock);
 }
 
+TEST(Blocker, IsTheOldestHolderOfAwaitedRowsIfNothingElseExplainsTheWait) {
+  const ThreadRow waiter{"30", "app", "Updating", "UPDATE orders SET paid = 1"};
+  const ThreadRow oldest{.id = "21", .user = "batch", .awaited = "shop.orders"};
+  const ThreadRow younger{.id = "22", .user = "app", .awaited = "shop.items"};
+  const auto blocker = blocker_among({kIdleApplier, oldest, younger, waiter});
+  ASSERT_TRUE(blocker);
+  EXPECT_EQ(blocker->kind, BlockerKind::RowLock);
+  EXPECT_EQ(blocker->thread.id, 21U);
+  EXPECT_EQ(blocker->table, "shop.orders");
+  EXPECT_TRUE(blocker->is_lock_holder());
+
+  const ThreadRow dump{.id = "17", .user = "dump", .locked = "."};
+  EXPECT_EQ(blocker_among({oldest, dump, waiter}).value().thread.id, 17U);
+  const ThreadRow applier{.id = "2", .awaited = "shop.orders"};
+  EXPECT_FALSE(blocker_among({applier, waiter})) << "an applier must not be killed";
+}
+
 TEST(Blocker, TellsSchemaChangesFromTransactions) {
   for (const char* ddl : {"OPTIMIZE TABLE t", "create index i on t (a)", "TRUNCATE t",
                           "SET STATEMENT lock_wait_timeout=? FOR ALTER TABLE t FORCE"}) {
@@ -127,7 +145,7 @@ class BlockedCommits : public testing::Test {
   }
 
   void see_commit_of_age(const char* milliseconds) {
-    const Rows rows{{{"500", "0", milliseconds, "", "", "", "", "", "", ""}}};
+    const Rows rows{{{"500", "0", milliseconds, "", "", "", "", "", "", "", "", "1"}}};
     SessionsProbe().on_result(EffectResult(rows), state, now);
   }
 
@@ -155,6 +173,17 @@ TEST_F(BlockedCommits, FlowControlCountsOnlyWhileNothingCommits) {
   EXPECT_EQ(after(2s), 0s);
 }
 
+// A causal read does not wait for flow control, so CommitProbe misses such a pause.
+TEST_F(BlockedCommits, FlowControlIsRecordedAsOnePauseOfTheCommits) {
+  paused = true;
+  commits_per_probe = 1;
+  after(60s);
+  commits_per_probe = 0;
+  after(10s);
+  EXPECT_THAT(report_outcomes(state, now).commit_pauses,
+              testing::ElementsAre(protocol::Episode{0s, 10s}));
+}
+
 TEST_F(BlockedCommits, TheTimeOfAStatementBeforeItsCommitDoesNotCount) {
   after(60s);
   see_commit_of_age("50000");
@@ -165,16 +194,16 @@ TEST_F(BlockedCommits, TheTimeOfAStatementBeforeItsCommitDoesNotCount) {
 
 TEST_F(BlockedCommits, ACausalReadCountsBeyondItsTimeout) {
   after(60s);
-  SentinelProbe().on_start(state, now);
+  CommitProbe().on_start(state, now);
   EXPECT_EQ(after(20s), 20s);
-  SentinelProbe().on_result(Error{Code::TimedOut, "timed out"}, state, now);
+  CommitProbe().on_result(Error{Code::TimedOut, "timed out"}, state, now);
   EXPECT_EQ(after(10s), 30s);
 }
 
-TEST_F(BlockedCommits, ASentinelThatFailsAtOnceIsNoStall) {
+TEST_F(BlockedCommits, ACausalReadThatFailsAtOnceIsNoStall) {
   after(60s);
-  SentinelProbe().on_start(state, now);
-  SentinelProbe().on_result(Error{Code::Unavailable, "denied"}, state, now);
+  CommitProbe().on_start(state, now);
+  CommitProbe().on_result(Error{Code::Unavailable, "denied"}, state, now);
   EXPECT_EQ(after(20s), 0s);
 }
 

@@ -4,6 +4,7 @@
 #include "agent/health/member_probe.h"
 #include "agent/health/monitor.h"
 #include "agent/health/sessions_probe.h"
+#include "agent/health/stall_probes.h"
 #include "agent/workload/history.h"
 #include "agent/workload/redact.h"
 
@@ -110,12 +111,12 @@ TEST(WorkloadProbes, SessionsAreRedactedAndTheirFailureIsHarmless) {
   HealthState state;
   state.good_samples = 2;
   Rows rows;
-  rows.rows.assign(50,
-                   {"500", "3", "", "", "34", "app", "", "2656", "User sleep", "DO f('secret')"});
+  rows.rows.assign(
+      50, {"500", "3", "", "", "34", "app", "", "2656", "User sleep", "DO f('secret')", "", "7"});
   SessionsProbe().on_result(EffectResult(rows), state, Tick{});
   const protocol::RunningStatement statement{34, "app", "", 2'656ms, "User sleep", "DO f(?)"};
   const std::vector statements(protocol::kMaxRunningStatements, statement);
-  EXPECT_EQ(state.run.sessions, (protocol::SessionSummary{500, 3s, false, statements}));
+  EXPECT_EQ(state.run.sessions, (protocol::SessionSummary{500, 3s, false, statements, 7U}));
 
   SessionsProbe().on_result(Error{Code::TimedOut, "timed out"}, state, Tick{});
   EXPECT_FALSE(state.run.sessions);
@@ -126,10 +127,28 @@ TEST(WorkloadProbes, SessionsAreRedactedAndTheirFailureIsHarmless) {
 TEST(WorkloadProbes, ListsASessionThatIsIdleInATransaction) {
   HealthState state;
   Rows rows;
-  rows.rows.push_back({"500", "63", "", "", "34", "app", "shop", "62000", "", ""});
+  rows.rows.push_back({"500", "63", "", "", "34", "app", "shop", "62000", "", "", "", "1"});
   SessionsProbe().on_result(EffectResult(rows), state, Tick{});
   EXPECT_EQ(state.run.sessions.value().statements.at(0),
             (protocol::RunningStatement{34, "app", "shop", 62s, "", "(idle in transaction)"}));
+}
+
+TEST(WorkloadProbes, RecordsLongWaitsForRowsAndTablesAndLooksForTheirCause) {
+  HealthState state;
+  state.member.answered = true;
+  Tick now{1h};
+  const auto see_waits = [&](const char* table_ms, const char* row_ms) {
+    Rows rows;
+    rows.rows.push_back({"500", "0", "", table_ms, "", "", "", "", "", "", row_ms, "1"});
+    SessionsProbe().on_result(EffectResult(rows), state, now += 4s);
+    return BlockerProbe().enabled(state);
+  };
+  EXPECT_FALSE(see_waits("", "1200")) << "InnoDB rounds the start of a wait down to a second";
+  EXPECT_TRUE(see_waits("", "3000"));
+  EXPECT_TRUE(see_waits("2000", ""));
+  EXPECT_FALSE(see_waits("", ""));
+  EXPECT_TRUE(see_waits("", "2000"));
+  EXPECT_EQ(state.outcomes.lock_waits.report(now), (protocol::Episodes{{8s, 8s}, {0s, 4s}}));
 }
 
 TEST(WorkloadProbes, CpuPressureTriesEachCgroupDriverOnce) {
