@@ -19,10 +19,12 @@ protocol::BackupSettings settings_of(const protocol::NodeSpec& spec) {
   if (!is_wanted(spec)) return {};
   const auto members = std::ranges::count_if(
       spec.peers, [](const protocol::Peer& peer) { return !peer.arbitrator && !peer.excluded; });
-  // If all members differ from each other, any backup is better than none.
-  const std::vector<NodeId>& differing = spec.endpoint.differing;
-  const bool differs =
-      std::ranges::count(differing, spec.node) > 0 && std::ssize(differing) < members;
+  // If all members have the same defect, any backup is better than none.
+  const auto is_among_few = [&](const std::vector<NodeId>& nodes) {
+    return std::ranges::count(nodes, spec.node) > 0 && std::ssize(nodes) < members;
+  };
+  const bool is_unfit =
+      is_among_few(spec.endpoint.differing) || is_among_few(spec.endpoint.corrupt);
   protocol::BackupSettings settings{.backup = spec.backup,
                                     .cluster_name = spec.cluster_name,
                                     .cluster = spec.cluster,
@@ -30,7 +32,7 @@ protocol::BackupSettings settings_of(const protocol::NodeSpec& spec) {
                                     .state_uuid = spec.galera.state_uuid,
                                     .server = protocol::server_settings(spec.galera),
                                     .members = static_cast<std::uint32_t>(members),
-                                    .standby = spec.self().drained || spec.paused || differs,
+                                    .standby = spec.self().drained || spec.paused || is_unfit,
                                     .user = kBackupUser,
                                     .paths = {.bundle = "/opt/skep",
                                               .cache = kCacheDirectory,

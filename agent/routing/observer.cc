@@ -35,6 +35,8 @@ constexpr Duration kMaxFailoverTime{8'000};
 constexpr Duration kHandoverInterval{200};
 constexpr std::size_t kTimedProbes = 9;
 constexpr Duration kSlowResponse{100};
+/// Even a saturated member answers sooner.
+constexpr Duration kLapsedResponse{2'000};
 
 void add_time(std::vector<Duration>& times, Duration latest) {
   if (times.size() == kTimedProbes) times.erase(times.begin());
@@ -80,6 +82,28 @@ void count_votes(const protocol::NodeSpec& spec, const Tables& tables, Member& m
   member.usability = Usability::Unreachable;
   member.certain = true;
   member.unreachable_only_here = false;
+}
+
+/// Takes the clients off the members that have a corrupt table, if they have somewhere else to go.
+/// Most statements still work on such a member, which is better than none.
+void avoid_corrupt_members(const protocol::NodeSpec& spec, Snapshot& snapshot) {
+  const auto is_corrupt = [&spec](const Member& member) {
+    return std::ranges::count(spec.endpoint.corrupt, member.peer.node) > 0;
+  };
+  const auto gets_clients = [](const Member& member) {
+    return member.usability == Usability::Usable || member.usability == Usability::Desynced ||
+           member.usability == Usability::ReadOnly;
+  };
+  // A donor counts, because the corrupt member's own repair makes one.
+  const bool has_sound_member = std::ranges::any_of(snapshot.members, [&](const Member& member) {
+    return gets_clients(member) && member.usability != Usability::ReadOnly && !is_corrupt(member) &&
+           !member.peer.drained;
+  });
+  for (Member& member : snapshot.members) {
+    if (!has_sound_member || !is_corrupt(member) || !gets_clients(member)) continue;
+    member.usability = Usability::Corrupt;
+    member.evidence = "it has a corrupt table";
+  }
 }
 
 /// Makes a node that is cut off refuse its clients, so that they try another node. It cannot read
@@ -165,6 +189,13 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
     log::info("member_verdict_changed", {{"member", node.value},
                                          {"verdict", protocol::to_string(verdict.usability)},
                                          {"evidence", verdict.evidence}});
+  }
+  const bool has_lapsed =
+      verdict.usability == Usability::Down || now - target.started_at >= kLapsedResponse;
+  if (has_lapsed && !target.peer.drained) {
+    target.lapses.add(target.started_at, now);
+  } else {
+    target.lapses.end();
   }
   if (node == record_.writer)
     track_writer(result.has_value() && verdict.usability != Usability::Down, now);
@@ -305,8 +336,37 @@ std::optional<Snapshot> Observer::snapshot(const protocol::NodeSpec& spec, Tick 
     }
   }
   result.spec_outdated = view != nullptr && in_view < view->view_hosts.size();
+  avoid_corrupt_members(spec, result);
   detect_isolation(spec, result);
   return result;
+}
+
+void Observer::add_lapses(std::vector<protocol::PeerHistory>& peers, Tick now) const {
+  for (const auto& [node, target] : targets_) {
+    protocol::Episodes lapses = target.lapses.report(now);
+    if (lapses.empty()) continue;
+    auto peer = std::ranges::find(peers, node, &protocol::PeerHistory::node);
+    if (peer == peers.end()) peer = peers.insert(peer, {node});
+    peer->lapses = std::move(lapses);
+  }
+}
+
+bool Observer::is_furthest_behind(const protocol::NodeSpec& spec) const {
+  const Sample* view = newest_sample(false);
+  const Sample* last = nullptr;
+  NodeId last_node;
+  for (const auto& [node, target] : targets_) {
+    const auto& sample = target.tracker.sample();
+    if (!sample || sample->state != "Synced" || is_outside(view, target.peer)) continue;
+    if (last != nullptr && last->last_committed <= sample->last_committed) continue;
+    last = &*sample;
+    last_node = node;
+  }
+  if (last == nullptr || last_node != spec.node) return false;
+  return std::ranges::any_of(targets_, [&](const auto& entry) {
+    const auto& sample = entry.second.tracker.sample();
+    return sample && sample->last_committed > last->last_committed;
+  });
 }
 
 }  // namespace skep::agent::routing

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/routing/snapshot.h"
+#include "agent/workload/episodes.h"
 
 namespace skep::agent::routing {
 
@@ -32,6 +33,12 @@ class Observer {
   /// act on an old record from a lagging member.
   std::optional<Snapshot> snapshot(const protocol::NodeSpec& spec, Tick now) const;
 
+  /// Sets PeerHistory::lapses, and adds the members that `peers` lacks.
+  void add_lapses(std::vector<protocol::PeerHistory>& peers, Tick now) const;
+  /// Returns whether no Synced member has committed less than this node's, and some member has
+  /// committed more. Of several at the same seqno, this is true only for the first by name.
+  bool is_furthest_behind(const protocol::NodeSpec& spec) const;
+
  private:
   struct Target {
     protocol::Peer peer;
@@ -44,6 +51,7 @@ class Observer {
     std::vector<Duration> response_times;  // Of the latest probes, oldest first.
     std::vector<Duration> round_trips;     // Of the same probes.
     std::uint32_t probes = 0;
+    workload::EpisodeLog lapses;
   };
 
   /// Returns the sample with the newest view and, within it, the highest seqno, or null.

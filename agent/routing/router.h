@@ -35,6 +35,8 @@ class Router {
   std::optional<Tick> due() const { return due_; }
 
   const protocol::RoutingStatus& status() const { return status_; }
+  /// Returns what the probes have shown of the members.
+  const Observer& observer() const { return observer_; }
 
  private:
   void update_status(const std::optional<Snapshot>& snapshot);

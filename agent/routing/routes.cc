@@ -20,7 +20,7 @@ namespace {
 /// fails to open new connections to the member, the existing ones may still work.
 bool has_failed(const Member& member) {
   return member.usability == Usability::Down || member.usability == Usability::NotReplicating ||
-         member.usability == Usability::RejectsQueries ||
+         member.usability == Usability::RejectsQueries || member.usability == Usability::Corrupt ||
          (member.usability == Usability::Unreachable && !member.unreachable_only_here);
 }
 

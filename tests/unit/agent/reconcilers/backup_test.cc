@@ -26,6 +26,15 @@ TEST_F(BackupServiceTest, AMemberWhoseRowsDifferStandsByUnlessAllDo) {
   EXPECT_FALSE(settings_of(context.spec).standby);
 }
 
+TEST_F(BackupServiceTest, AMemberWithACorruptTableStandsByUnlessAllHaveOne) {
+  std::vector<NodeId>& corrupt = context.spec.endpoint.corrupt;
+  corrupt = {context.spec.node};
+  EXPECT_TRUE(settings_of(context.spec).standby);
+  corrupt.clear();
+  for (const protocol::Peer& peer : context.spec.peers) corrupt.push_back(peer.node);
+  EXPECT_FALSE(settings_of(context.spec).standby);
+}
+
 TEST_F(BackupServiceTest, ChangesSettingsWithoutARestart) {
   ASSERT_TRUE(run<BackupReconciler>());
   const UnitStatus started = host->units.at(kUnit);

@@ -41,6 +41,7 @@ class RoutedCluster : public testing::Test {
   RoutedCluster();
 
   void run(Duration time);
+  Tick current_time() const { return now_; }
   void send_spec(const std::set<std::size_t>& recipients = {0, 1, 2});
   /// Makes `members` the Primary component, and notifies all nodes.
   void install_view(const std::set<std::size_t>& members);
