@@ -45,6 +45,7 @@ void Core::State::advance(Now now) {
       return member.node != spec->node && (member.usability == protocol::Usability::Usable ||
                                            member.usability == protocol::Usability::Desynced);
     }));
+    loop.set_member_hang(member_hang(now.tick), now.tick);
     run_checks(now.tick);
     cancel_blocking_pull(now.tick);
     if (!pending_assign) run_task(now.tick);
@@ -68,6 +69,15 @@ void Core::State::advance(Now now) {
   if (message == service_status) return;
   service_status = std::move(message);
   actions.emplace_back(NotifyReady{service_status});
+}
+
+/// Deadlocked members leave the cluster one at a time, because Galera may miss one of two
+/// simultaneous departures, which would cost the quorum. The member that is ahead never leaves.
+MemberHang Core::State::member_hang(Tick now) const {
+  if (monitor.has_stalled_transfer(now)) return MemberHang::Transfer;
+  const bool must_leave =
+      monitor.has_deadlocked_appliers() && router.observer().is_furthest_behind(*spec);
+  return must_leave ? MemberHang::Appliers : MemberHang::None;
 }
 
 void Core::State::run_router(Tick now) {
@@ -175,6 +185,7 @@ void Core::State::send_health(Now now) {
   add_failing_checks(health, now.tick);
   health.task = reported_task();
   health.routing = router.status();
+  router.observer().add_lapses(health.outcomes.peers, now.tick);
   health.registration_problems = registrar.problems();
   if (retry_due) {
     hello_retry_pending = false;

@@ -185,6 +185,7 @@ struct Core::State {
   std::optional<protocol::TaskStatus> reported_task() const;
   void add_failing_checks(protocol::Health& health, Tick now) const;
   void on_check_results(ForCheck check, std::span<const EffectResult> results, Tick now);
+  MemberHang member_hang(Tick now) const;
   void run_router(Tick now);
   void run_failover(Tick now);
   void on_failover_result(ForFailover owner, const EffectResult& result, Tick now);

@@ -71,6 +71,12 @@ void ReconcileLoop::set_others_serve(bool serve) {
   if (std::exchange(context_.others_serve, serve) != serve) stale_ = true;
 }
 
+void ReconcileLoop::set_member_hang(MemberHang hang, Tick now) {
+  if (std::exchange(context_.member_hang, hang) == hang) return;
+  stale_ = true;
+  if (hang != MemberHang::None) trigger(protocol::reconciler::kGalera, now);
+}
+
 void ReconcileLoop::set_docker_restart(const std::optional<DockerRestart>& restart, Tick now) {
   if (context_.docker_restart == restart) return;
   context_.docker_restart = restart;

@@ -52,6 +52,8 @@ class ReconcileLoop {
   void set_docker_hung(bool hung, Tick now);
   /// Updates Context::others_serve.
   void set_others_serve(bool serve);
+  /// Updates Context::member_hang, and triggers the Galera reconciler when a hang begins.
+  void set_member_hang(MemberHang hang, Tick now);
   /// Passes a request, or its withdrawal, to the Docker reconciler.
   void set_docker_restart(const std::optional<DockerRestart>& restart, Tick now);
 

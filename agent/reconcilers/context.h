@@ -30,6 +30,13 @@ struct DockerRestart {
   bool operator==(const DockerRestart&) const = default;
 };
 
+/// What keeps a running member from making progress, according to the health probes.
+enum class MemberHang : std::uint8_t {
+  None,
+  Appliers,  // Its replication threads are deadlocked, and it is its turn to leave the cluster.
+  Transfer,  // It is waiting for an SST that has stalled.
+};
+
 struct Context {
   protocol::NodeSpec spec;
   protocol::HostFacts host;
@@ -44,6 +51,7 @@ struct Context {
   std::optional<DockerRestart> docker_restart{};
   Serving serving = Serving::Unknown;
   bool others_serve = false;  // Another member answers the probes of its client port, as Primary.
+  MemberHang member_hang = MemberHang::None;
 
   /// Returns the spec to enforce now. Containers are repaired with the settings that they had.
   protocol::NodeSpec effective_spec() const {

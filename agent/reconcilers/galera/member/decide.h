@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 
+#include "agent/reconcilers/context.h"
 #include "agent/reconcilers/galera/member/facts.h"
 #include "agent/reconcilers/reconciler.h"
 #include "common/result.h"
@@ -26,6 +27,7 @@ struct Desired {
   std::int64_t highest_seqno = -1;
   bool assigned = false;      // The coordinator has sent this spec since the agent started.
   bool others_serve = false;  // According to the agent's probes, which do not need Consul.
+  MemberHang hang = MemberHang::None;
 };
 
 /// Returns the next step. Refuses with Reason::StaleEpoch or Reason::DataUuidMismatch, or as

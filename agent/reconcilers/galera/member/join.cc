@@ -7,6 +7,7 @@
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/log_summary.h"
 #include "common/reasons/galera.h"
+#include "common/reasons/health.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -18,8 +19,12 @@ constexpr Duration kJoinRecheckInterval{2'000};
 constexpr std::int64_t kTokenPickupSeconds = 10;
 // Longer than most statements take to apply. A slower statement is restarted once.
 constexpr Duration kInterruptedIstTimeout{60'000};
-// With quorum, a joiner may be waiting for a free donor or receiving one very large write set.
-constexpr Duration kStalledIstTimeout{900'000};
+// With quorum, a joiner may be receiving one very large write set, so these two timeouts double
+// whenever a restart has not helped.
+constexpr Duration kStalledIstTimeout{60'000};
+constexpr Duration kStalledSstTimeout{240'000};
+// While no other member is known to serve, the joiner may have write sets that all others lack.
+constexpr Duration kStalledIstTimeoutAlone{900'000};
 constexpr std::uint32_t kStalledGraceSeconds = 10;
 
 /// Returns whether the container has just started and has yet to consume its token.
@@ -108,6 +113,32 @@ Explanation donor_cache_advice(const Desired& desired) {
                   " and stop MariaDB with `docker stop`, then run `skep up`."}};
 }
 
+/// Stops a member whose appliers hang. On SIGTERM it leaves the cluster at once, which lowers the
+/// quorum, and then waits for them forever. A kill alone would count as a failure, and could leave
+/// the last member without a majority (galera.md 2.12).
+Change leave_and_stop(const Desired& desired, std::string description) {
+  return {.description = std::move(description),
+          .effect =
+              docker::stop_container(database::container_name(desired.spec), kStalledGraceSeconds),
+          .restores_service = true};
+}
+
+/// A joiner ignores SIGTERM during an SST, and killing it could cost the quorum. If its transfer
+/// fails, however, it leaves the cluster in good order and exits.
+Wait await_stalled_transfer(const Facts& facts, const Desired& desired) {
+  Wait wait = await_join(facts, Reason::TransferStalled,
+                         "the state transfer has stalled, and will be started again");
+  const RunTool end_transfer{.argv = {"docker", "exec", "--user=mysql",
+                                      database::container_name(desired.spec), "pkill", "-KILL",
+                                      "-x", "socat|rsync|mbstream|mariadb-backup|mariabackup"}};
+  wait.on_timeout = TimeoutAction{.timeout = kStalledSstTimeout,
+                                  .change = {.description = "end the stalled state transfer",
+                                             .effect = end_transfer,
+                                             .restores_service = true},
+                                  .exponential = true};
+  return wait;
+}
+
 /// Stops a joiner that makes no progress. After the restart it requests another transfer or
 /// restores its saved view.
 Wait supervise_joiner(const Facts& facts, const Desired& desired) {
@@ -116,16 +147,18 @@ Wait supervise_joiner(const Facts& facts, const Desired& desired) {
       await_join(facts, Reason::MemberSyncing,
                  "MariaDB is " + describe_phase(facts.log) + "; its state is " + status.state);
   // Without appliers a member only gets here during a shutdown, which may hang (galera.md 2.8).
-  if (!status.state.starts_with("Joining") && status.appliers != 0U) return wait;
+  const bool is_applying =
+      status.state.starts_with("Joining") || (status.state == "Joined" && desired.others_serve);
+  if (!is_applying && status.appliers != 0U) return wait;
   // Never interrupt a member that is applying: no other member may have those write sets.
   wait.progress = {std::to_string(status.last_committed), std::to_string(status.rows_changed),
                    std::to_string(status.ddl_progress)};
   const std::string name = database::container_name(desired.spec);
   if (!facts.ist_without_quorum) {
-    wait.on_timeout =
-        TimeoutAction{.timeout = kStalledIstTimeout,
-                      .change = {.description = "stop MariaDB: it has stalled",
-                                 .effect = docker::stop_container(name, kStalledGraceSeconds)}};
+    wait.on_timeout = TimeoutAction{
+        .timeout = desired.others_serve ? kStalledIstTimeout : kStalledIstTimeoutAlone,
+        .change = leave_and_stop(desired, "stop MariaDB: it has stalled"),
+        .exponential = desired.others_serve};
     return wait;
   }
   wait.reason = Reason::TransferInterrupted;
@@ -334,10 +367,14 @@ Result<Decision> supervise(const Facts& facts, const Desired& desired) {
   if (auto change = reconnect_with_new_certificates(facts, desired)) return *std::move(change);
   if (lacks_quorum(facts) && !facts.ist_without_quorum) return await_quorum(facts, desired);
   if (!facts.status) {
+    if (desired.hang == MemberHang::Transfer && desired.others_serve)
+      return await_stalled_transfer(facts, desired);
     return await_join(facts, Reason::MemberStarting, "MariaDB is " + describe_phase(facts.log));
   }
   const Status& status = *facts.status;
   if (!serving) return supervise_joiner(facts, desired);
+  if (desired.hang == MemberHang::Appliers)
+    return leave_and_stop(desired, "stop MariaDB: its replication threads are deadlocked");
   if (status.last_committed < desired.highest_seqno) {
     return recheck_soon(Reason::MemberBehindHighWaterMark,
                         "MariaDB is at seqno " + std::to_string(status.last_committed) +

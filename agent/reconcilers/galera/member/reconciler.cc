@@ -30,7 +30,8 @@ GaleraReconciler::GaleraReconciler(const Context& context)
                .highest_seqno = std::max(context.spec.galera.highest_seqno,
                                          context.persistent_state.highest_seqno),
                .assigned = context.assigned,
-               .others_serve = context.others_serve} {}
+               .others_serve = context.others_serve,
+               .hang = context.member_hang} {}
 
 Reconciler::Evaluation GaleraReconciler::evaluate(std::span<const EffectResult> results) const {
   const auto facts = read(desired_.spec, results);

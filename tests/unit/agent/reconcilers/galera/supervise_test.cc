@@ -2,6 +2,7 @@
 
 #include "common/reasons/agent.h"
 #include "common/reasons/galera.h"
+#include "common/reasons/health.h"
 #include "common/reasons/host.h"
 #include "tests/unit/agent/reconcilers/galera/fixture.h"
 
@@ -115,9 +116,49 @@ TEST_F(GaleraTest, KillsStalledJoinerAfterQuorumLoss) {
   EXPECT_THAT(world.host(1).docker.changes, Contains("POST /containers/db-sw2/kill"));
 }
 
-TEST_F(GaleraTest, StopsAStalledJoinerWithQuorumMuchLater) {
+TEST_F(GaleraTest, StopsAStalledJoinerSoonIfOthersServeAndLaterEachTime) {
+  bring_up();
+  contexts[1].others_serve = true;
+  cluster.galera.members.at("sw2").state = "Joining";
+  (void)pass(1, after(pass(1), 59s));
+  EXPECT_THAT(changes, IsEmpty());
+
+  WaitHistory waited = after(pass(1), 60s);
+  waited.timeouts = 1;
+  (void)pass(1, waited);
+  EXPECT_THAT(changes, IsEmpty());
+  waited.timeouts = 0;
+  (void)pass(1, waited);
+  EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
+}
+
+TEST_F(GaleraTest, StopsAMemberThatDoesNotCatchUpOnlyIfOthersServe) {
+  bring_up();
+  cluster.galera.members.at("sw2").state = "Joined";
+  (void)pass(1, after(pass(1), 1h));
+  EXPECT_THAT(changes, IsEmpty());
+  contexts[1].others_serve = true;
+  (void)pass(1, after(pass(1), 60s));
+  EXPECT_THAT(changes, Contains("stop MariaDB: it has stalled"));
+}
+
+// A kill would count as a failure, and could cost the others their quorum.
+TEST_F(GaleraTest, AMemberWithDeadlockedAppliersLeavesTheClusterAndRejoins) {
+  bring_up();
+  contexts[1].member_hang = MemberHang::Appliers;
+  (void)pass(1);
+  EXPECT_THAT(changes, Contains("stop MariaDB: its replication threads are deadlocked"));
+  EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
+  EXPECT_THAT(posted, Not(Contains(HasSubstr("/kill"))));
+  contexts[1].member_hang = MemberHang::None;
+  EXPECT_EQ(run(1), "");
+}
+
+TEST_F(GaleraTest, StopsAStalledJoinerMuchLaterIfNoOtherMemberIsKnownToServe) {
   bring_up();
   cluster.galera.members.at("sw2").state = "Joining";
+  (void)pass(1, after(pass(1), 899s));
+  EXPECT_THAT(changes, IsEmpty());
   (void)pass(1, after(pass(1), Duration(900'000)));
   EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
 }
@@ -465,6 +506,24 @@ TEST(GaleraSuperviseTest, PollsJoinerSlowlyUntilItLogsSynced) {
   EXPECT_EQ(again(), 2s);
   facts.log = {"t [Note] WSREP: Synchronized with group, ready for connections"};
   EXPECT_EQ(again(), 500ms);
+}
+
+TEST(GaleraSuperviseTest, EndsAStalledSstButNotItsJoinerAndOnlyIfOthersServe) {
+  const auto wait_with = [](MemberHang hang, bool others_serve) {
+    const Desired desired{
+        .spec = support::context_of(0).spec, .others_serve = others_serve, .hang = hang};
+    return std::get<Wait>(*supervise(running_member(), desired));
+  };
+  EXPECT_EQ(wait_with(MemberHang::None, true).reason, Reason::MemberStarting);
+  EXPECT_EQ(wait_with(MemberHang::Transfer, false).reason, Reason::MemberStarting);
+
+  const Wait stalled = wait_with(MemberHang::Transfer, true);
+  EXPECT_EQ(stalled.reason, Reason::TransferStalled);
+  ASSERT_TRUE(stalled.on_timeout);
+  EXPECT_TRUE(stalled.on_timeout->exponential);
+  const std::vector<std::string>& argv = std::get<RunTool>(stalled.on_timeout->change.effect).argv;
+  EXPECT_THAT(argv, AllOf(Contains("db-sw1"), Contains("pkill")));
+  EXPECT_THAT(argv.back(), AllOf(HasSubstr("socat"), Not(HasSubstr("mariadbd"))));
 }
 
 TEST(GaleraSuperviseTest, ExplainsHowToSaveRowsOfPrimaryWithoutUuid) {
