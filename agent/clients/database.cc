@@ -14,9 +14,9 @@ using protocol::NodeSpec;
 
 // A shutdown can take minutes if many pages are dirty (galera.md 7.2).
 constexpr std::uint32_t kStopSeconds = 600;
-// If a joiner's machine dies, its donor stays busy until TCP gives up. That takes 15 minutes with
-// the default of 15 retries, and 50 s with 7.
-constexpr std::string_view kTcpRetries = "7";
+// If a machine dies, its sessions keep their locks and its donor stays busy until TCP gives up.
+// That takes 15 minutes with the default of 15 retries, and 25 s with 6.
+constexpr std::string_view kTcpRetries = "6";
 
 std::string series_environment(const NodeSpec& spec) {
   return std::string(kSeriesVariable) + "=" + spec.galera.series;

@@ -30,9 +30,11 @@ void add_monitoring_options(std::vector<Option>& server) {
                      // Prepared statements are not counted without it.
                      {schema + "_consumer_events_statements_current", "ON"},
                      {schema + "_digests_size", "2000"},
-                     // These five would take 80 MB.
+                     // The latest statements show the errors that clients get.
+                     {schema + "_consumer_events_statements_history_long", "ON"},
+                     {schema + "_events_statements_history_long_size", "1000"},
+                     // These four would take 50 MB.
                      {schema + "_events_statements_history_size", "0"},
-                     {schema + "_events_statements_history_long_size", "0"},
                      {schema + "_accounts_size", "0"},
                      {schema + "_hosts_size", "0"},
                      {schema + "_users_size", "0"}},
@@ -40,6 +42,18 @@ void add_monitoring_options(std::vector<Option>& server) {
   }
   // It tells who holds a lock. Nothing but an error is logged if an image lacks it.
   prepend_missing({{"plugin_load_add", "metadata_lock_info"}}, server);
+}
+
+void add_availability_options(std::vector<Option>& server) {
+  prepend_missing(
+      {// With several appliers, DDL on a table that has a foreign key can deadlock with writes to
+       // the table that it refers to. All commits then stop, and the members need an SST.
+       {"wsrep_slave_threads", "1"},
+       // An idle session whose proxy or client has died ends after 10 s and three times 5 s.
+       {"tcp_keepalive_time", "10"},
+       {"tcp_keepalive_interval", "5"},
+       {"tcp_keepalive_probes", "3"}},
+      server);
 }
 
 void add_lan_timers(std::vector<Option>& provider) {

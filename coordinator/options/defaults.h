@@ -13,6 +13,9 @@ namespace skep::options {
 /// performance_schema itself keeps MariaDB's defaults for its other options.
 void add_monitoring_options(std::vector<Option>& server);
 
+/// Adds the options that keep one statement or one dead machine from stopping all writes.
+void add_availability_options(std::vector<Option>& server);
+
 /// Adds the provider options of `galera.timers: lan`. agent/failover/README.md has measurements.
 void add_lan_timers(std::vector<Option>& provider);
 

@@ -39,6 +39,7 @@ class Resolver {
     apply_rules(Scope::Provider, provider_);
     merge_wsrep_mode();
     complete_binary_log(server_);
+    add_availability_options(server_);
     add_monitoring_options(server_);
     if (keys_.lan_timers) add_lan_timers(provider_);
     std::vector<std::string> provider_lines;

@@ -36,14 +36,18 @@ defaults
   timeout connect 4s
   # With a single server, a retry would keep the client waiting for a second.
   retries 0
-  # Idle connections are left to MariaDB's wait_timeout. TCP keepalive finds dead ones.
+  # Idle connections are left to MariaDB's wait_timeout. TCP keepalive finds dead ones in 25 s.
   timeout client 24d
   timeout server 24d
   timeout client-fin 30s
   timeout server-fin 30s
   option tcpka
-  clitcpka-idle 60s
-  srvtcpka-idle 60s
+  clitcpka-idle 10s
+  clitcpka-intvl 5s
+  clitcpka-cnt 3
+  srvtcpka-idle 10s
+  srvtcpka-intvl 5s
+  srvtcpka-cnt 3
 )";
 
 constexpr const char* kTryOtherReaders = "  retries 2\n  option redispatch 1\n";

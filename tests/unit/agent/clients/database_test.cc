@@ -139,7 +139,7 @@ TEST(DatabaseTest, ContainerMountsEntireVolume) {
 TEST(DatabaseTest, ContainerLimitsTcpRetries) {
   const auto context = support::context_of(0);
   EXPECT_THAT(docker::create_body(member_container(context.spec, context.host)),
-              HasSubstr(R"("Sysctls":{"net.ipv4.tcp_retries2":"7"})"));
+              HasSubstr(R"("Sysctls":{"net.ipv4.tcp_retries2":"6"})"));
 }
 
 TEST(DatabaseTest, PeersAndDynamicVariablesKeepFingerprint) {

@@ -18,8 +18,8 @@ using testing::IsEmpty;
 
 class OptionsTest : public testing::Test {
  protected:
-  /// Returns the members' options, and sets `errors` and `warnings`. Those for monitoring go to
-  /// `monitoring` instead.
+  /// Returns the members' options, and sets `errors` and `warnings`. Those that have defaults go
+  /// to `monitoring` and `availability` instead.
   std::vector<std::string> parse(const std::string& settings, const std::string& keys = "") {
     const auto read = [this](const std::string& path) -> Result<std::string> {
       if (!files.contains(path)) return Error{Code::NotFound, path + " is missing"};
@@ -37,9 +37,11 @@ class OptionsTest : public testing::Test {
     warnings = config_warnings_text("skep.yaml", parsed.warnings);
     std::vector<std::string> others;
     monitoring.clear();
+    availability.clear();
     for (const std::string& line : parsed.config.galera.settings) {
       const bool monitors = line.starts_with("performance_schema") || line.ends_with("lock_info");
-      (monitors ? monitoring : others).push_back(line);
+      const bool protects = line.starts_with("tcp_keepalive") || line.starts_with("wsrep_slave_th");
+      (monitors ? monitoring : protects ? availability : others).push_back(line);
     }
     return others;
   }
@@ -52,6 +54,7 @@ class OptionsTest : public testing::Test {
   std::map<std::string, std::string> files;
   std::string backup = "false";
   std::vector<std::string> monitoring;
+  std::vector<std::string> availability;
   std::string errors;
   std::string warnings;
 };
@@ -64,6 +67,23 @@ TEST_F(OptionsTest, TurnsOnDigestsUnlessTheOperatorDecides) {
   parse("performance_schema: OFF");
   EXPECT_THAT(monitoring,
               testing::ElementsAre("plugin_load_add=metadata_lock_info", "performance_schema=OFF"));
+}
+
+TEST_F(OptionsTest, KeepsTheLatestStatementsForTheirErrors) {
+  parse("");
+  EXPECT_THAT(monitoring, testing::IsSupersetOf(
+                              {"performance_schema_consumer_events_statements_history_long=ON",
+                               "performance_schema_events_statements_history_long_size=1000"}));
+}
+
+TEST_F(OptionsTest, HasOneApplierAndShortKeepalivesUnlessTheOperatorDecides) {
+  parse("");
+  EXPECT_THAT(availability, ElementsAre("wsrep_slave_threads=1", "tcp_keepalive_time=10",
+                                        "tcp_keepalive_interval=5", "tcp_keepalive_probes=3"));
+  parse("wsrep-slave-threads: 8, tcp_keepalive_time: 60");
+  EXPECT_THAT(availability,
+              testing::UnorderedElementsAre("wsrep_slave_threads=8", "tcp_keepalive_time=60",
+                                            "tcp_keepalive_interval=5", "tcp_keepalive_probes=3"));
 }
 
 TEST_F(OptionsTest, TheOperatorsTimersOverrideTheLanProfile) {
