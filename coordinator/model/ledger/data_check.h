@@ -23,7 +23,8 @@ struct PendingTable {
   bool changed = false;          // It was listed because of DDL.
   std::uint64_t equal_rows = 0;  // In the earlier slices.
   std::uint32_t attempts = 0;
-  Readings previous{};  // Of the last attempt that all members completed, if any.
+  Readings previous{};              // Of the last attempt that all members completed, if any.
+  bool is_known_to_differ = false;  // In its first slice, which was read again because of DDL.
   bool operator==(const PendingTable&) const = default;
 };
 
@@ -82,6 +83,7 @@ struct DataCheckHistory {
   /// All DDL up to this time of the members' clocks, and up to this seqno, has been noticed.
   std::int64_t listed_at = 0;
   std::int64_t listed_seqno = -1;
+  std::optional<Utc> first_started_at{};  // When the first comparison of all tables began.
   bool operator==(const DataCheckHistory&) const = default;
 };
 
@@ -91,6 +93,7 @@ void fields(protocol::Is<PendingTable> auto& m, auto&& f) {
   f("equal_rows", m.equal_rows);
   f("attempts", m.attempts);
   f("previous", m.previous);
+  f("known_to_differ", m.is_known_to_differ);
 }
 
 void fields(protocol::Is<TableListing> auto& m, auto&& f) {
@@ -132,6 +135,7 @@ void fields(protocol::Is<DataCheckHistory> auto& m, auto&& f) {
   f("changes_at_ms", m.changes_at);
   f("listed_at", m.listed_at);
   f("listed_seqno", m.listed_seqno);
+  f("first_started_at_ms", m.first_started_at);
 }
 
 }  // namespace skep::coordinator

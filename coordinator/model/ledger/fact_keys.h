@@ -14,6 +14,7 @@
 
 #include "common/ids.h"
 #include "common/time.h"
+#include "coordinator/model/ledger/availability_history.h"
 #include "coordinator/model/ledger/credential.h"
 #include "coordinator/model/ledger/data_check.h"
 #include "coordinator/model/ledger/health_history.h"
@@ -93,7 +94,8 @@ using FactValue = std::variant<
     std::vector<protocol::Peer>, RosterEntry, std::vector<Operation>, Maintenance,
     protocol::TaskSpec, protocol::ServerSettings, CredentialState, std::vector<IssuedCertificate>,
     protocol::SwarmKind, TableDifferences, DataCheckHistory, DataCheck, KeptMachine,
-    std::vector<Utc>, protocol::LedgerVersion, std::vector<ConditionAge>, TrendHistory>;
+    std::vector<Utc>, protocol::LedgerVersion, std::vector<ConditionAge>, TrendHistory,
+    AvailabilityHistory>;
 
 enum class FactScope : std::uint8_t { Cluster, Node, Named };
 

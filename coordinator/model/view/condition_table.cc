@@ -75,14 +75,29 @@ const std::vector<ConditionRule>& condition_table() {
     {TransferInProgress,          Usual,  never,   never,   "members"},
     {TransferStalled,             Usual,  0s,      5min,    "members"},
 
+    // What clients experience (outcomes.cc, stall.cc). The agents have already seen it last.
+    {CommitsInterrupted,          Usual,  0s,      never,   "performance", OwnAlert | AlertsAtOnce},
+    {CommitsSlow,                 Usual,  10s,     never,   "performance", OwnAlert},
+    {LockWaitsHigh,               Usual,  0s,      never,   "performance", Trait::None,
+         /*suppresses=*/{ClientErrors}},
+    {ClientErrors,                Usual,  0s,      never,   "clients"},
+
+    // A node that keeps failing and coming back (flapping.cc).
+    {LinkUnstable,                Usual,  0s,      never,   "members", OwnAlert | Ejectable,
+         /*suppresses=*/{MemberSlow}},
+    {LinkUnstable,                Mild,   5min,    never},  // Commits are not suffering.
+    {MemberFlapping,              Usual,  0s,      never,   "members", OwnAlert | Ejectable,
+         /*suppresses=*/{MemberSlow}},
+
     // Replication and commits (member.cc, flow_control.cc, stall.cc).
     // Behind a stall, any member that waits would look slow.
     {CommitsStalled,              Usual,  never,   0s,      "performance",
                                                             AlertsAtOnce | KnownAtStart,
-         /*suppresses=*/{MemberSlow, FlowControlHigh}},
-    {TableLocked,                 Usual,  0s,      never,   "performance"},
+         /*suppresses=*/{MemberSlow, FlowControlHigh, CommitsSlow, LockWaitsHigh}},
+    {TableLocked,                 Usual,  0s,      never,   "performance", Trait::None,
+         /*suppresses=*/{LockWaitsHigh}},
     // The agent has already seen the slowness last.
-    {MemberSlow,                  Usual,  0s,      never,   "performance"},
+    {MemberSlow,                  Usual,  0s,      never,   "performance", Ejectable},
     {MemberDistant,               Usual,  0s,      never,   "performance"},
     {FlowControlHigh,             Usual,  1min,    never,   "performance"},
     {MemberLagging,               Usual,  30s,     2min,    "performance"},
@@ -128,6 +143,9 @@ const std::vector<ConditionRule>& condition_table() {
                                                             UniqueRows | UnfitDonor | SlowToFind},
     {SchemasDiffer,               Usual,  never,   0s,      "data",
                                                             UniqueRows | UnfitDonor | SlowToFind},
+    {DataCorrupt,                 Usual,  never,   0s,      "data", UnfitDonor | KnownAtStart,
+         /*suppresses=*/{ClientErrors}},
+    {DataCheckOverdue,            Usual,  0s,      never,   "data"},
     {DataCheckIncomplete,         Usual,  0s,      never,   "data"},
     {InconsistentDataSetAside,    Usual,  never,   0s,      "data"},
     // Only a warning, because a schema change is by far the likelier cause.
@@ -208,8 +226,9 @@ Trait traits_without_row(ReasonCode reason) {
       return Trait::OwnAlert;
     case Reason::DataFileDeleted:
       return Trait::UnfitDonor;
-    // These are only alerts.
+    // The service adds these itself. Most are only alerts.
     case Reason::NotMonitored:
+    case Reason::ServicePortUnavailable:
     case Reason::ClusterNotServing:
     case Reason::NodeLost:
     case Reason::NodeRefused:

@@ -55,6 +55,10 @@ enum class Trait : std::uint16_t {
   FailsVerify = 1 << 10,
   /// `skep why` explains it by the nodes that are not serving.
   BlamesNodes = 1 << 11,
+
+  // The service.
+  /// The member may be what holds back the commits of all, and can then be ejected.
+  Ejectable = 1 << 12,
 };
 
 constexpr Trait operator|(Trait a, Trait b) {

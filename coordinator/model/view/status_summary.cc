@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/reasons/health.h"
 #include "common/strings.h"
 #include "coordinator/model/view/condition_table.h"
 
@@ -18,7 +19,17 @@ bool accepts_clients(const NodeView& node) {
 
 }  // namespace
 
+bool is_stalled(const View& view) {
+  return std::ranges::count(view.verdict.conditions, Reason::CommitsStalled,
+                            &ActiveCondition::reason) > 0;
+}
+
 bool is_unusable(const NodeView& node) {
+  // A member with a corrupt table keeps its clients if it is the last one.
+  const auto is_avoided = [&node](const protocol::MemberVerdict& verdict) {
+    return verdict.node == node.name && verdict.usability == protocol::Usability::Corrupt;
+  };
+  if (node.health && std::ranges::any_of(node.health->routing.members, is_avoided)) return true;
   return std::ranges::any_of(node.verdict.conditions, [](const ActiveCondition& condition) {
     return has_trait(condition.reason, Trait::Unusable);
   });
@@ -85,6 +96,7 @@ std::string describe_cluster(const View& view) {
   const auto members = static_cast<std::size_t>(std::ranges::count_if(view.nodes, accepts_clients));
   if (!view.serving && view.rebuild.unfinished) return "is not serving; its rebuild is unfinished";
   if (!view.serving) return "is not serving";
+  if (is_stalled(view)) return "cannot commit";
   if (is_healthy_in_maintenance(view)) return "is serving during maintenance";
   if (is_fully_serving(view)) {
     const std::size_t paused = paused_count(view);

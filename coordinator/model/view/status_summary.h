@@ -9,6 +9,9 @@
 
 namespace skep::coordinator {
 
+/// Returns whether no commit gets through, although members may answer queries.
+bool is_stalled(const View& view);
+
 /// Returns the text to follow the cluster's name, such as "is degraded, 2 of 3 members serving".
 std::string describe_cluster(const View& view);
 /// Returns whether probes show that applications cannot use the node's running member.

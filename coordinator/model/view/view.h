@@ -17,6 +17,7 @@
 #include "coordinator/config/config.h"
 #include "coordinator/config/provider_capabilities.h"
 #include "coordinator/model/ledger/ledger.h"
+#include "coordinator/model/view/availability_view.h"
 #include "coordinator/model/view/backup_view.h"
 #include "coordinator/model/view/database_view.h"
 #include "coordinator/model/view/import_view.h"
@@ -235,6 +236,7 @@ struct View {
   BackupView backups{};
   std::optional<ImportView> live_import{};
   std::optional<DataCheckView> data_check{};
+  AvailabilityView availability{};
   /// What `skep up` would do now.
   std::vector<PlanLine> plan;
   /// How many checks of their machines the reconcilers of all nodes have reported.

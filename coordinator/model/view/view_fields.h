@@ -230,6 +230,20 @@ void fields(M& m, F&& f) {
   f("due", m.due);
 }
 
+template <protocol::Is<AvailabilityWindow> M, typename F>
+void fields(M& m, F&& f) {
+  f("observed_ms", m.observed);
+  f("unavailable_ms", m.unavailable);
+}
+
+template <protocol::Is<AvailabilityView> M, typename F>
+void fields(M& m, F&& f) {
+  f("hour", m.hour);
+  f("day", m.day);
+  f("month", m.month);
+  f("incidents", m.incidents);
+}
+
 template <protocol::Is<View> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
@@ -257,6 +271,7 @@ void fields(M& m, F&& f) {
   f("backups", m.backups);
   f("live_import", m.live_import);
   f("data_check", m.data_check);
+  f("availability", m.availability);
   f("rebuild", m.rebuild);
   f("plan", m.plan);
   f("observations", m.observations);

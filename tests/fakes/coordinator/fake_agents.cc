@@ -532,6 +532,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.task = task_;
   health.live_import = live_import;
   health.preconditions = preconditions;
+  health.outcomes = outcomes;
   health.disk_percent = {{"system", 10}};
   if (spec_ && !spec_->down) health.routing = route(all);
   if (cluster_.reports_roles && spec_) {
@@ -556,6 +557,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.galera.answered = database.running;
   if (!database.running) return health;
   health.workload = workload;
+  health.table_checks = table_checks;
   const bool primary = database.primary;
   const bool is_donor = std::exchange(is_donor_, false);
   health.galera.state = is_donor ? "Donor/Desynced" : primary ? "Synced" : "Initialized";

@@ -122,6 +122,7 @@ class FakeAgent {
   bool stops_cleanly = true;
   bool has_consul_vote = true;                                  // If it is a server.
   std::optional<protocol::Workload> workload;                   // While MariaDB runs.
+  std::vector<protocol::TableCheck> table_checks;               // While MariaDB runs.
   protocol::Usability usability = protocol::Usability::Usable;  // While MariaDB is Primary.
   /// If set, receiving a permit ends the wait that request_permit() has started.
   bool uses_permits = false;
@@ -134,6 +135,7 @@ class FakeAgent {
   std::set<protocol::TaskKind> endless_tasks;
   /// Tasks of these kinds fail. All others succeed at once.
   std::set<protocol::TaskKind> failing_tasks;
+  protocol::Outcomes outcomes;
   protocol::PreconditionStatus preconditions;
   std::vector<protocol::TaskKind> tasks_run;
   std::optional<protocol::ImportStatus> live_import;

@@ -25,6 +25,9 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
                             .params = ReplaceParams{{kNode}},
                             .approved_orders = {{kNode, "digest"}},
                             .steps = {{StepKind::Destroy, kNode}}};
+  const AvailabilityHistory availability{
+      .minutes = {{Utc(Duration(5)), Duration(9), Duration(4)}},
+      .incidents = {{Utc(Duration(5)), Duration(9), Duration(4), Reason::CommitsStalled, "c"}}};
   const std::vector<std::pair<FactUpdate, std::string>> cases{
       {{fact::kDownPurges, true}, "true"},
       {{fact::kNodeNumber.of(kNode), 0U}, "0"},
@@ -85,8 +88,12 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("members":[],"page_error":"","pending":[],"problems":{"count":0,"first":[]},"seqno":-1,)"
        R"("state_uuid":"","task":null,"token":"t","unlisted":0,"whole":true})"},
       {{fact::kDataCheckHistory, DataCheckHistory{.listed_at = 7}},
-       R"({"changes_at_ms":null,"left_out":"","listed_at":7,"listed_seqno":-1,"state_uuid":"",)"
-       R"("whole_at_ms":null})"},
+       R"({"changes_at_ms":null,"first_started_at_ms":null,"left_out":"","listed_at":7,)"
+       R"("listed_seqno":-1,"state_uuid":"","whole_at_ms":null})"},
+      {{fact::kAvailability, availability},
+       R"({"hours":[],"incidents":[{"cause":"c","length_ms":9,"reason":"CommitsStalled",)"
+       R"("start_ms":5,"unavailable_ms":4}],)"
+       R"("minutes":[{"observed_ms":9,"start_ms":5,"unavailable_ms":4}]})"},
       {{fact::kTableDifferences, TableDifferences{{{"d", "t"}, {{NodeId("sw1"), 1}}}}},
        R"([{"groups":{"sw1":1},"table":{"database":"d","table":"t"}}])"},
       {{fact::kServerSettings, server}, server_json},

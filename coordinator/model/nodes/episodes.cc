@@ -1,0 +1,59 @@
+#include "coordinator/model/nodes/episodes.h"
+
+#include <algorithm>
+#include <ranges>
+
+namespace skep::coordinator {
+namespace {
+
+constexpr Duration kMaxEpisodeGap{60'000};
+/// Allows for the intervals of the probes.
+constexpr Duration kMinQuietTime{12'000};
+
+/// A faulty agent must not cause an overflow.
+Duration plausible(Duration duration) {
+  return std::clamp<Duration>(duration, Duration{0}, std::chrono::years(1));
+}
+
+}  // namespace
+
+Series current_series(const protocol::Episodes& episodes) {
+  if (episodes.empty()) return {};
+  const Duration quiet = plausible(episodes.back().age);
+  Series series;
+  Duration start = quiet;  // The age of the series' start.
+  for (const protocol::Episode& episode :
+       episodes | std::views::reverse | std::views::take(protocol::kMaxEpisodes)) {
+    if (plausible(episode.age) - start > kMaxEpisodeGap) break;
+    start = plausible(episode.age) + plausible(episode.length);
+    ++series.count;
+    series.time += plausible(episode.length);
+  }
+  series.span = std::max(series.time, start - quiet);
+
+  const auto gaps = static_cast<Duration::rep>(std::max<std::size_t>(series.count - 1, 1));
+  const Duration mean_gap = (series.span - series.time) / gaps;
+  const bool is_over = quiet > std::min(kMaxEpisodeGap, 2 * mean_gap + kMinQuietTime);
+  return is_over ? Series{} : series;
+}
+
+const protocol::PeerHistory& peer_history(const NodeState& observer, const NodeId& peer) {
+  static const protocol::PeerHistory kNothing;
+  if (observer.phase != Phase::Online || !observer.health) return kNothing;
+  const auto& peers = observer.health->outcomes.peers;
+  const auto found = std::ranges::find(peers, peer, &protocol::PeerHistory::node);
+  return found == peers.end() ? kNothing : *found;
+}
+
+Series packet_loss(const NodeState& a, const NodeState& b) {
+  return std::ranges::max(current_series(peer_history(a, b.name).packet_loss),
+                          current_series(peer_history(b, a.name).packet_loss), {}, &Series::count);
+}
+
+bool has_unsteady_link(const Fleet& fleet, const NodeState& node) {
+  return std::ranges::any_of(fleet.nodes, [&](const NodeState& peer) {
+    return peer.phase == Phase::Online && packet_loss(node, peer).is_dense();
+  });
+}
+
+}  // namespace skep::coordinator
