@@ -224,6 +224,8 @@ struct Config {
   std::string probe_image;
   RecoveryMode recover = RecoveryMode::Automatic;
   SlowMemberPolicy slow_member = SlowMemberPolicy::Auto;
+  /// Whether the service resyncs a member that has a corrupt table, instead of only reporting it.
+  bool resyncs_corrupt_member = false;
   std::map<std::string, RegistryAccount> registries{};  // By host, such as "r.example:5000".
   /// All available archives, and the logins of `registries`. Set when a run starts.
   protocol::ImageSources image_sources{};

@@ -38,7 +38,8 @@ Settings general_settings(Config& config) {
        .choices = {"auto", "eject", "report"},
        .member = &config.slow_member,
        .description =
-           "What the service does about a member that holds back the commits of all. `eject` "
+           "What the service does about a member that holds back the commits of all, because it is "
+           "slow or because it or its link keeps failing. `eject` "
            "stops it for a while, and `report` only reports it. `auto` ejects it if at least "
            "three nodes remain, because with fewer, one more crash would stop all writes. In a "
            "larger cluster, neither value ejects a member if the loss of one zone would then "
@@ -46,6 +47,19 @@ Settings general_settings(Config& config) {
        .starter =
            "`eject` stops a member for a while if it holds back the others, and `report` only "
            "reports it. `auto` ejects it if at least three nodes remain."},
+      {.key = "corrupt_member",
+       .type = Type::Choice,
+       .choices = {"report", "resync"},
+       .member = &config.resyncs_corrupt_member,
+       .description =
+           "What the service does about a member that cannot read one of its tables. Either way, "
+           "that member gets no clients while another is usable. `resync` also sets its data "
+           "aside and copies it from another member, if all others can read the table and there "
+           "is space for both copies. That happens at most once a day.",
+       .starter =
+           "`resync` gives a member with a corrupt table a new copy of the data, and keeps the "
+           "old one. `report` leaves that to you.",
+       .initial = "resync"},
       {.key = "drift",
        .type = Type::Choice,
        .choices = {"repair", "report"},

@@ -131,6 +131,7 @@ FactUpdates record_resync(const ClusterState& state, const NodeId& node, const N
     if (groups.contains(donor)) groups[node] = groups.at(donor);
   }
   FactUpdates updates = record_differences(state, std::move(differences));
+  updates.unset(fact::kCorruptTable.of(node));
   // The sentinel check raises this again if members still differ.
   updates.unset(fact::kLatchedCondition.of(to_string(Reason::DataInconsistent)));
   return updates;

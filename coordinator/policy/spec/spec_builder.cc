@@ -33,6 +33,7 @@
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/server_roles.h"
 #include "coordinator/policy/maintenance/stop_order.h"
+#include "coordinator/policy/recovery/corruption.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/recovery/lost_state.h"
 #include "coordinator/policy/recovery/plan_quorum_recovery.h"
@@ -116,9 +117,9 @@ std::vector<NodeId> donors_for_sst(const PolicyInput& input, const NodeState& no
     if (&other != &node && !other.arbitrator && is_member(state, other.name))
       donors.push_back(other.name);
   }
-  // An SST copies the donor's differences too, so a member whose data differs comes last.
+  // An SST copies the donor's differences too, and fails on a corrupt page.
   std::ranges::stable_sort(donors, {}, [&](const NodeId& name) {
-    return std::pair(has_odd_data(state, name),
+    return std::pair(has_odd_data(state, name) || state.has(fact::kCorruptTable.of(name)),
                      donor_drawbacks(input.fleet.find(name)->health, name == writer));
   });
   return donors;
@@ -129,6 +130,7 @@ protocol::EndpointSpec build_endpoint_spec(const PolicyInput& input,
   protocol::EndpointSpec endpoint = input.config.client;
   endpoint.monitor = monitor_login(input, environment.keyring);
   endpoint.differing = odd_members(recorded_data_groups(input.state));
+  endpoint.corrupt = corrupt_members(input.state);
   if (const Operation* operation = current_operation(input.state)) {
     const Step& step = operation->steps[operation->current];
     if (step.kind == StepKind::MoveWriter && step.state == StepState::Running)
@@ -194,6 +196,7 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   add_certificates(input, node, spec.tls);
   add_supplied_certificate(input.config, node, spec.tls);
   spec.galera.donors = preferred_donors(input, node.name);
+  spec.galera.suspect_tables = suspect_tables(input.state);
   spec.galera.required_donor = required_donor(input.state, node.name);
   if (spec.galera.donors.empty()) spec.galera.donors = donors_for_sst(input, node);
   if (auto server = input.state.find(fact::kNodeSettings.of(node.name))) {
