@@ -100,6 +100,11 @@ void add_different_table(const PendingTable& table, const Readings& readings,
   const bool is_known = std::ranges::count(comparison.differences, difference) > 0;
   if (!is_known || !check.token.empty()) comparison.found_difference = true;
   add_difference(std::move(difference), comparison.differences);
+  // Equal rows in the rest of the table would end by clearing the difference.
+  for (PendingTable& other : check.pending) {
+    if (other.slice.name == table.slice.name && !other.slice.start.empty())
+      other.is_known_to_differ = true;
+  }
   if (table.changed && check.whole) return;  // The listing of all tables reports it.
   ++check.differing_tables;
   const bool is_whole = table.slice.start.empty() && slice_end(readings).empty();
@@ -111,6 +116,11 @@ void add_different_table(const PendingTable& table, const Readings& readings,
 void add_equal_slice(PendingTable table, const Readings& readings, Duration took,
                      Comparison& comparison) {
   DataCheck& check = comparison.check;
+  const bool continues_elsewhere =
+      std::ranges::any_of(check.pending, [&](const PendingTable& other) {
+        return other.slice.name == table.slice.name && !other.slice.start.empty();
+      });
+  if (table.is_known_to_differ || (table.slice.start.empty() && continues_elsewhere)) return;
   table.equal_rows += readings.front().rows;
   if (std::string end = slice_end(readings); !end.empty()) {
     std::uint64_t& rows = table.slice.rows;
@@ -249,9 +259,13 @@ void add_page(const Page& page, Utc now, Comparison& comparison) {
 
 void add_changed_table(const TableName& name, DataCheck& check) {
   bool was_listed = false;  // As one of all tables, so it counts as that.
+  // A table that is partly read keeps its place, and only its first slice is read again. If it
+  // started over, one that gets DDL more often than it takes to read would never end, and nor would
+  // the comparison.
   std::erase_if(check.pending, [&](const PendingTable& table) {
-    was_listed = was_listed || (table.slice.name == name && !table.changed);
-    return table.slice.name == name;
+    const bool is_unread = table.slice.name == name && table.slice.start.empty();
+    was_listed = was_listed || (is_unread && !table.changed);
+    return is_unread;
   });
   check.pending.insert(check.pending.begin(), {{name, "", kFirstSliceRows}, !was_listed});
 }

@@ -107,6 +107,7 @@ void start_check(const PolicyInput& input, const std::string& token, bool whole,
   check.finished = check.members.size() < 2;
   if (!whole) return;
   check.listing.emplace();
+  if (!comparison.history.first_started_at) comparison.history.first_started_at = input.now.utc;
   recheck_differences(comparison);
 }
 
@@ -273,6 +274,33 @@ bool continue_comparison(const PolicyInput& input, Comparison& comparison) {
   return true;
 }
 
+/// A comparison is due one interval after the last, and is given another interval to end.
+void check_overdue(const PolicyInput& input, const DataCheck& check,
+                   const DataCheckHistory& history, Conditions& conditions) {
+  constexpr Duration kMinTimeToCompare = std::chrono::minutes(3);
+  const Duration interval = input.config.watch.verify_data;
+  const auto since = history.whole_at ? history.whole_at : history.first_started_at;
+  const auto members = std::ranges::count(input.fleet.nodes, false, &NodeState::arbitrator);
+  if (input.request.kind() != RunKind::Watch || members < 2 || !since) return;
+  if (input.now.utc - *since <= interval + std::max(interval, kMinTimeToCompare)) return;
+
+  std::string evidence = "it waits until all members are Synced, and no operation or import runs";
+  if (!check.finished && !check.pending.empty()) {
+    evidence = "it is reading " + printable_name(check.pending.front().slice.name) + ", with " +
+               plural(check.pending.size() + check.unlisted, "table") + " left";
+  }
+  conditions
+      .add(Reason::DataCheckOverdue,
+           "the members' rows have not all been compared since " + format_rfc3339(*since))
+      .explanation = {
+      .cause =
+          "The service reads slowly, so as not to disturb clients. A difference between the "
+          "members could go unnoticed meanwhile.",
+      .evidence = {std::move(evidence)},
+      .fix = {"skep verify --data  # compares them at full speed",
+              "If the data is too large for its interval, raise watch.verify_data."}};
+}
+
 }  // namespace
 
 std::optional<FactUpdates> advance_data_check(const PolicyInput& input) {
@@ -306,9 +334,11 @@ void check_scheduled_data_check(const PolicyInput& input, Conditions& conditions
   const DataCheck& check = input.state.get(fact::kDataCheck);
   const DataCheckHistory& history = input.state.get(fact::kDataCheckHistory);
   const bool failing = !check.finished && check.failed_pages >= kFailedPagesToWarn;
-  if (input.config.watch.verify_data == Duration{0} || (!failing && history.left_out.empty()) ||
+  if (input.config.watch.verify_data == Duration{0} ||
       history.state_uuid != input.state.get(fact::kStateUuid))
     return;
+  check_overdue(input, check, history, conditions);
+  if (!failing && history.left_out.empty()) return;
   conditions.add(Reason::DataCheckIncomplete, "the service could not compare some of the rows")
       .explanation = {.evidence = {failing ? check.page_error : history.left_out},
                       .fix = {"skep verify --data"}};

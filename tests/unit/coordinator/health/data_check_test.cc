@@ -45,6 +45,52 @@ TEST(JudgeTableTest, ATableThatHasDisappearedIsNotEqual) {
   EXPECT_EQ(judge_table(Readings(2, {.kind = TableKind::View}), {}), TableVerdict::ReplacedByView);
 }
 
+/// Compares a table of three slices on two members.
+class AlteredTableTest : public testing::Test {
+ protected:
+  AlteredTableTest() {
+    comparison.check.members = {node(1), node(2)};
+    comparison.check.pending.push_back({.slice = {table, "", 1'000}});
+  }
+
+  /// Reads the next slice. Its checksum is 1 on sw1.
+  void read_slice(std::uint64_t checksum_on_sw2 = 1) {
+    const protocol::TableSlice slice = comparison.check.pending.at(0).slice;
+    comparison.check.task.emplace().checksums.emplace().slices.push_back(slice);
+    Page page;
+    for (protocol::TableChecksum& reading : with_checksums({1, checksum_on_sw2})) {
+      reading.end = slice.start.empty() ? "a" : slice.start == "a" ? "b" : "";
+      page.emplace_back().tables.push_back(reading);
+    }
+    add_page(page, Utc{}, comparison);
+  }
+
+  const protocol::TableName table{"d", "t"};
+  Comparison comparison;
+};
+
+TEST_F(AlteredTableTest, DdlAfterEverySliceDoesNotKeepTheComparisonFromEnding) {
+  read_slice();
+  for (int i = 0; i < 2; ++i) {
+    add_changed_table(table, comparison.check);
+    read_slice();  // The first one again.
+    read_slice();
+  }
+  EXPECT_TRUE(comparison.check.pending.empty());
+  EXPECT_EQ(comparison.check.equal_tables, 1U);
+}
+
+TEST_F(AlteredTableTest, EqualRowsInTheRestDoNotClearADifferenceInTheFirstSlice) {
+  read_slice();
+  add_changed_table(table, comparison.check);
+  read_slice(2);
+  read_slice(2);
+  for (int i = 0; i < 2 && !comparison.check.pending.empty(); ++i) read_slice();
+  EXPECT_TRUE(comparison.check.pending.empty());
+  EXPECT_EQ(comparison.differences.size(), 1U);
+  EXPECT_EQ(comparison.check.equal_tables, 0U);
+}
+
 class DataCheckTest : public testing::Test {
  protected:
   DataCheckTest() {
@@ -219,6 +265,20 @@ TEST_F(ServiceCheckTest, RidesOutFailuresAndWarnsOnlyIfTheyLast) {
   const View view = watch(10min);
   EXPECT_FALSE(is_incomplete(view));
   EXPECT_EQ(view.data_check.value().check.equal_tables, 250U);
+}
+
+TEST_F(ServiceCheckTest, WarnsIfAComparisonHasNotEndedOneIntervalAfterItWasDue) {
+  const auto is_overdue_after = [this](Duration time) {
+    harness.shift_wall_clock(time);
+    const View view = watch(1min);
+    return std::ranges::count(view.verdict.conditions, Reason::DataCheckOverdue,
+                              &ActiveCondition::reason) > 0;
+  };
+  harness.config().watch.verify_data = 1h;
+  ASSERT_TRUE(watch(2min).data_check.value().history.whole_at);
+  harness.agent(2).endless_tasks = {TaskKind::ChecksumTables};
+  EXPECT_FALSE(is_overdue_after(90min));
+  EXPECT_TRUE(is_overdue_after(40min));
 }
 
 class RepairTest : public DataCheckTest {
