@@ -8,6 +8,7 @@
 #include "common/machine_name.h"
 #include "common/reasons/galera.h"
 #include "common/reasons/health.h"
+#include "coordinator/policy/recovery/corruption.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "protocol/report/set_aside.h"
 
@@ -73,6 +74,28 @@ void check_set_aside_data(const NodeState& node, Conditions& conditions) {
         "skep acknowledge " + name + "  # clears this condition and keeps the copy",
         fmt::format("skep set-aside delete {} {}  # frees the space", name, data.name())};
   }
+}
+
+void check_corruption(const PolicyInput& input, const NodeState& node, Conditions& conditions) {
+  const std::string path = corrupt_table(input.state, node);
+  if (path.empty()) return;
+  Explanation explanation{
+      .cause =
+          "Its files are damaged, usually by a failing disk or memory. It gets no clients and "
+          "makes no backups while another member can.",
+      .fix = {"skep resync " + configured_name(node.name).value +
+                  "  # sets the data aside, and copies it from another member",
+              "skep ssh " + node.name.value + " -- dmesg  # look for hardware errors",
+              "If no other member has a sound copy, restore a backup."}};
+  if (const protocol::TableCheck* check = find_table_check(node, path))
+    explanation.evidence = {one_line(truncated(check->error, kMaxConditionMessage))};
+  const auto donor = choose_donor_for_corrupt_member(input, node);
+  if (!donor && current_operation(input.state) == nullptr) {
+    explanation.evidence.push_back("Skep does not resync it by itself, because " +
+                                   donor.error().message);
+  }
+  conditions.add(Reason::DataCorrupt, "the table " + join(split(path, '/'), ".") + " is corrupt")
+      .explanation = std::move(explanation);
 }
 
 void check_data_report(const NodeState& node, const ClusterState& state, Conditions& conditions) {

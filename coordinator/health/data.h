@@ -4,6 +4,7 @@
 
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/policy_input.h"
 #include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
@@ -14,5 +15,8 @@ void check_set_aside_data(const NodeState& node, Conditions& conditions);
 
 /// Raises Reason::DataDiffers if the last `skep verify --data` found the node to be an odd member.
 void check_data_report(const NodeState& node, const ClusterState& state, Conditions& conditions);
+
+/// Adds Reason::DataCorrupt if the member has failed to read one of its tables.
+void check_corruption(const PolicyInput& input, const NodeState& node, Conditions& conditions);
 
 }  // namespace skep::coordinator

@@ -28,6 +28,14 @@ void add_rates(const protocol::RecentWork& work, DatabaseView& view) {
   view.buffer_pool_hit_ratio = remaining_fraction(work.page_misses, work.page_requests);
 }
 
+/// The server's own counters include Skep's probes, which would make an idle cluster look busy.
+void leave_out_probes(const protocol::Workload& workload, DatabaseView& view) {
+  if (workload.sessions) view.connections = workload.sessions->clients.value_or(view.connections);
+  if (!workload.queries || workload.queries->recent_period <= Duration{0}) return;
+  const std::chrono::duration<double> period = workload.queries->recent_period;
+  view.queries_per_second = static_cast<double>(workload.queries->recent_calls) / period.count();
+}
+
 /// Applies the agent's limits again, because the node may be compromised.
 void add_sessions(const protocol::SessionSummary& sessions, DatabaseView& view) {
   view.max_connections = sessions.max_connections;
@@ -57,6 +65,7 @@ std::optional<DatabaseView> build_database_view(const NodeState& node, const Ver
       .buffer_pool_used = remaining_fraction(workload->free_pages, workload->buffer_pool_pages),
       .ist_window = ist_window(*workload)};
   add_rates(workload->recent, view);
+  leave_out_probes(*workload, view);
   if (workload->sessions) add_sessions(*workload->sessions, view);
   return view;
 }

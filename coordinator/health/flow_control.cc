@@ -26,16 +26,6 @@ namespace {
 /// Below this many recent commits, the delays do not add up to a problem.
 constexpr std::uint64_t kMinDelayedCommits = 10;
 
-std::vector<std::string> with_ejection(const PolicyInput& input, const NodeId& node,
-                                       std::vector<std::string> fix) {
-  const std::string name = configured_name(node).value;
-  const std::string risk = describe_zone_risk(galera_voters(input), node);
-  fix.insert(fix.begin(), "skep eject " + name + "  # do without it for now, " +
-                              (risk.empty() ? "with less redundancy" : "but then " + risk));
-  fix.push_back("skep replace " + name + "  # if the machine itself is at fault");
-  return fix;
-}
-
 // Finds a member that keeps pausing, as a swapping or stuttering machine does. Each commit waits
 // for its acknowledgement, so its queue need not grow. A distant member is late too, but that is
 // the price of surviving the loss of a site. So the time that distance explains is subtracted
@@ -239,6 +229,16 @@ Explanation explain_slow_member(const PolicyInput& input, const NodeState& node,
 }
 
 }  // namespace
+
+std::vector<std::string> with_ejection(const PolicyInput& input, const NodeId& node,
+                                       std::vector<std::string> fix) {
+  const std::string name = configured_name(node).value;
+  const std::string risk = describe_zone_risk(galera_voters(input), node);
+  fix.insert(fix.begin(), "skep eject " + name + "  # do without it for now, " +
+                              (risk.empty() ? "with less redundancy" : "but then " + risk));
+  fix.push_back("skep replace " + name + "  # if the machine itself is at fault");
+  return fix;
+}
 
 void check_slow_member(const PolicyInput& input, const NodeState& node, Conditions& conditions) {
   if (!is_slow_member(input.fleet, node)) {

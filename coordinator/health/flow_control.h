@@ -11,6 +11,11 @@
 
 namespace skep::coordinator {
 
+/// Returns `fix` between the two remedies for any member that holds back the others: first to do
+/// without it for a while, and last to replace it.
+std::vector<std::string> with_ejection(const PolicyInput& input, const NodeId& node,
+                                       std::vector<std::string> fix);
+
 /// Adds Reason::MemberSlow if `node` keeps causing flow control while the other members keep up,
 /// if it responds later than its distance explains, or if it lacks CPU time.
 void check_slow_member(const PolicyInput& input, const NodeState& node, Conditions& conditions);

@@ -9,11 +9,13 @@
 #include "coordinator/health/data.h"
 #include "coordinator/health/data_check.h"
 #include "coordinator/health/expiry.h"
+#include "coordinator/health/flapping.h"
 #include "coordinator/health/flow_control.h"
 #include "coordinator/health/host.h"
 #include "coordinator/health/live_import.h"
 #include "coordinator/health/machines.h"
 #include "coordinator/health/member.h"
+#include "coordinator/health/outcomes.h"
 #include "coordinator/health/reports.h"
 #include "coordinator/health/rotation.h"
 #include "coordinator/health/services.h"
@@ -34,8 +36,11 @@ namespace {
 constexpr Duration kCheckpointInterval = std::chrono::minutes(5);
 /// A change of severity is saved sooner, but a flapping condition must not keep the disk busy.
 constexpr Duration kMinCheckpointInterval{30'000};
+constexpr Duration kIncidentSaveInterval{10'000};
 /// Bounds the ledger. The oldest conditions are kept.
 constexpr std::size_t kMaxSavedAges = 256;
+/// For how long the cause of one pause of the commits is held responsible for later ones.
+constexpr Duration kSuspectLifetime{60'000};
 
 /// Returns true if the node joined in this incarnation, or is expected back after a recovery.
 bool is_member(const ClusterState& state, const NodeState& node) {
@@ -68,12 +73,6 @@ ExpectedMembers expected_members(const PolicyInput& input) {
   return expected;
 }
 
-/// An operation may restart Docker, but a lasting hang is not part of its plan.
-void check_docker_in_maintenance(const NodeState& node, Conditions& conditions) {
-  if (node.phase == Phase::Online && node.health && !node.health->engine_responsive)
-    conditions.add(Reason::DockerUnresponsive, "Docker is not responding", Grade::Mild);
-}
-
 /// A command would fail with this error. The service keeps running and raises it as a condition.
 void check_outage(const PolicyInput& input, Conditions& conditions) {
   if (input.request.kind() != RunKind::Watch) return;
@@ -100,8 +99,8 @@ void check_operation(const PolicyInput& input, Conditions& conditions) {
   const std::string& name = ejection->node.value;
   conditions.add(Reason::MemberEjected, name + " held back the commits, and is stopped for a while")
       .explanation = {
-      .cause = "Skep starts it again after at most " + format_period(ejection->duration) +
-               ". The cluster has less redundancy meanwhile.",
+      .cause = "Skep starts it again after " + format_period(ejection->duration) +
+               ", but not while its link is bad. The cluster has less redundancy meanwhile.",
       .fix = {"skep ssh " + name + " -- vmstat 1 5  # look for CPU load, swapping and I/O wait",
               "skep operation abort  # to start it now"}};
 }
@@ -111,6 +110,10 @@ bool are_agents_getting_keys(const ClusterState& state) {
   const Operation* operation = current_operation(state);
   return operation != nullptr && operation->state == OperationState::Running &&
          operation->steps[operation->current].kind == StepKind::ReplaceAgentKeys;
+}
+
+std::string describe_with_node(const Condition& condition) {
+  return condition.node.value + ": " + condition.message;
 }
 
 Severity severity_after(const Condition& condition, Duration duration) {
@@ -124,7 +127,9 @@ Severity severity_after(const Condition& condition, Duration duration) {
 HealthMonitor::HealthMonitor(const Facts& facts, Now start)
     : earlier_(facts.get(fact::kConditionAges), start),
       ages_saved_at_(start.tick),
-      trends_saved_at_(start.tick) {
+      trends_saved_at_(start.tick),
+      availability_(facts.get(fact::kAvailability)),
+      availability_saved_at_(start.tick) {
   for (const NodeId& node : facts.nodes_with(fact::kTrendHistory))
     trends_.try_emplace(node, facts.get(fact::kTrendHistory.of(node)), start);
 }
@@ -171,8 +176,11 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     if (torn_down || input.state.has(fact::kHasLeft.of(node.name))) continue;
     check_set_aside_data(node, conditions);
     check_data_report(node, input.state, conditions);
+    check_corruption(input, node, conditions);
     check_certificate_expiry(input, node, conditions);
     check_local_waits(node, conditions);
+    check_server_errors(node, conditions);
+    check_flapping(input, node, conditions);
     check_slow_member(input, node, conditions);
     check_distant_member(input, node, conditions);
     if (is_paused(input.state, node.name)) {
@@ -181,7 +189,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     }
     if (const auto work = planned_maintenance(input.state, node)) {
       conditions.add(Reason::NodeInMaintenance, *work);
-      check_docker_in_maintenance(node, conditions);
+      check_host_in_maintenance(node, trend, input.now, conditions);
       continue;
     }
     check_host_health(node, trend, input.now, conditions);
@@ -208,6 +216,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
       quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
     if (expected.members > 0 && !is_draining_for_restore(input.state))
       check_writer(input.fleet, now, conditions);
+    check_commits(input.fleet, now, find_suspect(now), conditions);
     check_flow_control(input.fleet, conditions);
     check_backup_reports(input, conditions);
     check_scheduled_data_check(input, conditions);
@@ -221,7 +230,55 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_standby(input.state, conditions);
   }
   check_replacements(input, conditions);
-  return track(input, conditions.take());
+  std::vector<Condition> newly_critical = track(input, conditions.take());
+
+  const bool is_meant_to_serve = !torn_down && input.state.has(fact::kStateUuid);
+  if (is_meant_to_serve && !are_agents_getting_keys(input.state)) {
+    availability_.observe(input, explain_incident(input));
+  } else {
+    availability_.skip();
+  }
+  return newly_critical;
+}
+
+const HealthMonitor::TrackedCondition* HealthMonitor::find_only_ejectable() const {
+  const TrackedCondition* found = nullptr;
+  for (const auto& [key, tracked] : tracked_) {
+    const bool is_mild = tracked.condition.warning_after != Duration{0};
+    if (!has_trait(tracked.condition.reason, Trait::Ejectable) || is_mild) continue;
+    if (std::exchange(found, &tracked) != nullptr) return nullptr;
+  }
+  return found;
+}
+
+std::optional<Suspect> HealthMonitor::find_suspect(Tick now) const {
+  // A member that is silent or cut off makes the others' threads wait in misleading places.
+  const TrackedCondition* member = find_only_ejectable();
+  if (member == nullptr) return stalls_.recent_suspect(kSuspectLifetime, now);
+  return Suspect{describe_with_node(member->condition), member->condition.explanation};
+}
+
+IncidentCause HealthMonitor::explain_incident(const PolicyInput& input) const {
+  enum Rank : std::uint8_t { Unknown, Planned, Informed, Alarming, Diagnosed, Recurring };
+  const Tick now = input.now.tick;
+  if (const TrackedCondition* member = find_only_ejectable())
+    return {Recurring, member->condition.reason, describe_with_node(member->condition)};
+  if (const auto suspect = stalls_.recent_suspect(kHeartbeatInterval, now))
+    return {Diagnosed, Reason::CommitsStalled, suspect->summary};
+
+  IncidentCause best;
+  if (const Operation* operation = current_node_operation(input.state))
+    best = {Planned, Reason::NodeInMaintenance, "during the operation: " + operation->title};
+  for (const auto& [key, tracked] : tracked_) {
+    // A condition that began long before, such as a certificate that expires, explains nothing.
+    const Condition& condition = tracked.condition;
+    if (condition.node.empty() || !condition.critical_after || age(tracked, now) > kSuspectLifetime)
+      continue;
+    const bool is_alarming = severity_after(condition, age(tracked, now)) >= Severity::Warning;
+    const Rank rank = is_alarming ? Alarming : Informed;
+    if (rank > best.rank) best = {rank, condition.reason, describe_with_node(condition)};
+  }
+  return best;
 }
 
 std::vector<Condition> HealthMonitor::track(const PolicyInput& input,
@@ -298,6 +355,13 @@ FactUpdates HealthMonitor::take_checkpoint(const PolicyInput& input) {
     updates.append(trend_updates(input));
     trends_saved_at_ = now;
   }
+  const bool has_incident =
+      availability_.history().incidents != input.state.get(fact::kAvailability).incidents;
+  if (now - availability_saved_at_ >=
+      (has_incident ? kIncidentSaveInterval : kCheckpointInterval)) {
+    updates.append(availability_updates(input));
+    availability_saved_at_ = now;
+  }
   return updates;
 }
 
@@ -306,7 +370,13 @@ FactUpdates HealthMonitor::final_checkpoint(const PolicyInput& input) const {
   if (!earlier_.is_settled(input.now.tick)) return {};
   FactUpdates updates = age_updates(input);
   updates.append(trend_updates(input));
+  updates.append(availability_updates(input));
   return updates;
+}
+
+FactUpdates HealthMonitor::availability_updates(const PolicyInput& input) const {
+  if (availability_.history() == input.state.get(fact::kAvailability)) return {};
+  return {{fact::kAvailability, availability_.history()}};
 }
 
 FactUpdates HealthMonitor::age_updates(const PolicyInput& input) const {
@@ -364,18 +434,16 @@ std::vector<ActiveCondition> HealthMonitor::active_conditions(const NodeId& node
 }
 
 const NodeState* HealthMonitor::find_slow_member(const Fleet& fleet, Tick now) const {
-  constexpr Duration kLastingSlowness{30'000};
-  const auto is_slow = [](const auto& entry) {
-    return entry.second.condition.reason == Reason::MemberSlow;
-  };
-  if (std::ranges::count_if(tracked_, is_slow) != 1 || !are_commits_held_back(fleet, now))
-    return nullptr;
-  const TrackedCondition& slow = std::ranges::find_if(tracked_, is_slow)->second;
+  const TrackedCondition* slow = find_only_ejectable();
+  const bool does_harm = are_commits_held_back(fleet, now) || are_commits_disturbed(fleet, now);
+  if (slow == nullptr || !does_harm) return nullptr;
   const bool others_fail = std::ranges::any_of(tracked_, [&](const auto& entry) {
-    return entry.second.critical && entry.second.condition.node != slow.condition.node;
+    return entry.second.critical && entry.second.condition.node != slow->condition.node;
   });
-  if (others_fail || now - slow.since < kLastingSlowness) return nullptr;
-  return fleet.find(slow.condition.node);
+  // The other conditions need three episodes, which have taken their time already.
+  const bool is_lasting =
+      slow->condition.reason != Reason::MemberSlow || now - slow->since >= Duration{30'000};
+  return others_fail || !is_lasting ? nullptr : fleet.find(slow->condition.node);
 }
 
 Verdict HealthMonitor::node_health(const NodeState& node, Tick now) const {

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "coordinator/health/availability.h"
 #include "coordinator/health/catalog.h"
 #include "coordinator/health/consistency.h"
 #include "coordinator/health/earlier_ages.h"
@@ -45,7 +46,7 @@ class HealthMonitor {
   /// Returns the updates to save when the run ends.
   FactUpdates final_checkpoint(const PolicyInput& input) const;
 
-  /// Returns the member that alone has been holding back the commits for half a minute of this run,
+  /// Returns the member that alone has been holding back the commits for about half a minute,
   /// provided that nothing else is critical. Otherwise returns null.
   const NodeState* find_slow_member(const Fleet& fleet, Tick now) const;
 
@@ -54,6 +55,9 @@ class HealthMonitor {
 
   /// Returns each stall that was a condition once, after it has ended.
   std::optional<Stall> take_ended_stall() { return stalls_.take_ended(); }
+  /// Returns each incident once, a minute after it has ended.
+  std::optional<Incident> take_ended_incident() { return availability_.take_ended(); }
+  const AvailabilityHistory& availability() const { return availability_.history(); }
 
   /// Returns the node's conditions as of the last evaluate().
   Verdict node_health(const NodeState& node, Tick now) const;
@@ -78,6 +82,13 @@ class HealthMonitor {
   Duration age(const TrackedCondition& tracked, Tick now) const;
   /// Returns the conditions that are a warning or critical.
   std::map<ConditionKey, Severity> alarms(Tick now) const;
+  /// Returns the condition with Trait::Ejectable if there is exactly one, and otherwise null.
+  const TrackedCondition* find_only_ejectable() const;
+  /// Returns what has been making commits wait, if that is known.
+  std::optional<Suspect> find_suspect(Tick now) const;
+  IncidentCause explain_incident(const PolicyInput& input) const;
+
+  FactUpdates availability_updates(const PolicyInput& input) const;
   FactUpdates age_updates(const PolicyInput& input) const;
   FactUpdates trend_updates(const PolicyInput& input) const;
 
@@ -91,6 +102,8 @@ class HealthMonitor {
   EarlierAges earlier_;
   Tick ages_saved_at_{};
   Tick trends_saved_at_{};
+  AvailabilityTracker availability_;
+  Tick availability_saved_at_{};
   std::optional<std::map<ConditionKey, Severity>> saved_alarms_;  // As of `ages_saved_at_`.
 };
 

@@ -97,6 +97,16 @@ void check_time_sync(const NodeState& node, Conditions& conditions) {
 
 }  // namespace
 
+void check_host_in_maintenance(const NodeState& node, const Trend& trend, Now now,
+                               Conditions& conditions) {
+  if (node.phase != Phase::Online || !node.health) return;
+  // An operation may restart Docker, but a lasting hang is not part of its plan.
+  if (!node.health->engine_responsive)
+    conditions.add(Reason::DockerUnresponsive, "Docker is not responding", Grade::Mild);
+  check_volumes(*node.health, trend, now, conditions);
+  check_clock_offset(*node.health, conditions);
+}
+
 void check_host_health(const NodeState& node, const Trend& trend, Now now, Conditions& conditions) {
   if (node.refused) conditions.add(Reason::OperatorRequired, one_line(*node.refused));
   // The phase may have moved on from Lost, if the provider has since reported on the machine.

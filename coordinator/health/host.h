@@ -17,4 +17,8 @@ inline constexpr Duration kMaxClockOffset{500};
 /// Adds the conditions that currently apply to `node`. Ignores the samples of a silent agent.
 void check_host_health(const NodeState& node, const Trend& trend, Now now, Conditions& conditions);
 
+/// Like check_host_health(), but only for what no operation does to a host.
+void check_host_in_maintenance(const NodeState& node, const Trend& trend, Now now,
+                               Conditions& conditions);
+
 }  // namespace skep::coordinator

@@ -70,8 +70,8 @@ Explanation explain_missing_report(const NodeId& node, const std::string& part,
 void check_reports(const NodeState& node, Conditions& conditions) {
   if (node.phase == Phase::Lost || node.phase == Phase::Refused) return;
   if (node.phase != Phase::Online) {
-    conditions.add(Reason::NoHealthSample,
-                   "the agent has not connected yet: " + node.phase_message);
+    const char* state = node.last_seen ? "is not connected: " : "has not connected yet: ";
+    conditions.add(Reason::NoHealthSample, std::string("the agent ") + state + node.phase_message);
     return;
   }
   // A sample from before the agent connected may be from a previous boot.

@@ -10,6 +10,7 @@
 #include "common/reasons/health.h"
 #include "common/reasons/preconditions.h"
 #include "common/strings.h"
+#include "coordinator/model/nodes/episodes.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/model/nodes/workload.h"
 
@@ -24,6 +25,8 @@ using protocol::BlockerKind;
 constexpr Duration kMinStall{8'000};
 constexpr Duration kMinLockWait{10'000};
 constexpr Duration kMinDiskWait{6'000};
+/// Four of the agent's samples.
+constexpr Duration kMinLockWaitTime{16'000};
 /// Short enough that the rest of a condition's message still fits.
 constexpr std::size_t kMaxQuotedBytes = 160;
 
@@ -104,7 +107,8 @@ Cause blame_lock(const NodeId& node, const Blocker& blocker) {
                                "writes until they are released. Dump programs often take them.",
                       .fix = {sql + "'SHOW PROCESSLIST'  # find the session, and KILL it"}}};
   if (thread.id == 0) return cause;
-  cause.summary += " on " + (blocker.table.empty() ? "all tables" : quoted_text(blocker.table));
+  cause.summary += blocker.kind == BlockerKind::RowLock ? " on rows of " : " on ";
+  cause.summary += blocker.table.empty() ? "all tables" : quoted_text(blocker.table);
   cause.summary += thread.text.empty() ? " (idle for " + whole_seconds(thread.duration) + ")"
                                        : " " + describe_work(blocker);
   cause.explanation.fix = {
@@ -119,10 +123,11 @@ Cause blame_deadlock(const NodeId& node, const Blocker& blocker) {
       .summary =
           "the replication threads on " + node.value + " are deadlocked " + describe_work(blocker),
       .explanation = {
-          .cause = "This is a bug in MariaDB, with DDL on a table that has a foreign key. It "
-                   "does not end by itself, and the member cannot shut down.",
-          .fix = {fmt::format("skep ssh {0} -- docker kill db-{0}  # it rejoins, probably by SST",
-                              node.value)}}};
+          .cause = "This is a bug in MariaDB, with several appliers and DDL on a table that has a "
+                   "foreign key. The agent restarts the member if another member is ahead.",
+          .fix = {fmt::format("skep ssh {0} -- docker stop -t 10 db-{0}  # it rejoins by SST",
+                              node.value),
+                  "Set wsrep_slave_threads to 1, so that it cannot happen again."}}};
 }
 
 bool has_hung_disk(const protocol::Health& health) {
@@ -175,6 +180,8 @@ Cause blame_member(const NodeState& node) {
         return blame_lock(node.name, *report.blocker);
       case BlockerKind::Deadlock:
         return blame_deadlock(node.name, *report.blocker);
+      case BlockerKind::RowLock:
+        break;  // It keeps clients from reaching their commits, but holds up none.
     }
   }
   if (!report.requests_pause) return {};
@@ -222,12 +229,47 @@ const NodeState* find_committer(const Fleet& fleet, Tick now) {
   return best;
 }
 
+/// Finds waits for rows, and waits for tables that are too short for Reason::TableLocked.
+void check_lock_waits(const NodeState& node, Conditions& conditions) {
+  const protocol::Outcomes& outcomes = node.health->outcomes;
+  const Series waits = current_series(outcomes.lock_waits);
+  if (waits.time < kMinLockWaitTime || !waits.is_dense()) return;
+
+  std::string message = fmt::format("clients have waited for locks for {} of {}",
+                                    whole_seconds(waits.time), whole_seconds(waits.span));
+  Explanation explanation{.fix = {"skep top  # look for long and idle transactions"}};
+  const std::optional<Blocker>& holder = node.health->stall.blocker;
+  if (holder && holder->is_lock_holder()) {
+    Cause cause = blame_lock(node.name, *holder);
+    message += ": " + cause.summary;
+    explanation.fix = std::move(cause.explanation.fix);
+  } else if (outcomes.last_lock_holder) {
+    message += ", last for " + describe_thread(node.name, *outcomes.last_lock_holder);
+  }
+  explanation.cause =
+      "A session keeps its locks until its transaction ends. Its client may hang, or do slow work "
+      "in the middle of it.";
+  conditions.add(Reason::LockWaitsHigh, std::move(message)).explanation = std::move(explanation);
+}
+
 }  // namespace
+
+std::optional<Suspect> StallChecker::recent_suspect(Duration max_age, Tick now) const {
+  return now - suspected_at_ <= max_age ? suspect_ : std::nullopt;
+}
 
 void StallChecker::evaluate(const Fleet& fleet, Tick now, Conditions& conditions) {
   const NodeState* committer = find_committer(fleet, now);
   const Duration blocked =
       committer == nullptr ? Duration{0} : committer->health->stall.commits_blocked;
+  Cause cause = blocked > Duration{0} ? find_cause(fleet, *committer) : Cause{};
+  // A bare pause says least, and is also how any other cause looks just before it disappears.
+  const bool is_news = cause.rank > CauseRank::Pause ||
+                       (cause.rank == CauseRank::Pause && !recent_suspect(kMinStall, now));
+  if (is_news) {
+    suspect_ = {cause.summary, cause.explanation};
+    suspected_at_ = now;
+  }
   if (blocked < kMinStall) {
     if (current_) ended_ = std::exchange(current_, std::nullopt);
     return;
@@ -237,7 +279,6 @@ void StallChecker::evaluate(const Fleet& fleet, Tick now, Conditions& conditions
   if (!current_) current_ = Stall{.start = probed_at - blocked};
   current_->duration = std::max(blocked, now - current_->start);
   // The cause disappears a moment before the commits are seen to continue.
-  Cause cause = find_cause(fleet, *committer);
   if (cause.rank > CauseRank::Pause || current_->kind.empty()) {
     current_->cause = std::move(cause.summary);
     current_->explanation = std::move(cause.explanation);
@@ -258,6 +299,7 @@ void check_local_waits(const NodeState& node, Conditions& conditions) {
         .add(Reason::VolumeUnresponsive, "the data volume " + describe_hung_disk(*node.health))
         .explanation = explain_hung_disk(node.name);
   }
+  check_lock_waits(node, conditions);
   const bool is_locked = report.blocker && report.blocker->kind == BlockerKind::Lock;
   // A desynced member holds up nobody else, so its wait is not reported as a stall.
   const bool is_desynced = node.health->galera.state == "Donor/Desynced";

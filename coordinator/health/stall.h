@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "coordinator/health/outcomes.h"
 #include "coordinator/model/nodes/fleet.h"
 #include "coordinator/model/view/condition.h"
 
@@ -28,14 +29,18 @@ class StallChecker {
 
   /// Returns each reported stall once, after it has ended.
   std::optional<Stall> take_ended() { return std::exchange(ended_, std::nullopt); }
+  /// Returns the latest cause that was found for any wait, if that was within `max_age`.
+  std::optional<Suspect> recent_suspect(Duration max_age, Tick now) const;
 
  private:
+  std::optional<Suspect> suspect_;
+  Tick suspected_at_{};
   std::optional<Stall> current_;
   std::optional<Stall> ended_;
 };
 
-/// Adds Reason::VolumeUnresponsive if the node's data volume hangs, and Reason::TableLocked if its
-/// clients wait for a table while other commits get through.
+/// Adds Reason::VolumeUnresponsive if the node's data volume hangs, and Reason::TableLocked or
+/// Reason::LockWaitsHigh if its clients wait for locks while other commits get through.
 void check_local_waits(const NodeState& node, Conditions& conditions);
 
 }  // namespace skep::coordinator

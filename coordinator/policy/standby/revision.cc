@@ -28,7 +28,7 @@ bool is_lasting(FactId fact) {
                                   kLastStage.id,        kLastTask.id,         kDataCheck.id,
                                   kDataCheckHistory.id, kStepDuration.id,     kRequestNumber.id,
                                   kRequestHolder.id,    kSubmittedRequest.id, kActiveAlert.id,
-                                  kConditionAges.id,    kTrendHistory.id};
+                                  kConditionAges.id,    kTrendHistory.id,     kAvailability.id};
   return std::ranges::count(kTransient, fact) == 0;
 }
 

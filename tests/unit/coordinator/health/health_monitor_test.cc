@@ -17,6 +17,7 @@
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/transfer.h"
 #include "coordinator/model/view/condition.h"
+#include "coordinator/policy/maintenance/planned_maintenance.h"
 #include "coordinator/policy/recovery/plan_recover.h"
 #include "coordinator/policy/standby/revision.h"
 #include "tests/fakes/coordinator/bring_up.h"
@@ -178,6 +179,26 @@ TEST_F(HealthMonitorTest, MaintenanceIsHealthyOnlyWhileItsOperationRuns) {
   EXPECT_EQ(node_health(2).reason, Reason::MemberDown);
 }
 
+TEST_F(HealthMonitorTest, AnOperationExcusesOnlyWhatItDoesToTheNode) {
+  NodeState& target = *fleet.find(node(2));
+  const auto is_excused = [&](StepKind kind, Maintenance maintenance) {
+    const Operation operation{.id = 14, .steps = {{kind, node(2)}}};
+    state.apply(Put{{{fact::kOperations, std::vector{operation}},
+                     {fact::kMaintenance.of(node(2)), maintenance}}});
+    return planned_maintenance(state, target).has_value();
+  };
+  EXPECT_TRUE(is_excused(StepKind::Drain, Maintenance::Drained));
+
+  member(2) = {};
+  report(2);
+  EXPECT_FALSE(is_excused(StepKind::Drain, Maintenance::Drained)) << "MariaDB has crashed";
+  EXPECT_TRUE(is_excused(StepKind::Stop, Maintenance::Stopped));
+
+  target.phase = Phase::Lost;
+  EXPECT_FALSE(is_excused(StepKind::Stop, Maintenance::Stopped)) << "the machine has failed";
+  EXPECT_TRUE(is_excused(StepKind::Reboot, Maintenance::Stopped));
+}
+
 TEST_F(HealthMonitorTest, GrowingTransferHasAnEstimate) {
   member(2) = {.container_running = true, .transfer = {.in_progress = true}};
   member(3).state = "Donor/Desynced";
@@ -212,7 +233,7 @@ TEST_F(HealthMonitorTest, ReconnectedNodeIsNotHealthyBeforeFirstSample) {
   node_state.phase_message = "agent installed";
   evaluate();
   EXPECT_EQ(node_health(2).severity, Severity::Info);
-  EXPECT_THAT(node_health(2).message, HasSubstr("has not connected yet: agent installed"));
+  EXPECT_THAT(node_health(2).message, HasSubstr("is not connected: agent installed"));
 }
 
 TEST_F(HealthMonitorTest, StoppedMemberWarnsImmediatelyThenBecomesCritical) {
@@ -1097,6 +1118,15 @@ TEST_F(NextRunTest, AnEarlierAgeDoesNotEjectAMemberSooner) {
 }
 
 TEST_F(NextRunTest, CheckpointsAreRareAndNeedNoNewCopyForAStandby) {
+  // Without a writer, there would be an incident to save.
+  for (int number = 1; number <= 3; ++number) {
+    protocol::RoutingStatus& routing = health(number).routing;
+    routing.writer = routing.proxy_writer = node(1);
+    routing.proxy_readers = {node(2), node(3)};
+    routing.proxy_up = routing.proxy_listening = routing.in_dns = true;
+    for (int target = 1; target <= 3; ++target)
+      routing.members.push_back({node(target), protocol::Usability::Usable});
+  }
   restart();
   connect();
   const auto count_writes = [&](bool flaps) {

@@ -126,6 +126,28 @@ TEST_F(StallTest, OneLockedTableIsOnlyAWarning) {
   EXPECT_FALSE(last.critical_after);
 }
 
+TEST_F(StallTest, LastingWaitsForRowsNameTheHolderAndHowToEndIt) {
+  const Blocker holder{
+      .kind = BlockerKind::RowLock, .thread = {21, "batch", "shop", 30s}, .table = "shop.t"};
+  report(1).blocker = health(1).outcomes.last_lock_holder = holder;
+  health(1).outcomes.lock_waits = {protocol::Episode{0s, 12s}};
+  EXPECT_EQ(findings(), "");
+
+  health(1).outcomes.lock_waits = {protocol::Episode{0s, 20s}};
+  EXPECT_THAT(findings(), HasSubstr("session 21 of batch on sw1 holds a lock on rows of shop.t"));
+  EXPECT_EQ(last.reason, Reason::LockWaitsHigh);
+  EXPECT_THAT(last.explanation.fix.at(0), HasSubstr("skep sql sw1 -e 'KILL 21'"));
+
+  report(1).blocker.reset();
+  EXPECT_THAT(findings(), HasSubstr("last for session 21"));
+  EXPECT_THAT(last.explanation.fix.at(0), testing::Not(HasSubstr("KILL"))) << "it holds nothing";
+}
+
+TEST_F(StallTest, OccasionalWaitsForLocksAreNormal) {
+  health(1).outcomes.lock_waits = {{150s, 4s}, {100s, 4s}, {50s, 4s}, {0s, 4s}};
+  EXPECT_EQ(findings(), "");
+}
+
 TEST_F(StallTest, ALockThatHasDesyncedAMemberIsOnlyAWarning) {
   health(2).galera.state = "Donor/Desynced";
   report(2) = {.commits_blocked = 40s, .blocker = lock};

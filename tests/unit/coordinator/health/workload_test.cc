@@ -180,6 +180,16 @@ TEST_F(WorkloadTest, DerivesRatesAndLeavesUnknownFiguresUnset) {
   EXPECT_FALSE(view()->queries_per_second);
 }
 
+TEST_F(WorkloadTest, LeavesSkepsOwnProbesOutOfTheLoad) {
+  workload(1).connections = 9;
+  workload(1).sessions = protocol::SessionSummary{};
+  EXPECT_EQ(view()->connections, 9U) << "an older agent does not count the clients";
+  workload(1).sessions->clients = 4U;
+  workload(1).queries = protocol::QueryStatistics{.recent_calls = 50, .recent_period = 10s};
+  EXPECT_EQ(view()->connections, 4U);
+  EXPECT_EQ(view()->queries_per_second, 5);
+}
+
 TEST_F(WorkloadTest, HidesStaleSamples) {
   health(1).age = 11s;
   EXPECT_FALSE(view());

@@ -1,0 +1,39 @@
+// Reports what harms clients, whether or not its cause is known.
+//
+// A single short episode is normal, and so is not reported: a failover pauses commits for seconds,
+// and a transaction may wait for another. These checks look for harm that lasts or keeps returning.
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "common/explanation.h"
+#include "common/time.h"
+#include "coordinator/model/nodes/fleet.h"
+#include "coordinator/model/view/condition.h"
+
+namespace skep::coordinator {
+
+/// What is thought to be behind a pause of the commits.
+struct Suspect {
+  std::string summary;  // "session 7 of app on sw2 holds a lock on shop.orders"
+  Explanation explanation{};
+};
+
+/// Returns the member whose probes best show what a commit has to wait for, or null if none
+/// answers. That is the writer, unless all other members have seen more.
+const NodeState* find_commit_witness(const Fleet& fleet, Tick now);
+
+/// Returns whether commits keep pausing, or take much longer than they usually do.
+bool are_commits_disturbed(const Fleet& fleet, Tick now);
+
+/// Adds Reason::CommitsInterrupted or Reason::CommitsSlow if are_commits_disturbed().
+void check_commits(const Fleet& fleet, Tick now, const std::optional<Suspect>& suspect,
+                   Conditions& conditions);
+
+/// Adds Reason::ClientErrors if statements keep failing on the node's member through no fault of
+/// their own.
+void check_server_errors(const NodeState& node, Conditions& conditions);
+
+}  // namespace skep::coordinator
