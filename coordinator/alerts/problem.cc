@@ -17,7 +17,9 @@ namespace {
 bool is_redundant(const ActiveCondition& condition, const View& view,
                   const std::set<NodeId>& nodes) {
   if (has_trait(condition.reason, Trait::OwnAlert)) return false;
-  if (!condition.node.empty()) return nodes.contains(condition.node);
+  // A node in maintenance has no alert of its own, and no condition that the operation explains.
+  if (const NodeView* node = find_node(view, condition.node))
+    return nodes.contains(node->name) && !node->in_maintenance;
   if (condition.severity < Severity::Critical) return !nodes.empty();
   return has_trait(condition.reason, Trait::QuietInOutage) && !view.serving;
 }

@@ -3,11 +3,41 @@
 #include <fmt/format.h>
 
 #include "common/reasons/galera.h"
+#include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {
+
+namespace {
+
+/// Returns whether the step needs its node's member, and does nothing that would stop it.
+bool leaves_member_running(StepKind kind) {
+  using enum StepKind;
+  constexpr std::array kHarmless{Drain,        MoveWriter,       BlockWrites, SaveRows,
+                                 RewriteRows,  UnblockWrites,    PlanAlter,   AlterTable,
+                                 CleanUpAlter, ValidateSettings, ApplyOnline, RestoreOnline,
+                                 CheckUpgrade, SetPassword,      FlushArchive};
+  return std::ranges::count(kHarmless, kind) > 0;
+}
+
+/// Returns whether the node is in a state that the operation cannot have caused. A machine that is
+/// being added or removed may be in any state.
+bool has_failed_by_itself(const ClusterState& state, const NodeState& node, const Step& step) {
+  if (is_retiring(state, node.name) || is_detached(state, node.name)) return false;
+  if (node.phase == Phase::Lost || node.phase == Phase::Absent) {
+    const bool is_rebooting = step.kind == StepKind::Reboot && step.node == node.name;
+    return !is_rebooting && step.kind != StepKind::ReplaceAgentKeys;
+  }
+  const bool is_meant_to_run =
+      state.get(fact::kMaintenance.of(node.name)) <= Maintenance::Drained &&
+      step.node == node.name && leaves_member_running(step.kind);
+  return is_meant_to_run && node.phase == Phase::Online && node.health &&
+         !accepts_queries(node, state.get(fact::kStateUuid)) && !node.arbitrator;
+}
+
+}  // namespace
 
 std::optional<std::string> planned_maintenance(const ClusterState& state, const NodeState& node) {
   const Operation* operation = current_operation(state);
@@ -20,6 +50,7 @@ std::optional<std::string> planned_maintenance(const ClusterState& state, const 
       (member->failures >= kRepeatedFailures || member->report.reason == Reason::MemberCrashLoop);
   if (keeps_failing) return std::nullopt;
   const Step& step = operation->steps[operation->current];
+  if (has_failed_by_itself(state, node, step)) return std::nullopt;
   const bool taken_out = state.get(fact::kMaintenance.of(node.name)) >= Maintenance::Drained;
   const std::string& uuid = state.get(fact::kStateUuid);
   // Reserving changes nothing, but the node may still be recovering from the step before.
