@@ -12,9 +12,11 @@
 #include "coordinator/health/expiry.h"
 #include "coordinator/health/live_import.h"
 #include "coordinator/model/view/critical_path.h"
+#include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/explain/view_builder.h"
 #include "coordinator/policy/explain/why.h"
 #include "coordinator/policy/plan.h"
+#include "coordinator/policy/recovery/corruption.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/spec/live_import.h"
 #include "coordinator/policy/spec/server_settings.h"
@@ -34,6 +36,12 @@ void record_request(RunState& run, const RecordRequest& record) {
   if (!record.uninstalled.empty()) return run.save(record_uninstall(run.policy_input()));
   if (record.live_import) return run.save(Put{record_import(*record.live_import)});
   if (record.data_check.empty()) run.save(Put{record_acknowledgement(run.state())});
+}
+
+std::string describe_incident(const Incident& incident) {
+  return "writes were unavailable for " + whole_seconds(incident.unavailable) + " from " +
+         format_rfc3339(incident.start) + ": " +
+         (incident.cause.empty() ? "the cause is unknown" : incident.cause);
 }
 
 void drop_unsafe_settings(RunState& run) {
@@ -139,6 +147,7 @@ void Core::evaluate() {
   }
   if (finished()) return;
   replacer_.evaluate();
+  evaluate_corruption();
   if (!operation_error_) {
     if (auto result = operations_.evaluate(); !result) operation_error_ = std::move(result).error();
   }
@@ -158,6 +167,22 @@ void Core::evaluate() {
     if (!outcome) publisher_.publish();
   }
   if (outcome) finish(std::move(*outcome));
+}
+
+void Core::evaluate_corruption() {
+  if (!run_.may_write()) return;
+  if (FactUpdates updates = record_corruption(run_.policy_input()); !updates.empty())
+    run_.save(Put{std::move(updates)});
+
+  const std::vector<NodeId> corrupt = corrupt_members(run_.state());
+  const NodeState* member = corrupt.empty() ? nullptr : run_.fleet().find(corrupt.front());
+  if (member == nullptr) return;
+  // Only the health checks know of members whose accounts or schemas differ.
+  const Verdict health = monitor_.cluster_health(run_.fleet(), run_.now().tick);
+  const bool are_others_fit = std::ranges::none_of(health.conditions, [&](const auto& condition) {
+    return condition.node != member->name && has_trait(condition.reason, Trait::UnfitDonor);
+  });
+  if (are_others_fit) operations_.on_corrupt_member(*member);
 }
 
 void Core::evaluate_data_check() {
@@ -193,6 +218,9 @@ void Core::evaluate_health() {
     run_.log_event({}, "", EventKind::StallEnded, "no commit for " + length + ": " + stall->cause,
                    stall->duration);
   }
+  if (const auto incident = monitor_.take_ended_incident(); incident && run_.may_write())
+    run_.log_event({}, "", EventKind::IncidentEnded, describe_incident(*incident),
+                   incident->length);
 }
 
 void Core::log_stage_changes() {
@@ -266,9 +294,11 @@ View Core::view(Now now) const {
     node.verdict = monitor_.node_health(state, now.tick);
     node.database = build_database_view(state, node.verdict);
     explain_verdict(node);
+    if (is_stalled(view)) node.why.impact = "No member can commit.";
   }
   view.backups = assess_backups(run_.fleet(), run_.config().backup.enabled, now.utc);
   view.live_import = assess_import(input);
+  view.availability = summarize_availability(monitor_.availability(), now.utc);
   view.data_check = build_data_check_view(input);
   view.security = build_security_view(input, run_.keyring());
   operations_.describe(view);

@@ -50,6 +50,7 @@ class Core {
   /// Passes `event` to its handler. Returns true if it can affect a decision.
   bool dispatch(const Event& event);
   void evaluate();
+  void evaluate_corruption();
   void evaluate_data_check();
   void evaluate_health();
   void log_stage_changes();

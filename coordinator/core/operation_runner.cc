@@ -10,6 +10,7 @@
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/recovery/corruption.h"
 #include "coordinator/policy/recovery/rebuild.h"
 #include "coordinator/policy/standby/takeover.h"
 
@@ -119,9 +120,19 @@ Result<void> OperationRunner::evaluate() {
   return check_followed();
 }
 
+bool OperationRunner::may_act_unasked() const {
+  return run_.request().kind() == RunKind::Watch && !run_.state().has(fact::kStandby) && observed_;
+}
+
+void OperationRunner::on_corrupt_member(const NodeState& node) {
+  if (!may_act_unasked() || current_operation(run_.state()) != nullptr) return;
+  const auto donor = choose_donor_for_corrupt_member(run_.policy_input(), node);
+  if (donor && submit_unasked(ResyncParams{node.name, *donor}, {}))
+    run_.save(Put{{{fact::kLastAutomaticResync, run_.now().utc}}});
+}
+
 void OperationRunner::on_slow_member(const NodeState& node) {
-  if (run_.request().kind() != RunKind::Watch || run_.state().has(fact::kStandby) || !observed_)
-    return;
+  if (!may_act_unasked()) return;
   if (const auto params = operations::implied_ejection(run_.policy_input(), node))
     (void)submit_unasked(*params, {});
 }

@@ -4,6 +4,9 @@
 // An ejection is a restart with a wait in the middle. It trades redundancy for speed, so the member
 // comes back early if another one fails. It also comes back while the others still cache the write
 // sets that it has missed, so that it can fetch just those (IST) instead of a full copy (SST).
+//
+// A member whose link is bad stays out until that is steady, even if it then needs an SST. Over
+// such a link it could not catch up either way, and all commits would suffer while it tried.
 
 #include <algorithm>
 #include <ranges>
@@ -11,6 +14,7 @@
 #include "common/explanation.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
+#include "coordinator/model/nodes/episodes.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/workload.h"
 #include "coordinator/operations/definitions.h"
@@ -59,7 +63,7 @@ bool is_working_for_skep(const protocol::Health& health) {
 }
 
 /// Returns why the member must come back now, or "".
-std::string describe_recall(const StepInput& input, Duration time_out) {
+std::string describe_recall(const StepInput& input, Duration time_out, bool awaits_link) {
   if (input.request.brings_up()) return "`skep up` starts all members";
   for (const NodeState& other : input.fleet.nodes) {
     if (&other == input.node || is_detached(input.state, other.name)) continue;
@@ -69,7 +73,8 @@ std::string describe_recall(const StepInput& input, Duration time_out) {
     const protocol::Workload* workload = current_workload(other);
     const auto window = workload != nullptr ? ist_window(*workload) : std::nullopt;
     // The other half is for its start, and for a rise in the rate of writes.
-    if (window && time_out >= *window / 2) return "it would soon need a full copy (SST)";
+    if (window && time_out >= *window / 2 && !awaits_link)
+      return "it would soon need a full copy (SST)";
   }
   return "";
 }
@@ -87,7 +92,8 @@ Result<Plan> plan(const PolicyInput& input, const EjectParams& params) {
                    "cannot eject " + params.node.value + ": " + obstacle + ". Nothing was changed",
                    {.fix = {"skep status"}});
   }
-  Plan result{.title = "Eject " + params.node.value + (params.automatic ? ", which is slow" : "")};
+  Plan result{.title = "Eject " + params.node.value +
+                       (params.automatic ? ", which holds back the commits" : "")};
   using enum StepKind;
   append_steps(result.steps, params.node, {Reserve, Drain, Stop, StayOut, Start});
   return result;
@@ -113,13 +119,17 @@ std::optional<EjectParams> implied_ejection(const PolicyInput& input, const Node
 
 /// Waits until the member's time is over, or until it is needed.
 Outcome stay_out(const StepInput& input) {
-  const Duration wanted = std::get<EjectParams>(input.operation.params).duration;
+  const auto& params = std::get<EjectParams>(input.operation.params);
+  const Duration wanted = params.duration;
   // `elapsed` restarts with the coordinator, and the wall clock can be set back.
   const Duration time_out =
       std::max(input.elapsed, input.now.utc - input.operation.step_started_at);
-  if (input.node == nullptr || time_out >= wanted) return Done{};
-  if (std::string recall = describe_recall(input, time_out); !recall.empty())
+  if (input.node == nullptr) return Done{};
+  const bool awaits_link = params.automatic && has_unsteady_link(input.fleet, *input.node);
+  if (time_out >= wanted && !awaits_link) return Done{};
+  if (std::string recall = describe_recall(input, time_out, awaits_link); !recall.empty())
     return Done{.state = StepState::Canceled, .cause = std::move(recall)};
+  if (awaits_link) return Wait{"it returns once its link is steady"};
   return Wait{"it returns within " + plural((wanted - time_out + 59s) / 1min, "minute")};
 }
 

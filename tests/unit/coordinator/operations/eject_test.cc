@@ -38,6 +38,14 @@ class EjectTest : public testing::Test {
   void slow_down(int number) {
     harness.agent(number).workload->flow_control = {20s, 10s, 10s, 20s, 2};
   }
+  /// Makes a node keep losing packets to all others.
+  void damage_link(int number) {
+    const protocol::Episodes losses{{24s, 7s}, {12s, 7s}, {0s, 7s}};
+    for (const fakes::FakeAgent* peer : harness.agents()) {
+      if (peer->node() == node(number)) continue;
+      harness.agent(number).outcomes.peers.push_back({.node = peer->node(), .packet_loss = losses});
+    }
+  }
 
   /// Returns the time out of each ejection so far.
   std::vector<Duration> ejections_after(Duration time) {
@@ -65,6 +73,24 @@ TEST_F(EjectTest, ASlowMemberStaysOutForLongerEachTime) {
   EXPECT_THAT(ejections_after(90s), ElementsAre(2min));
   EXPECT_FALSE(harness.agent(2).database.running);
   EXPECT_THAT(ejections_after(4min), ElementsAre(2min, 4min));
+}
+
+TEST_F(EjectTest, AMemberWithABadLinkStaysOutUntilThatIsSteady) {
+  start(4);
+  damage_link(2);
+  harness.agent(1).workload->gcache_rate = mib(16);  // It will need an SST.
+  EXPECT_THAT(ejections_after(6min), ElementsAre(2min));
+  EXPECT_FALSE(harness.agent(2).database.running);
+  harness.agent(2).outcomes = {};
+  EXPECT_THAT(ejections_after(1min), ElementsAre(2min));
+  EXPECT_TRUE(harness.agent(2).database.running);
+}
+
+TEST_F(EjectTest, ABadLinkEjectsNoneWhileCommitsDoNotSuffer) {
+  start(4);
+  for (fakes::FakeAgent* agent : harness.agents()) agent->workload->recent.paused = 0s;
+  damage_link(2);
+  EXPECT_THAT(ejections_after(2min), IsEmpty());
 }
 
 TEST_F(EjectTest, TheOperatorsEjectionDoesNotLengthenTheNext) {

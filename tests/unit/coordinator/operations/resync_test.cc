@@ -115,6 +115,61 @@ TEST_F(ResyncTest, TheConditionStaysUntilItIsAcknowledgedOrDisproved) {
   EXPECT_FALSE(is_known_to_differ(observe().nodes[1]));
 }
 
+class AutomaticResyncTest : public testing::Test {
+ protected:
+  AutomaticResyncTest() {
+    harness.cluster.reports_roles = true;
+    harness.config().resyncs_corrupt_member = true;
+    harness.up();
+    // An agent forgets its results when MariaDB stops.
+    harness.on_step = [this](Duration) {
+      if (!harness.agent(2).database.running) harness.agent(2).table_checks.clear();
+    };
+  }
+
+  void read_table(int number, const std::string& error) {
+    harness.agent(number).table_checks = {protocol::TableCheck{"shop/orders", error}};
+  }
+  std::vector<OperationView> operations_after(Duration time) {
+    return harness.run(WatchRequest{}, time).operations;
+  }
+
+  BringUp harness;
+};
+
+TEST_F(AutomaticResyncTest, WaitsUntilAllOthersHaveReadTheTableAndRunsOnceADay) {
+  using std::chrono::minutes;
+  read_table(2, "error 1034");
+  read_table(1, "");
+  EXPECT_TRUE(operations_after(minutes(1)).empty());
+  EXPECT_THAT(harness.agent(3).spec()->endpoint.corrupt, testing::ElementsAre(node(2)));
+  EXPECT_THAT(harness.agent(3).spec()->galera.suspect_tables, testing::ElementsAre("shop/orders"));
+
+  read_table(3, "");
+  const std::vector<OperationView> operations = operations_after(minutes(5));
+  ASSERT_EQ(operations.size(), 1U);
+  EXPECT_EQ(operations[0].state, OperationState::Succeeded);
+  EXPECT_EQ(std::get<ResyncParams>(operations[0].params).node, node(2));
+  EXPECT_FALSE(std::get<ResyncParams>(operations[0].params).discards);
+  EXPECT_THAT(harness.agent(3).spec()->endpoint.corrupt, testing::IsEmpty());
+
+  read_table(2, "error 1034");
+  EXPECT_EQ(operations_after(minutes(2)).size(), 1U);
+  harness.shift_wall_clock(std::chrono::hours(24));
+  EXPECT_EQ(operations_after(minutes(2)).size(), 2U);
+}
+
+TEST_F(AutomaticResyncTest, ACommandOnlyReportsTheCorruption) {
+  read_table(2, "error 1034");
+  read_table(1, "");
+  read_table(3, "");
+  harness.up();
+  const View view = harness.observe();
+  EXPECT_TRUE(view.operations.empty());
+  const std::vector<ActiveCondition>& conditions = view.nodes.at(1).verdict.conditions;
+  EXPECT_EQ(std::ranges::count(conditions, Reason::DataCorrupt, &ActiveCondition::reason), 1);
+}
+
 TEST(ResyncSpaceTest, NeedsSpaceForTheDonorsDataAndAReserve) {
   NodeState target;
   NodeState donor;
