@@ -231,6 +231,7 @@ View sanitize_view(View view) {
   std::ranges::for_each(view.accounts.changes, scrub);
   std::ranges::for_each(view.accounts.notes, scrub);
   scrub_verdict(view.verdict);
+  for (Incident& incident : view.availability.incidents) scrub(incident.cause);
   std::ranges::for_each(view.backups.warnings, scrub_condition);
   const auto scrub_error = [&](std::optional<Error>& error) {
     if (!error) return;

@@ -18,7 +18,7 @@ tests:
           - exp_labels: {severity: critical, cluster: vega}
             exp_annotations:
               summary: "vega is not serving"
-              fix: "skep status; skep recover --dry-run"
+              fix: "skep why"
               runbook: /usr/share/doc/skep/runbook/alerts.md#clusternotserving
   - interval: 15s
     input_series:

@@ -37,7 +37,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.cluster }} is not serving"
-          fix: "skep status; skep recover --dry-run"
+          fix: "skep why"
           runbook: /usr/share/doc/skep/runbook/alerts.md#clusternotserving
       # Also fires during a request, which may be unattended. Only `down` should take this long.
       - alert: SkepClusterProlongedOutage

@@ -31,10 +31,10 @@ void add_database_gauges(GaugeWriter& gauges, const View& view) {
     });
   };
   add("skep_database_queries_per_second", &DatabaseView::queries_per_second,
-      "Statements from clients and from Skep's probes, averaged over 10 seconds.");
+      "Statements from clients, averaged over 10 seconds.");
   add("skep_database_commits_per_second", &DatabaseView::commits_per_second,
       "Write transactions that originated on the member, averaged over 10 seconds.");
-  add("skep_database_connections", &DatabaseView::connections, "Number of open connections.");
+  add("skep_database_connections", &DatabaseView::connections, "Number of clients' connections.");
   add("skep_database_max_connections", &DatabaseView::max_connections,
       "The member's max_connections.");
   add("skep_database_running_threads", &DatabaseView::running_threads,
@@ -64,8 +64,8 @@ std::optional<double> as_gauge(bool is_set) {
 }
 
 void add_cluster_gauges(GaugeWriter& gauges, const View& view, Utc now) {
-  gauges.declare("skep_cluster_serving", "1 if at least one member accepts queries.");
-  gauges.flag(has_usable_member(view));
+  gauges.declare("skep_cluster_serving", "1 if at least one member accepts queries and commits.");
+  gauges.flag(has_usable_member(view) && !is_stalled(view));
   gauges.declare("skep_cluster_converged", "1 if every node that is not paused is serving.");
   gauges.flag(is_fully_serving(view));
   gauges.declare("skep_cluster_health", "Cluster health: 0 ok, 1 info, 2 warning, 3 critical.");
@@ -77,6 +77,28 @@ void add_cluster_gauges(GaugeWriter& gauges, const View& view, Utc now) {
   gauges.value(static_cast<double>(view.nodes.size()));
   gauges.declare("skep_view_age_seconds", "Age of the status that these metrics are based on.");
   gauges.value(to_seconds(std::max(now - view.at, Duration{0})));
+}
+
+void add_availability_gauges(GaugeWriter& gauges, const AvailabilityView& availability) {
+  const std::array windows{std::pair("1h", availability.hour), std::pair("1d", availability.day),
+                           std::pair("30d", availability.month)};
+  gauges.declare("skep_write_availability_ratio",
+                 "Fraction of the observed time in the window in which clients could write.");
+  for (const auto& [name, window] : windows) {
+    if (const auto ratio = window.ratio()) gauges.value(*ratio, {{"window", name}});
+  }
+  gauges.declare("skep_write_observed_seconds", "Time in the window in which Skep was watching.");
+  for (const auto& [name, window] : windows)
+    gauges.value(to_seconds(window.observed), {{"window", name}});
+
+  gauges.declare("skep_incident_unavailable_seconds",
+                 "Time without writes in each of the latest ten incidents.");
+  constexpr std::size_t kExportedIncidents = 10;
+  for (const Incident& incident : availability.incidents | std::views::take(kExportedIncidents)) {
+    gauges.value(to_seconds(incident.unavailable),
+                 {{"started_at", format_rfc3339(incident.start)},
+                  {"reason", std::string(to_string(incident.reason))}});
+  }
 }
 
 void add_condition_gauges(GaugeWriter& gauges, const View& view) {
@@ -264,6 +286,7 @@ std::string render_metrics(const std::optional<View>& view, const ServiceMetrics
                  "1 while the service runs `skep up`, `down`, `recover` or `pause`.");
   gauges.flag(service.request_in_progress);
   add_cluster_gauges(gauges, *view, now);
+  add_availability_gauges(gauges, view->availability);
   add_node_gauges(gauges, *view);
   add_galera_gauges(gauges, *view);
   add_database_gauges(gauges, *view);

@@ -46,7 +46,7 @@ void database_fields(Fields& f, const DatabaseView& database) {
   f.share("database", Fields::Nullable::Yes,
           "MariaDB's work in the last ten seconds. Null means unknown.");
   f("queries_per_second", rounded_figure(database.queries_per_second),
-    "Includes Skep's own probes.");
+    "From clients. If performance_schema is off, it includes Skep's own probes.");
   f("commits_per_second", rounded_figure(database.commits_per_second),
     "Write transactions that originated on this member.");
   f("connections", database.connections);

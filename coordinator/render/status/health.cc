@@ -53,6 +53,7 @@ StatusLabel node_label(const View& view, const NodeView& node) {
     case NodeCondition::None:
       break;
   }
+  if (serves_clients(node) && is_stalled(view)) return {Color::Bad, "stalled"};
   if (serves_clients(node)) return {Color::Good, "serving"};
   if (accepts_queries(node)) return {Color::Warning, "degraded"};
   if (is_starting_member(node)) return {Color::Warning, "starting"};
@@ -72,6 +73,7 @@ StatusLabel cluster_label(const View& view) {
   if (view.rebuild.unfinished) return {Color::Warning, "REBUILDING"};
   if (!has_usable_member(view))
     return {Color::Bad, view.state_uuid.empty() ? "NOT STARTED" : "DOWN"};
+  if (is_stalled(view)) return {Color::Bad, "STALLED"};
   if (is_healthy_in_maintenance(view)) return {Color::Warning, "MAINTENANCE"};
   if (view.verdict.severity < Severity::Warning) {
     if (paused_count(view) == view.nodes.size()) return {Color::Warning, "PAUSED"};
@@ -96,7 +98,8 @@ std::string cluster_status_text(const View& view, const Style& style) {
   if (view.down) return status + (view.state_uuid.empty() ? ", no data" : ", data kept");
   const std::size_t paused = paused_count(view);
   return status + ", " + std::to_string(count_usable_members(view)) + " of " +
-         plural(view.nodes.size(), "member") + " serving" +
+         plural(view.nodes.size(), "member") +
+         (is_stalled(view) ? " up, none can commit" : " serving") +
          (paused > 0 ? ", " + std::to_string(paused) + " paused" : "");
 }
 

@@ -108,7 +108,7 @@ void node_fields(Fields& f, const View& view, const NodeView& node) {
   f("status",
     Choice{node_status_name(view, node),
            {"serving", "blocked", "degraded", "down", "in_maintenance", "lost", "paused", "pending",
-            "starting", "stopped"}},
+            "starting", "stopped", "stalled"}},
     "The label that skep status shows.");
   add_stage(f, node);
   f("reached_stage", Shared{"reached_stage", node.stage});

@@ -10,6 +10,7 @@
 #include "coordinator/model/view/security_view.h"
 #include "coordinator/render/backup/status.h"
 #include "coordinator/render/changes/operation.h"
+#include "coordinator/render/status/availability.h"
 #include "coordinator/render/status/database.h"
 #include "coordinator/render/status/health.h"
 #include "coordinator/render/status/node_json.h"
@@ -182,10 +183,12 @@ std::string status_text(const View& view, const Style& style) {
              right_edge(style)) +
          "\n" + writer_and_backups_text(view, style) +
          (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
-         load_headline(view, style) + swarm_headline(view) + security_text(view.security, view.at) +
-         data_check_headline(view) + import_headline(view.live_import) +
+         load_headline(view, style) + availability_headline(view, style) + swarm_headline(view) +
+         security_text(view.security, view.at) + data_check_headline(view) +
+         import_headline(view.live_import) +
          (operation == nullptr ? "" : operation_headline(*operation, style)) + "\n" +
-         table_text(rows) + transfers_text(view) + conditions_text(view, style);
+         table_text(rows) + transfers_text(view) + incidents_text(view, style) +
+         conditions_text(view, style);
 }
 
 void status_fields(Fields& f, const View& view) {
@@ -193,9 +196,10 @@ void status_fields(Fields& f, const View& view) {
   f("status",
     Choice{cluster_status_name(view),
            {"healthy", "degraded", "down", "maintenance", "not_started", "paused", "rebuilding",
-            "stopped"}},
+            "stopped", "stalled"}},
     "The label that skep status shows.");
-  f("serving", has_usable_member(view), "Whether applications can use at least one member.");
+  f("serving", has_usable_member(view) && !is_stalled(view),
+    "Whether applications can use at least one member, and commit.");
   f("down", view.down);
   f.flag("rebuilding", view.rebuild.unfinished,
          "Present while `skep rebuild` is running or interrupted.");
@@ -205,6 +209,7 @@ void status_fields(Fields& f, const View& view) {
   f("provider", view.provider);
   add_nodes(f, view);
   f.nested("verdict", view.verdict, verdict_fields);
+  f.nested("availability", view.availability, availability_fields);
   f.nested("security", view.security, security_fields);
   f.nested("backup", view.backups, backup_status_fields);
   f.nested("operation", current_operation(view), operation_fields);

@@ -3,6 +3,7 @@ import { Command, Prose } from "./components/command.jsx";
 import { clusterState } from "./model/cluster.js";
 import { dateTime, label } from "./model/format.js";
 import { staleReason } from "./model/state.js";
+import { Availability } from "./sections/availability.jsx";
 import { Backups } from "./sections/backups.jsx";
 import { Charts } from "./sections/charts.jsx";
 import { Database } from "./sections/database.jsx";
@@ -58,6 +59,7 @@ function Dashboard(state) {
         <Problems problems={problems?.problems} stale={stale} />
       </div>
       {changing && progress}
+      {status.availability && <Availability availability={status.availability} />}
       <Charts history={history} />
       <Database status={status} />
       <Queries ranking={queries} />

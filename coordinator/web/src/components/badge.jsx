@@ -3,7 +3,7 @@ import { label } from "../model/format.js";
 const TONES = {
   good: ["healthy", "serving", "succeeded", "done", "verified"],
   warning: ["warning", "degraded", "slow", "paused", "suspended"],
-  critical: ["critical", "down", "lost", "blocked", "failed"],
+  critical: ["critical", "down", "stalled", "lost", "blocked", "failed"],
   accent: ["writer", "running", "starting", "maintenance", "in_maintenance", "rebuilding"],
 };
 

@@ -8,6 +8,8 @@ const tenths = intl({ maximumFractionDigits: 1 });
 export const number = known((value) => (value < 10 ? tenths(value) : whole(value)));
 export const compact = known(intl({ notation: "compact", maximumFractionDigits: 2 }));
 export const percent = known((fraction) => `${tenths(fraction * 100)}%`);
+/** Rounds down, so that any outage keeps it below 100%. */
+export const availability = known((fraction) => `${Math.floor(fraction * 1e5) / 1e3}%`);
 
 export const bytes = known((count) => {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];

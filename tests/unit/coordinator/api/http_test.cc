@@ -8,6 +8,7 @@
 
 #include "common/descriptor.h"
 #include "common/random.h"
+#include "common/reasons/health.h"
 #include "coordinator/api/http/http_server.h"
 #include "coordinator/api/http/metrics.h"
 #include "tests/support/golden.h"
@@ -184,6 +185,24 @@ TEST(MetricsTest, PrintsSeqnoWithoutRounding) {
   View view = sample::degraded();
   view.nodes[0].health->galera.last_committed = 123'456'789'012'345;
   EXPECT_THAT(render_metrics(view, {}, view.at), HasSubstr("node=\"sw1\"} 123456789012345\n"));
+}
+
+TEST(MetricsTest, AClusterThatCannotCommitIsNotServing) {
+  View view = sample::healthy();
+  EXPECT_THAT(render_metrics(view, {}, view.at),
+              HasSubstr("skep_cluster_serving{cluster=\"vega\"} 1"));
+  view.verdict.conditions.push_back(
+      {.severity = Severity::Critical, .reason = Reason::CommitsStalled});
+  EXPECT_THAT(render_metrics(view, {}, view.at),
+              HasSubstr("skep_cluster_serving{cluster=\"vega\"} 0"));
+}
+
+TEST(MetricsTest, HasAnAvailabilityOnlyForWindowsThatWereObserved) {
+  View view = sample::healthy();
+  view.availability = {.day = {.observed = Duration(4'000), .unavailable = Duration(1'000)}};
+  const std::string text = render_metrics(view, {}, view.at);
+  EXPECT_THAT(text, HasSubstr(R"(skep_write_availability_ratio{cluster="vega",window="1d"} 0.75)"));
+  EXPECT_THAT(text, Not(HasSubstr(R"(skep_write_availability_ratio{cluster="vega",window="1h"})")));
 }
 
 TEST(MetricsTest, ExportsEachConditionOnce) {

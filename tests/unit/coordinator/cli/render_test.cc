@@ -63,6 +63,32 @@ TEST(RenderTest, RecoverShowsAnInterruptedSchemaChange) {
   EXPECT_THAT(table(), testing::HasSubstr("10481  join with a full copy"));
 }
 
+TEST(RenderTest, AClusterThatCannotCommitIsStalledAndNotServing) {
+  View view = sample::healthy();
+  view.verdict = make_verdict({ActiveCondition{.severity = Severity::Critical,
+                                               .reason = Reason::CommitsStalled,
+                                               .message = "no commit for 10 s"}},
+                              "", Duration{0});
+  const std::string text = status_text(view, kPlain);
+  EXPECT_THAT(text, HasSubstr("STALLED"));
+  EXPECT_THAT(text, HasSubstr("3 of 3 members up, none can commit"));
+  EXPECT_EQ(describe_cluster(view), "cannot commit");
+  EXPECT_EQ(render_json(status_fields, view)["status"], "stalled");
+  EXPECT_EQ(render_json(status_fields, view)["serving"], false);
+}
+
+TEST(RenderTest, StatusRoundsTheAvailabilityDownAndListsTheIncidentsOfTheLastDay) {
+  using std::chrono::days, std::chrono::hours, std::chrono::seconds;
+  View view = sample::healthy();
+  view.availability = {.month = {.observed = days(30), .unavailable = seconds(1)}};
+  view.availability.incidents = {Incident{.start = view.at - hours(2), .cause = "a recent cause"},
+                                 Incident{.start = view.at - days(2), .cause = "an old cause"}};
+  const std::string text = status_text(view, kPlain);
+  EXPECT_THAT(text, HasSubstr("30 days 99.999 %"));
+  EXPECT_THAT(text, HasSubstr("a recent cause"));
+  EXPECT_THAT(text, Not(HasSubstr("an old cause")));
+}
+
 TEST(RenderTest, MatchesTheGoldenFiles) {
   golden::expect("up_progress.txt", progress_screen(sample::starting(), kPlain));
   golden::expect("up_end.txt", up_summary_text(sample::brought_up(), kPlain));

@@ -157,3 +157,8 @@ test("a bring-up shows a new cluster as starting, but does not hide an outage", 
   const during = (status) => cluster.clusterState({ status }, { running: true });
   assert.deepEqual(["not_started", "down"].map(during), ["starting", "down"]);
 });
+
+test("any outage keeps the availability below 100%", () => {
+  assert.deepEqual([1, 0.9999999, 0.5].map(format.availability), ["100%", "99.999%", "50%"]);
+  assert.equal(format.availability(null), format.percent(null));
+});
