@@ -46,6 +46,7 @@ constexpr Duration kHealthWarmUp{600'000};
 constexpr Duration kRefusalLogInterval{60'000};
 constexpr std::size_t kMaxLoggedRefusalBytes = 300;
 
+constexpr Duration kPortRetryInterval{5'000};
 /// Leaves time to restart the standby's machine.
 constexpr Duration kStandbyMissingAfter{300'000};
 
@@ -54,6 +55,16 @@ Problem standby_missing_problem() {
           .message = "no standby is watching the cluster",
           .explanation = {.fix = {"Start `skep serve --standby` on another machine, or remove "
                                   "watch.standby from skep.yaml."}}};
+}
+
+ActiveCondition port_warning(const std::string& subject, const std::string& error) {
+  return {
+      .severity = Severity::Warning,
+      .reason = Reason::ServicePortUnavailable,
+      .subject = subject,
+      .message = "the service cannot open the port of its " + subject + ": " + error,
+      .explanation = {.cause = "It tries again every few seconds. The database is not affected.",
+                      .fix = {"sudo ss -ltnp  # find the program that has the port"}}};
 }
 
 bool has_exited(int pid) {
@@ -229,10 +240,37 @@ void Service::configure_outputs(const WatchConfig& config) {
   if (config.standby && !feed_) feed_.emplace(context_, /*for_standby=*/false);
   periodic_ = std::make_unique<PeriodicOutputs>(context_.config.cluster, config);
   http_.reset();
-  if (config.metrics.empty()) return;
-  auto http = listen_http(config.metrics);
-  if (!http) return log::error("metrics_listen_failed", {{"error", http.error().message}});
-  http_ = std::move(*http);
+  metrics_error_.clear();
+  if (!config.metrics.empty()) listen_for_metrics();
+}
+
+void Service::listen_for_metrics() {
+  auto http = listen_http(output_config_->metrics);
+  const std::string error = http ? "" : http.error().message;
+  if (!http && error != metrics_error_) log::error("metrics_listen_failed", {{"error", error}});
+  metrics_error_ = error;
+  if (http) http_ = std::move(*http);
+}
+
+/// A port may be in use for a moment, or its address may appear only after the service has started.
+void Service::retry_ports(Tick now) {
+  if (now < ports_retry_at_) return;
+  ports_retry_at_ = now + kPortRetryInterval;
+  if (!metrics_error_.empty()) listen_for_metrics();
+  if (!console_.listen_error().empty()) console_.configure(applied_config(context_).console);
+}
+
+/// Returns nullopt if the service has nothing to add.
+std::optional<View> Service::with_port_warnings(const View& view) const {
+  std::vector<ActiveCondition> conditions;
+  if (!metrics_error_.empty()) conditions.push_back(port_warning("metrics", metrics_error_));
+  if (!console_.listen_error().empty())
+    conditions.push_back(port_warning("console", console_.listen_error()));
+  if (conditions.empty()) return std::nullopt;
+  std::ranges::copy(view.verdict.conditions, std::back_inserter(conditions));
+  View amended = view;
+  amended.verdict = make_verdict(std::move(conditions), "", view.verdict.age);
+  return amended;
 }
 
 HttpResponse Service::handle_http(const HttpRequest& request) const {
@@ -339,6 +377,7 @@ void Service::poll_witnesses(Tick now) {
 void Service::poll() {
   const Tick now = SystemClock().now().tick;
   poll_witnesses(now);
+  retry_ports(now);
   lock_.pump(now);
   if (http_) http_->pump([this](const HttpRequest& request) { return handle_http(request); });
 }
@@ -347,7 +386,10 @@ Result<View> Service::run_once(const ClusterContext& context, const Request& req
                                const std::function<bool()>& should_stop) {
   was_serving_ = false;
   following_ = false;
-  const auto on_view = [&](const View& view) {
+  const auto on_view = [&](const View& observed) {
+    const std::optional<View> amended = with_port_warnings(observed);
+    if (amended) lock_.publish(*amended);
+    const View& view = amended ? *amended : observed;
     // A new run reports all nodes as lost until they connect.
     if (!view_ || (is_view_settled(view) && !is_watch_failing())) view_ = view;
     was_serving_ = was_serving_ || view.serving;

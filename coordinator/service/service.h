@@ -55,6 +55,9 @@ class Service {
 
   // Alerts and metrics.
   void configure_outputs(const WatchConfig& config);
+  void listen_for_metrics();
+  void retry_ports(Tick now);
+  std::optional<View> with_port_warnings(const View& view) const;
   bool is_watch_failing() const;
   bool is_disrupting() const;
   void update_alerts();
@@ -90,6 +93,8 @@ class Service {
   std::unique_ptr<AlertDispatcher> dispatcher_;  // Never null.
   std::unique_ptr<PeriodicOutputs> periodic_;    // Never null.
   std::unique_ptr<HttpServer> http_;
+  std::string metrics_error_;  // Why `http_` is null although metrics are configured.
+  Tick ports_retry_at_{};
   Console console_{context_.state_dir};
   ScheduledPruner pruner_;
 

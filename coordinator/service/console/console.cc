@@ -36,6 +36,7 @@ Result<void> Console::listen(const Binding& binding) {
 }
 
 void Console::configure(const ConsoleConfig& config) {
+  const std::string earlier_error = std::exchange(listen_error_, {});
   if (config.listen.empty()) {
     off_reason_ = {Code::Unavailable, "console.listen is off"};
     return listener_.reset();
@@ -46,7 +47,9 @@ void Console::configure(const ConsoleConfig& config) {
   if (listening) return;
   listener_.reset();
   off_reason_ = listening.error();
-  log::error("console_listen_failed", {{"error", off_reason_.message}});
+  listen_error_ = off_reason_.message;
+  if (listen_error_ != earlier_error)
+    log::error("console_listen_failed", {{"error", listen_error_}});
 }
 
 Result<Secret> Console::link() const {

@@ -34,6 +34,9 @@ class Console {
   /// Applies the service's settings. A failure is logged, and turns the console off.
   void configure(const ConsoleConfig& config);
 
+  /// Returns why the last configure() has failed, or "".
+  const std::string& listen_error() const { return listen_error_; }
+
   /// Returns the URL with the token, or why the console is off.
   Result<Secret> link() const;
 
@@ -52,6 +55,7 @@ class Console {
   std::optional<std::int64_t> last_event_;  // Its number, or 0 if the log was empty.
   Binding binding_;
   Error off_reason_;
+  std::string listen_error_;
   std::unique_ptr<HttpListener> listener_;  // Last, because its threads read the feed.
 };
 
