@@ -222,7 +222,12 @@ void CoordinatorProcess::switch_ledger(std::unique_ptr<LedgerStorage> other) {
 void CoordinatorProcess::choose_ledger() {
   if (final_view_->interrupted) return;
   if (final_view_->error) {
-    if (other_storage_ == nullptr || !suggests_wrong_ledger(*final_view_)) return;
+    // If the file lists only new nodes, none of them can object to an empty ledger. The provider
+    // then withholds the machines of what would be a second cluster.
+    const bool was_denied_machines =
+        !provider_.offers_new_machines && final_view_->error->reason == Reason::NoProgress;
+    if (other_storage_ == nullptr || !(suggests_wrong_ledger(*final_view_) || was_denied_machines))
+      return;
     std::swap(storage_, other_storage_);
     ++switches_;
     if (!env_.faults_active()) ++swaps_;
