@@ -201,8 +201,10 @@ Cause find_cause(const Fleet& fleet, const NodeState& writer) {
   for (const NodeState& node : fleet.nodes) {
     if (node.phase != Phase::Online || !node.health) continue;
     const protocol::GaleraSample& member = node.health->galera;
-    // Nobody waits for a member that is stopped, joining or desynced.
-    const bool may_block = &node == &writer || member.state == "Synced" || member.may_serve;
+    // Nobody waits for a member that is stopped, joining or desynced. But one whose appliers are
+    // blocked does not report that it has stopped being desynced, only that it pauses the others.
+    const bool may_block = &node == &writer || member.state == "Synced" || member.may_serve ||
+                           node.health->stall.requests_pause;
     if (!may_block) continue;
     consider(blame_disk(node));
     // The writer also waits for a member that has sent it DDL, and is running that itself.

@@ -80,8 +80,8 @@ TEST_F(StallTest, BlamesALockOnlyOnAMemberThatTheOthersWaitFor) {
   report(3).blocker = lock;
   EXPECT_THAT(findings(), HasSubstr("unknown"));
   report(3).requests_pause = true;
-  health(3).galera.state = "Donor/Desynced";
-  EXPECT_THAT(findings(), HasSubstr("unknown"));
+  health(3).galera.state = "Donor/Desynced";  // As it still says if it was blocked meanwhile.
+  EXPECT_THAT(findings(), HasSubstr("session 13 of dump on sw3"));
   health(3).galera.state = "Synced";
   EXPECT_THAT(findings(),
               HasSubstr("session 13 of dump on sw3 holds a lock on shop.t (idle for 30"));
