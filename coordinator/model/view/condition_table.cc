@@ -76,17 +76,19 @@ const std::vector<ConditionRule>& condition_table() {
     {TransferStalled,             Usual,  0s,      5min,    "members"},
 
     // What clients experience (outcomes.cc, stall.cc). The agents have already seen it last.
-    {CommitsInterrupted,          Usual,  0s,      never,   "performance", OwnAlert | AlertsAtOnce},
+    {CommitsInterrupted,          Usual,  0s,      never,   "performance", OwnAlert | KnownAtStart},
     {CommitsSlow,                 Usual,  10s,     never,   "performance", OwnAlert},
     {LockWaitsHigh,               Usual,  0s,      never,   "performance", Trait::None,
          /*suppresses=*/{ClientErrors}},
     {ClientErrors,                Usual,  0s,      never,   "clients"},
 
     // A node that keeps failing and coming back (flapping.cc).
-    {LinkUnstable,                Usual,  0s,      never,   "members", OwnAlert | Ejectable,
+    {LinkUnstable,                Usual,  0s,      never,   "members",
+                                                            OwnAlert | KnownAtStart | Ejectable,
          /*suppresses=*/{MemberSlow}},
     {LinkUnstable,                Mild,   5min,    never},  // Commits are not suffering.
-    {MemberFlapping,              Usual,  0s,      never,   "members", OwnAlert | Ejectable,
+    {MemberFlapping,              Usual,  0s,      never,   "members",
+                                                            OwnAlert | KnownAtStart | Ejectable,
          /*suppresses=*/{MemberSlow}},
 
     // Replication and commits (member.cc, flow_control.cc, stall.cc).
