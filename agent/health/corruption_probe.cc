@@ -94,7 +94,7 @@ std::optional<protocol::TableCheck> judge_read(const std::string& table,
       table, fmt::format("error {}: {}", number, truncated(message, protocol::kMaxStatementBytes))};
 }
 
-/// Makes room for a result. One that shows corruption is forgotten last.
+/// Makes space for a result. One that shows corruption is forgotten last.
 void forget_a_result(TableReads& reads) {
   reads.results.erase(std::ranges::min_element(reads.results, {}, [](const auto& entry) {
     return std::pair(entry.second.check.is_corrupt(), entry.second.valid_until);
