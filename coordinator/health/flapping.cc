@@ -26,12 +26,17 @@ std::vector<const NodeState*> badly_linked_peers(const Fleet& fleet, const NodeS
   return peers;
 }
 
-/// A bad link has two ends, and both see it. The fault is at the end that has more bad links. If
-/// they are equal, doing without either helps, and the clients would rather keep their writer.
+/// A bad link has two ends, and both see it. The fault is at the end that has more bad links. A
+/// node's links do not all reach that threshold at the same moment, so any other losses count next.
+/// If the ends are equal, doing without either helps, and clients would rather keep their writer.
 bool is_at_fault(const PolicyInput& input, const NodeState& node, const NodeState& peer) {
   const auto writer = current_writer(input.fleet, input.now.tick);
   const auto guilt = [&](const NodeState& end) {
-    return std::tuple(badly_linked_peers(input.fleet, end).size(), end.name != writer, end.name);
+    const auto lossy_links = std::ranges::count_if(input.fleet.nodes, [&](const NodeState& other) {
+      return &other != &end && packet_loss(end, other).count > 0;
+    });
+    return std::tuple(badly_linked_peers(input.fleet, end).size(), lossy_links, end.name != writer,
+                      end.name);
   };
   return guilt(node) > guilt(peer);
 }
@@ -46,6 +51,16 @@ Series agreed_lapses(const Fleet& fleet, const NodeState& node) {
     if (!fewest || seen.count < fewest->count) fewest = seen;
   }
   return fewest.value_or(Series{});
+}
+
+/// A member needs a while to return after each loss, so its lapses outlast the link's condition.
+bool had_bad_link_lately(const Fleet& fleet, const NodeState& node) {
+  constexpr Duration kLookback{90'000};
+  const auto is_recent = [&](const protocol::Episode& loss) { return loss.age < kLookback; };
+  return std::ranges::any_of(fleet.nodes, [&](const NodeState& peer) {
+    const auto losses = std::ranges::count_if(peer_history(peer, node.name).packet_loss, is_recent);
+    return Series{.count = static_cast<std::size_t>(losses)}.is_recurring();
+  });
 }
 
 bool check_link(const PolicyInput& input, const NodeState& node, Conditions& conditions) {
@@ -83,7 +98,7 @@ bool check_link(const PolicyInput& input, const NodeState& node, Conditions& con
 void check_flapping(const PolicyInput& input, const NodeState& node, Conditions& conditions) {
   if (check_link(input, node, conditions)) return;
   const Series lapses = agreed_lapses(input.fleet, node);
-  if (!lapses.is_recurring()) return;
+  if (!lapses.is_recurring() || had_bad_link_lately(input.fleet, node)) return;
   const std::string& name = node.name.value;
   const std::string message =
       fmt::format("MariaDB has dropped out or stopped answering {} times in {}", lapses.count,

@@ -41,6 +41,10 @@ constexpr Duration kIncidentSaveInterval{10'000};
 constexpr std::size_t kMaxSavedAges = 256;
 /// For how long the cause of one pause of the commits is held responsible for later ones.
 constexpr Duration kSuspectLifetime{60'000};
+constexpr Duration kSlowEjectionDelay{30'000};
+/// Three episodes have taken their time already. But the agents report them at different moments,
+/// and the first report may put the blame on the wrong end of a link.
+constexpr Duration kFlapEjectionDelay{10'000};
 
 /// Returns true if the node joined in this incarnation, or is expected back after a recovery.
 bool is_member(const ClusterState& state, const NodeState& node) {
@@ -259,10 +263,14 @@ std::optional<Suspect> HealthMonitor::find_suspect(Tick now) const {
 }
 
 IncidentCause HealthMonitor::explain_incident(const PolicyInput& input) const {
-  enum Rank : std::uint8_t { Unknown, Planned, Informed, Alarming, Diagnosed, Recurring };
+  enum Rank : std::uint8_t { Unknown, Planned, Informed, Alarming, Diagnosed, Recurring, Link };
   const Tick now = input.now.tick;
-  if (const TrackedCondition* member = find_only_ejectable())
-    return {Recurring, member->condition.reason, describe_with_node(member->condition)};
+  if (const TrackedCondition* member = find_only_ejectable()) {
+    // A bad link also makes its member seem slow or flapping, and that may show first.
+    const ReasonCode reason = member->condition.reason;
+    return {reason == Reason::LinkUnstable ? Link : Recurring, reason,
+            describe_with_node(member->condition)};
+  }
   if (const auto suspect = stalls_.recent_suspect(kHeartbeatInterval, now))
     return {Diagnosed, Reason::CommitsStalled, suspect->summary};
 
@@ -440,9 +448,8 @@ const NodeState* HealthMonitor::find_slow_member(const Fleet& fleet, Tick now) c
   const bool others_fail = std::ranges::any_of(tracked_, [&](const auto& entry) {
     return entry.second.critical && entry.second.condition.node != slow->condition.node;
   });
-  // The other conditions need three episodes, which have taken their time already.
-  const bool is_lasting =
-      slow->condition.reason != Reason::MemberSlow || now - slow->since >= Duration{30'000};
+  const bool is_slow = slow->condition.reason == Reason::MemberSlow;
+  const bool is_lasting = now - slow->since >= (is_slow ? kSlowEjectionDelay : kFlapEjectionDelay);
   return others_fail || !is_lasting ? nullptr : fleet.find(slow->condition.node);
 }
 

@@ -1,6 +1,7 @@
 #include "coordinator/model/nodes/episodes.h"
 
 #include <algorithm>
+#include <functional>
 #include <ranges>
 
 namespace skep::coordinator {
@@ -51,8 +52,14 @@ Series packet_loss(const NodeState& a, const NodeState& b) {
 }
 
 bool has_unsteady_link(const Fleet& fleet, const NodeState& node) {
+  const auto is_unsteady = [](const NodeState& from, const NodeState& to) {
+    return to.phase == Phase::Online && packet_loss(from, to).is_dense();
+  };
+  const auto unsteady_links = [&](const NodeState& end) {
+    return std::ranges::count_if(fleet.nodes, std::bind_front(is_unsteady, std::cref(end)));
+  };
   return std::ranges::any_of(fleet.nodes, [&](const NodeState& peer) {
-    return peer.phase == Phase::Online && packet_loss(node, peer).is_dense();
+    return is_unsteady(node, peer) && unsteady_links(node) >= unsteady_links(peer);
   });
 }
 

@@ -33,7 +33,8 @@ const protocol::PeerHistory& peer_history(const NodeState& observer, const NodeI
 /// Returns the losses between two nodes, as seen from the end that has seen more of them.
 Series packet_loss(const NodeState& a, const NodeState& b);
 
-/// Returns whether the node's link to a peer that is online is down, or loses many packets.
+/// Returns whether the node's link to a peer that is online is down, or loses many packets. A
+/// link does not count if the peer has more such links, since the fault is then at that end.
 bool has_unsteady_link(const Fleet& fleet, const NodeState& node);
 
 }  // namespace skep::coordinator

@@ -147,6 +147,22 @@ TEST_F(OutcomesTest, ABadLinkIsBlamedOnTheEndThatHasMoreOfThem) {
   EXPECT_THAT(last.explanation.fix.at(0), testing::StartsWith("skep eject sw1"));
 }
 
+// Regression: sw3 was blamed and ejected, which left a cluster of two with the faulty node in it.
+TEST_F(OutcomesTest, ALinkThatIsAboutToBeFoundBadDecidesBetweenTwoEnds) {
+  lose_packets(3, 1);
+  lose_packets(2, 1, {{12s, 7s}, {0s, 7s}});
+  EXPECT_EQ(findings(), "sw1:LinkUnstable");
+}
+
+TEST_F(OutcomesTest, TheLinksOfAFaultyNodeDoNotCountAgainstItsPeers) {
+  const Episodes outage{{0s, 20s}};
+  lose_packets(2, 1, outage);
+  EXPECT_TRUE(has_unsteady_link(fleet, *fleet.find(node(2))));
+  lose_packets(3, 1, outage);
+  EXPECT_TRUE(has_unsteady_link(fleet, *fleet.find(node(1))));
+  EXPECT_FALSE(has_unsteady_link(fleet, *fleet.find(node(2))));
+}
+
 TEST_F(OutcomesTest, ASingleBadLinkIsNotBlamedOnTheWriter) {
   for (NodeState& member : fleet.nodes) member.health->routing.writer = node(3);
   lose_packets(2, 3);
@@ -176,6 +192,15 @@ TEST_F(OutcomesTest, AMemberFlapsOnlyIfAllOtherNodesSeeIt) {
   EXPECT_EQ(findings(), "");
   see_lapses(2, 3);
   EXPECT_EQ(findings(), "sw3:MemberFlapping");
+}
+
+TEST_F(OutcomesTest, LapsesThatOutlastABadLinkAreNotFlapping) {
+  const Episodes ended_losses{{60s, 7s}, {48s, 7s}, {36s, 7s}};
+  for (const int observer : {1, 2}) {
+    outcomes(observer).peers.push_back(
+        {.node = node(3), .lapses = kRecurring, .packet_loss = ended_losses});
+  }
+  EXPECT_EQ(findings(), "");
 }
 
 class AvailabilityTest : public OutcomesTest {

@@ -86,6 +86,13 @@ TEST_F(EjectTest, AMemberWithABadLinkStaysOutUntilThatIsSteady) {
   EXPECT_TRUE(harness.agent(2).database.running);
 }
 
+TEST_F(EjectTest, ABadLinkEjectsNoneBeforeTheOtherAgentsHaveHadTimeToReport) {
+  start(4);
+  damage_link(2);
+  EXPECT_THAT(ejections_after(8s), IsEmpty());
+  EXPECT_THAT(ejections_after(30s), ElementsAre(2min));
+}
+
 TEST_F(EjectTest, ABadLinkEjectsNoneWhileCommitsDoNotSuffer) {
   start(4);
   for (fakes::FakeAgent* agent : harness.agents()) agent->workload->recent.paused = 0s;
