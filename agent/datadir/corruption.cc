@@ -10,6 +10,16 @@
 namespace skep::agent::datadir {
 namespace {
 
+/// These stop a server whose files are sound, and a new copy of the data would not help.
+bool blames_environment(const std::string& text) {
+  constexpr std::array kSigns{
+      "no space left", "error 28",         "permission denied", "read-only",
+      "allocate",      "out of memory",    "too many open",     "unable to lock",
+      "can't lock",    "unknown variable", "unknown option",    "error while setting value",
+      "ssl",           "shared library",   "time zone"};
+  return std::ranges::any_of(kSigns, [&](const char* sign) { return contains(text, sign); });
+}
+
 bool reports_corruption(const std::string& line) {
   constexpr std::array kSigns{"corrupt",
                               "checksum",
@@ -23,10 +33,14 @@ bool reports_corruption(const std::string& line) {
                               "undo tablespace",
                               "incorrect file format",
                               "marked as crashed",
+                              "bad magic number",
+                              "aria recovery failed",
                               "can't open and lock privilege tables"};
   if (!contains(line, "[ERROR]") && !contains(line, "skep-db-start: refused")) return false;
   const std::string text = to_lower(line);
-  if (contains(text, "no space left") || contains(text, "permission denied")) return false;
+  if (blames_environment(text)) return false;
+  // Position recovery does nothing but open the files, so no list is needed for its errors.
+  if (contains(text, "no position could be recovered from /var/lib/mysql: ")) return true;
   return std::ranges::any_of(kSigns, [&](const char* sign) { return contains(text, sign); });
 }
 
@@ -37,13 +51,19 @@ std::string resync_command(const protocol::NodeSpec& spec) {
          "  # sets the data aside, and copies it from another member";
 }
 
+std::string find_corruption(std::span<const std::string> log) {
+  constexpr std::size_t kMaxQuotedBytes = 400;
+  const auto line = std::ranges::find_if(log, reports_corruption);
+  return line == log.end() ? "" : truncated(*line, kMaxQuotedBytes);
+}
+
 std::optional<Explanation> explain_corruption(const protocol::NodeSpec& spec,
                                               std::span<const std::string> log) {
-  const auto line = std::ranges::find_if(log, reports_corruption);
-  if (line == log.end()) return std::nullopt;
+  const std::string line = find_corruption(log);
+  if (line.empty()) return std::nullopt;
   return Explanation{.cause = "MariaDB cannot read its files in " + database::data_directory(spec) +
                               ". If no other member has the data, restore a backup.",
-                     .evidence = {*line},
+                     .evidence = {line},
                      .fix = {resync_command(spec)}};
 }
 

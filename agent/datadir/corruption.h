@@ -1,4 +1,4 @@
-// Explains a server that cannot open its data. This is only for display: clients can forge the log.
+// Explains a server that cannot open its data. Clients can forge the log of one that has served.
 
 #pragma once
 
@@ -14,8 +14,11 @@ namespace skep::agent::datadir {
 /// Returns the command that sets the node's data aside and copies it from another member.
 std::string resync_command(const protocol::NodeSpec& spec);
 
-/// Returns the cause, the line that shows it and the fix, if the log of MariaDB or of the start
-/// program has an error about a corrupt or missing file.
+/// Returns the start of the line in the log of MariaDB or of the start program which shows that a
+/// file is corrupt or missing, or "".
+std::string find_corruption(std::span<const std::string> log);
+
+/// Returns the cause, the evidence and the fix, if the log has such a line.
 std::optional<Explanation> explain_corruption(const protocol::NodeSpec& spec,
                                               std::span<const std::string> log);
 

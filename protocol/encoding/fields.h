@@ -146,6 +146,7 @@ void fields(M& m, F&& f) {
   f("interrupted_ddl", m.interrupted_ddl);
   f("inconsistent", m.inconsistent);
   f("foreign", m.foreign);
+  f("damage", m.damage);
   f("safe_to_bootstrap", m.safe_to_bootstrap);
 }
 
@@ -193,6 +194,7 @@ void fields(M& m, F&& f) {
   f("stateless", m.stateless);
   f("clean_shutdown", m.clean_shutdown);
   f("no_database", m.no_database);
+  f("damage", m.damage);
   f("position", m.position);
   f("safe_to_bootstrap", m.safe_to_bootstrap);
 }

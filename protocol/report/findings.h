@@ -84,6 +84,7 @@ struct PositionFindings {
   bool inconsistent = false;     // Galera declared the data inconsistent.
   bool foreign = false;          // The data does not come from a bootstrap of this cluster.
   bool safe_to_bootstrap = false;
+  std::string damage{};  // Why position recovery has failed, if damaged files are the cause.
   bool operator==(const PositionFindings&) const = default;
 };
 
@@ -148,6 +149,8 @@ struct GaleraFindings {
   bool safe_to_bootstrap = false;
   bool clean_shutdown = false;  // Both Galera and InnoDB have finished their shutdown.
   bool no_database = false;     // The data directory has no tables, not even damaged ones.
+  /// Why MariaDB's last few starts have failed, if damaged files are the cause. Otherwise empty.
+  std::string damage{};
   bool operator==(const GaleraFindings&) const = default;
 };
 

@@ -8,7 +8,9 @@
 
 #include "agent/datadir/corruption.h"
 #include "agent/datadir/start_exit.h"
+#include "agent/reconcilers/galera/member/log_summary.h"
 #include "common/reasons/galera.h"
+#include "common/strings.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -17,6 +19,8 @@ namespace {
 constexpr std::int64_t kStableUptimeSeconds = 600;
 constexpr std::int64_t kMaxBackoffSeconds = 30;
 constexpr std::uint32_t kMaxBackoffDoublings = 5;
+// One more than it takes the agent to try a start without the gcache.
+constexpr std::uint32_t kFailuresToSuspectData = 4;
 
 /// Returns the restart delay after this many consecutive crashes.
 std::int64_t backoff_seconds(std::uint32_t consecutive) {
@@ -62,6 +66,18 @@ std::string describe_exit(const docker::Container& member) {
                      number);
 }
 
+std::string find_damage(const Facts& facts) {
+  const bool keeps_failing = facts.member && facts.member->failed() && facts.crashes &&
+                             facts.crashes->consecutive >= kFailuresToSuspectData;
+  // An error in an SST is about the donor's files.
+  if (!keeps_failing || !facts.data.has_database || facts.data.sst_in_progress) return {};
+  const bool may_have_had_clients =
+      facts.log.size() >= kLogLines || std::ranges::any_of(facts.log, [](const std::string& line) {
+        return contains(line, "ready for connections");
+      });
+  return may_have_had_clients ? "" : datadir::find_corruption(facts.log);
+}
+
 std::optional<Decision> back_off_after_crash(const Facts& facts, const Desired& desired) {
   const docker::Container& member = *facts.member;
   if (!member.failed()) return std::nullopt;
@@ -83,15 +99,14 @@ std::optional<Decision> back_off_after_crash(const Facts& facts, const Desired& 
   const auto elapsed = docker::seconds_between(member.finished_at, facts.info.system_time);
   if (!elapsed || *elapsed < 0 || *elapsed >= backoff) return std::nullopt;
   const auto corruption = datadir::explain_corruption(desired.spec, facts.log);
-  return Wait{
-      .reason = Reason::MemberCrashLoop,
-      .message =
-          fmt::format("{} and has failed {} times in a row; restarting in {} s. {}",
-                      describe_exit(member), before.consecutive, backoff - *elapsed,
-                      corruption ? "Its data is corrupt" : "Its log says: " + last_error(facts)),
-      .explanation = corruption.value_or(Explanation{
-          .fix = {"Check the log: skep logs " + desired.spec.node.value + " --container db"}}),
-      .recheck_after = std::chrono::seconds(std::min<std::int64_t>(backoff - *elapsed, 5))};
+  return Wait{.reason = Reason::MemberCrashLoop,
+              .message = fmt::format(
+                  "{} and has failed {} times in a row; restarting in {} s. {}",
+                  describe_exit(member), before.consecutive, backoff - *elapsed,
+                  corruption ? "Its data is corrupt" : "Its log says: " + last_error(facts)),
+              .explanation = corruption.value_or(
+                  Explanation{.fix = {"skep logs " + desired.spec.node.value + " --container db"}}),
+              .recheck_after = std::chrono::seconds(std::min<std::int64_t>(backoff - *elapsed, 5))};
 }
 
 }  // namespace skep::agent::galera

@@ -19,6 +19,10 @@ std::string last_error(const Facts& facts);
 /// Describes why the container is not running. Docker reports death by signal N as 128 + N.
 std::string describe_exit(const docker::Container& member);
 
+/// Returns the error with which the stopped member's files keep it from starting, or "". That takes
+/// several failures in a row, and a log to which no client can have written.
+std::string find_damage(const Facts& facts);
+
 /// Counts the last crash, then waits out the backoff. A bootstrap is not delayed, because the
 /// entire cluster is waiting for it, unless the image is wrong and a retry cannot help.
 std::optional<Decision> back_off_after_crash(const Facts& facts, const Desired& desired);

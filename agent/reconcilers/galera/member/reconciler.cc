@@ -4,6 +4,7 @@
 
 #include "agent/clients/client_path.h"
 #include "agent/effects/results.h"
+#include "agent/reconcilers/galera/member/last_exit.h"
 #include "agent/reconcilers/galera/member/log_summary.h"
 #include "agent/reconcilers/galera/member/saved_view.h"
 #include "common/reasons/galera.h"
@@ -111,6 +112,7 @@ protocol::GaleraFindings GaleraReconciler::make_findings(const Facts& facts) con
   }
   found.clean_shutdown = found.position && !facts.data.open;
   found.no_database = !facts.data.has_database;
+  found.damage = find_damage(facts);
   found.safe_to_bootstrap = facts.data.saved && facts.data.saved->safe_to_bootstrap;
   return found;
 }

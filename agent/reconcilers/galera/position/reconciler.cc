@@ -207,6 +207,8 @@ Findings PositionReconciler::findings(std::span<const EffectResult> results) con
                    facts->data.kind == datadir::Kind::Standalone) &&
                   !ours;
   found.safe_to_bootstrap = facts->data.saved && facts->data.saved->safe_to_bootstrap;
+  if (facts->recovery && datadir::is_refusal(facts->recovery->exit_code))
+    found.damage = datadir::find_corruption(facts->recovery_log);
   return {.position = std::move(found)};
 }
 

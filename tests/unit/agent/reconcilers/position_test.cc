@@ -277,7 +277,7 @@ TEST_F(PositionTest, RetriesRefusedRecoveryLater) {
   host.docker.containers["skep-recover"].log = {
       "skep-db-start: refused: no position could be recovered from /var/lib/mysql: InnoDB: "
       "Inconsistent tablespace ID in ./ibdata1"};
-  observe();
+  EXPECT_THAT(observe().damage, HasSubstr("Inconsistent tablespace ID"));
   EXPECT_THAT(error, RefusesWith(Reason::PositionRecoveryFailed, "its data is corrupt"));
   EXPECT_THAT(error, HasSubstr("skep resync sw1"));
   host.wait(Duration(90'000));

@@ -250,6 +250,37 @@ TEST_F(GaleraTest, QuotesCauseOfAbortInsteadOfLastLogLine) {
   EXPECT_THAT(pass(1), HasSubstr("log says: [ERROR] Fatal error: Illegal or unknown default time"));
 }
 
+TEST_F(GaleraTest, ReportsDamageOnlyAfterRepeatedFailuresThatNoClientCanHaveLogged) {
+  bring_up();
+  auto& docker = world.host(1).docker;
+  const auto damage_with_log = [&](const std::vector<std::string>& lines) {
+    auto& member = docker.containers.at("db-sw2");
+    member.log.clear();
+    for (const std::string& line : lines) member.log.push_back(member.finished_at + " " + line);
+    EXPECT_THAT(pass(1), WaitsWith(Reason::MemberCrashLoop));
+    return found.damage;
+  };
+  const std::string no_tables = "[ERROR] Fatal error: Can't open and lock privilege tables";
+  const std::string refusal =
+      "skep-db-start: refused: no position could be recovered from /var/lib/mysql";
+  for (int i = 0; i < 3; ++i) {
+    docker.crash("db-sw2", 1);
+    if (i > 0) {
+      EXPECT_EQ(damage_with_log({no_tables}), "");
+    }
+    run(1);
+  }
+  docker.crash("db-sw2", 1);
+  pass(1);
+  EXPECT_EQ(damage_with_log({no_tables}), no_tables);
+  EXPECT_NE(damage_with_log({refusal + ": InnoDB: An error that nobody has listed"}), "");
+
+  EXPECT_EQ(damage_with_log({"mariadbd: ready for connections.", no_tables}), "");
+  EXPECT_EQ(damage_with_log({refusal + ": InnoDB: Cannot allocate memory"}), "");
+  EXPECT_EQ(damage_with_log({refusal}), "") << "the recovery was killed";
+  EXPECT_EQ(damage_with_log({"[ERROR] WSREP: failed to open gcomm backend connection"}), "");
+}
+
 TEST_F(GaleraTest, ReportsOnlyTransfersThatFailed) {
   bring_up();
   auto& docker = world.host(1).docker;
