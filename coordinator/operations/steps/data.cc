@@ -45,6 +45,14 @@ Error repeated_copy_error(const StepInput& input, const NodeId& donor) {
                    "skep resync " + input.name.value + " --from DONOR  # try another donor"}}};
 }
 
+/// Returns whether the agent's last refusal is from before the data was taken away.
+bool is_blocked_by_old_data(const StepInput& input) {
+  const ReconcilerStatus* blocking = blocking_reconciler(*input.node);
+  return blocking != nullptr && blocking->report.state == protocol::ReconcilerState::Refused &&
+         input.now.tick - blocking->observed_at >= input.elapsed &&
+         input.elapsed <= kEarlierBackoffTime;
+}
+
 /// The choice of the donor ends with the operation, and the member still needs data.
 Failed fail_copy(Error error) {
   error.explanation.fix.emplace_back(
@@ -123,7 +131,11 @@ Outcome copy_data(const StepInput& input) {
   if (looping && input.elapsed > kEarlierBackoffTime)
     return fail_copy(repeated_copy_error(input, donor));
   Outcome outcome = start_member(input);
-  if (auto* failed = std::get_if<Failed>(&outcome)) return fail_copy(std::move(failed->error));
+  if (auto* failed = std::get_if<Failed>(&outcome)) {
+    if (is_blocked_by_old_data(input))
+      return Wait{"waiting for the agent to look at the data again"};
+    return fail_copy(std::move(failed->error));
+  }
   if (auto* done = std::get_if<Done>(&outcome)) {
     done->entries.emplace_back(Put{record_resync(input.state, input.name, donor)});
     done->entries.push_back(record_copy_rate(input));
