@@ -127,8 +127,11 @@ bool OperationRunner::may_act_unasked() const {
 void OperationRunner::on_corrupt_member(const NodeState& node) {
   if (!may_act_unasked() || current_operation(run_.state()) != nullptr) return;
   const auto donor = choose_donor_for_corrupt_member(run_.policy_input(), node);
-  if (donor && submit_unasked(ResyncParams{node.name, *donor}, {}))
-    run_.save(Put{{{fact::kLastAutomaticResync, run_.now().utc}}});
+  if (!donor) return;
+  auto decision = operations::submit(run_.policy_input(), ResyncParams{node.name, *donor});
+  if (!decision) return;
+  decision->entries.emplace_back(Put{{{fact::kLastAutomaticResync, run_.now().utc}}});
+  record(std::move(*decision));
 }
 
 void OperationRunner::on_slow_member(const NodeState& node) {

@@ -29,7 +29,7 @@ class OperationRunner {
   Result<void> evaluate();
   /// Starts an ejection of a member that has long been slow, if this is the service and may do so.
   void on_slow_member(const NodeState& node);
-  /// Likewise starts a resync of a member that has a corrupt table.
+  /// Likewise starts a resync of a member whose data is corrupt.
   void on_corrupt_member(const NodeState& node);
   /// Starts an operation that the service has decided on. The run does not end with it.
   Result<void> submit_unasked(const OperationParams& params, OrderApproval approved_orders);

@@ -87,15 +87,17 @@ void check_corruption(const PolicyInput& input, const NodeState& node, Condition
                   "  # sets the data aside, and copies it from another member",
               "skep ssh " + node.name.value + " -- dmesg  # look for hardware errors",
               "If no other member has a sound copy, restore a backup."}};
-  if (const protocol::TableCheck* check = find_table_check(node, path))
-    explanation.evidence = {one_line(truncated(check->error, kMaxConditionMessage))};
+  if (const std::string error = corruption_error(node, path); !error.empty())
+    explanation.evidence = {one_line(truncated(error, kMaxConditionMessage))};
   const auto donor = choose_donor_for_corrupt_member(input, node);
   if (!donor && current_operation(input.state) == nullptr) {
     explanation.evidence.push_back("Skep does not resync it by itself, because " +
                                    donor.error().message);
   }
-  conditions.add(Reason::DataCorrupt, "the table " + join(split(path, '/'), ".") + " is corrupt")
-      .explanation = std::move(explanation);
+  const std::string message = path == kAllTables
+                                  ? "MariaDB cannot start, because its files are corrupt"
+                                  : "the table " + join(split(path, '/'), ".") + " is corrupt";
+  conditions.add(Reason::DataCorrupt, message).explanation = std::move(explanation);
 }
 
 void check_data_report(const NodeState& node, const ClusterState& state, Conditions& conditions) {

@@ -25,7 +25,7 @@ Result<Plan> plan(const PolicyInput& input, const ResyncParams& params) {
   RETURN_IF_ERROR(check_resync_space(node, *donor, params.discards));
 
   Plan result{.title = "Resync " + params.node.value + " from " + params.donor.value};
-  if (input.state.has(fact::kCorruptTable.of(params.node))) result.title += ", for a corrupt table";
+  if (input.state.has(fact::kCorruptTable.of(params.node))) result.title += ", for corrupt data";
   append_steps(
       result.steps, params.node,
       {StepKind::Reserve, StepKind::Drain, StepKind::Stop,

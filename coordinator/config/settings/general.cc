@@ -52,12 +52,12 @@ Settings general_settings(Config& config) {
        .choices = {"report", "resync"},
        .member = &config.resyncs_corrupt_member,
        .description =
-           "What the service does about a member that cannot read one of its tables. Either way, "
-           "that member gets no clients while another is usable. `resync` also sets its data "
-           "aside and copies it from another member, if all others can read the table and there "
-           "is space for both copies. That happens at most once a day.",
+           "What the service does about a member that cannot read one of its tables, or cannot "
+           "start on its files. Either way, that member gets no clients while another is usable. "
+           "`resync` also sets its data aside and copies it from another member, if all others "
+           "are sound and there is space for both copies. That happens at most once a day.",
        .starter =
-           "`resync` gives a member with a corrupt table a new copy of the data, and keeps the "
+           "`resync` gives a member with corrupt files a new copy of the data, and keeps the "
            "old one. `report` leaves that to you.",
        .initial = "resync"},
       {.key = "drift",

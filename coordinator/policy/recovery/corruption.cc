@@ -5,6 +5,9 @@
 // From the ledger, the specs take away the member's clients and roles, and have every other member
 // read the same table. A resync follows only if they all can. That keeps an application that knows
 // how to break a table everywhere from having the members copy it back and forth.
+//
+// Damage to the files that all tables share keeps MariaDB from starting. The ledger remembers that
+// until MariaDB answers again. The others have shown that their files are sound by serving.
 
 #include "coordinator/policy/recovery/corruption.h"
 
@@ -28,10 +31,20 @@ using protocol::TableCheck;
 /// another copy would not cure.
 constexpr Duration kAutomaticResyncInterval = std::chrono::days(1);
 
+bool has_current_sample(const NodeState& node) {
+  return node.phase == Phase::Online && node.history.samples > 0 && node.health;
+}
+
 const std::vector<TableCheck>& table_checks(const NodeState& node) {
   static const std::vector<TableCheck> kNone;
-  const bool is_current = node.phase == Phase::Online && node.history.samples > 0 && node.health;
-  return is_current ? node.health->table_checks : kNone;
+  return has_current_sample(node) ? node.health->table_checks : kNone;
+}
+
+/// Position recovery opens the files first. It does not need all that MariaDB does.
+std::string startup_error(const NodeState& node) {
+  if (!has_current_sample(node) || node.health->galera.answered) return "";
+  const std::string& damage = node.position_findings().damage;
+  return damage.empty() ? node.galera_findings().damage : damage;
 }
 
 Error no_automatic_resync(std::string why) {
@@ -43,11 +56,11 @@ Result<void> check_is_sound(const PolicyInput& input, const NodeState& other,
                             const std::string& table) {
   const std::string& name = other.name.value;
   if (!corrupt_table(input.state, other).empty())
-    return no_automatic_resync(name + " has a corrupt table too");
+    return no_automatic_resync(name + " has corrupt data too");
   if (!is_known_serving(input, other)) return no_automatic_resync(name + " is not serving");
   if (has_odd_data(input.state, other.name))
     return no_automatic_resync("the rows of " + name + " differ from the others'");
-  if (find_table_check(other, table) == nullptr)
+  if (table != kAllTables && find_table_check(other, table) == nullptr)
     return no_automatic_resync(name + " has not finished reading its own copy of the table");
   return {};
 }
@@ -62,12 +75,21 @@ const TableCheck* find_table_check(const NodeState& node, const std::string& tab
 
 std::string corrupt_table(const ClusterState& state, const NodeState& node) {
   const std::string& known = state.get(fact::kCorruptTable.of(node.name));
+  const bool answers = has_current_sample(node) && node.health->galera.answered;
+  if ((known == kAllTables && !answers) || !startup_error(node).empty())
+    return std::string(kAllTables);
   const TableCheck* latest = find_table_check(node, known);
-  if (!known.empty() && (latest == nullptr || latest->is_corrupt())) return known;
+  if (protocol::is_table_path(known) && (latest == nullptr || latest->is_corrupt())) return known;
   for (const TableCheck& check : table_checks(node)) {
     if (check.is_corrupt() && protocol::is_table_path(check.table)) return check.table;
   }
   return "";
+}
+
+std::string corruption_error(const NodeState& node, const std::string& table) {
+  if (table == kAllTables) return startup_error(node);
+  const TableCheck* check = find_table_check(node, table);
+  return check == nullptr ? "" : check->error;
 }
 
 FactUpdates record_corruption(const PolicyInput& input) {
@@ -89,6 +111,7 @@ std::vector<std::string> suspect_tables(const ClusterState& state) {
   std::vector<std::string> tables;
   for (const NodeId& node : corrupt_members(state))
     tables.push_back(state.get(fact::kCorruptTable.of(node)));
+  std::erase(tables, kAllTables);
   return tables;
 }
 
@@ -100,8 +123,8 @@ Result<NodeId> choose_donor_for_corrupt_member(const PolicyInput& input, const N
   if (last && std::chrono::abs(input.now.utc - *last) < kAutomaticResyncInterval)
     return no_automatic_resync("it has already started one resync in the last 24 hours");
   const std::string table = corrupt_table(input.state, node);
-  if (find_table_check(node, table) == nullptr)
-    return no_automatic_resync("it has not read the table again since MariaDB restarted");
+  if (corruption_error(node, table).empty())
+    return no_automatic_resync("the damage has not shown again since MariaDB restarted");
 
   const auto writer = current_writer(input.fleet, input.now.tick);
   const auto drawbacks = [&](const NodeState& member) {

@@ -1,9 +1,10 @@
-// What happens to a member that has a corrupt table.
+// What happens to a member whose data is corrupt.
 
 #pragma once
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/result.h"
@@ -11,11 +12,17 @@
 
 namespace skep::coordinator {
 
+/// Stands for the corrupt table of a member that cannot even start on its data.
+inline constexpr std::string_view kAllTables = "*";
+
 /// Returns the agent's result for `table`, or null if it has not read it since MariaDB started.
 const protocol::TableCheck* find_table_check(const NodeState& node, const std::string& table);
 
-/// Returns the table that is corrupt on the node, as in protocol::TableCheck, or "".
+/// Returns the table that is corrupt on the node, as in protocol::TableCheck, or kAllTables, or "".
 std::string corrupt_table(const ClusterState& state, const NodeState& node);
+
+/// Returns the error by which the agent now knows that `table` is corrupt, or "".
+std::string corruption_error(const NodeState& node, const std::string& table);
 
 /// Returns the changes that make the ledger agree with the agents' latest checks. Usually empty.
 FactUpdates record_corruption(const PolicyInput& input);

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "protocol/reconciler_names.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -66,9 +67,28 @@ TEST_F(CorruptionTest, IsRememberedAcrossARestartUntilTheTableHasBeenRead) {
 
   health(2).table_checks.clear();
   EXPECT_THAT(record(), ElementsAre(node(2)));
-  EXPECT_THAT(donor(), HasSubstr("has not read the table again"));
+  EXPECT_THAT(donor(), HasSubstr("has not shown again"));
 
   health(2).table_checks.push_back({.table = "shop/orders"});
+  EXPECT_THAT(record(), IsEmpty());
+}
+
+TEST_F(CorruptionTest, FilesThatKeepMariaDbFromStartingAreRememberedUntilItAnswers) {
+  const protocol::GaleraSample serving = std::exchange(health(2).galera, {});
+  for (int number : {1, 2, 3}) health(number).table_checks.clear();
+  EXPECT_THAT(record(), IsEmpty());
+
+  auto& galera = fleet.find(node(2))->reconcilers[std::string(protocol::reconciler::kGalera)];
+  galera.report.findings.galera.damage = "InnoDB: No valid checkpoint was found";
+  EXPECT_THAT(record(), ElementsAre(node(2)));
+  EXPECT_THAT(suspect_tables(state), IsEmpty());
+  EXPECT_EQ(donor(), "sw3");
+
+  galera.report.findings.galera.damage.clear();  // The next start has begun.
+  EXPECT_THAT(record(), ElementsAre(node(2)));
+  EXPECT_THAT(donor(), HasSubstr("has not shown again"));
+
+  health(2).galera = serving;
   EXPECT_THAT(record(), IsEmpty());
 }
 
@@ -100,7 +120,7 @@ TEST_F(CorruptionTest, NoResyncWithinADayOfTheLast) {
 
 TEST_F(CorruptionTest, NoResyncUnlessEveryOtherMemberServesAndCanReadTheTable) {
   health(1).table_checks[0].error = "error 1034";
-  EXPECT_EQ(donor(), "sw1 has a corrupt table too");
+  EXPECT_EQ(donor(), "sw1 has corrupt data too");
   health(1).table_checks.clear();
   EXPECT_THAT(donor(), HasSubstr("sw1 has not finished reading"));
   health(1).galera = {};
