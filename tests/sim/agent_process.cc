@@ -358,7 +358,8 @@ Duration AgentProcess::draw_duration(const Effect& effect) {
 
 /// Executes a single effect without occupying its lane. A silent peer takes the whole timeout.
 void AgentProcess::execute_concurrently(ExecuteEffects request) {
-  const Duration latency = env_.rng.between(1ms, 8ms);
+  const Duration latency =
+      env_.rng.between(1ms, 8ms) + machine_.commit_delay(request.effects.front());
   env_.queue.after(latency, [this, request = std::move(request), run_id = run_id_] {
     if (run_id != run_id_) return;
     const Effect& effect = request.effects.front();

@@ -57,6 +57,8 @@ void FaultInjector::start() {
   schedule(Fault::MemberSlow, [this] { slow_down_member(random_node()); });
   schedule(Fault::ConsulDamaged, [this] { damage_consul(random_node()); });
   schedule(Fault::AgentStateLost, [this] { damage_agent_state(random_node()); });
+  schedule(Fault::DataCorrupt, [this] { corrupt_data(random_node()); });
+  schedule(Fault::LinkFlaps, [this] { make_link_flap(random_node()); });
 }
 
 void FaultInjector::schedule(Fault fault, std::function<void()> callback) {
@@ -252,6 +254,30 @@ void FaultInjector::damage_agent_state(const NodeId& node) {
   env_.trace.log(node.value, "the agent's state is damaged");
   datacenter_.agents().at(node)->kill();
   datacenter_.machine(node).host().files().write(protocol::kStatePath, "{");
+}
+
+/// The damage ends by itself, as that of a bad controller might, so no run needs an operator for
+/// it.
+void FaultInjector::corrupt_data(const NodeId& node) {
+  GaleraModel& galera = datacenter_.cluster.galera;
+  if (!galera.is_synced(node)) return;
+  const auto damage = env_.rng.pick(std::vector{Damage::None, Damage::Table, Damage::RedoLog});
+  env_.trace.log("db-" + node.value, damage == Damage::None    ? "has a forged error in its log"
+                                     : damage == Damage::Table ? "has a corrupt table"
+                                                               : "has a corrupt redo log");
+  galera.corrupt(node, damage);
+  if (damage == Damage::None) return;
+  env_.recorder.corrupted.insert(node);
+  env_.queue.after(env_.rng.between(60s, 120s), [&galera, node] { galera.data(node).repair(); });
+}
+
+void FaultInjector::make_link_flap(const NodeId& node) {
+  Links& links = datacenter_.cluster.links;
+  if (!datacenter_.cluster.galera.is_synced(node) || !links.flapping().empty()) return;
+  env_.trace.log(node.value, "its link flaps");
+  links.set_flapping(node);
+  env_.recorder.slowed.insert(node);
+  env_.queue.after(env_.rng.between(60s, 150s), [&links] { links.set_flapping({}); });
 }
 
 /// Sends a teardown and wipe request from another coordinator. The agent must reject it.

@@ -37,6 +37,8 @@ class FaultInjector {
   void add_local_table(const NodeId& node);
   void damage_consul(const NodeId& node);
   void damage_agent_state(const NodeId& node);
+  void corrupt_data(const NodeId& node);
+  void make_link_flap(const NodeId& node);
   void send_foreign_spec(const NodeId& node);
 
   World& world_;

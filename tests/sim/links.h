@@ -5,10 +5,12 @@
 
 #pragma once
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
 #include "common/ids.h"
+#include "common/time.h"
 
 namespace skep::sim {
 
@@ -41,7 +43,19 @@ class Links {
     return connected(from, to) && !is_frozen(to) && (from == to || !is_client_port_blocked(to));
   }
 
+  /// Makes the node's link fail for 4 s of every 10. That is too short for Galera, Consul or the
+  /// swarm to drop the node, so only probes and commits notice. An empty ID ends it.
+  void set_flapping(const NodeId& node) { flapping_ = node; }
+  const NodeId& flapping() const { return flapping_; }
+  /// Returns for how much longer the flapping link stays down.
+  Duration remaining_flap(Tick now) const {
+    using namespace std::chrono_literals;
+    const Duration remaining = 4s - now.time_since_epoch() % 10s;
+    return flapping_.empty() ? Duration{0} : std::max(remaining, Duration{0});
+  }
+
  private:
+  NodeId flapping_;
   std::set<NodeId> blocked_;
   std::set<NodeId> isolated_;
   NodeId frozen_;

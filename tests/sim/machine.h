@@ -50,6 +50,9 @@ class Machine {
   /// Returns the grace period if `effect` stops a container that ignores SIGTERM, and otherwise
   /// zero.
   virtual Duration stop_delay(const agent::Effect& effect) const = 0;
+  /// Returns for how long a bad link holds up `effect` if that is a causal read, and otherwise
+  /// zero.
+  virtual Duration commit_delay(const agent::Effect& effect) const = 0;
 };
 
 }  // namespace skep::sim

@@ -66,6 +66,7 @@ Config random_config(Rng& rng, std::size_t min_nodes, std::size_t max_nodes) {
   config.report_drift = rng.percent(kReportDriftPercent);
   // A copy of the generator leaves the runs of older seeds as they were.
   config.slow_member = static_cast<SlowMemberPolicy>(Rng(rng).below(3));
+  config.resyncs_corrupt_member = Rng(rng).percent(80);
   return config;
 }
 

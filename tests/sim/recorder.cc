@@ -16,6 +16,7 @@ namespace {
 // The product's longest ordinary deadline, which is for package transactions.
 constexpr Duration kMaxEffectDeadline = 30min;
 // mariadb-upgrade and init scripts may rebuild tables. They run as tasks, so they delay no repair.
+// Neither does the probe that reads a suspect table.
 constexpr Duration kMaxRebuildDeadline = std::chrono::weeks(2);
 
 }  // namespace
@@ -50,7 +51,8 @@ void Recorder::check_deadline(const NodeId& node, const Effect& effect) {
   const bool rebuilds =
       tool != nullptr &&
       (contains(tool->argv, "mariadb-upgrade") || contains(tool->argv, "--check-upgrade") ||
-       contains(tool->argv, tasks::accounts::kReplicatedSession));
+       contains(tool->argv, tasks::accounts::kReplicatedSession) ||
+       contains(tool->input, kTableRead));
   if (*deadline > 0ms && *deadline <= (rebuilds ? kMaxRebuildDeadline : kMaxEffectDeadline)) return;
   unbounded_effects.push_back({node, describe_effect(effect)});
   ++changes;

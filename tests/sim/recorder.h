@@ -15,6 +15,9 @@
 
 namespace skep::sim {
 
+/// Part of the script with which the agent reads a suspect table (health/corruption_probe.cc).
+inline constexpr std::string_view kTableRead = "EXECUTE IMMEDIATE @read_indexes";
+
 struct Recorder {
   /// A report that a reconciler is ready.
   struct ReadyReport {
@@ -67,6 +70,7 @@ struct Recorder {
   std::vector<NodeId> permits;           ///< Permit holders, in the order of issue.
   std::vector<NodeId> planned_stops;     ///< Members that operations have ordered to stop.
   std::set<NodeId> slowed;               ///< Members that a fault has made slow.
+  std::set<NodeId> corrupted;            ///< Members whose files a fault has damaged.
   std::vector<NodeId> created_machines;  ///< By the provider, in the order of creation.
   std::vector<Wait> waits;
   std::vector<Leak> leaks;

@@ -570,6 +570,7 @@ EffectResult SimMachine::call_docker(const CallDocker& call) {
 
 EffectResult SimMachine::run_tool(const RunTool& tool) {
   if (auto answer = fakes::answer_precondition(tool)) return *answer;
+  if (auto answer = read_table(tool)) return *answer;
   sync_clock();
   if (auto result = docker_.handle(tool)) return *result;
   if (tool.argv[0] == "systemctl" && tool.argv[1] == "reboot") {
@@ -740,7 +741,12 @@ const SimMachine* SimMachine::destination(const std::string& address,
 DialOutcome SimMachine::dial(const Dial& request) const {
   const SimMachine* target = destination(request.address, request.from_container);
   const bool responds = target != nullptr && cluster_.links.connected(node_, target->node_);
-  return responds ? target->probe_port(request.port) : DialOutcome::NoResponse;
+  if (!responds) return DialOutcome::NoResponse;
+  const Links& links = cluster_.links;
+  const bool is_lost = request.port == network::kProbePort + 1 &&
+                       (links.flapping() == node_ || links.flapping() == target->node_) &&
+                       links.remaining_flap(env_.queue.now()) > Duration{0};
+  return is_lost ? DialOutcome::NoResponse : target->probe_port(request.port);
 }
 
 DialOutcome SimMachine::probe_port(std::uint16_t port) const {

@@ -144,6 +144,7 @@ class SimMachine : public Machine {
   void follow_log(const std::string& container) override;
   void stop_following_logs() override { followed_.clear(); }
   Duration stop_delay(const agent::Effect& effect) const override;
+  Duration commit_delay(const agent::Effect& effect) const override;
 
   /// Describes something that `down` should have removed. Returns "" if the machine is clean.
   std::string describe_leftovers() const;
@@ -187,6 +188,7 @@ class SimMachine : public Machine {
 
   agent::EffectResult dispatch(const agent::Effect& effect);
   /// Makes a shutdown take hours, and shows the progress of all such work. Handles no other effect.
+  std::optional<agent::EffectResult> read_table(const agent::RunTool& tool);
   std::optional<agent::EffectResult> run_slow_work(const agent::Effect& effect);
   agent::EffectResult call_docker(const agent::CallDocker& call);
   agent::EffectResult run_sql(const agent::RunSql& sql);

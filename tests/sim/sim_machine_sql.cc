@@ -15,6 +15,8 @@ namespace {
 
 // The query with which the agent compares members (agent/health/sentinel.cc).
 constexpr std::string_view kSentinelQuery = "SELECT COALESCE(MAX(beat), 0)";
+// The query with which it times commits (agent/health/outcome_probes.cc).
+constexpr std::string_view kCausalRead = "SELECT 'causal read'";
 
 bool uses_replicated_tables(const Effect& effect) {
   using tasks::accounts::kReplicatedSession;
@@ -97,6 +99,23 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
     }
   }
   return rows;
+}
+
+Duration SimMachine::commit_delay(const Effect& effect) const {
+  const auto* sql = std::get_if<RunSql>(&effect);
+  const NodeId& flapping = cluster_.links.flapping();
+  const bool waits = sql != nullptr && sql->statements.back() == kCausalRead && !flapping.empty() &&
+                     cluster_.galera.is_synced(flapping);
+  return waits ? cluster_.links.remaining_flap(env_.queue.now()) : Duration{0};
+}
+
+std::optional<EffectResult> SimMachine::read_table(const RunTool& tool) {
+  if (!contains(tool.input, kTableRead)) return std::nullopt;
+  if (!cluster_.galera.is_listening(node_))
+    return ToolResult{.status = 1, .err = "ERROR 2002 (HY000): Can't connect to local server"};
+  if (cluster_.galera.data(node_).damage() != Damage::Table) return ToolResult{};
+  return ToolResult{.status = 1,
+                    .err = "ERROR 1034 (HY000) at line 7: Index for table 't' is corrupt"};
 }
 
 std::optional<EffectResult> SimMachine::run_replicated(const Effect& effect) {

@@ -110,6 +110,7 @@ std::unique_ptr<Checker> check_no_odd_writer();
 std::unique_ptr<Checker> check_tables_repaired();
 std::unique_ptr<Checker> check_drained_before_stop();
 std::unique_ptr<Checker> check_safe_resync();
+std::unique_ptr<Checker> check_safe_automatic_resync();
 std::unique_ptr<Checker> check_safe_discard();
 std::unique_ptr<Checker> check_restore_is_final();
 std::unique_ptr<Checker> check_operations_end();

@@ -1,5 +1,5 @@
-// The writer moves only on request, or if it has recently been unusable or drained. In particular,
-// it does not move back when a former writer returns.
+// The writer moves only on request, or if it has recently been unusable, corrupt or drained. In
+// particular, it does not move back when a former writer returns.
 
 #include <algorithm>
 #include <utility>
@@ -17,6 +17,8 @@ bool may_lose_writer_role(const WorldState& world, const NodeId& writer) {
   if (world.galera.is_donor(writer)) return true;
   return std::ranges::any_of(world.machines, [&](const auto& entry) {
     const auto& spec = entry.second->spec();
+    if (spec && std::ranges::count(spec->endpoint.corrupt, writer) > 0)
+      return world.recorder.corrupted.contains(writer);
     return spec && std::ranges::any_of(spec->peers, [&](const protocol::Peer& peer) {
              return peer.drained && peer.node == writer;
            });

@@ -170,6 +170,22 @@ bool DataDirectory::is_cache_damaged() const {
   return files_.read(data_path(agent::database::kGcacheName)).has_value();
 }
 
+void DataDirectory::corrupt(Damage damage) {
+  if (damage == Damage::Table) files_.write(data_path("t.ibd"), "torn");
+  if (damage == Damage::RedoLog) files_.write(data_path("ib_logfile0"), "torn");
+}
+
+void DataDirectory::repair() {
+  const Damage found = damage();
+  if (found == Damage::None) return;
+  files_.remove(data_path(found == Damage::Table ? "t.ibd" : "ib_logfile0"));
+}
+
+Damage DataDirectory::damage() const {
+  if (files_.read(data_path("ib_logfile0")) == "torn") return Damage::RedoLog;
+  return files_.read(data_path("t.ibd")) == "torn" ? Damage::Table : Damage::None;
+}
+
 void DataDirectory::request_transfer() {
   save_state({.uuid = std::string(kZeroUuid)}, false);
   mark_transfer(true);

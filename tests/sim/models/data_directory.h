@@ -33,6 +33,8 @@ struct SavedView {
   bool operator==(const SavedView&) const = default;
 };
 
+enum class Damage : std::uint8_t { None, Table, RedoLog };
+
 class DataDirectory {
  public:
   DataDirectory(Files& files, const std::string& volume);
@@ -77,6 +79,11 @@ class DataDirectory {
   /// In this model, the gcache file exists only if it is damaged (galera.md 2.8).
   void damage_cache();
   bool is_cache_damaged() const;
+
+  /// In this model, these files too exist only if they are damaged.
+  void corrupt(Damage damage);
+  void repair();
+  Damage damage() const;
 
   /// Leaves the files as a crash during a schema change would (galera.md 2.7).
   void interrupt_schema_change();

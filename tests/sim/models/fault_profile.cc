@@ -84,6 +84,8 @@ constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::MemberSlow,           "member-slow",             15'000,  90'000},
     {Fault::ConsulDamaged,        "consul-damaged",          20'000,  90'000},
     {Fault::AgentStateLost,       "agent-state-lost",        20'000,  90'000},
+    {Fault::DataCorrupt,          "data-corrupt",            20'000,  90'000},
+    {Fault::LinkFlaps,            "link-flaps",              20'000,  90'000},
 }};
 // clang-format on
 

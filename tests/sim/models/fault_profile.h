@@ -89,8 +89,12 @@ enum class Fault : std::uint8_t {
   // Timed faults that damage what a node can rebuild.
   ConsulDamaged,   ///< Consul's Raft log is overwritten, and the member is killed.
   AgentStateLost,  ///< The agent's state file is overwritten.
+
+  // Timed faults that the service acts on. They need `unattended` too.
+  DataCorrupt,  ///< For a while, a member cannot read a table, or cannot start on its files.
+  LinkFlaps,    ///< A node's link keeps failing for a few seconds, and commits pause each time.
 };
-inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::AgentStateLost) + 1;
+inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::LinkFlaps) + 1;
 
 /// Returns the name that the command line uses for the fault.
 std::string_view fault_name(Fault fault);

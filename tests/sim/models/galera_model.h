@@ -171,6 +171,12 @@ class GaleraModel {
       violations_.push_back(node.value + " was stopped while it made progress");
   }
   /// Injects a SIGKILL through the host, so that Docker sees the exit.
+  /// Damages the files of a running member. With Damage::None, a client only forges the error.
+  void corrupt(const NodeId& node, Damage damage) {
+    data(node).corrupt(damage);
+    if (damage == Damage::RedoLog) return crash(node);
+    log(node, "[ERROR] InnoDB: Failed to read page 20 from file './app/t.ibd'");
+  }
   void crash(const NodeId& node) {
     if (member(node).phase != Phase::Down) member(node).host.kill();
   }
