@@ -57,6 +57,18 @@ Duration fire_delay(const Problem& problem) {
   return has_trait(problem.reason, Trait::AlertsAtOnce) ? Duration{0} : kAlertFireDelay;
 }
 
+bool may_be_planned(const Problem& problem, AlertTracker::Unknown unknown) {
+  return unknown == AlertTracker::Unknown::MaybePlanned &&
+         !has_trait(problem.reason, Trait::NeverPlanned);
+}
+
+/// Returns whether the absence of `problem` proves nothing.
+bool is_undetermined(const Problem& problem, AlertTracker::Unknown unknown) {
+  using enum AlertTracker::Unknown;
+  if (unknown == All || may_be_planned(problem, unknown)) return true;
+  return unknown != Nothing && !has_trait(problem.reason, Trait::KnownAtStart);
+}
+
 std::string cooldown_key(const Problem& problem) {
   return alert_key(problem) + "/" + std::string(to_string(problem.node_reason));
 }
@@ -95,6 +107,7 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
   Update changes;
   std::set<std::string> present_keys;
   for (const Problem& problem : problems) {
+    if (may_be_planned(problem, unknown)) continue;
     const std::string key = alert_key(problem);
     const auto known = entries_.find(key);
     if (problem.suppressed && (known == entries_.end() || !known->second.firing)) continue;
@@ -114,12 +127,7 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
     const std::string& key = it->first;
     Entry& entry = it->second;
     const bool present = present_keys.contains(key);
-    const bool undetermined =
-        unknown == Unknown::All ||
-        (unknown == Unknown::AllButAvailability &&
-         entry.problem.reason != Reason::ClusterNotServing) ||
-        (unknown == Unknown::Health && !has_trait(entry.problem.reason, Trait::KnownAtStart));
-    if (!present && undetermined) {
+    if (!present && is_undetermined(entry.problem, unknown)) {
       ++it;
       continue;
     }

@@ -45,7 +45,12 @@ class AlertTracker {
     FactUpdates facts;  // To be written to the ledger once the alerts have been delivered.
   };
   /// Which problems the caller cannot observe at the moment. Their alerts are not resolved.
-  enum class Unknown : std::uint8_t { Nothing, Health, AllButAvailability, All };
+  enum class Unknown : std::uint8_t {
+    Nothing,
+    Health,        // All without Trait::KnownAtStart.
+    MaybePlanned,  // Also all without Trait::NeverPlanned, and those do not fire either.
+    All,
+  };
   /// Takes all current problems, and returns the alerts that fire, become critical or resolve.
   Update update(const std::vector<Problem>& problems, Now now, Unknown unknown = Unknown::Nothing);
 

@@ -317,8 +317,8 @@ bool Service::is_disrupting() const {
   return !request.maintains() && !operating;
 }
 
-/// While is_disrupting(), only a cluster outage raises an alert, and during `down` or `rebuild`
-/// nothing does. The outage matters because the request may run unattended.
+/// While is_disrupting(), only an outage or other harm to clients raises an alert, and during
+/// `down` or `rebuild` nothing does. The harm matters because the request may run unattended.
 void Service::update_alerts() {
   save_delivered_alerts();
   const Now now = SystemClock().now();
@@ -335,11 +335,6 @@ void Service::update_alerts() {
   }
   std::vector<Problem> problems;
   if (has_view) problems = find_problems(sanitize_view(*view_));
-  if (disrupting) {
-    std::erase_if(problems, [](const Problem& problem) {
-      return problem.reason != Reason::ClusterNotServing;
-    });
-  }
   if (watch_failures_ > 1) {
     problems.push_back(
         not_monitored_problem(watch_error_, {"skep status", "journalctl -u 'skep-coordinator@*'"}));
@@ -351,7 +346,7 @@ void Service::update_alerts() {
   const bool warming_up = has_view && view_->elapsed < kHealthWarmUp;
   const auto update = alerts_.update(problems, now,
                                      !has_view    ? Unknown::All
-                                     : disrupting ? Unknown::AllButAvailability
+                                     : disrupting ? Unknown::MaybePlanned
                                      : warming_up ? Unknown::Health
                                                   : Unknown::Nothing);
   send_alerts(*dispatcher_, context_.config.cluster, update.alerts, now.utc);

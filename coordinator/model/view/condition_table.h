@@ -42,23 +42,25 @@ enum class Trait : std::uint16_t {
   QuietInOutage = 1 << 5,
   /// Its absence from the first view of a run proves that it has ended, so its alert may resolve.
   KnownAtStart = 1 << 6,
+  /// No command has a right to cause it, so its alert also fires during one that disrupts nodes.
+  NeverPlanned = 1 << 7,
 
   // Commands.
 
   /// Applications cannot use the member, so it does not count as serving.
-  Unusable = 1 << 7,
+  Unusable = 1 << 8,
   /// The member may have the only copy of some rows, so commands refuse to destroy its data.
-  UniqueRows = 1 << 8,
+  UniqueRows = 1 << 9,
   /// The member's data is suspect, so commands do not choose it as a donor or as the writer.
-  UnfitDonor = 1 << 9,
+  UnfitDonor = 1 << 10,
   /// `skep verify` fails even if it is only a warning.
-  FailsVerify = 1 << 10,
+  FailsVerify = 1 << 11,
   /// `skep why` explains it by the nodes that are not serving.
-  BlamesNodes = 1 << 11,
+  BlamesNodes = 1 << 12,
 
   // The service.
   /// The member may be what holds back the commits of all, and can then be ejected.
-  Ejectable = 1 << 12,
+  Ejectable = 1 << 13,
 };
 
 constexpr Trait operator|(Trait a, Trait b) {

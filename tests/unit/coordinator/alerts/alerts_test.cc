@@ -193,6 +193,20 @@ TEST_F(AlertsTest, AStallResolvesBeforeTrendsAreKnown) {
   EXPECT_THAT(alerts.firing(), IsEmpty());
 }
 
+TEST_F(AlertsTest, HarmToClientsFiresEvenWhileACommandMayDisruptNodes) {
+  const auto firing_after = [this](const std::vector<Problem>& problems) {
+    for (Duration passed{0}; passed < 2 * kAlertResolveDelay; passed += kStep) {
+      now.tick += kStep;
+      alerts.update(problems, now, AlertTracker::Unknown::MaybePlanned);
+    }
+    return alerts.firing();
+  };
+  const auto firing = firing_after({lost("sw2"), {.reason = Reason::CommitsInterrupted}});
+  ASSERT_THAT(firing, SizeIs(1));
+  EXPECT_EQ(firing[0].problem.reason, Reason::CommitsInterrupted);
+  EXPECT_THAT(firing_after({lost("sw2")}), IsEmpty());
+}
+
 TEST_F(AlertsTest, DoesNotResolveUnobservableProblem) {
   run_for({lost("sw2")}, Duration(20'000));
   for (Duration passed{0}; passed < 2 * kAlertResolveDelay; passed += kStep) {
