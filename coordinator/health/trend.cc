@@ -12,6 +12,7 @@ namespace {
 
 /// A conflict rate over fewer write sets is not meaningful.
 constexpr double kMinWriteSets = 1'000;
+constexpr Duration kRecentConflictTime{30'000};
 
 constexpr std::size_t kGrowthSamples = 3;
 /// The time until the agent has measured its volumes again after a state transfer.
@@ -21,6 +22,8 @@ constexpr Duration kViewSettleTime{90'000};
 constexpr Duration kUsageWindow{3'600'000};
 constexpr Duration kUsageInterval{60'000};
 constexpr Duration kMinUsageWindow{600'000};
+/// An hour's growth says something about the next day, but ten minutes' does not.
+constexpr int kMaxExtrapolation = 25;
 /// Forecasts beyond this are too unreliable to report.
 constexpr Duration kForecastHorizon{std::chrono::hours(24 * 30)};
 /// Bounds the memory that a faulty agent can consume.
@@ -34,11 +37,13 @@ void append_point(std::deque<Point>& points, const Point& point, Duration interv
   while (point.at - points.front().at > window) points.pop_front();
 }
 
-/// Uses doubles, because arbitrary values from an agent could overflow an integer subtraction.
-template <typename Points>
-double counter_delta(const Points& points, std::int64_t protocol::GaleraLoad::*counter) {
-  return static_cast<double>(points.back().load.*counter) -
-         static_cast<double>(points.front().load.*counter);
+/// Returns the latest point that is at least `age` older than the last one, or else the first.
+template <typename Point>
+const Point& point_before(const std::deque<Point>& points, Duration age) {
+  const auto found = std::find_if(points.rbegin(), points.rend(), [&](const Point& point) {
+    return points.back().at - point.at >= age;
+  });
+  return found == points.rend() ? points.front() : *found;
 }
 
 /// Returns how soon a volume is full that has grown from `earlier` to its present usage in
@@ -159,9 +164,19 @@ void Trend::add_sample(const protocol::Health& health, Tick at) {
 
 std::optional<double> Trend::conflict_rate() const {
   if (loads_.empty()) return std::nullopt;
-  const double sets = counter_delta(loads_, &protocol::GaleraLoad::write_sets);
-  if (sets < kMinWriteSets) return std::nullopt;
-  return counter_delta(loads_, &protocol::GaleraLoad::conflicts) / sets;
+  using protocol::GaleraLoad;
+  // Doubles, because arbitrary values from an agent could overflow an integer subtraction.
+  const auto growth = [this](const LoadPoint& since, std::int64_t GaleraLoad::*counter) {
+    return static_cast<double>(loads_.back().load.*counter) -
+           static_cast<double>(since.load.*counter);
+  };
+  const auto rate = [&](const LoadPoint& since) {
+    return growth(since, &GaleraLoad::conflicts) /
+           std::max(growth(since, &GaleraLoad::write_sets), 1.0);
+  };
+  if (growth(loads_.front(), &GaleraLoad::write_sets) < kMinWriteSets) return std::nullopt;
+  // A failover or a schema change aborts many transactions at once, and is over.
+  return std::min(rate(loads_.front()), rate(point_before(loads_, kRecentConflictTime)));
 }
 
 bool Trend::is_queue_growing() const {
@@ -177,15 +192,20 @@ std::optional<Duration> Trend::time_until_full(const std::string& volume) const 
   if (entry == usage_.end() || entry->second.empty()) return std::nullopt;
   const auto& points = entry->second;
   const UsagePoint& last = points.back();
-  const auto recent = std::find_if(points.rbegin(), points.rend(), [&](const UsagePoint& point) {
-    return last.at - point.at >= kMinUsageWindow;
-  });
-  if (recent == points.rend()) return std::nullopt;
-  const auto since = [&](const UsagePoint& point) {
-    return extrapolate(point.volume.used, last.volume, last.at - point.at);
-  };
-  // Growth that has stopped, such as one import, says nothing about the next hours.
-  return since(*recent) ? since(points.front()) : std::nullopt;
+  const Duration observed = last.at - points.front().at;
+  if (observed < kMinUsageWindow) return std::nullopt;
+  const UsagePoint& middle = point_before(points, kMinUsageWindow / 2);
+  const UsagePoint& earlier = point_before(points, kMinUsageWindow);
+  // One step, such as a new image, or an import that has ended, says nothing about the next hours.
+  // So the slowest of three rates counts: that of all the time, and of each half of the latest.
+  Duration left{0};
+  for (const auto& [from, to] : {std::pair(&points.front(), &last), std::pair(&earlier, &middle),
+                                 std::pair(&middle, &last)}) {
+    const auto forecast = extrapolate(from->volume.used, to->volume, to->at - from->at);
+    if (!forecast) return std::nullopt;
+    left = std::max(left, *forecast - (last.at - to->at));
+  }
+  return left <= kMaxExtrapolation * observed ? std::optional(left) : std::nullopt;
 }
 
 std::optional<Duration> Trend::long_term_time_until_full(const std::string& volume) const {

@@ -31,6 +31,7 @@ class Trend {
   void add_sample(const protocol::Health& health, Tick at);
 
   /// Returns certification failures and aborts per write set, or nullopt below 1,000 write sets.
+  /// If the rate of the last 30 s is lower, it returns that.
   std::optional<double> conflict_rate() const;
   /// Returns true if the receive queue grew in each of the last three samples.
   bool is_queue_growing() const;
@@ -38,7 +39,7 @@ class Trend {
   bool is_view_recent() const { return view_is_recent_; }
 
   /// Returns how soon `volume` will be full if it keeps growing as in the last hour. Returns
-  /// nullopt with less than ten minutes of history, or if that takes more than 30 days.
+  /// nullopt with less than ten minutes of history, or too little to see that far ahead.
   std::optional<Duration> time_until_full(const std::string& volume) const;
 
   /// Like time_until_full(), but for the growth of up to a week, from the lowest usage of its first

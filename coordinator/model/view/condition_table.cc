@@ -55,7 +55,7 @@ const std::vector<ConditionRule>& condition_table() {
     {VolumeAlmostFull,            Severe, never,   0s},     // Hardly any space is left.
     {VolumeFillingUp,             Usual,  0s,      never,   "storage", SlowToFind},
     {VolumeFillingUp,             Severe, never,   0s},     // Full within hours.
-    {VolumeUnresponsive,          Usual,  never,   0s,      "storage", OwnAlert},
+    {VolumeUnresponsive,          Usual,  never,   0s,      "storage", OwnAlert | NeverPlanned},
 
     // One member (member.cc).
     {MemberStartUnsafe,           Usual,  never,   0s,      "members"},
@@ -76,35 +76,37 @@ const std::vector<ConditionRule>& condition_table() {
     {TransferStalled,             Usual,  0s,      5min,    "members"},
 
     // What clients experience (outcomes.cc, stall.cc). The agents have already seen it last.
-    {CommitsInterrupted,          Usual,  0s,      never,   "performance", OwnAlert | KnownAtStart},
-    {CommitsSlow,                 Usual,  10s,     never,   "performance", OwnAlert},
-    {LockWaitsHigh,               Usual,  0s,      never,   "performance", Trait::None,
+    {CommitsInterrupted,          Usual,  0s,      never,   "performance",
+                                                            OwnAlert | KnownAtStart | NeverPlanned},
+    {CommitsSlow,                 Usual,  10s,     never,   "performance", OwnAlert | NeverPlanned},
+    {LockWaitsHigh,               Usual,  0s,      never,   "performance", NeverPlanned,
          /*suppresses=*/{ClientErrors}},
-    {ClientErrors,                Usual,  0s,      never,   "clients"},
+    {ClientErrors,                Usual,  0s,      never,   "clients", NeverPlanned},
 
     // A node that keeps failing and coming back (flapping.cc).
     {LinkUnstable,                Usual,  0s,      never,   "members",
-                                                            OwnAlert | KnownAtStart | Ejectable,
+                                                OwnAlert | KnownAtStart | NeverPlanned | Ejectable,
          /*suppresses=*/{MemberSlow}},
     {LinkUnstable,                Mild,   5min,    never},  // Commits are not suffering.
     {MemberFlapping,              Usual,  0s,      never,   "members",
-                                                            OwnAlert | KnownAtStart | Ejectable,
+                                                OwnAlert | KnownAtStart | NeverPlanned | Ejectable,
          /*suppresses=*/{MemberSlow}},
 
     // Replication and commits (member.cc, flow_control.cc, stall.cc).
     // Behind a stall, any member that waits would look slow.
     {CommitsStalled,              Usual,  never,   0s,      "performance",
-                                                            AlertsAtOnce | KnownAtStart,
+                                                        AlertsAtOnce | KnownAtStart | NeverPlanned,
          /*suppresses=*/{MemberSlow, FlowControlHigh, CommitsSlow, LockWaitsHigh}},
-    {TableLocked,                 Usual,  0s,      never,   "performance", Trait::None,
+    {TableLocked,                 Usual,  0s,      never,   "performance", NeverPlanned,
          /*suppresses=*/{LockWaitsHigh}},
     // The agent has already seen the slowness last.
-    {MemberSlow,                  Usual,  0s,      never,   "performance", Ejectable},
+    {MemberSlow,                  Usual,  0s,      never,   "performance", NeverPlanned | Ejectable},
     {MemberDistant,               Usual,  0s,      never,   "performance"},
     {FlowControlHigh,             Usual,  1min,    never,   "performance"},
     {MemberLagging,               Usual,  30s,     2min,    "performance"},
-    {ConflictRateHigh,            Usual,  0s,      never,   "performance", SlowToFind},
-    {ConflictRateHigh,            Severe, never,   0s},     // Several times the threshold.
+    // A single burst of conflicts shows for 40 s.
+    {ConflictRateHigh,            Usual,  1min,    never,   "performance", SlowToFind},
+    {ConflictRateHigh,            Severe, 1min,    2min},   // Several times the threshold.
     // A healthy member had 4,439 write sets queued right after a transfer (galera.md 6.2).
     {ReceiveQueueLong,            Usual,  5min,    never,   "performance"},
     {ReceiveQueueLong,            Severe, 0s,      1min},   // Very long, and growing.
@@ -114,7 +116,7 @@ const std::vector<ConditionRule>& condition_table() {
     {GcacheTooSmall,              Usual,  5min,    never,   "performance"},
 
     // Clients (usability.cc, services.cc). Routes and proxies normally recover within seconds.
-    {NoWriter,                    Usual,  0s,      10s,     "clients"},
+    {NoWriter,                    Usual,  0s,      10s,     "clients", NeverPlanned},
     {MemberReadOnly,              Usual,  0s,      never,   "clients", Unusable},
     {MemberReadOnly,              Severe, never,   0s},     // It is the writer.
     {MemberStale,                 Usual,  0s,      never,   "clients", Unusable},
@@ -145,7 +147,8 @@ const std::vector<ConditionRule>& condition_table() {
                                                             UniqueRows | UnfitDonor | SlowToFind},
     {SchemasDiffer,               Usual,  never,   0s,      "data",
                                                             UniqueRows | UnfitDonor | SlowToFind},
-    {DataCorrupt,                 Usual,  never,   0s,      "data", UnfitDonor | KnownAtStart,
+    {DataCorrupt,                 Usual,  never,   0s,      "data",
+                                                            UnfitDonor | KnownAtStart | NeverPlanned,
          /*suppresses=*/{ClientErrors}},
     {DataCheckOverdue,            Usual,  0s,      never,   "data"},
     {DataCheckIncomplete,         Usual,  0s,      never,   "data"},
@@ -225,13 +228,14 @@ Trait traits_without_row(ReasonCode reason) {
   switch (reason) {
     // Agents find these, and choose their severity.
     case Reason::VolumeExhausted:
-      return Trait::OwnAlert;
+      return Trait::OwnAlert | Trait::NeverPlanned;
     case Reason::DataFileDeleted:
       return Trait::UnfitDonor;
     // The service adds these itself. Most are only alerts.
+    case Reason::ClusterNotServing:
+      return Trait::KnownAtStart | Trait::NeverPlanned;
     case Reason::NotMonitored:
     case Reason::ServicePortUnavailable:
-    case Reason::ClusterNotServing:
     case Reason::NodeLost:
     case Reason::NodeRefused:
     case Reason::NodeNotServing:

@@ -631,6 +631,25 @@ TEST_F(HealthMonitorTest, WarnsOnShortIstWindowButNotOnBurst) {
   EXPECT_THAT(cluster().message, HasSubstr("the gcache holds only 64 s of writes"));
 }
 
+TEST_F(HealthMonitorTest, ConflictsWarnOnlyWhileTheyContinue) {
+  const auto worst_during = [this](Duration time, std::int64_t conflicts_per_sample) {
+    Severity worst = Severity::Ok;
+    for (; time > Duration{0}; time -= kHeartbeatInterval) {
+      member(1).load.write_sets += 100;
+      member(1).load.conflicts += conflicts_per_sample;
+      advance(kHeartbeatInterval);
+      worst = std::max(worst, node_health(1).severity);
+    }
+    return worst;
+  };
+  worst_during(minutes(1), 0);
+  member(1).load.conflicts += 500;
+  EXPECT_EQ(worst_during(minutes(6), 0), Severity::Info);
+  EXPECT_EQ(worst_during(minutes(5), 3), Severity::Warning);
+  worst_during(seconds(40), 0);
+  EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
+}
+
 TEST_F(HealthMonitorTest, ToleratesCounterReset) {
   member(1).load = {.conflicts = 90, .write_sets = 100'000};
   advance(minutes(5));
@@ -735,7 +754,29 @@ TEST(TrendTest, GrowthThatHasStoppedIsNotExtrapolated) {
   for (std::uint64_t minute = 0; minute < 30; ++minute) {
     health.volumes["mysql"] = {.size = gib(100), .used = gib(20 + std::min(minute, 15UL))};
     trend.add_sample(health, Tick(std::chrono::minutes(minute)));
-    EXPECT_EQ(trend.time_until_full("mysql").has_value(), minute >= 10 && minute < 25) << minute;
+    EXPECT_EQ(trend.time_until_full("mysql").has_value(), minute >= 10 && minute < 20) << minute;
+  }
+}
+
+TEST(TrendTest, ABulkLoadIsForgottenOnceOnlyOrdinaryWritesRemain) {
+  Trend trend;
+  protocol::Health health;
+  for (std::uint64_t minute = 0; minute < 30; ++minute) {
+    const Bytes used{gib(20 + std::min(minute, 15UL)).count + mib(10 * minute).count};
+    health.volumes["mysql"] = {.size = gib(100), .used = used};
+    trend.add_sample(health, Tick(std::chrono::minutes(minute)));
+  }
+  EXPECT_EQ(trend.time_until_full("mysql"), std::nullopt);
+}
+
+TEST(TrendTest, OneStepIsNotGrowth) {
+  Trend trend;
+  protocol::Health health;
+  for (std::uint64_t minute = 0; minute < 90; ++minute) {
+    const Bytes used{gib(minute < 40 ? 20 : 60).count + mib(minute).count};
+    health.volumes["mysql"] = {.size = gib(100), .used = used};
+    trend.add_sample(health, Tick(std::chrono::minutes(minute)));
+    EXPECT_EQ(trend.time_until_full("mysql"), std::nullopt) << minute;
   }
 }
 
@@ -1146,7 +1187,7 @@ TEST_F(NextRunTest, CheckpointsAreRareAndNeedNoNewCopyForAStandby) {
 }
 
 TEST_F(NextRunTest, KeepsAForecast) {
-  fill(mib(100), minutes(20));
+  fill(mib(100), minutes(50));
   const Duration age = find(Reason::VolumeFillingUp).duration;
   restart();
   connect();
