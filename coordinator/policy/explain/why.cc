@@ -250,11 +250,19 @@ std::vector<std::string> suggest_fix(const PolicyInput& input, const NodeState& 
   return fix;
 }
 
+/// Returns whether `condition` says that nothing can be written to one of the node's volumes.
+bool blocks_all_writes(const ActiveCondition& condition, const protocol::Health& health) {
+  if (condition.reason != Reason::VolumeAlmostFull)
+    return condition.reason == Reason::VolumeUnresponsive;
+  const auto percent = health.disk_percent.find(condition.subject);
+  return percent != health.disk_percent.end() && percent->second >= 100;
+}
+
 /// Returns the condition of a disk or precondition that keeps the member from working, or null.
 const ActiveCondition* find_root_cause(const NodeView& view) {
   if (!view.health) return nullptr;
   for (const ActiveCondition& condition : view.verdict.conditions) {
-    if (condition.reason == Reason::VolumeUnresponsive) return &condition;
+    if (blocks_all_writes(condition, *view.health)) return &condition;
     const auto matches = std::ranges::count(view.health->preconditions.unmet, condition.reason,
                                             &protocol::UnmetPrecondition::reason);
     if (matches > 0 && condition.severity == Severity::Critical) return &condition;
@@ -296,12 +304,12 @@ void explain_verdict(NodeView& view) {
   const bool generic = why.reason == Reason::None || why.reason == Reason::Reconciling ||
                        why.reason == Reason::MemberNotReady;
   const ActiveCondition* cause = find_root_cause(view);
-  // Behind a hung disk, any step of the agent can be the one that waits.
-  const bool disk_hangs = cause != nullptr && cause->reason == Reason::VolumeUnresponsive &&
+  // Behind a hung or full disk, any step of the agent can be the one that waits.
+  const bool disk_fails = cause != nullptr && blocks_all_writes(*cause, *view.health) &&
                           view.condition == NodeCondition::None && !generic;
   const bool symptom =
       cause != nullptr &&
-      (disk_hangs || why.reason == Reason::ChangeFailed || why.reason == Reason::MemberCrashLoop ||
+      (disk_fails || why.reason == Reason::ChangeFailed || why.reason == Reason::MemberCrashLoop ||
        why.reason == Reason::MemberStarting || why.reason == Reason::ClientPortUnreachable);
   if ((!generic && !symptom) || view.verdict.severity < Severity::Warning) return;
   const ActiveCondition& worst = cause != nullptr ? *cause : view.verdict.conditions.front();

@@ -58,5 +58,15 @@ TEST(WhyTest, PrefersTheReasonOfABlockedReconciler) {
   EXPECT_EQ(with_full_volume(Reason::MountFailed, Severity::Critical).reason, Reason::MountFailed);
 }
 
+TEST(WhyTest, AVolumeWithoutAnySpaceExplainsABlockedReconciler) {
+  const ActiveCondition full{
+      .severity = Severity::Critical, .reason = Reason::VolumeAlmostFull, .subject = "docker"};
+  NodeView node{.verdict = make_verdict({full}, "", Duration(0)),
+                .why = {.reason = Reason::MountFailed}};
+  node.health.emplace().disk_percent["docker"] = 100;
+  explain_verdict(node);
+  EXPECT_EQ(node.why.reason, Reason::VolumeAlmostFull);
+}
+
 }  // namespace why_test
 }  // namespace skep::coordinator
