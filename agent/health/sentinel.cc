@@ -71,6 +71,10 @@ RunSql seqno_query(const std::string& socket) {
           .timeout = kSentinelTimeout};
 }
 
+std::uint64_t commits_of_write(const protocol::Sentinel& after) {
+  return after.heartbeat > kRetainedBeats ? 2 : 1;
+}
+
 bool is_table_missing(const EffectResult& result) {
   return !result && result.error().reason == Reason::SqlTableMissing;
 }

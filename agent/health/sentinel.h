@@ -22,6 +22,9 @@ RunSql checksum_query(const std::string& socket, const std::string& node, bool w
 /// Returns a causal read of the seqno alone, for clusters that disable the sentinel table.
 RunSql seqno_query(const std::string& socket);
 
+/// Returns how many transactions a checksum_query() that writes has committed, given its result.
+std::uint64_t commits_of_write(const protocol::Sentinel& after);
+
 /// Returns whether the table is missing or not intact. Other failures must not trigger DDL.
 bool is_table_missing(const EffectResult& result);
 

@@ -64,6 +64,8 @@ Effect SentinelProbe::request(const HealthState& state) const {
 Duration SentinelProbe::on_result(const EffectResult& result, HealthState& state, Tick) const {
   state.sentinel_missing = sentinel::is_table_missing(result);
   if (auto rows = sentinel::read(result)) {
+    if (state.context.spec.galera.sentinel && state.first_in_view)
+      state.run.workload.leave_out_commits(sentinel::commits_of_write(*rows));
     state.run.sentinel = std::move(rows);
     // A causal read covers the commits before its start, and takes seconds on a slow member.
     state.run.sentinel_at = state.started_at(ProbeId::Sentinel);

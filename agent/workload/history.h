@@ -18,6 +18,8 @@ class History {
   /// Records a reading, unless the previous one is less than a second old. A counter that has
   /// decreased counts as unchanged.
   void add(const Counters& counters, Tick now);
+  /// Does not count this many of the commits since the last reading.
+  void leave_out_commits(std::uint64_t count) { last_.commits += count; }
 
   /// Returns the parts of the workload that come from counters, as of the last reading.
   protocol::Workload summarize() const;

@@ -44,6 +44,14 @@ TEST_F(HistoryTest, ForgetsOldWork) {
   EXPECT_EQ(history.summarize().gcache_rate, Bytes{0});
 }
 
+TEST_F(HistoryTest, LeavesOutTheAgentsOwnCommits) {
+  counters.commits += 7;
+  history.leave_out_commits(2);
+  EXPECT_EQ(read_after(2s).recent.commits, 5U);
+  counters.commits += 1;
+  EXPECT_EQ(read_after(2s).recent.commits, 6U);
+}
+
 TEST_F(HistoryTest, SurvivesCounterReset) {
   counters.queries = 5;
   EXPECT_EQ(read_after(2s).recent.queries, 0U);
