@@ -36,7 +36,7 @@ constexpr std::array kAbsenceErrors{1049, 1146, 1176};
 /// snapshot, which would keep old row versions for as long as the read takes.
 constexpr std::string_view kReadTableScript = R"(
 SET sql_mode = '', wsrep_sync_wait = 0, max_statement_time = 0, sql_big_selects = 1,
-  group_concat_max_len = 1000000;
+  group_concat_max_len = 1000000, lock_wait_timeout = 10;
 SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED;
 SET @db = CONVERT(CONVERT(_binary'{database}' USING filename) USING utf8mb3),
   @name = CONVERT(CONVERT(_binary'{table}' USING filename) USING utf8mb3);
