@@ -192,7 +192,8 @@ void Observer::on_result(const NodeId& node, const EffectResult& result,
   }
   const bool has_lapsed =
       verdict.usability == Usability::Down || now - target.started_at >= kLapsedResponse;
-  if (has_lapsed && !target.peer.drained) {
+  target.was_usable = target.was_usable || verdict.usability == Usability::Usable;
+  if (has_lapsed && target.was_usable && !target.peer.drained) {
     target.lapses.add(target.started_at, now);
   } else {
     target.lapses.end();

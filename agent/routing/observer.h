@@ -51,6 +51,7 @@ class Observer {
     std::vector<Duration> response_times;  // Of the latest probes, oldest first.
     std::vector<Duration> round_trips;     // Of the same probes.
     std::uint32_t probes = 0;
+    bool was_usable = false;  // At any time. A member's first start is no lapse.
     workload::EpisodeLog lapses;
   };
 
