@@ -5,6 +5,7 @@
 #include "agent/backup/retention/retention.h"
 #include "agent/backup/retention/suspects.h"
 #include "common/files.h"
+#include "common/reasons/backup.h"
 #include "common/sha256.h"
 #include "common/strings.h"
 
@@ -76,6 +77,17 @@ Result<protocol::PruneReport> remove_or_accept(Repository& repository,
   return plan.report;
 }
 
+/// restic frees no space while a snapshot lacks data, and a plain repair keeps such snapshots.
+Error explain_blocked_prune(Error error) {
+  if (error.reason != Reason::RepositoryCorrupted) return error;
+  error.explanation.cause =
+      "Some snapshots have probably lost data. If you can put the missing files back, do that "
+      "first. Until then, or until those snapshots are given up, the repository only grows.";
+  error.explanation.fix = {"skep backup repair --forget-lost  # removes what cannot be restored",
+                           "skep backup repair  # only lists that"};
+  return error;
+}
+
 }  // namespace
 
 Result<protocol::PruneReport> prune(Repository& repository,
@@ -91,7 +103,7 @@ Result<protocol::PruneReport> prune(Repository& repository,
   if (request.dry_run) return plan.report;
   RETURN_IF_ERROR(repository.forget(plan.snapshots));
   // Even if the plan is empty: failed uploads and merged segments leave unused data behind.
-  RETURN_IF_ERROR(repository.free_space());
+  if (auto freed = repository.free_space(); !freed) return explain_blocked_prune(freed.error());
   return plan.report;
 }
 

@@ -53,6 +53,10 @@ void Problems::record(BackupActivity activity, const Result<void>& outcome, Now 
   retry_at = now.tick + retry_delay_of(problem);
 }
 
+void Problems::retry_now() {
+  for (auto& [activity, entry] : entries_) entry.retry_at = {};
+}
+
 bool Problems::may_try(BackupActivity activity, Tick now) const {
   const auto entry = entries_.find(activity);
   return entry == entries_.end() || now >= entry->second.retry_at;

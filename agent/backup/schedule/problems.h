@@ -19,6 +19,8 @@ class Problems {
   /// slow_retry_delay(), and the other activities after 2 to 30 s.
   void record(protocol::BackupActivity activity, const Result<void>& outcome, Now now);
   void forget(protocol::BackupActivity activity) { entries_.erase(activity); }
+  /// Ends all delays. The problems remain until their activities succeed.
+  void retry_now();
 
   bool may_try(protocol::BackupActivity activity, Tick now) const;
   /// Returns null unless the last attempt has failed.

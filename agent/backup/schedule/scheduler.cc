@@ -141,6 +141,8 @@ void Scheduler::on_finished(const protocol::BackupJobRequest& request, const Res
     trial_at_ = now.tick + (now.tick - started);
     if (!outcome && outcome.error().reason == Reason::BackupJobCanceled) return;
   }
+  // The operator who has run the printed fix should not have to wait hours to see that it worked.
+  if (request.kind == BackupJobKind::Repair && outcome) problems_.retry_now();
   const auto activity = activity_of(request.kind);
   if (!activity || request.dry_run || (!outcome && !is_automatic(request))) return;
   problems_.record(*activity, outcome, now);

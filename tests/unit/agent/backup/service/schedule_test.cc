@@ -141,6 +141,15 @@ TEST_F(ScheduleTest, RetriesWithBackoffAndReportsUntilItSucceeds) {
   EXPECT_THAT(scheduler.problems(), IsEmpty());
 }
 
+TEST_F(ScheduleTest, RetriesAtOnceAfterARepair) {
+  failing = {Kind::Create};
+  run(1h);
+  failing.clear();
+  ASSERT_THAT(run(1min), IsEmpty());
+  scheduler.on_finished({.kind = Kind::Repair}, {}, now);
+  EXPECT_THAT(run(10s), ElementsAre("1:01:00 create"));
+}
+
 TEST_F(ScheduleTest, AFailingVerificationDoesNotHoldUpBackups) {
   failing = {Kind::Verify};
   EXPECT_THAT(run(3h), testing::Contains("2:00:00 create"));
