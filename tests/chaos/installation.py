@@ -36,6 +36,13 @@ class Installation:
             raise CommandFailed("the new cluster makes no backup")
         self.inventory = take_inventory(self.cluster)
 
+    def is_fit_for(self, plan):
+        """The service resyncs only once a day, which would make rounds depend on earlier ones."""
+        if not self.is_sound or not any(fault.kind.destroys_data for fault in plan.faults):
+            return self.is_sound
+        operations = self.cluster.json("operation", "list")["operations"]
+        return not any("for corrupt data" in each["title"] for each in operations)
+
     def destroy(self):
         if self.application:
             self.application.stop()

@@ -26,8 +26,8 @@ QUERIES = {
                    AND VARIABLE_NAME NOT RLIKE '^AUTO_INCREMENT_|GTID_|QUERY_TIME$'
                    AND VARIABLE_NAME NOT RLIKE '^WSREP_(CLUSTER_|SST_DONOR|START_POSITION)'""",
 }
-# The processes of an SSH login.
-EXPECTED = re.compile(r"process \(sd-pam\)|process systemd$")
+# The processes of an SSH login, and what a node remembers from its first prune.
+EXPECTED = re.compile(r"process \(sd-pam\)|process systemd$|file .*/known-snapshots-")
 
 
 def take_inventory(cluster):

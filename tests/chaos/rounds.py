@@ -337,7 +337,17 @@ class Round:
             log("suite", "status calls nothing restorable")
             return
         first = max(parse_time(restorable["from"]), int(self.application.created_at) + 1)
-        point = self.random.randint(first, max(first, parse_time(restorable["to"])))
+        last = max(first, parse_time(restorable["to"]))
+        points = [self.random.randint(first, last)]
+        if self.plan.damages_repository:
+            # The second before a backup needs all the binlogs since the previous one.
+            backups = self.cluster.json("backup", "list")["backups"]
+            ends = [last, *(parse_time(backup["time"]) - 1 for backup in backups)]
+            points += [end for end in ends if first <= end <= last]
+        for point in points:
+            self.check_restore_to(point, restorable)
+
+    def check_restore_to(self, point, restorable):
         description = f"(e) {format_time(point)} restores, with the right rows"
         try:
             arguments = ["--database", "app", "--as", "restored", "--to-time", format_time(point)]
