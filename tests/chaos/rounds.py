@@ -59,6 +59,12 @@ def summarize(numbers, what):
     return f"{len(numbers)} purchases are {what}: {numbers[:10]}" if numbers else ""
 
 
+def checksum_tables(machine):
+    """The checksum is None for a table that cannot be read."""
+    tables = ", ".join(f"app.{name}" for (name,) in machine.query("SHOW TABLES IN app"))
+    return machine.query(f"CHECKSUM TABLE {tables}")
+
+
 class Round:
     def __init__(self, installation, plan):
         self.installation = installation
@@ -82,6 +88,8 @@ class Round:
         if self.plan.damages_repository:
             self.wait_for_scheduled_read()
         has_healed = self.check_healing()
+        if has_healed and not self.can_read_everything():
+            has_healed = self.check_healing()
         self.check_harm_was_reported()
         if has_healed:
             self.dismiss_notices()
@@ -171,8 +179,9 @@ class Round:
     def check_healing(self):
         """Returns whether it has healed. After several faults it need not."""
         began = time.time()
+        earlier, self.outcome.healed_by = self.outcome.healed_by, None
         if self.wait_until_healed():
-            self.outcome.healed_by = "itself"
+            self.outcome.healed_by = earlier or "itself"
         elif problems := self.open_problems():
             apply_fix(self.cluster, first_fix(self.cluster, problems[0]))
             if self.wait_until_healed():
@@ -187,6 +196,14 @@ class Round:
         if self.command and not self.plan.faults:
             self.expect("the command succeeds without a fault", self.command.failure)
         return self.outcome.healed_by is not None
+
+    def can_read_everything(self):
+        """Damage that no client has met shows only now, and Skep gets its time for that too."""
+        try:
+            rows = [row for machine in self.cluster.machines() for row in checksum_tables(machine)]
+        except pymysql.Error:
+            return False
+        return all(checksum is not None for _, checksum in rows)
 
     def open_problems(self):
         return [each for each in self.watcher.problems or [] if each["reason"] not in NOTICES]
@@ -278,10 +295,7 @@ class Round:
             for machine in self.cluster.machines():
                 try:
                     found = self.compare_purchases(machine, "app")
-                    tables = ", ".join(
-                        f"app.{name}" for (name,) in machine.query("SHOW TABLES IN app")
-                    )
-                    rows = machine.query(f"CHECKSUM TABLE {tables}")
+                    rows = checksum_tables(machine)
                     checksums.add(rows)
                     found += [f"{table} cannot be read" for table, value in rows if value is None]
                 except pymysql.Error as error:
