@@ -100,7 +100,8 @@ const std::vector<ConditionRule>& condition_table() {
     {TableLocked,                 Usual,  0s,      never,   "performance", NeverPlanned,
          /*suppresses=*/{LockWaitsHigh}},
     // The agent has already seen the slowness last.
-    {MemberSlow,                  Usual,  0s,      never,   "performance", NeverPlanned | Ejectable},
+    {MemberSlow,                  Usual,  0s,      never,   "performance",
+                                                            NeverPlanned | Ejectable},
     {MemberDistant,               Usual,  0s,      never,   "performance"},
     {FlowControlHigh,             Usual,  1min,    never,   "performance"},
     {MemberLagging,               Usual,  30s,     2min,    "performance"},
@@ -148,7 +149,7 @@ const std::vector<ConditionRule>& condition_table() {
     {SchemasDiffer,               Usual,  never,   0s,      "data",
                                                             UniqueRows | UnfitDonor | SlowToFind},
     {DataCorrupt,                 Usual,  never,   0s,      "data",
-                                                            UnfitDonor | KnownAtStart | NeverPlanned,
+                                                        UnfitDonor | KnownAtStart | NeverPlanned,
          /*suppresses=*/{ClientErrors}},
     {DataCheckOverdue,            Usual,  0s,      never,   "data"},
     {DataCheckIncomplete,         Usual,  0s,      never,   "data"},
