@@ -119,9 +119,11 @@ std::vector<std::string> list_definition_repairs(const std::vector<std::string>&
 }
 
 /// Returns whether all other members had the schemas of `reference` at a seqno at which `node` had
-/// its own. A member that has not scanned since the statement would make the wrong one look odd.
+/// its own. A member that has not scanned since the statement would make the wrong one look odd,
+/// and of two members, either may be the one that refused it.
 bool is_alone(const CatalogMembers& members, const NodeState* node, const NodeState* reference,
               const CatalogPart& part) {
+  if (members.size() < 3) return false;
   return std::ranges::all_of(members, [&](const NodeState* other) {
     return other == node || (part.of(other).checksum == part.of(reference).checksum &&
                              share_a_seqno(part.of(node), part.of(other)));
