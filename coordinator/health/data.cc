@@ -15,7 +15,21 @@
 namespace skep::coordinator {
 namespace {
 
-Condition& report_inconsistent_copy(const protocol::SetAsideData& data, Conditions& conditions) {
+/// Returns the full name of `table` if a member lists it as having no primary key, or "". The log
+/// of the member that made the write names the table without its database.
+std::string find_keyless_table(const Fleet& fleet, const std::string& table) {
+  if (table.empty()) return "";
+  for (const NodeState& node : fleet.nodes) {
+    if (!node.health || !node.health->catalog) continue;
+    for (const std::string& name : node.health->catalog->without_primary_key.names) {
+      if (name == table || name.ends_with("." + table)) return name;
+    }
+  }
+  return "";
+}
+
+Condition& report_inconsistent_copy(const Fleet& fleet, const protocol::SetAsideData& data,
+                                    Conditions& conditions) {
   Condition& condition = conditions.add(
       Reason::InconsistentDataSetAside,
       "data that was inconsistent with the cluster is set aside in " + data.path +
@@ -23,6 +37,14 @@ Condition& report_inconsistent_copy(const protocol::SetAsideData& data, Conditio
   condition.explanation.cause =
       "This member's data differed from the others', and it had to rejoin with a full copy. The "
       "old data may hold the only copy of some rows.";
+  if (const std::string table = find_keyless_table(fleet, data.table); !table.empty()) {
+    condition.explanation.cause +=
+        " The table " + table +
+        " has no primary key, so members find its rows by comparing all columns. The likely cause "
+        "is an ALTER TABLE that gave those rows other values on each member: ADD SYSTEM "
+        "VERSIONING, or a new column with DEFAULT UUID() or NOW(6). See \"Add system versioning\" "
+        "in drivers.md.";
+  }
   return condition;
 }
 
@@ -81,14 +103,14 @@ std::string command_to_replace_data(const PolicyInput& input, const NodeState& n
 
 }  // namespace
 
-void check_set_aside_data(const NodeState& node, Conditions& conditions) {
+void check_set_aside_data(const Fleet& fleet, const NodeState& node, Conditions& conditions) {
   if (!node.health) return;
   const std::string name = configured_name(node.name).value;
   for (const protocol::SetAsideData& data : node.health->set_aside) {
     if (!data.needs_acknowledgement) continue;
     Condition& condition = data.name().starts_with(protocol::kInterruptedPrefix)
                                ? report_interrupted_copy(data, conditions)
-                               : report_inconsistent_copy(data, conditions);
+                               : report_inconsistent_copy(fleet, data, conditions);
     condition.subject = data.name();
     condition.explanation.evidence = {data.path + " exists"};
     condition.explanation.fix = {

@@ -10,8 +10,8 @@
 namespace skep::coordinator {
 
 /// Raises Reason::InconsistentDataSetAside or Reason::InterruptedDataSetAside for each directory
-/// that awaits acknowledgement.
-void check_set_aside_data(const NodeState& node, Conditions& conditions);
+/// that awaits acknowledgement. The catalogs in `fleet` can explain why the node was expelled.
+void check_set_aside_data(const Fleet& fleet, const NodeState& node, Conditions& conditions);
 
 /// Raises Reason::DataDiffers if the last `skep verify --data` found the node to be an odd member.
 void check_data_report(const NodeState& node, const ClusterState& state, Conditions& conditions);

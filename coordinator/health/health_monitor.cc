@@ -178,7 +178,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     conditions.set_node(node.name);
     const Trend& trend = trends_[node.name];
     if (torn_down || input.state.has(fact::kHasLeft.of(node.name))) continue;
-    check_set_aside_data(node, conditions);
+    check_set_aside_data(input.fleet, node, conditions);
     check_data_report(node, input.state, conditions);
     check_corruption(input, node, conditions);
     check_certificate_expiry(input, node, conditions);

@@ -1052,6 +1052,14 @@ TEST_F(CatalogTest, NoRefusalIsSuspectedUntilAllMembersHaveScanned) {
   EXPECT_THAT(cluster().message, testing::Not(HasSubstr("refused")));
 }
 
+TEST_F(CatalogTest, NoRefusalIsSuspectedInATie) {
+  catalog(1).schemas.objects["view shop.sales"] = 1;
+  catalog(2).schemas = {2, {{"table shop.orders", 1}, {"view shop.sales", 2}}, {{1, 90}}};
+  health(3).catalog.reset();
+  EXPECT_EQ(worst(), Reason::SchemasDiffer);
+  EXPECT_THAT(cluster().message, testing::Not(HasSubstr("refused")));
+}
+
 TEST_F(CatalogTest, OnlyAccountsAreComparedAcrossSeries) {
   catalog(2).series = "10.11";
   catalog(2).schemas.checksum = 2;
@@ -1076,6 +1084,23 @@ TEST_F(CatalogTest, NamesUnsafeTables) {
   catalog(2).not_innodb = {1, {"shop.old (MyISAM)"}};
   EXPECT_EQ(worst(), Reason::TablesNotReplicated);
   EXPECT_THAT(cluster().message, HasSubstr("shop.old (MyISAM)"));
+}
+
+TEST_F(CatalogTest, ATableWithoutAKeyExplainsAnExpelledMember) {
+  health(2).catalog.reset();  // It has just rejoined.
+  catalog(3).without_primary_key = {1, {"shop.audit_log"}};
+  const auto cause = [&](const std::string& table) {
+    health(2).set_aside = {
+        {.path = "/opt/mysql/inconsistent.1", .table = table, .needs_acknowledgement = true}};
+    advance(minutes(1));
+    return node_health(2).conditions.at(0).explanation.cause;
+  };
+  for (const char* table : {"shop.audit_log", "audit_log"}) {
+    EXPECT_THAT(cause(table), testing::AllOf(HasSubstr("shop.audit_log has no primary key"),
+                                             HasSubstr("ADD SYSTEM VERSIONING")));
+  }
+  for (const char* table : {"", "log", "other.audit_log"})
+    EXPECT_THAT(cause(table), testing::Not(HasSubstr("primary key")));
 }
 
 /// Tests what one run passes on to the next.
