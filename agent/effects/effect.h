@@ -163,8 +163,8 @@ struct RunInSession {
 /// Disconnects all sessions, and ends the statements of their job accounts.
 struct CloseSessions {};
 
-/// Opens a new TCP connection to a member, runs statements until one fails, and returns RemoteRows.
-/// Fails if it cannot log in. `timeout` covers all of it.
+/// Connects to a member over TCP, runs statements until one fails, and returns RemoteRows. Fails if
+/// it cannot log in. `timeout` covers all of it.
 struct RunRemoteSql {
   std::string address;  // "10.77.0.11"
   std::uint16_t port = 0;
@@ -176,6 +176,9 @@ struct RunRemoteSql {
   std::vector<std::string> statements;
   Duration timeout = 3s;
   std::string from_container{};  // If set, connect from the network of this container.
+  /// For this long, later effects with the same login and such a lifetime use the same connection.
+  /// The statements must be safe to repeat, in case the server turns out to have closed it.
+  Duration connection_lifetime{0};
 };
 
 using Effect =

@@ -126,11 +126,15 @@ void Observer::set_members(const protocol::NodeSpec& spec) {
   }
 }
 
-void Observer::expect_change(Tick now) {
-  change_expected_at_ = now;
+void Observer::probe_now() {
   for (auto& [node, target] : targets_) {
     if (target.due) target.due = std::min(*target.due, target.started_at + kMinProbeInterval);
   }
+}
+
+void Observer::expect_change(Tick now) {
+  change_expected_at_ = now;
+  probe_now();
 }
 
 void Observer::hurry(Tick now) {
@@ -260,6 +264,12 @@ std::optional<Tick> Observer::due() const {
     if (target.due && (!earliest || *target.due < *earliest)) earliest = target.due;
   }
   return earliest;
+}
+
+bool Observer::is_steady(const NodeId& node) const {
+  const Target& target = targets_.at(node);
+  return target.answered && target.tracker.verdict().usability == Usability::Usable &&
+         !target.tracker.is_changing();
 }
 
 /// A member that lags, or has not noticed a partition yet, still reports an old view as Primary.

@@ -18,6 +18,8 @@ class Observer {
   /// Adds and removes members to match `spec`, which the other calls must then be given.
   void set_members(const protocol::NodeSpec& spec);
 
+  /// Probes all members at once.
+  void probe_now();
   /// Probes all members at once, and then at intervals that grow back to the usual one.
   void expect_change(Tick now);
   /// Probes several times a second, for as long as this keeps being called.
@@ -30,6 +32,8 @@ class Observer {
   void on_result(const NodeId& node, const EffectResult& result, const protocol::NodeSpec& spec,
                  const LocalMember& local, Tick now);
   std::optional<Tick> due() const;
+  /// Returns whether the member is usable, and its latest probe has confirmed that.
+  bool is_steady(const NodeId& node) const;
 
   /// Returns nullopt until the first round of probes has ended. A restarted agent could otherwise
   /// act on an old record from a lagging member.

@@ -30,8 +30,10 @@ void read_status(std::string_view name, const std::string& value, Sample& sample
 
 }  // namespace
 
-RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& member) {
+RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& member,
+                          bool is_steady) {
   RunRemoteSql sql = monitor_session(spec, member);
+  if (is_steady) sql.connection_lifetime = kLoginInterval;
   // No statement writes or waits for other members. Otherwise, whatever blocks commits, such as a
   // long ALTER TABLE, would make all members look dead at once.
   //

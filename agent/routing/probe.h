@@ -31,7 +31,10 @@ struct Sample {
   Result<Tables> tables;
 };
 
-RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& member);
+/// The probes of a member that `is_steady` share a connection for a while. Only a login shows
+/// whether new clients are accepted, so a member that is in doubt gets one with every probe.
+RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& member,
+                          bool is_steady);
 
 /// Parses the result of probe_member(). A failure to read the tables only affects Sample::tables.
 Result<Sample> read_sample(const EffectResult& result);

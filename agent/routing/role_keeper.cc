@@ -30,8 +30,9 @@ bool has_writer_reported(const Snapshot& snapshot) {
 
 }  // namespace
 
-void RoleKeeper::advance(const protocol::NodeSpec& spec, Snapshot& snapshot, bool proxy_holds,
-                         Tick now, std::vector<Request>& requests) {
+void RoleKeeper::advance(const protocol::NodeSpec& spec, Snapshot& snapshot,
+                         const LocalMember& local, bool proxy_holds, Tick now,
+                         std::vector<Request>& requests) {
   if (std::exchange(version_, snapshot.record.version) != version_) {
     planned_since_.reset();
     writer_idle_since_.reset();
@@ -39,8 +40,9 @@ void RoleKeeper::advance(const protocol::NodeSpec& spec, Snapshot& snapshot, boo
   time_true(is_move_planned(spec, snapshot), planned_since_, now);
 
   const Member* own = snapshot.find(spec.node);
-  const bool is_up =
-      own != nullptr && own->usability != Usability::Down && snapshot.record.version > 0;
+  // A joiner is in the view, but has not opened its socket yet.
+  const bool is_up = own != nullptr && own->usability != Usability::Down &&
+                     (own->role || local.synced) && snapshot.record.version > 0;
   SessionCloser::Goal goal = SessionCloser::Goal::None;
   if (spec.endpoint.single_writer && is_up && own->role == MemberRole::Writer) {
     if (planned_since_) goal = SessionCloser::Goal::EndLongTransactions;

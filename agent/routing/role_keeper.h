@@ -17,8 +17,8 @@ class RoleKeeper {
  public:
   /// Appends the statements to run now, and sets Snapshot::proposal. `proxy_holds` is whether
   /// clients of this node's proxy are waiting for the recorded writer.
-  void advance(const protocol::NodeSpec& spec, Snapshot& snapshot, bool proxy_holds, Tick now,
-               std::vector<Request>& requests);
+  void advance(const protocol::NodeSpec& spec, Snapshot& snapshot, const LocalMember& local,
+               bool proxy_holds, Tick now, std::vector<Request>& requests);
   /// Takes the result of a request that advance() has made.
   void on_result(RequestKind kind, const EffectResult& result, Tick now);
   /// Returns when to call advance() at the latest, or nullopt if the next probe is soon enough.

@@ -49,7 +49,7 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
   if (auto call = has_proxy ? proxy_.next(*spec_, snapshot, now) : std::nullopt)
     requests.push_back({{RequestKind::Proxy}, *std::move(call)});
   if (snapshot) {
-    roles_.advance(*spec_, *snapshot, proxy_.awaits_writer(), now, requests);
+    roles_.advance(*spec_, *snapshot, local, proxy_.awaits_writer(), now, requests);
     tables_.advance(*spec_, *snapshot, local, has_proxy ? proxy_.handover() : HandoverRecord{}, now,
                     requests);
     if (auto call = dns_.next(*spec_, *snapshot, now))
@@ -64,8 +64,10 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
     if (status_.proxy_holding || has_clients_to_close(*snapshot)) observer_.hurry(now);
     if (spec_->endpoint.single_writer) follow_succession(*snapshot, now);
   }
-  for (const protocol::Peer& member : observer_.start_probes(now))
-    requests.push_back({{RequestKind::Probe, member.node}, probe_member(*spec_, member)});
+  for (const protocol::Peer& member : observer_.start_probes(now)) {
+    requests.push_back({{RequestKind::Probe, member.node},
+                        probe_member(*spec_, member, observer_.is_steady(member.node))});
+  }
 
   update_status(snapshot);
   due_ = observer_.due();
@@ -79,7 +81,7 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
 /// long one does not justify the load of all those probes.
 void Router::follow_succession(const Snapshot& snapshot, Tick now) {
   // Only probes that are newer than the record show that the other members have stepped down.
-  if (snapshot.record.version != status_.version) observer_.expect_change(now);
+  if (snapshot.record.version != status_.version) observer_.probe_now();
   const auto planned_for = roles_.planned_for(now);
   const bool is_new_record = snapshot.record_age <= kRecordDeliveryTime;
   if (planned_for || is_new_record) observer_.hurry(now);
@@ -96,11 +98,15 @@ void Router::on_result(const RequestId& id, const EffectResult& result, Tick now
     case RequestKind::Record:
     case RequestKind::Reachability:
     case RequestKind::Catalog:
-    case RequestKind::Handover:
     case RequestKind::Repair:
       // Another node's write may have won, so the outcome is read back instead of being assumed.
       tables_.on_result(id.kind, result, now);
       observer_.expect_change(now);
+      break;
+    case RequestKind::Handover:
+      // It was written on the writer. Probes of the others would only slow the handover down.
+      tables_.on_result(id.kind, result, now);
+      observer_.watch_writer();
       break;
     case RequestKind::Check:
       tables_.on_result(id.kind, result, now);
@@ -121,7 +127,7 @@ void Router::on_result(const RequestId& id, const EffectResult& result, Tick now
       events_.on_result(result, now);
       break;
     case RequestKind::Role:
-      observer_.expect_change(now);
+      observer_.probe_now();
       [[fallthrough]];
     case RequestKind::Sessions:
       roles_.on_result(id.kind, result, now);

@@ -111,6 +111,7 @@ void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snaps
   const auto write = [&](RequestKind kind, const Member& member, std::string statement) {
     RunRemoteSql sql = monitor_session(spec, member.peer);
     sql.statements.push_back(std::move(statement));
+    sql.connection_lifetime = kLoginInterval;  // Clients may be waiting, and a login takes time.
     requests.push_back({{kind}, std::move(sql)});
   };
 

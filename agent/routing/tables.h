@@ -43,6 +43,9 @@ std::uint64_t max_writer_version(std::int64_t seqno);
 /// Returns a connection to `member` as the monitor account. Its one statement overrides the global
 /// settings that would disturb the statements that the caller appends.
 RunRemoteSql monitor_session(const protocol::NodeSpec& spec, const protocol::Peer& member);
+/// For how long such a session is reused. A login costs several times as much as a probe. A member
+/// that refuses only new connections is noticed this much later.
+inline constexpr Duration kLoginInterval{15'000};
 
 /// Returns the query for parse_tables(), which skips the rows that no agent can have written on a
 /// member at `seqno`.

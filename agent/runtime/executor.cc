@@ -115,7 +115,8 @@ class HostExecutor : public Executor {
   }
   EffectResult perform(const RunRemoteSql& sql) {
     return network_.run(sql.from_container, [&] {
-      return to_effect_result(executor::run_remote_sql(sql, executor::finished_batches(), cancel_));
+      return to_effect_result(executor::run_remote_sql(sql, executor::finished_batches(),
+                                                       executor::kept_connections(), cancel_));
     });
   }
   EffectResult perform(const GenerateKey& key) {

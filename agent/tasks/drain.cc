@@ -9,6 +9,7 @@
 #include "agent/clients/database.h"
 #include "agent/clients/haproxy.h"
 #include "agent/effects/results.h"
+#include "agent/routing/tables.h"
 #include "common/strings.h"
 
 namespace skep::agent::tasks {
@@ -17,9 +18,10 @@ namespace {
 constexpr Duration kProcessListTimeout{3'000};
 
 /// Only TCP connections have a port in HOST, which excludes system threads, the agent and
-/// mariabackup. Replicas never disconnect.
+/// mariabackup. Replicas and the agents' probes never disconnect.
 std::string is_client(std::optional<std::uint64_t> highest_id) {
-  const std::string condition = "HOST LIKE '%:%' AND COMMAND <> 'Binlog Dump'";
+  const std::string condition = fmt::format(
+      "HOST LIKE '%:%' AND COMMAND <> 'Binlog Dump' AND USER <> '{}'", routing::kMonitorUser);
   return highest_id ? condition + " AND ID <= " + std::to_string(*highest_id) : condition;
 }
 

@@ -1,5 +1,7 @@
 #include "agent/runtime/executor/remote_sql.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -8,7 +10,6 @@
 
 #include "agent/runtime/executor/damaged_status.h"
 #include "agent/runtime/executor/sql_packets.h"
-#include "agent/runtime/executor/tls_socket.h"
 #include "common/reasons/certificates.h"
 #include "common/reasons/galera.h"
 
@@ -22,23 +23,30 @@ constexpr std::size_t kPacketHeaderBytes = 4;
 /// only large packets.
 constexpr std::size_t kMinRequestBytes = 1'500;
 
+/// An expired connection that nobody has taken for this long is no longer needed.
+constexpr Duration kUnclaimedTime{10'000};
+
+/// Returns all that decides whether a connection can be used for `sql`.
+std::string login_of(const RunRemoteSql& sql) {
+  return fmt::format("{} {} {} {} {} {} {} {}", sql.address, sql.port, sql.source_address,
+                     sql.from_container, sql.user, sql.server_name, sql.authorities,
+                     packets::password_proof(sql.password, sql.user));
+}
+
+/// The server would log an aborted connection without this.
+void say_goodbye(TlsSocket& socket) {
+  (void)socket.write(std::string{1, 0, 0, 0, packets::kQuit});
+}
+
+/// The use of a connection by one effect.
 class RemoteSession {
  public:
-  RemoteSession(const RunRemoteSql& sql, const std::atomic<bool>& cancel)
-      : sql_(sql), socket_(sql.timeout, cancel) {}
+  RemoteSession(const RunRemoteSql& sql, TlsSocket& socket) : sql_(sql), socket_(socket) {}
 
-  Result<RemoteRows> run(FinishedBatches& finished) {
+  Result<void> open() {
     ASSIGN_OR_RETURN(const auto challenge, connect());
-    RETURN_IF_ERROR(log_in(challenge));
-    auto result = run_statements(finished);
-    if (result) result->round_trip = socket_.round_trip();
-    sequence_ = 0;
-    (void)send({packets::kQuit});  // The server would otherwise log an aborted connection.
-    return result;
+    return log_in(challenge);
   }
-
- private:
-  bool uses_tls() const { return !sql_.authorities.empty(); }
 
   Result<RemoteRows> run_statements(FinishedBatches& finished) {
     const std::string comment = batch_comment(sql_.statements);
@@ -52,7 +60,7 @@ class RemoteSession {
       if (sessions && std::ranges::any_of(sessions->rows, abandoned))
         return Error{Code::TimedOut, kStillRunning};
     }
-    RemoteRows result;
+    RemoteRows result{.round_trip = socket_.round_trip()};
     for (const std::string& statement : sql_.statements) {
       std::string text = comment + statement;
       if (result.completed.empty()) text.resize(std::max(text.size(), kMinRequestBytes), ' ');
@@ -66,6 +74,9 @@ class RemoteSession {
     finished.add(sql_.address, comment);
     return result;
   }
+
+ private:
+  bool uses_tls() const { return !sql_.authorities.empty(); }
 
   /// Returns the server's challenge, once the server is verified.
   Result<std::string> connect() {
@@ -141,16 +152,71 @@ class RemoteSession {
   }
 
   const RunRemoteSql& sql_;
-  TlsSocket socket_;
+  TlsSocket& socket_;
   std::uint8_t sequence_ = 0;
   std::size_t received_ = 0;
 };
 
+/// A server that has restarted, or has ended an idle session, deserves a new connection.
+bool was_closed(const Result<RemoteRows>& result) {
+  return result && result->completed.empty() && result->failure &&
+         result->failure->code != Code::TimedOut;
+}
+
 }  // namespace
 
+std::optional<KeptConnections::Connection> KeptConnections::take(const RunRemoteSql& sql) {
+  const std::scoped_lock lock(mutex_);
+  auto entry = by_login_.extract(login_of(sql));
+  return entry ? std::optional(std::move(entry.mapped())) : std::nullopt;
+}
+
+void KeptConnections::add(const RunRemoteSql& sql, Connection connection, Tick now) {
+  const std::scoped_lock lock(mutex_);
+  const std::string login = login_of(sql);
+  for (auto entry = by_login_.begin(); entry != by_login_.end();) {
+    if (entry->first == login || now - entry->second.expires_at > kUnclaimedTime) {
+      say_goodbye(entry->second.socket);
+      entry = by_login_.erase(entry);
+    } else {
+      ++entry;
+    }
+  }
+  by_login_.emplace(login, std::move(connection));
+}
+
+KeptConnections& kept_connections() {
+  static KeptConnections connections;
+  return connections;
+}
+
 Result<RemoteRows> run_remote_sql(const RunRemoteSql& sql, FinishedBatches& finished,
-                                  const std::atomic<bool>& cancel) {
-  return RemoteSession(sql, cancel).run(finished);
+                                  KeptConnections& kept, const std::atomic<bool>& cancel) {
+  const Tick now = SystemClock().now().tick;
+  const Tick deadline = now + sql.timeout;
+  const auto run_on = [&](KeptConnections::Connection connection) {
+    auto result = RemoteSession(sql, connection.socket).run_statements(finished);
+    if (result && !result->failure && now < connection.expires_at) {
+      kept.add(sql, std::move(connection), now);
+    } else {
+      say_goodbye(connection.socket);
+    }
+    return result;
+  };
+
+  auto previous = sql.connection_lifetime > 0s ? kept.take(sql) : std::nullopt;
+  if (previous) previous->socket.set_deadline(deadline, cancel);
+  if (previous && now < previous->expires_at) {
+    auto result = run_on(*std::exchange(previous, std::nullopt));
+    if (!was_closed(result)) return result;
+  }
+  // An expired connection stays until the login has ended. On a server that has no room for
+  // clients, the login would otherwise succeed in its place.
+  KeptConnections::Connection next{TlsSocket(deadline, cancel), now + sql.connection_lifetime};
+  const auto login = RemoteSession(sql, next.socket).open();
+  if (previous) say_goodbye(previous->socket);
+  if (!login) return login.error();
+  return run_on(std::move(next));
 }
 
 }  // namespace skep::agent::executor

@@ -6,11 +6,37 @@
 #pragma once
 
 #include <atomic>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
 
 #include "agent/effects/effect.h"
 #include "agent/runtime/executor/abandoned_sql.h"
+#include "agent/runtime/executor/tls_socket.h"
 
 namespace skep::agent::executor {
+
+/// The idle connections of effects with a RunRemoteSql::connection_lifetime. Thread-safe.
+class KeptConnections {
+ public:
+  struct Connection {
+    TlsSocket socket;
+    Tick expires_at;
+  };
+
+  /// Removes and returns the connection with the login of `sql`, even if it has expired.
+  std::optional<Connection> take(const RunRemoteSql& sql);
+  /// Closes any other with that login, and those that no effect has come for in a while.
+  void add(const RunRemoteSql& sql, Connection connection, Tick now);
+
+ private:
+  std::mutex mutex_;
+  std::map<std::string, Connection> by_login_;
+};
+
+/// Returns those of the whole process. The next probe of a member may run on another thread.
+KeptConnections& kept_connections();
 
 /// Returns within `sql.timeout`, or soon after `cancel` is set, whatever the server does. The
 /// server is not trusted: it cannot request local files or the plain password, and its results are
@@ -24,6 +50,6 @@ namespace skep::agent::executor {
 /// reason. An expired timeout is Code::TimedOut, and so is an earlier run that is still on the
 /// server (abandoned_sql.h).
 Result<RemoteRows> run_remote_sql(const RunRemoteSql& sql, FinishedBatches& finished,
-                                  const std::atomic<bool>& cancel);
+                                  KeptConnections& kept, const std::atomic<bool>& cancel);
 
 }  // namespace skep::agent::executor

@@ -47,10 +47,15 @@ SSL_CTX* client_context(const std::string& authorities) {
 
 }  // namespace
 
-TlsSocket::TlsSocket(Duration timeout, const std::atomic<bool>& cancel)
+TlsSocket::TlsSocket(Tick deadline, const std::atomic<bool>& cancel)
     : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)),
-      deadline_(SystemClock().now().tick + timeout),
-      cancel_(cancel) {}
+      deadline_(deadline),
+      cancel_(&cancel) {}
+
+void TlsSocket::set_deadline(Tick deadline, const std::atomic<bool>& cancel) {
+  deadline_ = deadline;
+  cancel_ = &cancel;
+}
 
 Result<void> TlsSocket::connect(const std::string& source, const std::string& address,
                                 std::uint16_t port) {
@@ -123,7 +128,7 @@ Duration TlsSocket::round_trip() const {
 
 Result<void> TlsSocket::wait(short events) {
   pollfd watched{socket_.get(), events, 0};
-  while (!cancel_) {
+  while (!*cancel_) {
     const Duration left = std::min(deadline_ - SystemClock().now().tick, kSocketCancelInterval);
     if (left <= Duration{0}) break;
     if (::poll(&watched, 1, static_cast<int>(left.count())) > 0) return {};

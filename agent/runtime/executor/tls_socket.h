@@ -1,4 +1,4 @@
-// A TCP connection that can switch to TLS, with one deadline for its whole life.
+// A TCP connection that can switch to TLS, with one deadline for many calls.
 
 #pragma once
 
@@ -17,11 +17,13 @@
 
 namespace skep::agent::executor {
 
-/// Every call fails with Code::TimedOut after `timeout`, or soon after `cancel` is set. Network
-/// errors have no reason code. The process must ignore SIGPIPE.
+/// Network errors have no reason code. The process must ignore SIGPIPE.
 class TlsSocket {
  public:
-  TlsSocket(Duration timeout, const std::atomic<bool>& cancel);
+  TlsSocket(Tick deadline, const std::atomic<bool>& cancel);
+
+  /// Every later call fails with Code::TimedOut after `deadline`, or soon after `cancel` is set.
+  void set_deadline(Tick deadline, const std::atomic<bool>& cancel);
 
   /// Both addresses are IPv4.
   Result<void> connect(const std::string& source, const std::string& address, std::uint16_t port);
@@ -46,7 +48,7 @@ class TlsSocket {
   Descriptor socket_;
   openssl::Owned<SSL, SSL_free> tls_;
   Tick deadline_;
-  const std::atomic<bool>& cancel_;
+  const std::atomic<bool>* cancel_;
 };
 
 }  // namespace skep::agent::executor

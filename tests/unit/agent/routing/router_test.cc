@@ -64,7 +64,7 @@ TEST_F(RouterTest, UnpublishedMembersFailOverInDnsWithTheirOverlayAddresses) {
     peer.published = false;
     peer.overlay_address = "10.78.0.1" + peer.node.value.substr(2);
   }
-  EXPECT_EQ(probe_member(spec, spec.peers[0]).source_address, "10.78.0.113");
+  EXPECT_EQ(probe_member(spec, spec.peers[0], true).source_address, "10.78.0.113");
   send_spec();
   install_view({1, 2});
   run(1s);

@@ -46,11 +46,12 @@ class RemoteSqlTest : public testing::Test {
   Descriptor server{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   RunRemoteSql sql{.address = "127.0.0.1", .source_address = "127.0.0.1", .user = "monitor"};
   FinishedBatches finished;
+  KeptConnections kept;
   std::atomic<bool> cancel{false};
 };
 
 TEST_F(RemoteSqlTest, RefusedConnectionIsNotAServerError) {
-  const auto result = run_remote_sql(sql, finished, cancel);
+  const auto result = run_remote_sql(sql, finished, kept, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::Unavailable);
   EXPECT_EQ(result.error().reason, Reason::ClientPortUnreachable);
@@ -59,7 +60,7 @@ TEST_F(RemoteSqlTest, RefusedConnectionIsNotAServerError) {
 TEST_F(RemoteSqlTest, SilentServerTimesOut) {
   ASSERT_EQ(::listen(server.get(), 1), 0);
   sql.timeout = 50ms;
-  const auto result = run_remote_sql(sql, finished, cancel);
+  const auto result = run_remote_sql(sql, finished, kept, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::TimedOut);
 }
@@ -67,7 +68,7 @@ TEST_F(RemoteSqlTest, SilentServerTimesOut) {
 TEST_F(RemoteSqlTest, NeverFallsBackToPlainText) {
   auto received = greet(false);
   sql.authorities = "a CA";
-  const auto result = run_remote_sql(sql, finished, cancel);
+  const auto result = run_remote_sql(sql, finished, kept, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().reason, Reason::CertificateUntrusted);
   EXPECT_EQ(received.get(), "");
@@ -77,7 +78,7 @@ TEST_F(RemoteSqlTest, RefusedHandshakeIsNotANetworkError) {
   const std::string handshake_failure_alert{21, 3, 3, 0, 2, 2, 40};
   const auto received = greet(true, handshake_failure_alert);
   sql.authorities = "a CA";
-  const auto result = run_remote_sql(sql, finished, cancel);
+  const auto result = run_remote_sql(sql, finished, kept, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().reason, Reason::CertificateUntrusted);
 }
@@ -86,7 +87,7 @@ TEST_F(RemoteSqlTest, StalledHandshakeTimesOutBeforeTheLogin) {
   auto received = greet(true);
   sql.authorities = "a CA";
   sql.timeout = 200ms;
-  const auto result = run_remote_sql(sql, finished, cancel);
+  const auto result = run_remote_sql(sql, finished, kept, cancel);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::TimedOut);
   EXPECT_EQ(received.get().find(sql.user), std::string::npos);
@@ -112,7 +113,7 @@ TEST_F(RemoteSqlTest, RepeatsAStatementOnlyIfNoAbandonedOneIsLeft) {
     FinishedBatches none;
     auto received =
         greet(false, replies_with_session({"7", user, "h", "", "Killed", seconds, "", statement}));
-    const bool succeeded = run_remote_sql(sql, none, cancel).has_value();
+    const bool succeeded = run_remote_sql(sql, none, kept, cancel).has_value();
     EXPECT_EQ(received.get().find("VALUES") != std::string::npos, succeeded);
     return succeeded;
   };
@@ -120,6 +121,56 @@ TEST_F(RemoteSqlTest, RepeatsAStatementOnlyIfNoAbandonedOneIsLeft) {
   EXPECT_TRUE(is_sent("monitor", "0", earlier));
   EXPECT_TRUE(is_sent("monitor", "3", other));
   EXPECT_TRUE(is_sent("app", "3", earlier));
+}
+
+class KeptConnectionTest : public RemoteSqlTest {
+ protected:
+  KeptConnectionTest() {
+    sql.statements = {"DO 1"};
+    sql.connection_lifetime = 1h;
+  }
+  static std::string successes(int count) {
+    std::string replies;
+    for (int i = 0; i < count; ++i) replies += framed({packets::kOk});
+    return replies;
+  }
+  bool succeeds() {
+    const auto result = run_remote_sql(sql, finished, kept, cancel);
+    return result && !result->failure;
+  }
+  void stop_listening() { ::shutdown(server.get(), SHUT_RDWR); }
+};
+
+TEST_F(KeptConnectionTest, ServesOnlyTheSameLoginWithALifetime) {
+  const auto received = greet(false, successes(4));  // The login, the process list and two runs.
+  ASSERT_TRUE(succeeds());
+  stop_listening();
+  RunRemoteSql other = sql;
+  other.connection_lifetime = 0s;
+  EXPECT_FALSE(run_remote_sql(other, finished, kept, cancel));
+  other = sql;
+  other.password = Secret("rotated");
+  EXPECT_FALSE(run_remote_sql(other, finished, kept, cancel));
+  EXPECT_TRUE(succeeds());
+  EXPECT_TRUE(kept.take(sql));
+}
+
+TEST_F(KeptConnectionTest, AnExpiredConnectionDoesNotHideARefusedLogin) {
+  auto received = greet(false, successes(4));
+  ASSERT_TRUE(succeeds());
+  stop_listening();
+  kept.add(sql, {std::move(kept.take(sql)->socket), Tick{}}, Tick{});
+  EXPECT_FALSE(succeeds());
+  EXPECT_TRUE(received.get().ends_with(packets::kQuit));
+}
+
+TEST_F(KeptConnectionTest, AKilledSessionIsReplacedAtOnce) {
+  const std::string killed = framed("\xff\x87\x07#70100Connection was killed");
+  const auto first = greet(false, successes(3) + killed);
+  ASSERT_TRUE(succeeds());
+  const auto second = greet(false, successes(3));
+  EXPECT_TRUE(succeeds());
+  EXPECT_TRUE(kept.take(sql));
 }
 
 TEST(SqlPacketsTest, ParsesRowsAndRejectsTruncatedOnes) {
