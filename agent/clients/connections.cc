@@ -13,6 +13,18 @@ constexpr std::string_view kKillEach =
     " FOR client IN (SELECT ID FROM information_schema.PROCESSLIST WHERE {}) DO"
     " KILL CONNECTION client.ID; END FOR; END";
 
+/// Repeats for 30 ms at most. Reading the process list takes milliseconds on a busy server, and the
+/// number of attempts is limited too, in case the clock is set.
+constexpr std::string_view kKillEachInTurn =
+    "BEGIN NOT ATOMIC DECLARE attempts, spared INT DEFAULT 0;"
+    " DECLARE CONTINUE HANDLER FOR 1094, 1095 BEGIN END;"
+    " SET @until = SYSDATE(3) + INTERVAL 0.03 SECOND;"
+    " REPEAT SET attempts = attempts + 1, spared = 0;"
+    " FOR client IN (SELECT ID, {is_not_committing} AS may_close"
+    " FROM information_schema.PROCESSLIST WHERE {condition}) DO"
+    " IF client.may_close THEN KILL CONNECTION client.ID; ELSE SET spared = 1; END IF; END FOR;"
+    " UNTIL NOT spared OR attempts = 50 OR SYSDATE(3) > @until END REPEAT; END";
+
 /// A statement that has run for a while, and is not in one of its last stages, is not about to end.
 constexpr std::string_view kIsNotCommitting =
     "(COMMAND IN ('Sleep', 'Binlog Dump') OR TIME_MS > 20"
@@ -28,12 +40,9 @@ RunSql close_connections(const std::string& condition) {
 }
 
 RunSql close_between_statements(const std::string& condition) {
-  RunSql sql = close_connections(fmt::format("{} AND {}", condition, kIsNotCommitting));
-  sql.statements.back() = fmt::format(
-      "BEGIN NOT ATOMIC DECLARE attempts INT DEFAULT 0;"
-      " REPEAT {}; DO SLEEP(0.001); SET attempts = attempts + 1; UNTIL attempts = 20"
-      " OR NOT EXISTS (SELECT 1 FROM information_schema.PROCESSLIST WHERE {}) END REPEAT; END",
-      sql.statements.back(), condition);
+  RunSql sql = close_connections(condition);
+  sql.statements.back() = fmt::format(kKillEachInTurn, fmt::arg("condition", condition),
+                                      fmt::arg("is_not_committing", kIsNotCommitting));
   return sql;
 }
 

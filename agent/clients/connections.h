@@ -8,8 +8,7 @@
 
 namespace skep::agent {
 
-/// How often to try. InnoDB refreshes its list of transactions only if nobody has read it for 0.1
-/// s.
+/// How often to try. InnoDB refreshes its list of transactions only after 0.1 s without a reader.
 inline constexpr Duration kCloseInterval{250};
 
 /// Closes those connections that meet `condition` and are between two transactions. `condition` is

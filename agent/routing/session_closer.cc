@@ -72,7 +72,12 @@ std::optional<RunSql> SessionCloser::next(Goal goal, std::uint64_t floor, Tick n
   if (const auto condition = std::exchange(to_close_, std::nullopt)) {
     awaiting_ = Awaiting::Closing;
     forced_ = false;
-    return close_between_statements(is_application_session(floor) + " AND " + *condition);
+    const std::string sessions = is_application_session(floor) + " AND " + *condition;
+    RunSql closing = close_between_statements(sessions);
+    // Everybody waits for a session that commits without a break, so it gets no second chance.
+    if (goal == Goal::EndAllSessions)
+      closing.statements.push_back(close_connections(sessions).statements.back());
+    return closing;
   }
   // A client of a proxy that has not learned of the handover yet can come back after its closing.
   const bool is_finished = done_ && goal == Goal::EndLongTransactions;
@@ -166,7 +171,9 @@ void SessionCloser::close_after_any_work(WorkBySession work) {
   std::erase_if(work, [this](const auto& entry) {
     if (!work_) return false;
     const auto earlier = work_->find(entry.first);
-    return earlier == work_->end() || !may_be_same(earlier->second, entry.second);
+    if (earlier == work_->end() || !may_be_same(earlier->second, entry.second)) return true;
+    // In doubt, work that has only read is new. A stream of short reads would otherwise be spared.
+    return entry.second.transaction_id == 0 && entry.second.query_id != earlier->second.query_id;
   });
   std::vector<std::uint64_t> spared;
   for (const auto& [session, item] : work) spared.push_back(session);

@@ -85,5 +85,11 @@ TEST_F(SessionCloserTest, InTheEndOnlyOpenTransactionsAreSparedAndNotForLong) {
   EXPECT_TRUE(closer.is_done());
 }
 
+TEST_F(SessionCloserTest, InTheEndAStreamOfReadsIsNotSpared) {
+  const Goal goal = Goal::EndAllSessions;
+  observe(goal, {{7, 100, 0, 1}, {8, 100, 0, 2}, {9, 100, 0, 3}});
+  EXPECT_EQ(observe(goal, {{7, 100, 0, 11}, {8, 100, 0, 2}, {9, 100, 51, 13}}), "NOT IN (0, 8, 9)");
+}
+
 }  // namespace session_closer_test
 }  // namespace skep::agent::routing
