@@ -14,7 +14,14 @@ namespace skep::coordinator::operations {
 namespace {
 
 /// Long enough for Galera to evict a member that fails during the switchover.
-constexpr Duration kSwitchoverTimeout{20'000};
+constexpr Duration kSwitchoverTimeout{25'000};
+constexpr Duration kMaxInspectionWait{5'000};
+
+/// Every command makes the agents inspect their machines. On small ones that takes all the CPU time
+/// for a moment, and the clients would wait several times as long for a handover.
+bool is_inspecting(const NodeState& node) {
+  return node.phase == Phase::Online && verified_stage(node, true) < protocol::Stage::Serving;
+}
 
 /// Returns whether the node sends no writes to a member other than `writer`, and holds none back.
 /// An offline node is not waited for.
@@ -41,8 +48,11 @@ std::uint64_t next_switchover_number(const StepInput& input) {
 /// The request is part of every spec for as long as this step is running.
 Outcome move_writer(const StepInput& input) {
   const bool moved = current_writer(input.fleet, input.now.tick) == input.name;
-  if (!moved && !has_step_begun(input))
+  if (!moved && !has_step_begun(input)) {
+    if (input.elapsed < kMaxInspectionWait && std::ranges::any_of(input.fleet.nodes, is_inspecting))
+      return Wait{"waiting for the agents to inspect their machines"};
     return Record{{Put{{{fact::kLastSwitchover, next_switchover_number(input)}}}}};
+  }
   const bool followed = std::ranges::all_of(
       input.fleet.nodes, [&](const NodeState& node) { return follows_writer(node, input.name); });
   // The old writer's transactions get time to finish. Once the writer has moved, the switchover has
