@@ -12,8 +12,9 @@ namespace skep::agent::preconditions {
 namespace {
 
 constexpr Duration kRoundInterval{10'000};
-/// The probes of When::ViewComplete cost the most, and run in every other round.
+/// The probes of When::ViewComplete connect to all nodes, and run in every other round.
 constexpr Duration kSlowProbeInterval{15'000};
+constexpr Duration kHighCostInterval{55'000};
 /// Visiting the files of 10,000 tables takes 0.1 s of CPU time.
 constexpr Duration kManyTablesInterval{300'000};
 /// For this long after a problem's grace, rounds and repairs follow each other quickly.
@@ -46,7 +47,7 @@ void Monitor::set_spec(const protocol::NodeSpec& spec) {
   spec_changed_ = true;
   if (!allows_repairs(spec)) docker_restart_.reset();
   rechecking_ = enabled_ && spec.task && spec.task->kind == protocol::TaskKind::Drain;
-  if (rechecking_) slow_probes_due_ = Tick{};
+  if (rechecking_) slow_probes_due_ = high_cost_due_ = Tick{};
   // A member that is about to restart depends on this node's certificates and on it as a donor.
   const bool any_drained = std::ranges::any_of(spec.peers, &protocol::Peer::drained);
   if (rechecking_ || any_drained) table_probes_due_ = Tick{};
@@ -76,13 +77,16 @@ Batch Monitor::next(const Node& node, Tick now) {
   }
   const bool with_slow = now >= slow_probes_due_;
   if (with_slow) slow_probes_due_ = now + kSlowProbeInterval;
+  const bool with_high_cost = with_slow && now >= high_cost_due_;
+  if (with_high_cost) high_cost_due_ = now + kHighCostInterval;
   const bool with_tables = !node.has_many_tables || now >= table_probes_due_;
   if (with_tables) table_probes_due_ = now + kManyTablesInterval;
   Batch batch;
   probed_.clear();
   for (const Precondition& precondition : table()) {
     const bool rests = (precondition.when == When::ViewComplete && !with_slow) ||
-                       (precondition.visits_all_tables && !with_tables);
+                       (precondition.cost == Cost::High && !with_high_cost) ||
+                       (precondition.cost == Cost::PerTable && !with_tables);
     if (rests && !unmet_.contains(precondition.reason)) continue;
     Probes probes = probes_for(precondition, node);
     probed_.emplace_back(&precondition, probes.size());

@@ -76,6 +76,7 @@ class Monitor {
   bool spec_changed_ = false;  // Since the effects in flight were requested.
   Step step_ = Step::InspectDocker;
   Tick round_due_{};
+  Tick high_cost_due_{};
   Tick slow_probes_due_{};
   Tick table_probes_due_{};
   UnitStatus docker_;

@@ -17,7 +17,7 @@ std::span<const Precondition> table() {
   using namespace Reason;
   using enum protocol::Prevents;
   using enum When;
-  constexpr bool kAllTables = true;
+  using enum Cost;
   // clang-format off
   static constexpr Precondition kTable[]{
     // The database.
@@ -39,7 +39,7 @@ std::span<const Precondition> table() {
     {IpForwardingDisabled, Restart,  DockerRuns,    0s, probe_forwarding,   check_forwarding},
     {ConnectionLimitTooLow, Nothing, DockerRuns,    0s, probe_net_limits,   check_net_limits},
     {PeerPortsUnreachable, Reboot,   ViewComplete, 10s, probe_peer_ports,   check_peer_ports},
-    {GaleraPortsBlocked,   Restart,  ViewComplete, 10s, probe_galera_ports, check_galera_ports},
+    {GaleraPortsBlocked,   Restart,  ViewComplete, 10s, probe_galera_ports, check_galera_ports, High},
     {EndpointNotReady,     Nothing,  ViewComplete, 10s, probe_proxy_ports,  check_proxy_ports},
     {VirtualIpUnavailable, Nothing,  ViewComplete, 15s, probe_virtual_ip,   check_virtual_ip},
     // The host.
@@ -48,10 +48,10 @@ std::span<const Precondition> table() {
     {VolumeReadOnly,       Restart,  Always,        0s, probe_writability,  check_writability},
     {VolumeExhausted,      Restart,  Always,        0s, probe_free_space,   check_free_space},
     {ThinPoolExhausted,    Restart,  Always,        0s, probe_thin_pool,    check_thin_pool},
-    {DataNotAccessible,    Donation, Always,        2s, probe_permissions,  check_permissions, kAllTables},
-    {StrayTablespace,      Donation, MemberRuns,    0s, probe_stray_files,  check_stray_files, kAllTables},
+    {DataNotAccessible,    Donation, Always,        2s, probe_permissions,  check_permissions, PerTable},
+    {StrayTablespace,      Donation, MemberRuns,    0s, probe_stray_files,  check_stray_files, PerTable},
     {BinaryLogDeleted,     Restart,  Always,        2s, probe_binary_log,   check_binary_log},
-    {DataFileDeleted,      Restart,  MemberRuns,   10s, probe_open_files,   check_open_files, kAllTables},
+    {DataFileDeleted,      Restart,  MemberRuns,   10s, probe_open_files,   check_open_files, PerTable},
   };
   // clang-format on
   return kTable;

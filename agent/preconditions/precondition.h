@@ -65,6 +65,13 @@ enum class When : std::uint8_t {
   ViewComplete,
 };
 
+/// The more a probe costs, the less often it runs. All of them run before a planned stop.
+enum class Cost : std::uint8_t {
+  Low,
+  High,      // As much as all others together.
+  PerTable,  // It visits the files of all tables.
+};
+
 struct Precondition {
   ReasonCode reason;
   protocol::Prevents prevents;
@@ -75,7 +82,7 @@ struct Precondition {
   Probes (*probes)(const Node&);
   /// Judges the results of those effects.
   Finding (*check)(const Node&, Results);
-  bool visits_all_tables = false;
+  Cost cost = Cost::Low;
 };
 
 /// Returns all preconditions.
