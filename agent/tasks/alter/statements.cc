@@ -123,8 +123,9 @@ std::vector<std::string> copy_arguments(const AlterRequest& request,
       "--no-drop-new-table", "--no-drop-triggers",
       // There is neither a replica to wait for, nor a foreign key.
       "--recursion-method=none", "--alter-foreign-keys-method=none", "--force", "--no-check-plan",
-      // Chunks of 0.1 s, and none while flow control takes more than 5 % of the time.
-      "--chunk-time=0.1", "--max-flow-ctl=5", "--max-load=Threads_running=64",
+      // All other commits wait for a chunk's, which can take six times as long as was planned.
+      // None starts while flow control takes more than 5 % of the time.
+      "--chunk-time=0.04", "--max-flow-ctl=5", "--max-load=Threads_running=64",
       "--critical-load=Threads_running=1000000", "--tries=copy_rows:100:0.25",
       // The tool does not retry error 1020. On 10.11, it only warns about this variable.
       "--set-vars=innodb_snapshot_isolation=OFF,max_statement_time=0", "--progress=time,2",
