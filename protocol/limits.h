@@ -47,8 +47,8 @@ constexpr Duration kMaxReconnectDelay{1'000};
 /// How long the coordinator waits for a peer's handshake before it closes the connection.
 constexpr Duration kServerHandshakeTimeout{10'000};
 
-/// How long an agent waits for the handshake before it reconnects. It is short because an unknown
-/// key gets no reply and may be admitted a moment later. It allows for 5,000 handshakes at once.
+/// How long an agent waits for the handshake before it reconnects. An unknown key gets no reply.
+/// It allows for 5,000 handshakes at once.
 constexpr Duration kClientHandshakeTimeout{3'000};
 
 /// The time limit of a connection attempt. TCP alone would try a powered-off host for minutes.

@@ -1,12 +1,15 @@
 #include "protocol/transport/authenticator.h"
 
 #include <array>
+#include <utility>
 
 namespace skep::protocol {
 namespace {
 
 // A ZAP request (RFC 27) has version, id, domain, address, identity, mechanism and credentials.
-constexpr std::size_t kRequestFrames = 7;
+// The router puts the sender and an empty frame before them.
+constexpr std::size_t kRequestFrames = 9;
+constexpr std::size_t kMaxUnanswered = 256;
 constexpr std::size_t kKeyBytes = 32;
 
 std::string z85(const std::string& raw) {
@@ -28,7 +31,8 @@ std::string metadata(std::string_view name, std::string_view value) {
 
 }  // namespace
 
-Authenticator::Authenticator(zmq::context_t& context) : socket_(context, zmq::socket_type::rep) {}
+Authenticator::Authenticator(zmq::context_t& context)
+    : socket_(context, zmq::socket_type::router) {}
 
 Result<std::unique_ptr<Authenticator>> Authenticator::open(zmq::context_t& context) {
   std::unique_ptr<Authenticator> authenticator(new Authenticator(context));
@@ -42,6 +46,11 @@ Result<std::unique_ptr<Authenticator>> Authenticator::open(zmq::context_t& conte
 void Authenticator::admit(const NodeId& node, std::string_view public_key) {
   revoke(node);
   by_key_[std::string(public_key)] = node;
+  std::erase_if(unanswered_, [&](const Request& request) {
+    if (request.key == public_key) accept(request, node);
+    return request.key == public_key;
+  });
+  handle_requests();  // Sending may have consumed the socket's notification of a new one.
 }
 
 void Authenticator::revoke(const NodeId& node) {
@@ -55,22 +64,27 @@ std::optional<NodeId> Authenticator::identify(const std::string& user,
   return found->second;
 }
 
+// An unknown key is not refused, because a peer never retries after a refusal. Its handshake times
+// out, unless the key is admitted first.
 void Authenticator::handle_requests() {
-  while (auto request = socket_.receive()) {
-    const std::string id = request->size() > 1 ? (*request)[1].bytes : "";
-    std::string key;
-    if (request->size() == kRequestFrames && (*request)[5].bytes == "CURVE" &&
-        (*request)[6].bytes.size() == kKeyBytes) {
-      key = z85((*request)[6].bytes);
+  while (const auto frames = socket_.receive()) {
+    if (frames->size() != kRequestFrames || (*frames)[7].bytes != "CURVE" ||
+        (*frames)[8].bytes.size() != kKeyBytes)
+      continue;
+    Request request{(*frames)[0].bytes, (*frames)[3].bytes, z85((*frames)[8].bytes)};
+    if (const auto found = by_key_.find(request.key); found != by_key_.end()) {
+      accept(request, found->second);
+      continue;
     }
-    const auto found = by_key_.find(key);
-    if (found == by_key_.end()) {
-      // Use status 300, because a peer never retries after 400 and its key may be admitted later.
-      socket_.send({"1.0", id, "300", "unknown key", "", ""});
-    } else {
-      socket_.send({"1.0", id, "200", "OK", found->second.value, metadata("X-Key", key)});
-    }
+    if (unanswered_.size() == kMaxUnanswered) unanswered_.pop_front();
+    unanswered_.push_back(std::move(request));
   }
+}
+
+/// The reply is dropped if the connection has ended meanwhile.
+void Authenticator::accept(const Request& request, const NodeId& node) {
+  socket_.send({request.sender, "", "1.0", request.id, "200", "OK", node.value,
+                metadata("X-Key", request.key)});
 }
 
 }  // namespace skep::protocol

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <deque>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -16,7 +17,8 @@ class Authenticator {
   /// Installs the handler in the context. Call this before binding any socket that it must protect.
   static Result<std::unique_ptr<Authenticator>> open(zmq::context_t& context);
 
-  /// Accepts `public_key` (Z85) for `node`, in place of any previous key.
+  /// Accepts `public_key` (Z85) for `node`, in place of any previous key. A handshake with that key
+  /// that is in progress then succeeds: a new agent connects a moment before its key is known.
   void admit(const NodeId& node, std::string_view public_key);
   void revoke(const NodeId& node);
 
@@ -24,16 +26,24 @@ class Authenticator {
   /// or replaced since the handshake.
   std::optional<NodeId> identify(const std::string& user, const std::string& key) const;
 
-  /// Answers all pending authentication requests without blocking. The event loop must call this
+  /// Takes all pending authentication requests without blocking. The event loop must call this
   /// when socket() is readable.
   void handle_requests();
   const Socket& socket() const { return socket_; }
 
  private:
+  struct Request {
+    std::string sender;  // The routing ID of the connection's session.
+    std::string id;
+    std::string key;  // Z85
+  };
+
   explicit Authenticator(zmq::context_t& context);
+  void accept(const Request& request, const NodeId& node);
 
   Socket socket_;
   std::unordered_map<std::string, NodeId> by_key_;  // Z85
+  std::deque<Request> unanswered_;  // The latest requests with an unknown key, oldest first.
 };
 
 }  // namespace skep::protocol
