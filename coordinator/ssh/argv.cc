@@ -17,6 +17,11 @@ constexpr const char* kTunnelScript =
     R"sh(sleep $((try / 4)).$(($$ * try % 97));; *) break;; esac; done; )sh"
     R"sh(printf "%s\n" "$errors" | sed "s/^/$prefix/" >&2; exit 255)sh";
 
+/// OpenSSH's defaults without its first choice, ChaCha20. That needs several times the CPU time of
+/// AES for the images, and a client in FIPS mode refuses a list that names it.
+constexpr const char* kCiphers =
+    "Ciphers=aes128-gcm@openssh.com,aes256-gcm@openssh.com,aes128-ctr,aes192-ctr,aes256-ctr";
+
 /// ssh expands percent signs in paths and in ProxyCommand.
 std::string escape_percent(const std::string& text) {
   std::string escaped;
@@ -58,6 +63,7 @@ std::vector<std::string> login_argv(const Machine& machine, const SshFiles& file
   option("ServerAliveInterval=5");
   option("ServerAliveCountMax=3");
   option("LogLevel=ERROR");
+  option(kCiphers);
   // Named here, because not every caller passes its environment on.
   if (!files.agent_socket.empty()) option(path_option("IdentityAgent", files.agent_socket));
   option("ForwardAgent=no");
