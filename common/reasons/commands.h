@@ -47,6 +47,7 @@ REASON(OneRemovalAtATime)  // Another node is out of service or is also being re
 
 // Host checks (`skep check`).
 REASON(HostCheckFailed)  // A new host has failed a check, and was not changed.
+REASON(SingleWriterOff)  // skep.yaml leaves out `single_writer`, so that mode is off.
 REASON(NotChecked)  // A check could not be carried out.
 REASON(PrerequisiteMissing)  // The provider lacks a tool or file, or does not offer a setting.
 REASON(HostUnreachable)  // The host does not accept SSH connections.

@@ -101,6 +101,7 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   Section top(errors, yaml.tree, "");
   read_cluster(errors, top, config);
   top.read_declared(general_settings(config));
+  config.states_single_writer = top.find("single_writer") != nullptr;
   const ProviderSchema& provider = read_provider(top, providers, config, subnets);
   read_motd(top, config);
   const Tree* nodes = top.find("nodes");

@@ -213,6 +213,7 @@ struct Config {
   protocol::GaleraSpec galera;
   std::string option_file;  // galera.config_file, as written. Its options are in galera.settings.
   protocol::EndpointSpec client;
+  bool states_single_writer = false;  // Whether skep.yaml has that key, with either value.
   /// client.allow, as subnets in CIDR notation. policy/security/firewall.h has the default.
   std::optional<std::vector<std::string>> allowed_clients{};
   ClientTlsConfig client_tls{};

@@ -83,6 +83,7 @@ class StarterWriter {
       if (parent == key + ".*") of_entry += write(setting, depth + 1);
     }
     if (of_entry.empty()) return set + optional;
+    if (section.initial_entry != nullptr) of_entry += line(true, depth, section.initial_entry, "");
     return line(is_set(section), depth, std::string(kSampleEntry) + ":", "") + of_entry;
   }
 

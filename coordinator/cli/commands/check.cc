@@ -39,6 +39,16 @@ CheckResult check_configuration(const ClusterContext& context) {
       Check::Config, context.file + " is valid, " + plural(context.config.nodes.size(), "node"));
 }
 
+/// A file from before the mode existed keeps its behavior, so the operator has to be told.
+CheckResult recommend_single_writer() {
+  return CheckResult::warn(
+      Check::Config, Reason::SingleWriterOff, "single-writer mode is off",
+      {.cause = "Most applications are written for one server. Without the mode, some ORMs get the "
+                "wrong IDs for new rows, and a client can miss its own commit after a failover.",
+       .fix = {"Add `single_writer: true` to skep.yaml, and run `skep up`.",
+               "If applications write to several members, add `single_writer: false` instead."}});
+}
+
 /// Also checks the sizes of the machines that `skep up` would buy.
 Result<CheckResults> check_provider(const ClusterContext& context) {
   ASSIGN_OR_RETURN(const auto provider, make_provider(context));
@@ -92,6 +102,8 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   if (!results) return results.error();
   for (const CheckResult& warning : swarm_policy(context.config.swarm).warnings())
     results->push_back(warning);
+  if (!context.config.states_single_writer && context.config.galera.publish)
+    results->push_back(recommend_single_writer());
   return print_result(invocation,
                       command_json(invocation, context.config.cluster, check_fields, *results),
                       check_text(*results, result_style(invocation)),

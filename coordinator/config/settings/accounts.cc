@@ -28,7 +28,10 @@ Settings account_settings() {
            "A map from each name to the following keys. The names root, mysql, mariadb.sys, "
            "public and all that start with skep are reserved. Deleting an entry locks the user.",
        .schema = R"({"type": ["array", "object", "null"], "items": {"type": "string"}})",
-       .starter = "Users for your applications. `skep credentials app` shows how to connect."},
+       .starter =
+           "Users for your applications. `skep credentials app` shows how to connect. One wrong "
+           "schema change can stop the whole cluster, so only migrations may make them.",
+       .initial_entry = R"(migrations: {grants: ["ALL ON app.*"]})"},
   };
 }
 
@@ -61,7 +64,7 @@ Settings user_settings(protocol::UserSpec& user, const AccountsConfig& accounts)
            "that is deleted from the list.",
        .examples = {"[\"SELECT, INSERT ON shop.*\"]"},
        .starter = "",
-       .initial = R"(["ALL ON app.*"])"},
+       .initial = R"(["SELECT, INSERT, UPDATE, DELETE ON app.*"])"},
       {.key = "users.*.hosts",
        .type = Type::List,
        .shown = kShownElsewhere,

@@ -55,7 +55,11 @@ Settings general_settings(Config& config) {
            "If `true`, the writer port behaves like one MariaDB server through every failover and "
            "switchover: reads see all acknowledged commits, GET_LOCK has one holder, and "
            "AUTO_INCREMENT steps by 1. The other members give applications read-only sessions. "
-           "A change also restarts the members, one at a time."},
+           "A change also restarts the members, one at a time.",
+       .starter =
+           "The writer port behaves like one MariaDB server, and the other members are read-only "
+           "for applications. With `false`, every member takes writes, as in stock Galera.",
+       .initial = "true"},
       {.key = "corrupt_member",
        .type = Type::Choice,
        .choices = {"report", "resync"},

@@ -143,6 +143,8 @@ struct Setting {
   const char* starter = nullptr;
   /// A value that `skep init` sets. This gives new clusters a behavior that existing ones lack.
   const char* initial = nullptr;
+  /// For a map of entries: one that a new file has besides the sample, as one line of YAML.
+  const char* initial_entry = nullptr;
 
   bool per_node = false;  // An entry of `nodes` can override the setting.
   std::string entry{};    // The name of the entry that it is bound to. See append().
