@@ -53,11 +53,15 @@ class Cluster:
             self.skep("local", "destroy", "--yes", timeout=300)
         shutil.rmtree(self.directory, ignore_errors=True)
 
-    def write_config(self):
+    @property
+    def config(self):
         config = dict(self._starter)
         for key, value in self.settings.items():
             config[key] = {**config.get(key, {}), **value} if isinstance(value, dict) else value
-        (self.directory / "skep.yaml").write_text(json.dumps(config, indent=2))
+        return config
+
+    def write_config(self):
+        (self.directory / "skep.yaml").write_text(json.dumps(self.config, indent=2))
 
     def run(self, *arguments, timeout=120):
         """Returns the completed process, whatever its exit status."""

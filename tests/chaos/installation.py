@@ -15,10 +15,10 @@ HISTORY_PACE = 0.2  # In seconds. Its clients must leave the two cores to the cl
 
 
 class Installation:
-    def __init__(self, directory, single_writer=False):
+    def __init__(self, directory, single_writer):
         self.cluster = Cluster(directory)
-        if single_writer:
-            self.cluster.settings["single_writer"] = True
+        if not single_writer:
+            self.cluster.settings["single_writer"] = False
         self.application = None
         self.recorder = None  # Of the writer port's history, which only single_writer promises.
         self.watcher = None
@@ -32,7 +32,7 @@ class Installation:
         self.cluster.create()
         self.application = Application(self.cluster)
         self.application.start()
-        if self.cluster.settings.get("single_writer"):
+        if self.cluster.config["single_writer"]:
             self.recorder = Recorder(
                 self.cluster.ca_file,
                 self.application.password,

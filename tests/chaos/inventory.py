@@ -20,10 +20,11 @@ QUERIES = {
     "account": "SELECT CONCAT(User, '@', Host) FROM mysql.global_priv",
     "old transaction": """SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX
                           WHERE trx_started < NOW() - INTERVAL 1 MINUTE""",
-    # Without the variables that change with the position, the peers or the operator's `skep up`.
+    # Without those that change with the position, the peers, the writer or an operator's `skep up`.
     "variable": """SELECT CONCAT(VARIABLE_NAME, ' = ', IFNULL(GLOBAL_VALUE, 'NULL'))
                    FROM information_schema.SYSTEM_VARIABLES WHERE READ_ONLY = 'NO'
                    AND VARIABLE_NAME NOT RLIKE '^AUTO_INCREMENT_|GTID_|QUERY_TIME$'
+                   AND VARIABLE_NAME NOT IN ('INIT_CONNECT', 'WSREP_SYNC_WAIT')
                    AND VARIABLE_NAME NOT RLIKE '^WSREP_(CLUSTER_|SST_DONOR|START_POSITION)'""",
 }
 # The processes of an SSH login, and what a node remembers from its first prune.

@@ -1,6 +1,7 @@
 """Inflicts a manner on a target. Whatever can freeze can also be slow or flap."""
 
 import contextlib
+import re
 import time
 
 from machine import Absent
@@ -9,7 +10,7 @@ from timeline import log, sleep
 
 def inflict(target, manner, seconds):
     """Returns once the fault is undone, as far as it can be. Raises Absent if it has missed."""
-    own_way = getattr(target, manner.replace("-", "_"), None)
+    own_way = getattr(target, re.sub("[- ]", "_", manner), None)
     if own_way:
         with own_way():
             sleep(seconds)

@@ -18,6 +18,7 @@ TARGET_WEIGHTS = {
     targets.Session: 10,
     targets.Disk: 8,
     targets.Host: 7,
+    targets.Turmoil: 7,
     targets.RepositoryFile: 4,
     targets.RepositoryServer: 3,
     targets.Coordinator: 3,
@@ -88,8 +89,9 @@ def is_fair(plan):
         losing_data.add(plan.operation_role)
     kinds = [fault.kind for fault in plan.faults]
     shared_targets = [kind for kind in kinds if not kind.on_a_node]
-    is_site_alone = len(kinds) == 1 or targets.Site not in kinds
-    return len(losing_data) <= 1 and len(shared_targets) <= 1 and is_site_alone
+    hits_all_nodes = targets.Site in kinds or targets.Turmoil in kinds
+    is_alone_if_needed = len(kinds) == 1 or not hits_all_nodes
+    return len(losing_data) <= 1 and len(shared_targets) <= 1 and is_alone_if_needed
 
 
 def make_plan(seed):

@@ -5,6 +5,7 @@ manners.py derives more manners from those, and plan.py combines them. A target 
 the moment raises Absent.
 """
 
+import concurrent.futures
 import contextlib
 import fcntl
 import os
@@ -240,6 +241,47 @@ class ProxyPorts(Link):
     TRAFFIC = {"proxy's ports": ports(f"{WRITER_PORT}, {READER_PORT}")}
     names = tuple(TRAFFIC)
     manners = ("frozen", "one-way")
+
+
+class Turmoil(Target):
+    """Partitions and crashes that overlap, with which Jepsen made Galera lose commits."""
+
+    names = ("cluster",)
+    manners = ("partitioned and crashing",)
+    on_a_node = False
+
+    @contextlib.contextmanager
+    def partitioned_and_crashing(self):
+        self.involved.update(NODES)
+        ended = threading.Event()
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            running = [threads.submit(each, ended) for each in (self._partition, self._crash)]
+            try:
+                yield
+            finally:
+                ended.set()
+        for each in running:
+            each.result()
+
+    def _partition(self, ended):
+        while not ended.wait(self.random.uniform(0, 15)):
+            machine = self.random.choice(self.cluster.machines())
+            name = self.random.choice(["link to the other nodes", "link to one node", "overlay"])
+            log("fault", f"{machine.name} loses its {name}")
+            link = Link(name, self.cluster, self.application, machine, self.random)
+            with contextlib.suppress(Absent), link.frozen():
+                ended.wait(self.random.uniform(2, 15))
+            log("fault", f"{machine.name} has it back")
+
+    def _crash(self, ended):
+        while not ended.wait(self.random.uniform(2, 30)):
+            machines = self.cluster.machines()
+            victims = self.random.sample(machines, self.random.choice([1, 1, 1, 2, len(machines)]))
+            log("fault", f"mariadbd is killed on {', '.join(each.name for each in victims)}")
+            with contextlib.suppress(Absent):
+                pids = [pid for each in victims for pid in pids_named(each, "mariadbd")]
+                with signaled(pids, signal.SIGKILL):
+                    pass
 
 
 class Disk(Target):
