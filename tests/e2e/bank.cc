@@ -1,6 +1,6 @@
-// A workload whose clients transfer money between accounts through all members of a cluster.
+// A workload whose clients transfer money between accounts through all nodes of a cluster.
 //
-//   bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED CA_FILE HOST...
+//   bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED CA_FILE PORT HOST...
 //
 // Appends the ID of every acknowledged commit to the file ACKNOWLEDGED. A commit whose reply is
 // lost may or may not exist, and is not listed. Uses the tables bank.account(id, amount) and
@@ -31,6 +31,7 @@ using Connection = std::unique_ptr<MYSQL, Close>;
 
 struct Bank {
   std::vector<std::string> hosts;
+  unsigned port = 0;
   std::string password;
   std::string ca_file;
   std::chrono::steady_clock::time_point deadline;
@@ -57,7 +58,7 @@ Connection connect_to(const Bank& bank, const std::string& host) {
   mysql_options(connection.get(), MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
   const bool connected =
       mysql_real_connect(connection.get(), host.c_str(), "bank", bank.password.c_str(), "bank",
-                         3306, nullptr, 0) != nullptr;
+                         bank.port, nullptr, 0) != nullptr;
   return connected ? std::move(connection) : nullptr;
 }
 
@@ -104,8 +105,8 @@ void run_client(Bank& bank, int number, unsigned seed) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (argc < 8) {
-    std::fputs("usage: bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED CA_FILE HOST...\n",
+  if (argc < 9) {
+    std::fputs("usage: bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED CA_FILE PORT HOST...\n",
                stderr);
     return 2;
   }
@@ -114,7 +115,8 @@ int main(int argc, char** argv) {
   std::ifstream(argv[4]) >> bank.password;
   bank.acknowledged.open(argv[5], std::ios::app);
   bank.ca_file = argv[6];
-  for (int i = 7; i < argc; ++i) bank.hosts.emplace_back(argv[i]);
+  bank.port = static_cast<unsigned>(std::stoul(argv[7]));
+  for (int i = 8; i < argc; ++i) bank.hosts.emplace_back(argv[i]);
   mysql_library_init(0, nullptr, nullptr);
   std::vector<std::jthread> clients;
   for (int i = 0; i < std::stoi(argv[2]); ++i) {
