@@ -64,6 +64,7 @@ nav:
   - Use:
       - Applications:
           - Connecting: connecting.md
+          - guarantees.md
           - drivers.md
           - tls.md
           - Containers on the nodes: containers.md
