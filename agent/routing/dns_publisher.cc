@@ -52,7 +52,11 @@ std::optional<CallConsul> DnsPublisher::choose_call(const protocol::NodeSpec& sp
   // A node that reaches no member would not learn of a new writer. It withdraws its entry, or the
   // name would resolve to both the old writer and the new one.
   const Member* writer = active_writer(snapshot);
-  const bool known = writer != nullptr && (snapshot.sees_primary || !writer->unreachable_only_here);
+  // A client that reached the writer before its role would keep a read-only session.
+  const bool awaits_role = writer != nullptr && spec.endpoint.single_writer &&
+                           writer->role.value_or(MemberRole::Writer) != MemberRole::Writer;
+  const bool known = writer != nullptr && !awaits_role &&
+                     (snapshot.sees_primary || !writer->unreachable_only_here);
   std::string body =
       known ? service_body(kWriterId, client_path(spec, writer->peer), kWriterFields) : "";
   if (writer_ != body) {

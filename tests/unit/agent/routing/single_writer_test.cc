@@ -74,6 +74,17 @@ TEST_F(SingleWriterTest, ASwitchoverMovesTheRoleAndAllPorts) {
   EXPECT_EQ(reader_port(0), "sw1 sw3 (sw2)");
 }
 
+TEST_F(SingleWriterTest, TheDnsNameWaitsForTheRole) {
+  causal_reads_wait = true;
+  switch_to("sw2");
+  run(2s);
+  EXPECT_EQ(tables.record.writer, NodeId("sw2"));
+  EXPECT_EQ(resolve("writer"), "");
+  causal_reads_wait = false;
+  run(3s);
+  EXPECT_EQ(resolve("writer"), "sw2");
+}
+
 TEST_F(SingleWriterTest, ALongTransactionDelaysTheHandoverAndNotTheOtherClients) {
   in_transaction = {"busy:2"};
   switch_to("sw2");
