@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
@@ -99,6 +100,12 @@ Result<std::string> read_required_file(const std::string& path) {
 Result<void> write_all(int descriptor, std::string_view text) {
   while (!text.empty()) {
     const ssize_t written = ::write(descriptor, text.data(), text.size());
+    // A child can make a shared descriptor non-blocking, as ssh does with stderr.
+    if (written < 0 && errno == EAGAIN) {
+      pollfd writable{descriptor, POLLOUT, 0};
+      ::poll(&writable, 1, -1);
+      continue;
+    }
     if (written < 0 && errno == EINTR) continue;
     if (written < 0) return errno_error("write");
     text.remove_prefix(static_cast<std::size_t>(written));

@@ -1,10 +1,14 @@
 #include "common/files.h"
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <filesystem>
+#include <future>
 
+#include "common/spawn.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep {
@@ -120,6 +124,20 @@ TEST_F(FilesTest, LockIsExclusiveUntilDestroyed) {
 
   { const FileLock moved(std::move(*first)); }
   EXPECT_TRUE(FileLock::try_acquire(directory / "lock"));
+}
+
+TEST(WriteAllTest, WaitsForAPipeThatAChildHasMadeNonBlocking) {
+  constexpr std::size_t kSize = 200'000;  // More than the pipe holds.
+  auto pipe = make_pipe();
+  ASSERT_EQ(::fcntl(pipe->write.get(), F_SETFL, O_NONBLOCK), 0);
+  auto received = std::async(std::launch::async, [&] {
+    std::size_t count = 0;
+    for (char byte = 0; ::read(pipe->read.get(), &byte, 1) == 1;) ++count;
+    return count;
+  });
+  EXPECT_TRUE(write_all(pipe->write.get(), std::string(kSize, 'x')));
+  pipe->write.close();
+  EXPECT_EQ(received.get(), kSize);
 }
 
 }  // namespace files_test
