@@ -29,6 +29,8 @@ constexpr std::string_view kNotifyProgram = "/opt/skep/share/wsrep-notify";
 constexpr std::string_view kNotifySocket = "/run/skep/mysqld/skep-notify.sock";
 constexpr std::string_view kSocketDirectory = "/run/skep/mysqld";
 constexpr std::string_view kSocket = "/run/skep/mysqld/mysqld.sock";
+/// The account that agents use over the network. It has access only to the routing tables.
+constexpr std::string_view kMonitorUser = "skep_monitor";
 /// Caches the result of position recovery. It is removed before the member starts.
 constexpr std::string_view kPositionPath = "/var/lib/skep/position";
 constexpr std::string_view kRecoverContainer = "skep-recover";

@@ -63,7 +63,7 @@ std::string is_application_session(std::uint64_t floor) {
   return fmt::format(
       "ID > {} AND HOST LIKE '%:%' AND COMMAND <> 'Killed'"
       " AND USER NOT IN ('{}', 'unauthenticated user')",
-      floor, kMonitorUser);
+      floor, database::kMonitorUser);
 }
 
 RunSql take_writer_role(const protocol::NodeSpec& spec, std::uint64_t version) {

@@ -121,7 +121,7 @@ RunRemoteSql monitor_session(const protocol::NodeSpec& spec, const protocol::Pee
   return {.address = path.address,
           .port = path.port,
           .source_address = path.source_address,  // The same as the proxy's.
-          .user = std::string(kMonitorUser),
+          .user = std::string(database::kMonitorUser),
           .password = spec.endpoint.monitor.password,
           .authorities = spec.endpoint.monitor.authorities,
           .server_name = spec.endpoint.monitor.server_name,
@@ -239,14 +239,14 @@ RunSql check_tables(const protocol::NodeSpec& spec) {
         " AND User = '{0}' AND Table_name = '{1}' AND Table_priv LIKE '{2}%')"
         " THEN SIGNAL SQLSTATE '42S02' SET MYSQL_ERRNO = 1146,"
         " MESSAGE_TEXT = '{0} lacks privileges on skep.{1}'; END IF",
-        kMonitorUser, table.name, privileges));
+        database::kMonitorUser, table.name, privileges));
   }
   return sql;
 }
 
 RunSql repair_tables_and_account(const protocol::NodeSpec& spec, std::uint64_t max_revision) {
   const protocol::MonitorLogin& monitor = spec.endpoint.monitor;
-  const std::string account = quote_string(kMonitorUser) + "@'%'";
+  const std::string account = quote_string(database::kMonitorUser) + "@'%'";
   const std::string record = fmt::format("{}, {}, {:d}", quote_string(spec.cluster.value),
                                          monitor.revision, !monitor.authorities.empty());
   RunSql sql = root_session(spec);

@@ -19,9 +19,6 @@
 
 namespace skep::agent::routing {
 
-/// The account that agents use over the network. It has access only to these tables.
-constexpr std::string_view kMonitorUser = "skep_monitor";
-
 struct Tables {
   WriterRecord record;
   AccountRecord account;

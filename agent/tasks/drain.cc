@@ -9,7 +9,6 @@
 #include "agent/clients/database.h"
 #include "agent/clients/haproxy.h"
 #include "agent/effects/results.h"
-#include "agent/routing/tables.h"
 #include "common/strings.h"
 
 namespace skep::agent::tasks {
@@ -21,7 +20,7 @@ constexpr Duration kProcessListTimeout{3'000};
 /// mariabackup. Replicas and the agents' probes never disconnect.
 std::string is_client(std::optional<std::uint64_t> highest_id) {
   const std::string condition = fmt::format(
-      "HOST LIKE '%:%' AND COMMAND <> 'Binlog Dump' AND USER <> '{}'", routing::kMonitorUser);
+      "HOST LIKE '%:%' AND COMMAND <> 'Binlog Dump' AND USER <> '{}'", database::kMonitorUser);
   return highest_id ? condition + " AND ID <= " + std::to_string(*highest_id) : condition;
 }
 
