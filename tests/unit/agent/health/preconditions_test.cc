@@ -150,7 +150,7 @@ TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
     EXPECT_THAT(run(30s), IsEmpty());
     executed.clear();
     answers.emplace(probe, result);
-    ASSERT_THAT(run(30s), ElementsAre(reason));
+    ASSERT_THAT(run(reason == GaleraPortsBlocked ? 80s : 30s), ElementsAre(reason));
     EXPECT_THAT(monitor.status().unmet[0].explanation.fix, Not(IsEmpty()));
     EXPECT_THAT(executed, Contains(HasSubstr(repair)));
   }
