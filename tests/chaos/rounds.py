@@ -37,6 +37,8 @@ CLEANUP_TIME = 120
 
 # These tell of something that is over, and remain until a person has read them.
 NOTICES = {"InconsistentDataSetAside", "InterruptedDataSetAside"}
+# A member may fail only every other minute, so this remains for minutes after its last failure.
+LINGERING = {"MemberFlapping"}
 
 
 @dataclasses.dataclass
@@ -223,7 +225,8 @@ class Round:
             if not self.troubles():
                 continue
             self.last_trouble = now
-            if self.is_work_in_progress():
+            reasons = {problem["reason"] for problem in self.open_problems()}
+            if (reasons and reasons <= LINGERING) or self.is_work_in_progress():
                 last_progress = now
             if now - last_progress > PATIENCE or now - began > MAX_PATIENCE:
                 return False
