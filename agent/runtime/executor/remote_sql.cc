@@ -210,7 +210,7 @@ Result<RemoteRows> run_remote_sql(const RunRemoteSql& sql, FinishedBatches& fini
     auto result = run_on(*std::exchange(previous, std::nullopt));
     if (!was_closed(result)) return result;
   }
-  // An expired connection stays until the login has ended. On a server that has no room for
+  // An expired connection stays until the login has ended. On a server that has no slot for
   // clients, the login would otherwise succeed in its place.
   KeptConnections::Connection next{TlsSocket(deadline, cancel), now + sql.connection_lifetime};
   const auto login = RemoteSession(sql, next.socket).open();
