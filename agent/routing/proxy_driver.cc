@@ -138,8 +138,11 @@ haproxy::State ProxyDriver::desired_state(const protocol::NodeSpec& spec, const 
   PortPlan writer{writer_access(snapshot), endpoint.drain_timeout, endpoint.transaction_timeout};
   bool uses_hold_server = false;
   if (endpoint.single_writer) {
-    writer.drain_timeout = kSingleWriterDrainTime;
-    writer.transaction_timeout = Duration{0};
+    // Without a successor, as when the only member restarts, nobody is waiting for the drain.
+    if (active_writer(snapshot) != nullptr) {
+      writer.drain_timeout = kSingleWriterDrainTime;
+      writer.transaction_timeout = Duration{0};
+    }
     obstacle_ = describe_single_writer_hold(spec, snapshot, observed_->writer);
   } else {
     // New clients wait for the old ones, so those get no time to linger.

@@ -117,6 +117,16 @@ TEST_F(SingleWriterTest, AnEndlessTransactionIsRolledBackAfterTheDrainTimeout) {
   EXPECT_EQ(roles(), "reader writer reader");
 }
 
+TEST_F(SingleWriterTest, WithoutASuccessorClientsGetTheWholeDrainTimeout) {
+  in_transaction = {"busy:2"};
+  for (protocol::Peer& peer : spec.peers) peer.drained = true;
+  send_spec();
+  run(29s);
+  EXPECT_EQ(clients(), "busy:2 idle:1");
+  run(5s);
+  EXPECT_EQ(clients(), "busy:2");
+}
+
 TEST_F(SingleWriterTest, AFailoverWaitsForNoTransactionAndNoDeadNode) {
   in_transaction = {"busy:2"};
   nodes[0].agent_is_down = true;
