@@ -100,8 +100,9 @@ std::optional<RunSql> EventScheduler::next(const protocol::NodeSpec& spec, const
     if (now < next_stop_) return std::nullopt;
     awaiting_ = Awaiting::Stop;
     // After a switchover, the runs in progress may finish. After a failover, a run that was frozen
-    // or cut off may be one that the successor repeats.
-    const bool kills_runs = is_down || (taken_over && !is_writer);
+    // or cut off may be one that the successor repeats. And a single writer's successor must not
+    // share its rows and locks with them.
+    const bool kills_runs = is_down || (!is_writer && (taken_over || spec.endpoint.single_writer));
     return stop_scheduler(kills_runs);
   }
 
