@@ -41,7 +41,8 @@ constexpr std::string_view kSessionsQuery = R"(SELECT @@max_connections,
   (SELECT COUNT(*) FROM information_schema.PROCESSLIST
     WHERE HOST NOT IN ('', 'localhost') AND USER NOT IN ('skep_monitor', 'unauthenticated user')),
   (SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE HOST NOT IN ('', 'localhost')
-    AND INFO IS NOT NULL AND TIME_MS >= {slow_ms} AND STATE NOT RLIKE '^(Waiting|Commit|User )')
+    AND INFO IS NOT NULL AND TIME_MS >= {slow_ms}
+    AND STATE NOT RLIKE '^(Waiting|Commit|User |starting)')
 FROM (SELECT 1) AS one LEFT JOIN information_schema.PROCESSLIST
   ON ID <> CONNECTION_ID() AND USER NOT IN ('system user', 'skep_monitor') AND IF(INFO IS NULL,
     COMMAND = 'Sleep' AND TIME_MS >= 1000

@@ -24,7 +24,8 @@ constexpr const char* kPreflightQuery =
 
 Step run_preflight_query(const char* statement) {
   return Execute{"checking the member",
-                 RunSql{.socket = std::string(database::kSocket), .statements = {statement}}};
+                 RunSql{.socket = std::string(database::kSocket),
+                        .statements = {"SET SESSION wsrep_sync_wait = 0", statement}}};
 }
 
 /// Checks the result of kPreflightQuery, and returns the total size of all write sets in bytes.

@@ -38,6 +38,12 @@ esac
 exec "$@"
 )";
 
+/// A single writer's reads wait for whatever blocks commits. An operator must be able to look for
+/// that cause. A wsrep_sync_wait that the operator has chosen has another value, and stays.
+constexpr const char* kUndoCausalReads =
+    "--init-command=SET wsrep_sync_wait = IF(@@wsrep_sync_wait = 7"
+    " AND LOCATE('@skep_role', @@init_connect), 0, @@wsrep_sync_wait)";
+
 }  // namespace
 
 std::string root_command(const Machine& machine, const std::vector<std::string>& argv) {
@@ -76,7 +82,8 @@ std::vector<std::string> sql_argv(const std::string& node, bool prompt) {
                                 member_container(node),
                                 "mariadb",
                                 "--user=root",
-                                "--default-character-set=utf8mb4"};
+                                "--default-character-set=utf8mb4",
+                                kUndoCausalReads};
   if (!prompt) argv.emplace_back("--batch");
   return argv;
 }

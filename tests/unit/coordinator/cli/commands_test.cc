@@ -139,7 +139,8 @@ TEST(RemoteTest, AppendsTheErrorToTheOutputOfAFailedScript) {
 TEST(RemoteTest, SqlClientAlwaysUsesUtf8) {
   EXPECT_THAT(sql_argv("sw1", false),
               ElementsAre("docker", "exec", "-i", "db-sw1", "mariadb", "--user=root",
-                          "--default-character-set=utf8mb4", "--batch"));
+                          "--default-character-set=utf8mb4", testing::StartsWith("--init-command="),
+                          "--batch"));
   EXPECT_THAT(sql_argv("sw1", true), testing::Contains("-it"));
   EXPECT_THAT(sql_argv("sw1", true), testing::Not(testing::Contains("--batch")));
 }
