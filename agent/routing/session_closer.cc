@@ -30,6 +30,8 @@ constexpr Duration kLongWork{250};
 
 /// The list of transactions is a cache. It is current if it has the one that is started here, whose
 /// row comes first and has the ID 0. A replica's session never ends its statement.
+///
+/// While a global read lock blocks the writes, no work is listed, so the handover waits for none.
 RunSql list_work(std::uint64_t floor) {
   return {
       .socket = std::string(database::kSocket),
@@ -44,7 +46,9 @@ RunSql list_work(std::uint64_t floor) {
                       " FROM information_schema.PROCESSLIST"
                       " LEFT JOIN information_schema.INNODB_TRX ON trx_mysql_thread_id = ID"
                       " WHERE IF(ID = CONNECTION_ID(), trx_started IS NOT NULL, {} AND (trx_started"
-                      " IS NOT NULL OR COMMAND NOT IN ('Sleep', 'Binlog Dump')))"
+                      " IS NOT NULL OR COMMAND NOT IN ('Sleep', 'Binlog Dump'))"
+                      " AND NOT EXISTS (SELECT 1 FROM information_schema.PROCESSLIST"
+                      " WHERE STATE = 'Waiting for backup lock' AND TIME_MS >= 1000))"
                       " ORDER BY session > 0, age DESC LIMIT 2000",
                       is_application_session(floor))}};
 }
