@@ -79,6 +79,8 @@ Finding check_variables(const Node& node, Results results) {
   for (const auto& row : variables.rows) {
     const auto* watched = std::ranges::find(kWatchedVariables, row[0], &WatchedVariable::name);
     if (watched == std::end(kWatchedVariables) || row.size() != 3) continue;
+    // It then belongs to the member's role, which has its own repair (routing/role_keeper.h).
+    if (node.spec.endpoint.single_writer && row[0] == "proxy_protocol_networks") continue;
     const std::string expected =
         trim(database::configured_value(node.spec, node.host, row[0]).value_or(row[2]), "\"'");
     if (normalized_value(row[1]) == normalized_value(expected)) continue;

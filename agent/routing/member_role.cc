@@ -11,6 +11,7 @@
 
 #include "agent/clients/connections.h"
 #include "agent/clients/database.h"
+#include "agent/clients/haproxy.h"
 #include "agent/clients/own_table.h"
 #include "agent/routing/tables.h"
 #include "common/sql.h"
@@ -26,11 +27,12 @@ constexpr const char* kReaderStatement =
 
 /// Returns a statement that puts `statement` in front of the operator's own init_connect.
 std::string assign_role(const protocol::NodeSpec& spec, const std::string& statement,
-                        std::uint32_t sync_wait) {
+                        const std::string& proxies, std::uint32_t sync_wait) {
   std::string sql = fmt::format(
       "SET GLOBAL init_connect = CONCAT({}, REPLACE(REPLACE(@@global.init_connect, {}, ''), {}, "
-      "''))",
-      quote_string(statement), quote_string(kWriterStatement), quote_string(kReaderStatement));
+      "'')), GLOBAL proxy_protocol_networks = {}",
+      quote_string(statement), quote_string(kWriterStatement), quote_string(kReaderStatement),
+      quote_string(proxies));
   if (sets_sync_wait(spec)) sql += fmt::format(", GLOBAL wsrep_sync_wait = {}", sync_wait);
   return sql;
 }
@@ -67,24 +69,30 @@ std::string is_application_session(std::uint64_t floor) {
 }
 
 RunSql take_writer_role(const protocol::NodeSpec& spec, std::uint64_t version) {
+  const std::string assignment =
+      assign_role(spec, kWriterStatement, haproxy::source_addresses(spec), kWriterSyncWait);
   return role_session({"SET wsrep_sync_wait = 1",
                        fmt::format("SELECT version INTO @version FROM {} WHERE cluster = {}",
                                    base_table("writer"), quote_string(spec.galera.state_uuid)),
                        "SET wsrep_sync_wait = 0",
                        "SELECT MAX(ID) INTO @highest_id FROM information_schema.PROCESSLIST",
-                       fmt::format("IF @version = {} THEN {}; END IF", version,
-                                   assign_role(spec, kWriterStatement, kWriterSyncWait)),
+                       fmt::format("IF @version = {} THEN {}; END IF", version, assignment),
                        "SELECT @previous, @highest_id"});
 }
 
-RunSql take_reader_role(const protocol::NodeSpec& spec, std::uint64_t floor) {
-  RunSql closing = close_connections("@previous = 'writer' AND " + is_application_session(floor));
-  closing.statements.insert(closing.statements.begin(), assign_role(spec, kReaderStatement, 0));
+RunSql take_reader_role(const protocol::NodeSpec& spec, std::uint64_t floor,
+                        const std::string& proxies) {
+  // A server that has just started accepts all proxies, including one that is refused from now on.
+  const bool refuses_a_proxy = proxies != haproxy::source_addresses(spec);
+  const std::string was_in_use = refuses_a_proxy ? "@previous <> 'reader'" : "@previous = 'writer'";
+  RunSql closing = close_connections(was_in_use + " AND " + is_application_session(floor));
+  closing.statements.insert(closing.statements.begin(),
+                            assign_role(spec, kReaderStatement, proxies, 0));
   return role_session(std::move(closing.statements));
 }
 
 RunSql clear_role(const protocol::NodeSpec& spec) {
-  return role_session({assign_role(spec, "", 0)});
+  return role_session({assign_role(spec, "", haproxy::source_addresses(spec), 0)});
 }
 
 }  // namespace skep::agent::routing

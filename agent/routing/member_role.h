@@ -1,7 +1,8 @@
 // A member's *role* in single-writer mode, and the statements that change it. See SINGLE_WRITER.md.
 //
 // The role is the first statement of the server's init_connect. So every probe can read it, it
-// outlasts a restart of the agent, and a restart of the server removes it.
+// outlasts a restart of the agent, and a restart of the server removes it. With the role goes the
+// list of the proxies that the member accepts.
 
 #pragma once
 
@@ -37,9 +38,10 @@ std::string is_application_session(std::uint64_t floor);
 /// record still has `version`. Selects the previous role and the highest session ID at that time.
 RunSql take_writer_role(const protocol::NodeSpec& spec, std::uint64_t version);
 
-/// Makes the member a reader. If it was the writer, closes the application sessions above `floor`,
-/// which could otherwise go on writing.
-RunSql take_reader_role(const protocol::NodeSpec& spec, std::uint64_t floor);
+/// Makes the member a reader that accepts only `proxies`, a value of proxy_protocol_networks.
+/// Closes the application sessions above `floor` if they can have come through a writer port.
+RunSql take_reader_role(const protocol::NodeSpec& spec, std::uint64_t floor,
+                        const std::string& proxies);
 
 /// Leaves the server as its option file describes it.
 RunSql clear_role(const protocol::NodeSpec& spec);

@@ -330,6 +330,7 @@ Member Observer::assess(const Target& target) const {
     member.role = tracker.sample()->role;
     member.role_is_current = is_current;
     member.sync_wait = tracker.sample()->sync_wait;
+    member.proxies = tracker.sample()->proxies;
   }
   return member;
 }

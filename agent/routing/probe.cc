@@ -71,9 +71,10 @@ Result<Sample> read_sample(const EffectResult& result) {
   sample.runs_events = variables[0][5] == "ON";
   parse_integer_into(variables[0][6], sample.sync_wait);
   sample.role = parse_role(variables[0][7]);
+  sample.proxies = variables[0][3];
   // The probe comes from the proxy's address, and USER() shows that address as the member sees it.
   const std::string& user = variables[0][4];
-  for (const std::string& network : split(variables[0][3], ',')) {
+  for (const std::string& network : split(sample.proxies, ',')) {
     if (network == "*" || user.ends_with("@" + trim(network))) sample.accepts_our_proxy = true;
   }
   sample.tables =

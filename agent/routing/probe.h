@@ -24,6 +24,7 @@ struct Sample {
   bool read_only = false;
   bool wsrep_on = true;
   bool rejects_queries = false;
+  std::string proxies;             // proxy_protocol_networks
   bool accepts_our_proxy = false;  // It accepts PROXY headers from the address that it sees.
   bool runs_events = false;
   MemberRole role = MemberRole::None;

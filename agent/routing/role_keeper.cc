@@ -6,8 +6,10 @@
 
 #include "agent/routing/role_keeper.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "agent/clients/haproxy.h"
 #include "agent/effects/results.h"
 #include "agent/routing/succession.h"
 #include "agent/routing/time_true.h"
@@ -36,6 +38,11 @@ void RoleKeeper::advance(const protocol::NodeSpec& spec, Snapshot& snapshot,
   if (std::exchange(version_, snapshot.record.version) != version_) {
     planned_since_.reset();
     writer_idle_since_.reset();
+  }
+  if (snapshot.record.writer == spec.node) {
+    last_as_writer_ = version_;
+  } else if (version_ > 0) {
+    last_as_writer_ = std::min(last_as_writer_, version_ - 1);
   }
   time_true(is_move_planned(spec, snapshot), planned_since_, now);
 
@@ -90,17 +97,21 @@ std::optional<RunSql> RoleKeeper::next_role(const protocol::NodeSpec& spec,
 
   if (snapshot.record.writer == spec.node) {
     const bool is_complete = own.role == MemberRole::Writer &&
+                             own.proxies == haproxy::source_addresses(spec) &&
                              (own.sync_wait == kWriterSyncWait || !sets_sync_wait(spec));
     if (is_complete || !is_writer_port_vacated(spec, snapshot)) return std::nullopt;
     return take_writer_role(spec, snapshot.record.version);
   }
   // A connection that a proxy sent too late would stay read-only in its client's pool. So the role
   // stays until all proxies have left, or those that have not are evidently without an agent.
-  const bool may_step_down = own.role == MemberRole::None ||
+  const bool may_step_down = own.role == MemberRole::None || own.role == MemberRole::Reader ||
                              (closer_.is_done() && have_all_proxies_followed(spec, snapshot)) ||
                              snapshot.record_age >= kRecordDeliveryTime;
-  if (own.role == MemberRole::Reader || !may_step_down) return std::nullopt;
-  return take_reader_role(spec, floor_);
+  const std::string proxies = proxies_of_reader(spec, snapshot, last_as_writer_);
+  const bool is_complete = own.role == MemberRole::Reader && own.proxies == proxies;
+  if (is_complete || !may_step_down) return std::nullopt;
+  // A server without a role has restarted, and counts its sessions from 1 again.
+  return take_reader_role(spec, own.role == MemberRole::None ? 0 : floor_, proxies);
 }
 
 void RoleKeeper::on_result(RequestKind kind, const EffectResult& result, Tick now) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <vector>
 
@@ -37,6 +38,8 @@ class RoleKeeper {
   /// Sessions up to this ID are from the member's time as a reader, so they are read-only and may
   /// stay. 0 if that is not known.
   std::uint64_t floor_ = 0;
+  /// The highest version of the writer record that may have named this member.
+  std::uint64_t last_as_writer_ = std::numeric_limits<std::uint64_t>::max();
   std::optional<Tick> planned_since_;
   std::optional<Tick> writer_idle_since_;
   std::uint64_t version_ = 0;  // Of the writer record that the two times above are about.

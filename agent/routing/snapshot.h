@@ -42,6 +42,7 @@ struct Member {
   std::optional<MemberRole> role{};  // Unset if it has not answered for a while.
   bool role_is_current = false;  // The role is from a probe that is newer than the writer record.
   std::uint32_t sync_wait = 0;   // Its global wsrep_sync_wait, from the same probe as the role.
+  std::string proxies{};         // Its proxy_protocol_networks, likewise.
 };
 
 /// Which writer record this node may propose. See role_keeper.h.

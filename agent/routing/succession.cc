@@ -1,8 +1,10 @@
 #include "agent/routing/succession.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "agent/routing/writer_choice.h"
+#include "common/strings.h"
 
 namespace skep::agent::routing {
 namespace {
@@ -36,6 +38,24 @@ bool have_all_proxies_followed(const protocol::NodeSpec& spec, const Snapshot& s
     if (row == handovers.end()) return !spec.endpoint.single_writer;
     return row->second.version == snapshot.record.version;
   });
+}
+
+// A proxy without an agent keeps its last route. Its clients would get read-only sessions with old
+// rows and locks of their own. If they are refused instead, they try another node.
+std::string proxies_of_reader(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                              std::uint64_t last_as_writer) {
+  const auto is_left_behind = [&](const NodeId& node) {
+    if (!snapshot.tables || !snapshot.tables->handovers) return false;
+    const auto row = snapshot.tables->handovers->find(node);
+    // Without a version, the proxy has no route yet, or is already draining the old one.
+    return row != snapshot.tables->handovers->end() && row->second.version > 0 &&
+           row->second.version <= last_as_writer;
+  };
+  std::vector<std::string> addresses;
+  for (const protocol::Peer& peer : spec.peers) {
+    if (!is_left_behind(peer.node)) addresses.push_back(peer.private_address);
+  }
+  return join(addresses, ",");
 }
 
 // Either side can give the proof, so one dead agent delays nothing for long.

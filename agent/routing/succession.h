@@ -15,6 +15,11 @@ inline constexpr Duration kRecordDeliveryTime{2'500};
 /// Returns whether every proxy has reported that it leads to no member but the recorded writer.
 bool have_all_proxies_followed(const protocol::NodeSpec& spec, const Snapshot& snapshot);
 
+/// Returns the proxy_protocol_networks of a reader: all proxies but those whose writer port may
+/// still lead to it. `last_as_writer` is the highest version of the record that may have named it.
+std::string proxies_of_reader(const protocol::NodeSpec& spec, const Snapshot& snapshot,
+                              std::uint64_t last_as_writer);
+
 /// Returns whether no member but the recorded writer can still serve the writer port.
 bool is_writer_port_vacated(const protocol::NodeSpec& spec, const Snapshot& snapshot);
 

@@ -153,14 +153,14 @@ bool switch_scheduler(const agent::RunSql& sql, const FakeRoutingTables& tables,
 }
 
 std::optional<agent::Rows> change_role(const agent::RunSql& sql, const FakeRoutingTables& tables,
-                                       FakeRole& role, std::uint64_t highest_session) {
+                                       FakeRole& role, std::string& proxy_networks) {
   const auto change = std::ranges::find_if(sql.statements, [](const std::string& statement) {
     return contains(statement, "SET GLOBAL init_connect = CONCAT(");
   });
   if (change == sql.statements.end()) return std::nullopt;
   agent::Rows rows;
   if (takes_writer_role(sql)) {
-    rows.rows.push_back({role.name, std::to_string(highest_session)});
+    rows.rows.push_back({role.name, "0"});
     if (std::stoull(text_between(*change, "@version = ", " ")) != tables.record.version)
       return rows;
   }
@@ -168,6 +168,7 @@ std::optional<agent::Rows> change_role(const agent::RunSql& sql, const FakeRouti
   role.name = contains(assigned, "writer")   ? "writer"
               : contains(assigned, "reader") ? "reader"
                                              : "";
+  proxy_networks = text_between(*change, "proxy_protocol_networks = '", "'");
   if (contains(*change, "wsrep_sync_wait"))
     parse_integer_into(text_between(*change + ";", "wsrep_sync_wait = ", ";"), role.sync_wait);
   return rows;

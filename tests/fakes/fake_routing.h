@@ -76,9 +76,9 @@ std::optional<agent::EffectResult> run_routing_check(const agent::RunSql& sql,
 /// Returns whether `sql` starts or stops the event scheduler. If so, applies it to `runs_events`.
 bool switch_scheduler(const agent::RunSql& sql, const FakeRoutingTables& tables, bool& runs_events);
 
-/// Returns the result of `sql` if it gives a member a role, and applies it to `role`.
+/// Returns the result of `sql` if it gives a member a role, and applies it to its variables.
 std::optional<agent::Rows> change_role(const agent::RunSql& sql, const FakeRoutingTables& tables,
-                                       FakeRole& role, std::uint64_t highest_session = 0);
+                                       FakeRole& role, std::string& proxy_networks);
 
 /// Returns whether `sql` is the one of them that begins with a causal read.
 bool takes_writer_role(const agent::RunSql& sql);

@@ -61,7 +61,8 @@ EffectResult SimMachine::run_sql(const RunSql& sql) {
   if (fakes::takes_writer_role(sql) && !cluster_.galera.can_commit(node_))
     return Error{Code::TimedOut, "the causal read has timed out"};
   if (auto answer = fakes::change_role(sql, cluster_.galera.tables(node_).routing,
-                                       cluster_.galera.variables(node_).role))
+                                       cluster_.galera.variables(node_).role,
+                                       cluster_.galera.variables(node_).proxy_networks))
     return *answer;
   if (last.starts_with("SELECT @@wsrep_provider_options"))
     return Rows{{std::vector{cluster_.galera.provider_options(node_)}}};

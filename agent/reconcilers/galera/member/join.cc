@@ -199,7 +199,9 @@ Result<Decision> supervise_serving(const Facts& facts, const Desired& desired) {
   const Status& status = *facts.status;
   const auto& galera = desired.spec.galera;
   const std::string proxies = haproxy::source_addresses(desired.spec);
-  if (status.proxy_networks && status.proxy_networks != proxies) {
+  // In single-writer mode, that list is a part of the member's role (routing/member_role.h).
+  if (!desired.spec.endpoint.single_writer && status.proxy_networks &&
+      status.proxy_networks != proxies) {
     return Change{
         .description = "accept the PROXY protocol from " + proxies,
         .effect = RunSql{.socket = std::string(database::kSocket),

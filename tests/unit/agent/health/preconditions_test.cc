@@ -156,6 +156,14 @@ TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
   }
 }
 
+TEST_F(PreconditionsTest, LeavesTheListOfProxiesToTheRoleInSingleWriterMode) {
+  answers = {{"ORIGIN", one_row({"proxy_protocol_networks", "10.77.0.11", ""})}};
+  context.spec.endpoint.single_writer = true;
+  EXPECT_THAT(run(2min), IsEmpty());
+  context.spec.endpoint.single_writer = false;
+  EXPECT_THAT(run(2min), ElementsAre(Reason::VariableChanged));
+}
+
 TEST_F(PreconditionsTest, TheOwnPortsAndTheVirtualIpMustAcceptWhileTheProxyForwards) {
   context.spec.endpoint.virtual_ip = "10.77.0.100";
   const Error refused{Code::Unavailable, "refused", Reason::ClientPortUnreachable};

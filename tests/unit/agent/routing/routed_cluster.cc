@@ -88,7 +88,10 @@ EffectResult RoutedCluster::execute(Node& node, const Effect& effect) {
     if (nodes[target].denies_logins) return sql_error(1045, "Access denied");
     const bool writes = contains(sql->statements.back(), "INTO skep.");
     if (writes && commits_blocked) return Error{Code::TimedOut, "timed out"};
-    EffectResult result = fakes::run_remote_sql(*sql, nodes[target].member, tables);
+    fakes::FakeClientPort port = nodes[target].member;
+    if (port.client_address.empty())
+      port.client_address = "10.0.0." + std::to_string(&node - nodes.data() + 1);
+    EffectResult result = fakes::run_remote_sql(*sql, port, tables);
     if (!result) ++failed_logins;
     return result;
   }
@@ -123,7 +126,7 @@ EffectResult RoutedCluster::run_sql(Node& node, const RunSql& sql) {
   if (fakes::lists_work(sql)) return list_work(node);
   if (fakes::takes_writer_role(sql) && causal_reads_wait) return Error{Code::TimedOut, "timed out"};
   const bool was_writer = node.member.role.name == "writer";
-  if (auto rows = fakes::change_role(sql, tables, node.member.role)) {
+  if (auto rows = fakes::change_role(sql, tables, node.member.role, node.member.proxy_networks)) {
     if (was_writer && contains(last, "KILL CONNECTION")) close_clients(node, last);
     return *rows;
   }

@@ -1,7 +1,10 @@
+#include "common/strings.h"
 #include "tests/unit/agent/routing/routed_cluster.h"
 
 namespace skep::agent::routing {
 namespace single_writer_test {
+
+constexpr const char* kAllProxies = "10.0.0.1,10.0.0.2,10.0.0.3";
 
 class SingleWriterTest : public RoutedCluster {
  protected:
@@ -171,6 +174,38 @@ TEST_F(SingleWriterTest, TheOldWriterStepsDownForAProxyWithoutAnAgent) {
   EXPECT_EQ(roles(), "reader writer reader");
   EXPECT_EQ(clients(), "");
   EXPECT_EQ(writer_port(1), "sw2");
+}
+
+TEST_F(SingleWriterTest, OnlyTheOldWriterRefusesThatProxyAndOnlyUntilItFollows) {
+  nodes[2].agent_is_down = true;
+  invariant = [this] {
+    const bool has_stepped_down = nodes[0].member.role.name == "reader";
+    ASSERT_EQ(contains(nodes[0].member.proxy_networks, "10.0.0.3"), !has_stepped_down);
+  };
+  switch_to("sw2");
+  run(5s);
+  nodes[0].router = {};
+  send_spec();
+  run(5s);
+  EXPECT_EQ(nodes[0].member.proxy_networks, "10.0.0.1,10.0.0.2");
+  EXPECT_EQ(nodes[1].member.proxy_networks, kAllProxies);
+  EXPECT_EQ(nodes[2].member.proxy_networks, kAllProxies);
+
+  invariant = {};
+  nodes[2].agent_is_down = false;
+  run(8s);
+  EXPECT_EQ(nodes[0].member.proxy_networks, kAllProxies);
+  EXPECT_EQ(writer_ports(), "sw2,sw2,sw2");
+}
+
+TEST_F(SingleWriterTest, NoProxyIsRefusedWhileAllAgentsRun) {
+  invariant = [this] {
+    for (const Node& node : nodes) ASSERT_EQ(node.member.proxy_networks, kAllProxies);
+  };
+  for (const char* node : {"sw2", "sw3", "sw1", "sw3"}) {
+    switch_to(node);
+    run(1s);
+  }
 }
 
 TEST_F(SingleWriterTest, TheProxiesEmptyAnOldWriterWithoutAnAgent) {
