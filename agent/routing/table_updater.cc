@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "agent/effects/limits.h"
+#include "agent/routing/succession.h"
 #include "agent/routing/time_true.h"
 #include "agent/routing/writer_choice.h"
 #include "common/log.h"
@@ -108,8 +109,13 @@ void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snaps
   }
   repair(spec, snapshot, local, now, requests);
   if (!snapshot.tables) return;
-  const auto write = [&](RequestKind kind, const Member& member, std::string statement) {
+  const auto write = [&](RequestKind kind, const Member& member, std::string statement,
+                         bool catches_up_first = false) {
     RunRemoteSql sql = monitor_session(spec, member.peer);
+    if (catches_up_first) {
+      sql.statements.insert(sql.statements.end(),
+                            {"SET wsrep_sync_wait = 1", "SELECT 'causal read'"});
+    }
     sql.statements.push_back(std::move(statement));
     sql.connection_lifetime = kLoginInterval;  // Clients may be waiting, and a login takes time.
     requests.push_back({{kind}, std::move(sql)});
@@ -118,8 +124,12 @@ void TableUpdater::advance(const protocol::NodeSpec& spec, const Snapshot& snaps
   const auto record = next_record(spec, snapshot, now);
   // Committing on the new writer proves that it can write and has applied all earlier writes.
   const Member* member = record ? member_for_write(snapshot, record->writer) : nullptr;
-  if (record_.start(member != nullptr, kWriteRetryDelay, now))
-    write(RequestKind::Record, *member, store_record(spec, *record));
+  if (record_.start(member != nullptr, kWriteRetryDelay, now)) {
+    // The other members get the record before this one has committed it, and their proxies then
+    // hold. A planned move must not keep the clients waiting while it applies a large transaction.
+    write(RequestKind::Record, *member, store_record(spec, *record),
+          is_move_planned(spec, snapshot));
+  }
 
   member = are_votes_stored(*snapshot.tables, spec.node, snapshot.unreachable)
                ? nullptr

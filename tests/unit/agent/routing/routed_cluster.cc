@@ -88,6 +88,8 @@ EffectResult RoutedCluster::execute(Node& node, const Effect& effect) {
     if (nodes[target].denies_logins) return sql_error(1045, "Access denied");
     const bool writes = contains(sql->statements.back(), "INTO skep.");
     if (writes && commits_blocked) return Error{Code::TimedOut, "timed out"};
+    if (readers_lag && contains(sql->statements, "SET wsrep_sync_wait = 1"))
+      return Error{Code::TimedOut, "timed out"};
     fakes::FakeClientPort port = nodes[target].member;
     if (port.client_address.empty())
       port.client_address = "10.0.0." + std::to_string(&node - nodes.data() + 1);

@@ -64,8 +64,9 @@ class RoutedCluster : public testing::Test {
   int failed_logins = 0;
   int repairs = 0;
   std::set<std::string> in_transaction;  // Addresses of clients.
-  bool causal_reads_wait = false;
-  std::function<void()> invariant;  // Called after every step.
+  bool causal_reads_wait = false;        // Those of a member that takes the writer's role.
+  bool readers_lag = false;              // The causal reads of other nodes time out.
+  std::function<void()> invariant;       // Called after every step.
 
  private:
   EffectResult execute(Node& node, const Effect& effect);

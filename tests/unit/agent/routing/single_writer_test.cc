@@ -99,6 +99,16 @@ TEST_F(SingleWriterTest, ALongTransactionDelaysTheHandoverAndNotTheOtherClients)
   EXPECT_EQ(writer_ports(), "sw2,sw2,sw2");
 }
 
+TEST_F(SingleWriterTest, SoDoesASuccessorThatIsStillApplyingIt) {
+  readers_lag = true;
+  switch_to("sw2");
+  run(10s);
+  EXPECT_EQ(writer_ports(), "sw1,sw1,sw1");
+  readers_lag = false;
+  run(8s);
+  EXPECT_EQ(writer_ports(), "sw2,sw2,sw2");
+}
+
 TEST_F(SingleWriterTest, EachLongSessionIsClosedAsItsTransactionEnds) {
   connect(0, "batch:3");
   in_transaction = {"busy:2", "batch:3"};
