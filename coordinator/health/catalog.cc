@@ -22,6 +22,8 @@ using CatalogMembers = std::vector<const NodeState*>;
 /// The bytes of a condition's message that names may take.
 constexpr std::size_t kMaxNameListLength = 240;
 constexpr std::size_t kMaxDifferenceLines = 12;
+/// A member whose scanner works has confirmed its schemas more recently than this.
+constexpr Duration kMaxScanAge{30'000};
 
 struct CatalogPart {
   CatalogDigest Catalog::*digest;
@@ -130,6 +132,18 @@ bool is_alone(const CatalogMembers& members, const NodeState* node, const NodeSt
   });
 }
 
+/// Returns whether the members differ only in triggers or views, and one has yet to show which side
+/// it is on. Until it has, the wrong member can look odd, and its repair would spread the object.
+bool awaits_scan(const CatalogMembers& members, const NodeState* node, const NodeState* reference,
+                 const CatalogPart& part) {
+  const std::vector<std::string> lines = list_differences(part.of(node), part.of(reference));
+  return !list_definition_repairs(lines, "").empty() &&
+         std::ranges::any_of(members, [&](const NodeState* other) {
+           return other->health->catalog->age < kMaxScanAge &&
+                  !share_a_seqno(part.of(node), part.of(other));
+         });
+}
+
 void report_difference(const CatalogMembers& members, const NodeState* node,
                        const NodeState* reference, const CatalogPart& part,
                        Conditions& conditions) {
@@ -152,6 +166,12 @@ void report_difference(const CatalogMembers& members, const NodeState* node,
     repairs.resize(std::min(repairs.size(), kMaxDifferenceLines));
     explanation.fix = std::move(repairs);
     explanation.fix.push_back(fmt::format("If {0} is right instead, use --from {0}.", donor));
+  } else if (!repairs.empty()) {
+    explanation.cause =
+        "A statement about a trigger or view has taken effect on only some members. If its client "
+        "got an error, the member that refused it is right, and is the NODE to repair from.";
+    explanation.fix = list_definition_repairs(lines, "NODE");
+    explanation.fix.resize(std::min(repairs.size(), kMaxDifferenceLines));
   }
   lines.resize(std::min(lines.size(), kMaxDifferenceLines));
   explanation.evidence = std::move(lines);
@@ -213,7 +233,9 @@ void CatalogChecker::evaluate(const PolicyInput& input, const std::set<NodeId>& 
       const NodeState* reference = most_credible(members, node, part);
       if (exempt.contains(node->name) || checksum(node) == checksum(reference)) continue;
       const std::pair key(node->name, part.reason);
-      if (!known.contains(key) && !share_a_seqno(part.of(node), part.of(reference))) continue;
+      const bool is_certain = share_a_seqno(part.of(node), part.of(reference)) &&
+                              !awaits_scan(members, node, reference, part);
+      if (!known.contains(key) && !is_certain) continue;
       differing_.insert(key);
       report_difference(members, node, reference, part, conditions);
     }

@@ -1045,11 +1045,15 @@ TEST_F(CatalogTest, ARefusedTriggerOrViewIsRepairedFromTheMemberThatRefusedIt) {
   EXPECT_THAT(fixes({"trigger shop.audit", "table shop.log"})[0], HasSubstr("skep resync sw1"));
 }
 
-TEST_F(CatalogTest, NoRefusalIsSuspectedUntilAllMembersHaveScanned) {
+TEST_F(CatalogTest, ARefusalIsNotReportedUntilAllMembersHaveScanned) {
   catalog(1).schemas.valid = {{1, 100}};
   catalog(2).schemas = {2, {{"table shop.orders", 1}, {"trigger shop.audit", 1}}, {{95, 100}}};
-  EXPECT_EQ(worst(), Reason::SchemasDiffer);
+  EXPECT_EQ(worst(), Reason::None);
+  catalog(3).age = minutes(1);
+  EXPECT_EQ(worst(), Reason::SchemasDiffer) << "that scan may never come";
   EXPECT_THAT(cluster().message, testing::Not(HasSubstr("refused")));
+  EXPECT_THAT(node_health(2).conditions.at(0).explanation.fix,
+              testing::ElementsAre("skep repair shop.audit --trigger --from NODE"));
 }
 
 TEST_F(CatalogTest, NoRefusalIsSuspectedInATie) {
