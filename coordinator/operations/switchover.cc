@@ -36,10 +36,26 @@ Result<NodeId> choose_new_writer(const PolicyInput& input, const NodeId& request
                  {.evidence = std::move(obstacles), .fix = {"skep status"}});
 }
 
+/// Only its own agent takes the role from a single writer, or makes a proxy follow it. A node whose
+/// member is down as well has most likely lost its power, and its proxy with it.
+Result<void> require_agents_beside_members(const PolicyInput& input) {
+  if (!input.config.client.single_writer) return {};
+  for (const NodeState& node : input.fleet.nodes) {
+    if (node.phase == Phase::Online || !is_usable(input.fleet, node.name, input.now.tick)) continue;
+    return refusal(
+        Reason::CannotBeWriter,
+        node.name.value + " has no agent, so its clients would stay behind. Nothing was changed",
+        {.fix = {"skep up  # starts the agent",
+                 "If the writer must move regardless, run SET GLOBAL read_only = ON on it."}});
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<Plan> plan(const PolicyInput& input, const SwitchoverParams& params) {
   RETURN_IF_ERROR(require_running_cluster(input));
+  RETURN_IF_ERROR(require_agents_beside_members(input));
   ASSIGN_OR_RETURN(const auto node, choose_new_writer(input, params.node));
   return Plan{.title = "Switch the writer to " + node.value,
               .steps = {{StepKind::MoveWriter, node}}};

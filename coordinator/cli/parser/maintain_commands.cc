@@ -31,7 +31,8 @@ void add_rolling_commands(const CommandGroup& group) {
       {.name = "switchover",
        .summary = "Make another member the writer",
        .details = "New connections to the writer port go to NODE. Those to the old writer are "
-                  "closed after client.drain_timeout.",
+                  "closed after client.drain_timeout or, with single_writer, as soon as the long "
+                  "transactions have ended.",
        .examples = {"switchover", "switchover sw2"}});
   switchover.app.add_option("NODE",
                             switchover.options.params.emplace<SwitchoverParams>().node.value,

@@ -90,6 +90,15 @@ TEST_F(WriterTest, SwitchoverRefusesAMemberThatIsDown) {
   EXPECT_EQ(operate(SwitchoverParams{node(3)}), Reason::CannotBeWriter);
 }
 
+TEST_F(WriterTest, ASingleWriterIsSwitchedBesideADeadNodeButNotBesideASilentAgent) {
+  harness.config().client.single_writer = true;
+  harness.up();
+  harness.agent(3).drop_messages(1'000'000);
+  EXPECT_EQ(operate(SwitchoverParams{node(2)}), Reason::CannotBeWriter);
+  harness.power_off(3);
+  EXPECT_EQ(operate(SwitchoverParams{node(2)}), Reason::None);
+}
+
 TEST(UpgradeDrainTest, LastsUntilTheTablesAreUpgraded) {
   const Operation upgrade{.steps = {{StepKind::Start, node(1)}, {StepKind::UpgradeTables, node(1)}},
                           .current = 1};
