@@ -1,11 +1,14 @@
 #include "agent/health/stall_probes.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
+#include "agent/clients/connections.h"
 #include "agent/health/limits.h"
 #include "agent/health/sessions_probe.h"
 #include "agent/workload/blocker.h"
+#include "common/log.h"
 
 namespace skep::agent {
 namespace {
@@ -15,6 +18,8 @@ constexpr Duration kBlockerTimeout{3'000};
 constexpr Duration kDiskWriteTimeout = std::chrono::minutes(30);
 /// Shorter waits are common, and not worth a search for their cause.
 constexpr Duration kMinSuspiciousWait{2'000};
+/// How long a table lock may stop the commits of the whole cluster, once its holder is known.
+constexpr Duration kMaxTableLockStall{3'000};
 
 /// Returns since when something has been waiting to commit or to be applied.
 std::optional<Tick> waiting_since(const HealthState& state, Tick now) {
@@ -24,6 +29,20 @@ std::optional<Tick> waiting_since(const HealthState& state, Tick now) {
   const bool lags = state.member.state == "Donor/Desynced" && state.member.load.receive_queue > 0;
   if (run.workload.is_paused() || lags) return now - kHeartbeatInterval;
   return run.commit_waiting_since ? run.commit_waiting_since : run.causal_read_since;
+}
+
+/// Returns whether to close the session that the last probe has blamed.
+///
+/// Replication aborts a transaction that is in its way, but waits for LOCK TABLES, which
+/// mariadb-dump takes by default. Flow control then stops the commits of all members. Under a
+/// global lock, which names no table, the member is desynced and stops nobody.
+bool must_close_lock_holder(const HealthState& state) {
+  const MemberRun& run = state.run;
+  const protocol::NodeSpec& spec = state.context.spec;
+  if (!spec.endpoint.single_writer || spec.paused || !run.workload.requests_pause()) return false;
+  const bool locks_a_table = run.blocker && run.blocker->kind == protocol::BlockerKind::Lock &&
+                             !run.blocker->table.empty();
+  return locks_a_table && state.member_at >= run.blocker_since + kMaxTableLockStall;
 }
 
 }  // namespace
@@ -65,9 +84,22 @@ bool BlockerProbe::enabled(const HealthState& state) const {
 
 Effect BlockerProbe::request(const HealthState& state) const {
   RunSql sql{
-      .socket = state.socket, .statements = workload::list_threads(), .timeout = kBlockerTimeout};
-  sql.statements.insert(sql.statements.begin(), kProcessListSession);
+      .socket = state.socket, .statements = {kProcessListSession}, .timeout = kBlockerTimeout};
+  const auto statements = std::back_inserter(sql.statements);
+  if (must_close_lock_holder(state)) {
+    // Only TCP connections have a port. The socket is for the operator, and for Skep's own jobs.
+    const std::string holder = "ID = " + std::to_string(state.run.blocker->thread.id);
+    std::ranges::copy(close_connections(holder + " AND HOST LIKE '%:%'").statements, statements);
+  }
+  std::ranges::copy(workload::list_threads(), statements);
   return sql;
+}
+
+void BlockerProbe::on_start(HealthState& state, Tick /*now*/) const {
+  if (!must_close_lock_holder(state)) return;
+  const protocol::Blocker& holder = *state.run.blocker;
+  log::warn("table_lock_stops_commits",
+            {{"session", holder.thread.id}, {"user", holder.thread.user}, {"table", holder.table}});
 }
 
 Duration BlockerProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {

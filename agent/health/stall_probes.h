@@ -9,11 +9,13 @@
 
 namespace skep::agent {
 
-/// Finds the thread that the others are waiting for (agent/workload/blocker.h).
+/// Finds the thread that the others are waiting for (agent/workload/blocker.h). In single-writer
+/// mode, it also closes a client whose table lock keeps the whole cluster from committing.
 class BlockerProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
+  void on_start(HealthState& state, Tick now) const override;
   Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 

@@ -73,7 +73,7 @@ Cause blame_schema_change(const NodeId& node, const Blocker& blocker) {
                      describe_work(blocker),
           .explanation = {
               .cause = "Galera runs DDL and table maintenance on all members, and commits nothing "
-                       "else meanwhile. Reads continue.",
+                       "else meanwhile. Reads continue, except on a single writer.",
               .fix = {"Wait. KILL does not stop it, and a member that is killed needs an SST.",
                       "skep alter DB.TABLE 'CHANGE'  # next time, to keep writes flowing"}}};
 }

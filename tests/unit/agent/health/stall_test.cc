@@ -7,6 +7,7 @@
 #include "agent/health/sessions_probe.h"
 #include "agent/health/stall_probes.h"
 #include "agent/workload/blocker.h"
+#include "common/strings.h"
 
 namespace skep::agent {
 namespace stall_test {
@@ -172,6 +173,7 @@ class BlockedCommits : public testing::Test {
       paused_ns += paused ? 2'000'000'000 : 0;
       const Rows status{{{"wsrep_cluster_status", "Primary"},
                          {"wsrep_last_committed", std::to_string(seqno)},
+                         {"wsrep_flow_control_requested", requests_pause ? "true" : "false"},
                          {"wsrep_flow_control_paused_ns", std::to_string(paused_ns)}}};
       MemberProbe().on_result(EffectResult(status), state, now);
     }
@@ -188,6 +190,7 @@ class BlockedCommits : public testing::Test {
   std::int64_t seqno = 100;
   int commits_per_probe = 0;
   bool paused = false;
+  bool requests_pause = false;
   std::uint64_t paused_ns = 0;
 };
 
@@ -216,6 +219,31 @@ TEST_F(BlockedCommits, FlowControlIsRecordedAsOnePauseOfTheCommits) {
   after(10s);
   EXPECT_THAT(report_outcomes(state, now).commit_pauses,
               testing::ElementsAre(protocol::Episode{0s, 10s}));
+}
+
+TEST_F(BlockedCommits, AClientWhoseTableLockPausesTheClusterIsClosedInSingleWriterMode) {
+  const auto closes = [this] {
+    return contains(join(std::get<RunSql>(BlockerProbe().request(state)).statements, ";"),
+                    "ID = 40 AND");
+  };
+  state.context.spec.endpoint.single_writer = paused = requests_pause = true;
+  after(6s);
+  const ThreadRow applier{.id = "2", .state = "Waiting to execute in isolation"};
+  state.run.blocker = blocker_among({applier, {.id = "40", .user = "dump", .locked = "shop.t"}});
+  state.run.blocker_since = now;
+  after(2s);
+  EXPECT_FALSE(closes()) << "a short dump may finish";
+  after(2s);
+  EXPECT_TRUE(closes());
+
+  state.context.spec.paused = true;
+  EXPECT_FALSE(closes());
+  state.context.spec.paused = state.context.spec.endpoint.single_writer = false;
+  EXPECT_FALSE(closes());
+  state.context.spec.endpoint.single_writer = true;
+  requests_pause = false;
+  after(2s);
+  EXPECT_FALSE(closes()) << "another member is the cause";
 }
 
 TEST_F(BlockedCommits, TheTimeOfAStatementBeforeItsCommitDoesNotCount) {
