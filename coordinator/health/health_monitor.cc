@@ -263,18 +263,21 @@ std::optional<Suspect> HealthMonitor::find_suspect(Tick now) const {
 }
 
 IncidentCause HealthMonitor::explain_incident(const PolicyInput& input) const {
-  enum Rank : std::uint8_t { Unknown, Planned, Informed, Alarming, Diagnosed, Recurring, Link };
+  // A client's lock makes its member seem slow, and a bad link makes it seem slow or flapping.
+  // Those symptoms may show first, or for longer.
+  enum Rank : std::uint8_t { Unknown, Planned, Informed, Alarming, Pause, Slow, Lock, Flap, Link };
   const Tick now = input.now.tick;
-  if (const TrackedCondition* member = find_only_ejectable()) {
-    // A bad link also makes its member seem slow or flapping, and that may show first.
-    const ReasonCode reason = member->condition.reason;
-    return {reason == Reason::LinkUnstable ? Link : Recurring, reason,
-            describe_with_node(member->condition)};
-  }
-  if (const auto suspect = stalls_.recent_suspect(kHeartbeatInterval, now))
-    return {Diagnosed, Reason::CommitsStalled, suspect->summary};
-
   IncidentCause best;
+  if (const auto suspect = stalls_.recent_suspect(kHeartbeatInterval, now))
+    best = {suspect->is_client_lock ? Lock : Pause, Reason::CommitsStalled, suspect->summary};
+  if (const TrackedCondition* member = find_only_ejectable()) {
+    const ReasonCode reason = member->condition.reason;
+    const Rank fault = reason == Reason::LinkUnstable ? Link : Flap;
+    const Rank rank = reason == Reason::MemberSlow ? Slow : fault;
+    if (rank > best.rank) best = {rank, reason, describe_with_node(member->condition)};
+  }
+  if (best.rank != Unknown) return best;
+
   if (const Operation* operation = current_node_operation(input.state))
     best = {Planned, Reason::NodeInMaintenance, "during the operation: " + operation->title};
   for (const auto& [key, tracked] : tracked_) {

@@ -19,6 +19,7 @@ namespace skep::coordinator {
 struct Suspect {
   std::string summary;  // "session 7 of app on sw2 holds a lock on shop.orders"
   Explanation explanation{};
+  bool is_client_lock = false;  // The summary names the session that holds it.
 };
 
 /// Returns the member whose probes best show what a commit has to wait for, or null if none

@@ -273,7 +273,8 @@ void StallChecker::evaluate(const Fleet& fleet, Tick now, Conditions& conditions
   const bool is_news = cause.rank > CauseRank::Pause ||
                        (cause.rank == CauseRank::Pause && !recent_suspect(kMinStall, now));
   if (is_news) {
-    suspect_ = {cause.summary, cause.explanation};
+    suspect_ = {cause.summary, cause.explanation,
+                cause.rank == CauseRank::Lock && cause.names_client};
     suspected_at_ = now;
   }
   if (blocked < kMinStall) {

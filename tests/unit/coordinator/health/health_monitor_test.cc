@@ -638,6 +638,31 @@ TEST_F(HealthMonitorTest, NamesSlowMemberFromOneSampleAndEscalatesOnlyAStall) {
   EXPECT_EQ(cluster().severity, Severity::Ok);
 }
 
+TEST_F(HealthMonitorTest, AnIncidentIsBlamedOnTheLockThatMadeAMemberSlow) {
+  for (const int number : {1, 2, 3}) {
+    health(number).workload.emplace();
+    health(number).routing = {.writer = node(1), .version = 1};
+    health(number).routing.members.push_back({node(1), protocol::Usability::Usable});
+  }
+  advance(seconds(20));
+
+  for (const int number : {1, 2, 3}) {
+    health(number).workload->recent = {.period = seconds(10), .paused = seconds(6)};
+    health(number).stall.commits_blocked = seconds(6);
+    health(number).outcomes.commit_pauses = {{.length = seconds(6)}};
+  }
+  health(2).workload->flow_control = {seconds(20), seconds(12), seconds(12), seconds(20), 30};
+  health(2).stall.requests_pause = true;
+  health(2).stall.blocker = {.kind = protocol::BlockerKind::Lock, .thread = {13, "dump"}};
+  advance(seconds(2));
+  for (const int number : {1, 2, 3}) health(number).stall = {};
+  advance(seconds(6));
+
+  EXPECT_EQ(node_health(2).reason, Reason::MemberSlow);
+  ASSERT_EQ(monitor.availability().incidents.size(), 1U);
+  EXPECT_THAT(monitor.availability().incidents[0].cause, HasSubstr("session 13 of dump on sw2"));
+}
+
 TEST_F(HealthMonitorTest, OlderSampleOfBusyMemberIsNotLag) {
   member(1).last_committed += 6'000;
   health(2).workload.emplace().recent.write_sets = 30'000;
