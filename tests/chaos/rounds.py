@@ -102,6 +102,8 @@ class Round:
         if has_healed:
             self.dismiss_notices()
             self.check_data()
+        # A warning may linger after several faults, while the database works again.
+        if has_healed or self.can_read_everything():
             self.check_history()
         if self.plan.damages_repository or (has_healed and self.plan.restores):
             self.check_restore()
