@@ -187,6 +187,7 @@ void ChildProcess::drain(Stream& stream) {
     const std::string_view bytes(buffer.data(), static_cast<std::size_t>(bytes_read));
     stream.output.add(bytes);
     stream.lines.add(bytes, command_.on_line);
+    if (&stream == &out_ && command_.on_output) command_.on_output(bytes);
     last_output_ = tick();
     total += bytes.size();
   }

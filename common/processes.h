@@ -34,6 +34,8 @@ struct Command {
   /// autogroups in sched(7)).
   bool new_session = false;
   int input_descriptor = -1;  // An open file that is the child's stdin if `input` is empty.
+  /// Called with all of stdout, unchanged, as it arrives.
+  std::function<void(std::string_view bytes)> on_output{};
 };
 
 struct ProcessResult {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string>
 
 namespace skep {
@@ -32,6 +33,11 @@ struct Now {
   Tick tick;
   Utc utc;
 };
+
+/// Returns the earlier of two deadlines, each of which may be unset.
+inline std::optional<Tick> earliest(std::optional<Tick> a, std::optional<Tick> b) {
+  return !a || (b && *b < *a) ? b : a;
+}
 
 /// Returns a timestamp such as "2026-11-23T02:17:27Z".
 std::string format_rfc3339(Utc utc);

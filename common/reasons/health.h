@@ -79,6 +79,22 @@ REASON(SwarmManagerDown)  // The node's manager of a classic swarm does not run 
 REASON(SwarmNoPrimary)  // The managers of a classic swarm have not elected a primary.
 REASON(SwarmEngineUnhealthy)  // The primary manager does not list the node's engine as Healthy.
 REASON(NotSwarmManager)  // The command needs a node that is a swarm manager.
+REASON(PrimaryUnconfirmed)  // After a full outage, the primary has not heard from its partner.
+REASON(PrimarySuperseded)  // The partner of this former primary was promoted by force.
+REASON(SiteRoleUnsettled)  // The role of a paired cluster is unknown, or is changing.
+REASON(MemberLeftOpen)  // The member accepts writes, although its site is closed.
+REASON(MemberLeftClosed)  // The member refuses writes, although its site is the primary.
+REASON(SequencesOnPrimary)  // A paired primary has sequences, which replicas cannot follow.
+REASON(ReplicaLagging)  // This replica is further behind than its delay explains.
+REASON(ReplicaNotFollowing)  // No member of this replica follows its source.
+REASON(ReplicaSourceUnreachable)  // This replica cannot connect to its source.
+REASON(ReplicaStopped)  // This replica has stopped where `skep replica stop` told it to.
+REASON(ReplicaCannotApply)  // A transaction of the source has failed on this replica.
+REASON(ReplicaSeedRequired)  // This replica cannot follow until it is seeded again.
+REASON(ReplicaSeriesOlder)  // This replica has an older release series than its source.
+REASON(PairedReplicaSilent)  // A replica does not report to this cluster. Subject: its name.
+REASON(PairedReplicaLagging)  // A replica of this cluster is far behind. Subject: its name.
+REASON(PairedReplicaBroken)  // A replica of this cluster needs the operator. Subject: its name.
 REASON(ServicePortUnavailable)  // The service cannot open a port. Subject: metrics or console.
 REASON(NotMonitored)  // Alert: the service is running but cannot monitor the cluster.
 REASON(TestAlert)  // Alert: sent by `skep alerts test`. Nothing is wrong.

@@ -58,9 +58,28 @@ REASON(UnknownUser)  // The applied skep.yaml declares no such user.
 REASON(PasswordUnknown)  // No member has confirmed the user's stored password.
 REASON(PasswordNotGenerated)  // Skep cannot rotate a password that the operator supplies.
 
+// Pairing and seeding replica clusters.
+REASON(NotPrimarySite)  // The command writes data, and this cluster is not an open primary.
+REASON(ClusterIsPaired)  // The command would break a pairing with another cluster.
+REASON(PairingRefused)  // The cluster or its settings do not allow this pairing.
+REASON(AwaitingPairing)  // The agents have not taken up a new pairing.
+REASON(PairingFileInvalid)  // The pairing file is missing, damaged or for another cluster.
+REASON(SeedRefused)  // The cluster cannot be seeded with this pairing.
+REASON(ReplicaNotUpgraded)  // A replica may have an older release series than the upgrade's.
+
 // Changing a table's definition.
 REASON(AlterRefused)  // `skep alter` cannot make this change safely.
 REASON(AlterInterrupted)  // `skep alter` has given up, and has left the table intact.
+
+// The roles of paired sites.
+REASON(WrongSiteRole)  // The command does not apply to a site with this role.
+REASON(NoPromotableReplica)  // No site can change roles with this one.
+REASON(SiteSwitchRefused)  // One of the two sites is not ready for a planned switch.
+REASON(SiteRoleNotChanged)  // The agents have not carried out a switch, promotion or confirmation.
+REASON(SiteNotOpened)  // The site has become the primary, but its writer is still closed.
+REASON(CannotStopThere)  // The GTID is not the primary's, or the replica has already applied it.
+REASON(FollowerTimedOut)  // The replica was told to stop or to resume, but is not following.
+REASON(UnreplicatedNotExported)  // A former primary's own transactions could not be exported.
 
 // Repairing one table.
 REASON(TableNotRepairable)  // `skep repair` cannot rewrite this table safely.

@@ -13,6 +13,7 @@
 #include "protocol/backup/repair.h"
 #include "protocol/backup/target.h"
 #include "protocol/encoding/enum_names.h"
+#include "protocol/mariadb/binlog_settings.h"
 #include "protocol/spec/galera.h"
 
 namespace skep::protocol {
@@ -55,6 +56,8 @@ struct BackupJobRequest {
   std::vector<std::string> remove{};
   std::vector<std::string> accept{};
   RepositoryRepairRequest repair{};
+  /// Stage: the copy comes from BackupSpec::seed_repository, and gets the identity of this site.
+  std::optional<SiteNumber> seeds_site{};
   bool operator==(const BackupJobRequest&) const = default;
 };
 
@@ -73,6 +76,7 @@ void fields(Is<BackupJobRequest> auto& m, auto&& f) {
   f("starts_archive", m.starts_archive);
   f("checks_tables", m.checks_tables);
   f("after_damage", m.after_damage);
+  f("seeds_site", m.seeds_site);
 }
 
 /// Returns whether `id` consists of 1 to 64 lower-case letters, digits and hyphens.
@@ -109,7 +113,7 @@ void fields(Is<BackupJobPhase> auto& m, auto&& f) {
 struct BackupJobResult {
   std::string backup{};                // The ID of the backup that was created or restored.
   std::optional<Position> position{};  // Create: of the backup. Stage: of the copy, a new UUID.
-  std::string gtid{};                  // Of the last transaction included.
+  std::string gtid{};                  // Of the backed-up cluster's last transaction included.
   Utc time{};                          // The moment at which the data is consistent.
   std::string series{};
   Bytes size{};                    // Of the stream.

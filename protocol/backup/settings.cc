@@ -27,6 +27,8 @@ void fields(Is<BackupSettings> auto& m, auto&& f) {
   f("proxy_environment", m.proxy_environment);
   f("user", m.user);
   f("paths", m.paths);
+  f("site", m.site);
+  f("paired_sites", m.paired_sites);
 }
 
 namespace {
@@ -44,6 +46,8 @@ Json encode_with_secrets(const T& value) {
     json = value.reveal();
   } else if constexpr (Is<T, SecretVariables>) {
     for (const auto& [name, secret] : value) json[name] = secret.reveal();
+  } else if constexpr (Is<T, std::optional<RepositoryAccess>>) {
+    json = value ? encode_with_secrets(*value) : Json();
   } else if constexpr (HasSecrets<T>) {
     fields(value,
            [&](const char* key, const auto& field) { json[key] = encode_with_secrets(field); });
@@ -62,6 +66,8 @@ bool decode_with_secrets(const Json& json, T& value) {
   } else if constexpr (Is<T, SecretVariables>) {
     for (const auto& [name, item] : json_object(json).items())
       valid = valid && decode_with_secrets(item, value[name]);
+  } else if constexpr (Is<T, std::optional<RepositoryAccess>>) {
+    valid = json.is_null() || decode_with_secrets(json, value.emplace());
   } else if constexpr (HasSecrets<T>) {
     fields(value, [&](const char* key, auto& field) {
       if (valid && json.contains(key)) valid = decode_with_secrets(json_at(json, key), field);

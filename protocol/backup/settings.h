@@ -7,9 +7,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/ids.h"
 #include "common/result.h"
+#include "protocol/mariadb/binlog_settings.h"
 #include "protocol/spec/backup.h"
 #include "protocol/spec/galera.h"
 
@@ -45,6 +47,11 @@ struct BackupSettings {
   std::map<std::string, Secret> proxy_environment{};  // http_proxy, https_proxy and no_proxy.
   std::optional<std::uint32_t> user{};  // restic's uid and gid. Unset on the operator's computer.
   BackupPaths paths{};
+  SiteNumber site = 0;
+  std::vector<SiteNumber> paired_sites{};  // The member keeps the binlogs that these still need.
+
+  /// Returns the GTID domain of the member's cluster. A backup's is in its own GTID.
+  std::uint32_t domain() const { return binlog_identity(site).domain; }
   bool operator==(const BackupSettings&) const = default;
 };
 

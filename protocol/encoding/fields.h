@@ -593,6 +593,7 @@ void fields(M& m, F&& f) {
   f("backup", m.backup);
   f("failing_probes", m.failing_probes);
   f("live_import", m.live_import);
+  f("site", m.site);
   f("stall", m.stall);
   f("ledger", m.ledger);
   f("instance", m.instance);
@@ -989,6 +990,7 @@ void fields(M& m, F&& f) {
   f("credential_revision", m.credential_revision);
   f("tls", m.tls);
   f("live_import", m.live_import);
+  f("site", m.site);
 }
 
 }  // namespace skep::protocol

@@ -18,6 +18,7 @@
 #include "protocol/report/outcomes.h"
 #include "protocol/report/precondition_status.h"
 #include "protocol/report/routing_status.h"
+#include "protocol/report/site_status.h"
 #include "protocol/report/stall.h"
 #include "protocol/report/table_check.h"
 #include "protocol/report/workload.h"
@@ -185,6 +186,8 @@ struct Health {
   std::vector<FailingProbe> failing_probes{};
   /// Set during a live import, while the member is part of the Primary Component.
   std::optional<ImportStatus> live_import{};
+  /// Set if the cluster is or was paired, and the member is part of the Primary Component.
+  std::optional<SiteStatus> site{};
   StallReport stall{};
   /// The ledger that the agent follows, according to its PersistentState on disk.
   LedgerVersion ledger{};

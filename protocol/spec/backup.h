@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "common/secret.h"
@@ -81,6 +82,9 @@ struct BackupSpec {
   /// The ID of the operation that last replaced a member's data, or 0. That is in no binlog, and
   /// earlier backups may have the replaced data, so each new ID calls for a new backup.
   std::uint64_t last_resync = 0;
+  /// The repository of the primary that the cluster is seeded from. It is only read. Only the node
+  /// that stages the copy has it, and only for that long.
+  std::optional<RepositoryAccess> seed_repository{};
 
   bool enabled() const { return !repository.location.empty(); }
   bool operator==(const BackupSpec&) const = default;
@@ -95,6 +99,7 @@ void fields(Is<BackupSpec> auto& m, auto&& f) {
   f("restored_backup", m.restored_backup);
   f("replays", m.replays);
   f("last_resync", m.last_resync);
+  f("seed_repository", m.seed_repository);
 }
 
 }  // namespace skep::protocol

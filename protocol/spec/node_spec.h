@@ -24,6 +24,7 @@
 #include "protocol/spec/manager.h"
 #include "protocol/spec/packages.h"
 #include "protocol/spec/restore.h"
+#include "protocol/spec/site.h"
 #include "protocol/spec/task.h"
 #include "protocol/spec/tls.h"
 #include "protocol/stage.h"
@@ -95,7 +96,10 @@ struct NodeSpec {
   BackupSpec backup{};
   /// Unset for an arbitrator, and if the cluster has never followed another server.
   std::optional<ImportSpec> live_import{};
+  std::optional<SiteSpec> site{};  // Unset if the cluster has never been paired with another.
 
+  bool is_paired() const { return site && !site->paired.empty(); }
+  SiteNumber site_number() const { return site ? site->number : 0; }
   /// Returns this node's entry in `peers`, which must exist.
   const Peer& self() const;
   /// Returns whether this node runs garbd instead of MariaDB.

@@ -92,9 +92,9 @@ Listing list_repository() {
   };
   using namespace binlog::sample;
   CHECK(parse(file_start() + rows({1}) + ddl({2}), {add}).has_value(), "a valid binlog");
-  listing["gtid"] = {fmt::format("domain={}", protocol::kClusterGtidDomain),
-                     fmt::format("local_domain={}", protocol::kLocalGtidDomain),
-                     fmt::format("server_id={}", protocol::kClusterServerId)};
+  listing["gtid"] = {fmt::format("domain={}", kIdentity.domain),
+                     fmt::format("local_domain={}", kIdentity.local_domain),
+                     fmt::format("server_id={}", kIdentity.server_id)};
   return listing;
 }
 
