@@ -39,7 +39,12 @@ protocol::BackupSettings settings_of(const protocol::NodeSpec& spec) {
                                               .spool = kSpoolDirectory,
                                               .run = kRunDirectory,
                                               .volume = spec.disk.mysql_path,
-                                              .socket = std::string(database::kSocket)}};
+                                              .socket = std::string(database::kSocket)},
+                                    .site = spec.site_number()};
+  if (spec.site) {
+    for (const protocol::PairedSite& paired : spec.site->paired)
+      settings.paired_sites.push_back(paired.number);
+  }
   for (const auto& [name, value] : proxy_environment(spec.http_proxy, {spec.private_subnet}))
     settings.proxy_environment[name] = Secret(value);
   return settings;

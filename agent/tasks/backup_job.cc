@@ -41,8 +41,9 @@ Result<Step> BackupJobTask::on_settings(const TaskInput& input) {
   const protocol::NodeSpec& spec = input.context.spec;
   const auto written =
       protocol::decode_backup_settings(file_text(input.result).value_or(std::nullopt).value_or(""));
-  settings_current_ =
-      written && written->backup == spec.backup && written->state_uuid == spec.galera.state_uuid;
+  settings_current_ = written && written->backup == spec.backup &&
+                      written->state_uuid == spec.galera.state_uuid &&
+                      written->site == spec.site_number();
   if (settings_current_) return next(input);
   return wait_for_service(input, {Code::Unavailable,
                                   "the agent has not configured the backup service",

@@ -10,8 +10,8 @@ void Anchor::apply_to(BackupRecord& backup) const {
   backup.imported_gtid = imported_gtid;
 }
 
-Result<Anchor> find_anchor(const std::string& data_directory, const std::string& file,
-                           std::uint64_t offset) {
+Result<Anchor> find_anchor(const std::string& data_directory, std::uint32_t domain,
+                           const std::string& file, std::uint64_t offset) {
   const std::uint32_t newest = binlog_number(file.substr(file.rfind('/') + 1)).value_or(0);
   std::string imported_gtid;
   for (std::uint32_t number = newest; number > 0; --number) {
@@ -28,7 +28,7 @@ Result<Anchor> find_anchor(const std::string& data_directory, const std::string&
       return binlog::Next::Continue;
     };
     BinlogPosition position{.file = number};
-    auto read = read_binlog(data_directory, position, {visit});
+    auto read = read_binlog(data_directory, position, {.on_transaction = visit, .domain = domain});
     if (!read) return std::move(read).error().within(binlog_name(number));
     if (imported_gtid.empty()) imported_gtid = imported_here;
     if (!last) continue;

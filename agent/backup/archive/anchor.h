@@ -21,8 +21,9 @@ struct Anchor {
 };
 
 /// Reads the binlogs in `data_directory` up to `file` and `offset`, the position that
-/// mariadb-backup reported. Fails with Code::NotFound if no transaction of the cluster precedes it.
-Result<Anchor> find_anchor(const std::string& data_directory, const std::string& file,
-                           std::uint64_t offset);
+/// mariadb-backup reported. Fails with Code::NotFound if no transaction of the cluster, which has
+/// the GTID `domain`, precedes it.
+Result<Anchor> find_anchor(const std::string& data_directory, std::uint32_t domain,
+                           const std::string& file, std::uint64_t offset);
 
 }  // namespace skep::backup

@@ -8,8 +8,10 @@
 namespace skep::backup {
 
 /// Purges the oldest logs as binlogs_to_purge() says: a gap in the archive is better than a full
-/// disk. While it is not known where the archive ends, no log counts as archived. Does nothing
-/// unless backups archive the logs. Fails if the member is not running.
+/// disk. While it is not known where the archive ends, or how far a replica is, all logs count as
+/// needed. If space is short and a replica is still reading one of them, it is disconnected.
+///
+/// Does nothing unless backups archive the logs. Fails if the member is not running.
 Result<void> cap_local_binlogs(const protocol::BackupSettings& settings);
 
 }  // namespace skep::backup

@@ -20,9 +20,9 @@ namespace {
 constexpr std::uint32_t kMaxFilesBeforeXid = 16;
 
 /// Returns the fingerprint of the cluster's last transaction up to `end`, or else `previous`.
-std::string last_fingerprint(const std::string& directory, std::uint32_t file, std::uint64_t end,
-                             std::string previous) {
-  binlog::Visitor visitor{.previous_fingerprint = previous};
+std::string last_fingerprint(const std::string& directory, std::uint32_t domain, std::uint32_t file,
+                             std::uint64_t end, std::string previous) {
+  binlog::Visitor visitor{.previous_fingerprint = previous, .domain = domain};
   visitor.on_transaction = [&](const binlog::Transaction& transaction) {
     if (transaction.is_of_cluster()) previous = transaction.fingerprint;
     return transaction.end < end ? binlog::Next::Continue : binlog::Next::Stop;
@@ -89,13 +89,14 @@ Result<binlog::Ending> read_binlog(const std::string& directory, BinlogPosition&
 std::string complete_fingerprint(const std::string& directory, std::uint32_t file,
                                  const binlog::Transaction& transaction) {
   if (binlog::seqno_of(transaction.fingerprint) != 0) return transaction.fingerprint;
+  const std::uint32_t domain = transaction.gtid.domain;
   std::string previous;
   std::uint32_t next = file;
   while (binlog::seqno_of(previous) == 0 && next > 1 && file - next < kMaxFilesBeforeXid) {
-    previous = last_fingerprint(directory, --next, UINT64_MAX, "");
+    previous = last_fingerprint(directory, domain, --next, UINT64_MAX, "");
   }
-  while (++next < file) previous = last_fingerprint(directory, next, UINT64_MAX, previous);
-  const std::string complete = last_fingerprint(directory, file, transaction.end, previous);
+  while (++next < file) previous = last_fingerprint(directory, domain, next, UINT64_MAX, previous);
+  const std::string complete = last_fingerprint(directory, domain, file, transaction.end, previous);
   return binlog::is_same_transaction(complete, transaction.fingerprint) ? complete
                                                                         : transaction.fingerprint;
 }

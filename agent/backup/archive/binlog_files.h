@@ -33,8 +33,8 @@ Result<std::vector<std::uint32_t>> list_binlogs(const std::string& directory);
 Result<binlog::Ending> read_binlog(const std::string& directory, BinlogPosition& position,
                                    const binlog::Visitor& visitor);
 
-/// Returns the fingerprint of `transaction`, which was read from the start of `file`, with the
-/// suffix that only earlier files may reveal. If they are gone, it is returned as it is.
+/// Returns the fingerprint of the cluster's `transaction`, which was read from the start of `file`,
+/// with the suffix that only earlier files may reveal. If they are gone, it is returned as it is.
 std::string complete_fingerprint(const std::string& directory, std::uint32_t file,
                                  const binlog::Transaction& transaction);
 

@@ -73,7 +73,7 @@ Result<void> read_between(const std::string& directory, const HistoryPoint& from
                           const HistoryPoint& to, const binlog::Sink& sink,
                           std::function<void(const std::string&)> on_format = {}) {
   ASSIGN_OR_RETURN(const auto ends, find_file_ends(directory, from, to));
-  binlog::Visitor visitor{.on_format = std::move(on_format)};
+  binlog::Visitor visitor{.on_format = std::move(on_format), .domain = from.gtid.domain};
   visitor.on_bytes = [&](const binlog::Transaction& transaction, std::string_view bytes) {
     return transaction.is_local() ? Result<void>{} : sink(bytes);
   };
@@ -127,7 +127,8 @@ Result<std::optional<HistoryPoint>> find_in_history(const std::string& directory
       return found || is_later ? binlog::Next::Stop : binlog::Next::Continue;
     };
     BinlogPosition position{.file = file};
-    const auto read = read_binlog(directory, position, {visit});
+    const auto read =
+        read_binlog(directory, position, {.on_transaction = visit, .domain = domain_of(gtid)});
     if (found) return HistoryPoint{found->gtid, found->fingerprint, position};
     // follow_history() decides whether garbage at the end of a file hides anything.
     if (!read && read.error().code != Code::Corrupt) return gap_if_unreadable(read.error(), file);
@@ -144,7 +145,7 @@ Result<void> follow_history(const std::string& directory, HistoryPoint& point,
   BinlogPosition position = point.position;
   bool restarted = false;
   bool incident = false;
-  binlog::Visitor checking;
+  binlog::Visitor checking{.domain = point.gtid.domain};
   checking.on_incident = [&] { incident = true; };
   checking.on_transaction = [&](const binlog::Transaction& transaction) -> Result<binlog::Next> {
     if (incident) return binlog_gap("MariaDB logged an incident after " + to_string(point.gtid));

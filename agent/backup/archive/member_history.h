@@ -10,7 +10,7 @@
 
 namespace skep::backup {
 
-/// The point just after a transaction of the cluster.
+/// The point just after a transaction of the cluster. Its GTID says which domain is the cluster's.
 struct HistoryPoint {
   protocol::Gtid gtid{};
   std::string fingerprint{};

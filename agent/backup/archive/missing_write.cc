@@ -14,8 +14,8 @@ namespace {
 constexpr std::size_t kMaxComparedTransactions = 1'000'000;
 
 /// Visits the member's transactions from `run.since` to `run.last`, both inclusive.
-void visit_own(const std::string& directory, const std::vector<std::uint32_t>& files,
-               const ArchivedRun& run,
+void visit_own(const std::string& directory, std::uint32_t domain,
+               const std::vector<std::uint32_t>& files, const ArchivedRun& run,
                const std::function<binlog::Next(const binlog::Transaction&)>& visitor) {
   bool has_start = false;
   const auto visit = [&](const binlog::Transaction& transaction) {
@@ -27,7 +27,8 @@ void visit_own(const std::string& directory, const std::vector<std::uint32_t>& f
   };
   for (auto file = files.begin(); file != files.end() && !has_start; ++file) {
     BinlogPosition position{.file = *file};
-    (void)read_binlog(directory, position, {visit});  // What cannot be read proves nothing.
+    // What cannot be read proves nothing.
+    (void)read_binlog(directory, position, {.on_transaction = visit, .domain = domain});
   }
 }
 
@@ -65,12 +66,13 @@ Result<std::optional<std::uint64_t>> find_skipped(Repository& repository,
 
 Result<std::optional<GapRecord>> find_missing_write(Repository& repository,
                                                     const std::string& directory,
+                                                    std::uint32_t domain,
                                                     const std::string& timeline,
                                                     const ArchivedRun& run) {
   if (!run.has_holes()) return std::nullopt;
   ASSIGN_OR_RETURN(const auto files, list_binlogs(directory));
   OwnRun own;
-  visit_own(directory, files, run, [&](const binlog::Transaction& transaction) {
+  visit_own(directory, domain, files, run, [&](const binlog::Transaction& transaction) {
     own[transaction.gtid.sequence] = {transaction.fingerprint, transaction.is_maintenance};
     return own.size() < kMaxComparedTransactions ? binlog::Next::Continue : binlog::Next::Stop;
   });
@@ -85,7 +87,7 @@ Result<std::optional<GapRecord>> find_missing_write(Repository& repository,
     if (!skipped) continue;
     GapRecord gap{.timeline = timeline, .chain = end->chain, .sequence = *skipped};
     gap.min_rank = next_rank(catalog, end->snapshot.time);
-    visit_own(directory, files, run, [&](const binlog::Transaction& transaction) {
+    visit_own(directory, domain, files, run, [&](const binlog::Transaction& transaction) {
       if (transaction.gtid.sequence != gap.sequence) return binlog::Next::Continue;
       gap.statement = transaction.statement;
       gap.table = transaction.table;

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -13,9 +14,10 @@ namespace skep::backup {
 
 /// Compares a run that another member has archived with the binlogs in `directory`, and returns the
 /// first transaction that only those have and that a restore needs. `run` is not trusted: it only
-/// says where to look, and whether the repository has to be read at all.
+/// says where to look, and whether the repository has to be read at all. `domain` is the cluster's.
 Result<std::optional<GapRecord>> find_missing_write(Repository& repository,
                                                     const std::string& directory,
+                                                    std::uint32_t domain,
                                                     const std::string& timeline,
                                                     const ArchivedRun& run);
 

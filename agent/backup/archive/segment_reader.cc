@@ -22,6 +22,7 @@ Result<void> parse_segment(int pipe, const SegmentRecord& segment, const binlog:
   std::uint64_t sequence = segment.first - 1;
   binlog::Visitor checking = visitor;
   checking.previous_fingerprint = segment.previous_fingerprint;
+  checking.domain = segment.domain;
   checking.on_transaction = [&](const binlog::Transaction& transaction) -> Result<binlog::Next> {
     if (!transaction.is_of_cluster()) return visitor.on_transaction(transaction);
     if (transaction.gtid.sequence <= sequence || transaction.gtid.sequence > segment.last) {

@@ -10,23 +10,35 @@ namespace {
 /// What the logs can grow by until the next check.
 constexpr Bytes kBinlogHeadroom = mib(256);
 
+Bytes reserve_of(const LocalBinlogs& logs) {
+  return agent::datadir::Space{.data = kBinlogHeadroom, .volume = logs.volume}.needed();
+}
+
+Bytes total_size_of(const LocalBinlogs& logs) {
+  Bytes total;
+  for (const Bytes size : logs.sizes) total.count += size.count;
+  return total;
+}
+
 }  // namespace
 
 std::size_t binlogs_to_purge(const LocalBinlogs& logs) {
-  const Bytes reserve =
-      agent::datadir::Space{.data = kBinlogHeadroom, .volume = logs.volume}.needed();
+  const Bytes reserve = reserve_of(logs);
   Bytes available = logs.available;
-  Bytes total;
-  for (const Bytes size : logs.sizes) total.count += size.count;
+  Bytes total = total_size_of(logs);
   std::size_t purged = 0;
   for (; purged + 1 < logs.sizes.size(); ++purged) {
     const bool is_newest_closed = purged + 2 == logs.sizes.size();
-    const bool keeps_archive = purged == logs.archive_ends_in && available >= reserve;
-    if (total <= available && (total <= logs.limit || is_newest_closed || keeps_archive)) break;
+    const bool is_held = std::ranges::count(logs.held, purged) > 0 && available >= reserve;
+    if (total <= available && (total <= logs.limit || is_newest_closed || is_held)) break;
     total.count -= logs.sizes[purged].count;
     available.count += logs.sizes[purged].count;
   }
   return purged;
+}
+
+bool is_short_of_space(const LocalBinlogs& logs) {
+  return logs.available < std::max(reserve_of(logs), total_size_of(logs));
 }
 
 std::uint64_t aligned_sequence(std::vector<std::uint64_t> known, std::uint64_t seqno) {

@@ -11,11 +11,21 @@ namespace {
 
 constexpr std::string_view kOwnSchema = "skep";
 
+Origin origin_of(const protocol::Gtid& gtid, std::optional<std::uint32_t> cluster_domain) {
+  if (!cluster_domain) return Origin::Imported;
+  if (gtid.domain == *cluster_domain) return Origin::Cluster;
+  const auto site = protocol::site_of_domain(*cluster_domain);
+  const bool is_local = site && gtid.domain == protocol::binlog_identity(*site).local_domain;
+  return is_local ? Origin::Local : Origin::Imported;
+}
+
 /// Collects what the events of one transaction reveal.
 class OpenTransaction {
  public:
-  OpenTransaction(const Event& gtid, std::uint64_t offset) : standalone_(is_standalone(gtid)) {
+  OpenTransaction(const Event& gtid, std::uint64_t offset, std::optional<std::uint32_t> domain)
+      : standalone_(is_standalone(gtid)) {
     transaction_.gtid = decode_gtid(gtid);
+    transaction_.origin = origin_of(transaction_.gtid, domain);
     transaction_.time = gtid.time;
     transaction_.begin = offset;
     transaction_.is_half_alter = transaction_.is_of_cluster() && is_start_alter(gtid);
@@ -49,6 +59,9 @@ class OpenTransaction {
   // Each member writes its own events, and little else is equal: see README.md.
   const Transaction& finish(std::uint64_t offset, std::string_view previous) {
     transaction_.end = offset;
+    const bool only_records_position =
+        records_position_ && transaction_.internal && transaction_.table.empty();
+    if (only_records_position) transaction_.is_maintenance = true;
     transaction_.fingerprint =
         make_fingerprint(galera_seqno_, rows_time_, statement_crc_, previous);
     return transaction_;
@@ -56,6 +69,12 @@ class OpenTransaction {
 
  private:
   void add_table(const TableName& name) {
+    // A follower records its position there, also within the transactions that it applies. A
+    // replay ignores these rows.
+    if (name.database == "mysql" && name.table == "gtid_slave_pos") {
+      records_position_ = true;
+      return;
+    }
     if (name.database != kOwnSchema) transaction_.internal = false;
     if (transaction_.table.empty())
       transaction_.table.append(name.database).append(".").append(name.table);
@@ -69,6 +88,7 @@ class OpenTransaction {
 
   Transaction transaction_;
   bool standalone_;
+  bool records_position_ = false;
   std::uint64_t galera_seqno_ = 0;
   Utc rows_time_{};
   std::uint32_t statement_crc_ = 0;
@@ -90,7 +110,7 @@ Result<Ending> read_transactions(EventReader& events, const Visitor& visitor) {
     if (open && (event.type == EventType::Gtid || event.type == EventType::Rotate)) {
       return events.malformed("unfinished transaction");
     }
-    if (event.type == EventType::Gtid) open.emplace(event, events.offset());
+    if (event.type == EventType::Gtid) open.emplace(event, events.offset(), visitor.domain);
     if (open && visitor.on_event) visitor.on_event(event);
     const bool is_last = open && open->add(event);
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -13,12 +14,19 @@
 
 namespace skep::backup::binlog {
 
+enum class Origin : std::uint8_t {
+  Cluster,
+  Local,     // It ran on one member only.
+  Imported,  // It has the GTID of another server: a live import's source, or a replica's primary.
+};
+
 struct Transaction {
   protocol::Gtid gtid;
+  Origin origin = Origin::Imported;
   Utc time{};               // When its last statement started. Times do not always increase.
   std::uint64_t begin = 0;  // Offsets in the file.
   std::uint64_t end = 0;
-  bool internal = true;  // It only changes rows of Skep's own schema.
+  bool internal = true;  // It only changes rows of Skep's own schema, or mysql.gtid_slave_pos.
   /// It only announces an ALTER. Galera logs the half that has an effect as a local transaction.
   bool is_half_alter = false;
   /// It changes the account CURRENT_USER. Only the client's member logs which account that was.
@@ -28,9 +36,8 @@ struct Transaction {
   std::string statement;        // If it is a single one, such as DDL: its statement_excerpt().
   std::string table;            // Otherwise the first table that it changes, as DATABASE.TABLE.
 
-  /// A transaction that is neither of these was imported from another server.
-  bool is_of_cluster() const { return gtid.domain == protocol::kClusterGtidDomain; }
-  bool is_local() const { return gtid.domain == protocol::kLocalGtidDomain; }
+  bool is_of_cluster() const { return origin == Origin::Cluster; }
+  bool is_local() const { return origin == Origin::Local; }
 };
 
 enum class Next { Continue, Stop };
@@ -40,7 +47,7 @@ enum class Next { Continue, Stop };
 struct Visitor {
   std::function<Result<Next>(const Transaction&)> on_transaction{};
   std::function<void(const Event&)> on_event{};
-  /// Receives the bytes of a transaction, of which only `gtid`, `time` and `begin` are valid yet.
+  /// Receives the bytes of a transaction, of which only the fields up to `begin` are valid yet.
   std::function<Result<void>(const Transaction&, std::string_view)> on_bytes{};
   /// Receives EventReader::format() before all transactions.
   std::function<void(const std::string&)> on_format{};
@@ -48,6 +55,8 @@ struct Visitor {
   std::function<void()> on_incident{};
   /// Of the cluster's last transaction before the input, if it is known.
   std::string previous_fingerprint{};
+  /// The GTID domain of the cluster that wrote the input. Without it, all counts as imported.
+  std::optional<std::uint32_t> domain{};
 };
 
 enum class Ending {

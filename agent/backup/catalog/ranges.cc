@@ -6,6 +6,7 @@
 
 #include "agent/backup/binlog/fingerprint.h"
 #include "agent/backup/catalog/evidence.h"
+#include "common/strings.h"
 #include "protocol/mariadb/gtid.h"
 
 namespace skep::backup {
@@ -37,6 +38,18 @@ Utc advance_time(Utc previous, Utc event_time, Utc limit) {
 
 std::uint64_t sequence_of(std::string_view gtid) {
   return protocol::parse_gtid(gtid).value_or(protocol::Gtid{}).sequence;
+}
+
+std::uint32_t domain_of(std::string_view gtid) {
+  return protocol::parse_gtid(gtid).value_or(protocol::Gtid{}).domain;
+}
+
+std::optional<std::uint64_t> sequence_in(std::string_view gtids, std::uint32_t domain) {
+  for (const std::string& text : split(gtids, ',')) {
+    const auto gtid = protocol::parse_gtid(trim(text));
+    if (gtid && gtid->domain == domain) return gtid->sequence;
+  }
+  return std::nullopt;
 }
 
 bool closes_gap(const BackupRecord& backup, const GapRecord& gap) {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,13 @@ Utc advance_time(Utc previous, Utc event_time, Utc limit);
 
 /// Returns the sequence number of `gtid`, or 0 if it is not a GTID.
 std::uint64_t sequence_of(std::string_view gtid);
+
+/// Returns the domain of `gtid`, or 0 if it is not a GTID. All GTIDs of a timeline have the same
+/// one, but a cluster gets another when it is seeded as a replica.
+std::uint32_t domain_of(std::string_view gtid);
+
+/// Returns the sequence number of `domain` in a list of GTIDs, which commas separate.
+std::optional<std::uint64_t> sequence_in(std::string_view gtids, std::uint32_t domain);
 
 /// Returns the GTID that `sequence` stands for in `segment`.
 std::string gtid_in(const SegmentRecord& segment, std::uint64_t sequence);

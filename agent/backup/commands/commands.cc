@@ -7,6 +7,8 @@
 #include <array>
 #include <cstdio>
 
+#include "agent/backup/archive/unreplicated.h"
+#include "agent/backup/catalog/ranges.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/schedule/problems.h"
 #include "agent/backup/service/service.h"
@@ -31,6 +33,18 @@ Result<void> serve_command(const Invocation& invocation) {
   return serve(invocation.settings_path, invocation.settings);
 }
 
+/// The argument may be a list, of which only the cluster's own GTID counts.
+Result<void> unreplicated_command(const Invocation& invocation) {
+  const std::uint32_t domain = invocation.settings.domain();
+  const auto replicated = sequence_in(invocation.argument, domain);
+  if (!replicated)
+    return Error{Code::Invalid, fmt::format("expected a GTID that starts with {}", domain)};
+  const auto print = [](std::string_view bytes) { return write_fully(STDOUT_FILENO, bytes); };
+  const std::string directory = invocation.settings.paths.volume + "/data";
+  ASSIGN_OR_RETURN(const auto count, export_unreplicated(directory, domain, *replicated, print));
+  return write_fully(STDERR_FILENO, dump_json({{"transactions", count}}) + "\n");
+}
+
 constexpr auto kSubcommands = std::to_array<Subcommand>({
     {"serve", "", false, serve_command, "Run the backup service"},
     {"submit", "", true, submit_command, "Queue the job on stdin, unless its ID is known"},
@@ -42,12 +56,13 @@ constexpr auto kSubcommands = std::to_array<Subcommand>({
     {"events", "", true, events_command, "Search the archived binlogs with the query on stdin"},
     {"put-state", "", true, put_state_command, "Queue the sealed state on stdin for upload"},
     {"get-state", "KEY_ID", false, get_state_command, "Print the newest sealed state"},
+    {"unreplicated", "GTID", false, unreplicated_command, "Print what follows GTID, as a binlog"},
 });
 
 int print_usage() {
   std::string text = "Usage: skep-backup [--config FILE] COMMAND\n\n";
   for (const Subcommand& command : kSubcommands)
-    text += fmt::format("  {:9} {:6}  {}\n", command.name, command.argument, command.help);
+    text += fmt::format("  {:12} {:6}  {}\n", command.name, command.argument, command.help);
   text += "\nInput and output are JSON. If FILE is -, the settings are the first line of stdin.\n";
   std::fputs(text.c_str(), stderr);
   return 2;
@@ -85,7 +100,10 @@ int run_command_line(std::vector<std::string> arguments) {
   if (arguments.size() == 2) invocation.argument = arguments[1];
   const auto done = run_subcommand(*command, std::move(invocation));
   if (done) return 0;
-  (void)print_json({{"error", encode_json(reportable_error(done.error()))}});
+  // A binlog is piped into another program, which would swallow the error.
+  const int stream = command->run == unreplicated_command ? STDERR_FILENO : STDOUT_FILENO;
+  const Json error = encode_json(reportable_error(done.error()));
+  (void)write_fully(stream, dump_json({{"error", error}}) + "\n");
   return 1;
 }
 

@@ -42,11 +42,23 @@ bool copies_backup(protocol::BackupJobKind kind) {
   return kind == Create || kind == Verify || kind == Replay || kind == Stage || kind == Extract;
 }
 
-/// A trial has to find what a node without this one's cache would find.
-ResticCache cache_for(protocol::BackupJobKind kind) {
+/// A trial has to find what a node without this one's cache would find. What a seed has cached of
+/// another repository is of no further use, and so goes with the next trial.
+ResticCache cache_for(const BackupJobRequest& request) {
   using enum protocol::BackupJobKind;
-  return kind == Verify || kind == Replay || kind == Read ? ResticCache::Empty
-                                                          : ResticCache::Shared;
+  const bool is_trial = request.kind == Verify || request.kind == Replay || request.kind == Read;
+  return is_trial || request.seeds_site ? ResticCache::Empty : ResticCache::Shared;
+}
+
+/// Returns the settings with the repository that the job works on.
+Result<protocol::BackupSettings> repository_settings(protocol::BackupSettings settings,
+                                                     const BackupJobRequest& request) {
+  if (!request.seeds_site) return settings;
+  // Staging only reads, because nothing is recorded in the repository of another cluster.
+  if (request.kind != protocol::BackupJobKind::Stage || !settings.backup.seed_repository)
+    return Error{Code::Invalid, "the job has no repository to seed from"};
+  settings.backup.repository = *settings.backup.seed_repository;
+  return settings;
 }
 
 /// Prints a job's progress at a limited rate, and times its phases. Thread-safe.
@@ -111,9 +123,10 @@ Result<protocol::BackupJobResult> run_watched_job(const protocol::BackupSettings
        .on_alive = [&] { progress.repeat(); },
        .on_stall = [&](const std::string& seen) { exit_as_stalled(progress.phase(), seen); }});
   const bool is_long = copies_backup(request.kind);
+  ASSIGN_OR_RETURN(const auto source, repository_settings(settings, request));
   ASSIGN_OR_RETURN(const auto repository,
-                   open_repository(settings, is_long ? kLongOutageLimit : Duration{},
-                                   cache_for(request.kind), [&] { watchdog.note_progress(); }));
+                   open_repository(source, is_long ? kLongOutageLimit : Duration{},
+                                   cache_for(request), [&] { watchdog.note_progress(); }));
   const SystemClock clock;
   RetryingRepository retrying(*repository, clock, [&](Duration time) {
     watchdog.note_progress();

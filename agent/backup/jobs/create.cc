@@ -93,8 +93,8 @@ struct BackupRun {
     const Now now = SystemClock().now();
     job.progress("copying", so_far.size, so_far.size < expected_size ? expected_size : Bytes{});
     if (so_far.binlog && !anchor.valid()) {
-      anchor = std::async(std::launch::async, find_anchor, data_directory, so_far.binlog->file,
-                          so_far.binlog->offset);
+      anchor = std::async(std::launch::async, find_anchor, data_directory, job.settings.domain(),
+                          so_far.binlog->file, so_far.binlog->offset);
     }
     if (so_far.position) {
       if (time == Utc{}) time = now.utc;

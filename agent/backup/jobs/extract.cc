@@ -18,6 +18,15 @@ namespace {
 /// The comment of the new database until all rows are loaded.
 constexpr const char* kIncompleteComment = "incomplete skep restore";
 
+Result<void> check_member_writable(const JobContext& job) {
+  ASSIGN_OR_RETURN(const auto rows, run_on_member(job, "SELECT @@global.tx_read_only = 1"));
+  if (rows != std::vector<SqlRow>{{"1"}}) return {};
+  return refusal(Reason::BackupToolFailed,
+                 "cannot restore into " + job.request.as_name + ": the member is read-only",
+                 {.cause = "Of paired clusters, only the primary accepts writes.",
+                  .fix = {"skep status  # shows the role of this cluster"}});
+}
+
 Result<void> check_name_unused(const JobContext& job) {
   const std::string& name = job.request.as_name;
   ASSIGN_OR_RETURN(
@@ -131,6 +140,7 @@ Result<void> copy_database(const JobContext& job, RestoredCopy& copy) {
 
 Result<protocol::BackupJobResult> extract_database(const JobContext& job) {
   job.progress("connecting", {}, {});
+  RETURN_IF_ERROR(check_member_writable(job));
   RETURN_IF_ERROR(check_name_unused(job));
   ASSIGN_OR_RETURN(const auto catalog, job.repository.catalog());
   ASSIGN_OR_RETURN(const auto plan, plan_restore(job, catalog));

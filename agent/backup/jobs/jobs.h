@@ -25,7 +25,8 @@ Result<protocol::BackupJobResult> verify_backup(const JobContext& job);
 Result<protocol::BackupJobResult> read_archive(const JobContext& job);
 
 /// Replaces VOLUME/staged with a data directory at the target, which has a new state UUID. The
-/// directory appears only once it is complete and on disk.
+/// directory appears only once it is complete and on disk. It has the identity of the site that the
+/// job seeds, or else of the node's own, and no position of a follower.
 Result<protocol::BackupJobResult> stage_restore(const JobContext& job);
 
 /// Copies the tables of one database, as they were at the target, into a new database of the live

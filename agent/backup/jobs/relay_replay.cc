@@ -10,6 +10,7 @@
 
 #include "agent/backup/archive/replay.h"
 #include "agent/backup/binlog/event_reader.h"
+#include "agent/backup/catalog/ranges.h"
 #include "agent/backup/mariadb/replay_status.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "common/files.h"
@@ -30,6 +31,7 @@ WHERE PLUGIN_TYPE = 'AUTHENTICATION' GROUP BY PLUGIN_NAME HAVING SUM(PLUGIN_STAT
 struct RelayApplier {
   ScratchServer& server;
   std::string directory;  // Of the relay log.
+  std::uint32_t domain;   // Of the cluster that was backed up.
   bool is_parallel;
   std::function<void()> on_progress;
   std::optional<protocol::Gtid>& last_applied;
@@ -45,7 +47,7 @@ struct RelayApplier {
         kRelayLogName)));
     const auto applied = run_threads(relay);
     const std::uint64_t offset = applied ? relay.size : committed_offset();
-    if (const auto gtid = relay.cluster_gtid_before(offset)) last_applied = gtid;
+    if (const auto gtid = relay.gtid_before(offset, domain)) last_applied = gtid;
     if (applied) return {};
     return explain_replay_failure(applied.error(), relay.gtid_from(offset), last_applied);
   }
@@ -199,9 +201,14 @@ Result<std::uint64_t> replay_plan(const JobContext& job, const RestorePlan& plan
           report();
         });
       }).share();
-  const auto applied =
-      apply_binlog(pipe.read.get(), [&] { return written.get().value_or(0) > 0; },
-                   {server, target.scratch.temporary(), is_parallel, report, target.last_applied});
+  const RelayApplier applier{.server = server,
+                             .directory = target.scratch.temporary(),
+                             .domain = domain_of(plan.backup.gtid),
+                             .is_parallel = is_parallel,
+                             .on_progress = report,
+                             .last_applied = target.last_applied};
+  const auto applied = apply_binlog(
+      pipe.read.get(), [&] { return written.get().value_or(0) > 0; }, applier);
   pipe.read.close();
   written.wait();
   RETURN_IF_ERROR(applied);

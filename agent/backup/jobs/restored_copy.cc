@@ -149,7 +149,9 @@ Findings findings_of(const JobContext& job) {
 
 Result<RestorePlan> plan_restore(const JobContext& job, const Catalog& catalog) {
   const std::string& from = job.request.from_cluster;
-  RETURN_IF_ERROR(check_may_restore(catalog, from.empty() ? job.settings.cluster_name : from));
+  // A seed's repository is always that of another cluster.
+  if (!job.request.seeds_site || !from.empty())
+    RETURN_IF_ERROR(check_may_restore(catalog, from.empty() ? job.settings.cluster_name : from));
   return findings_of(job).resolve(catalog, job.request.target);
 }
 

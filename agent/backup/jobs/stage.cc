@@ -12,6 +12,7 @@
 #include "agent/clients/server_state.h"
 #include "common/explanation.h"
 #include "common/files.h"
+#include "common/reasons/backup.h"
 #include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "protocol/mariadb/binlog_settings.h"
@@ -30,20 +31,21 @@ constexpr const char* kResetMemberState =
 
 /// Without grastate.dat, Galera founds a cluster with a new UUID. MariaDB stores that in InnoDB and
 /// in mysql.wsrep_cluster, which would otherwise still have the old one. It stores a GTID with it.
-std::vector<std::string> new_cluster_options() {
+std::vector<std::string> new_cluster_options(protocol::SiteNumber site) {
+  const protocol::BinlogIdentity identity = protocol::binlog_identity(site);
   return {"--wsrep-on",
           "--wsrep-provider=/usr/lib/libgalera_smm.so",
           "--wsrep-provider-options=gcache.size=4M",
           "--wsrep-cluster-address=gcomm://",
           "--wsrep-node-address=127.0.0.1",
-          "--wsrep-gtid-domain-id=" + std::to_string(protocol::kClusterGtidDomain),
-          "--server-id=" + std::to_string(protocol::kClusterServerId),
+          "--wsrep-gtid-domain-id=" + std::to_string(identity.domain),
+          "--server-id=" + std::to_string(identity.server_id),
           "--binlog-format=ROW"};
 }
 
-Result<void> found_new_cluster(RestoredCopy& copy) {
+Result<void> found_new_cluster(RestoredCopy& copy, protocol::SiteNumber site) {
   ASSIGN_OR_RETURN(auto server,
-                   ScratchServer::start(*copy.container, *copy.scratch, new_cluster_options()));
+                   ScratchServer::start(*copy.container, *copy.scratch, new_cluster_options(site)));
   for (int check = 0; check < kMaxReadyChecks; ++check) {
     ASSIGN_OR_RETURN(const auto rows, server.query(kResetMemberState));
     if (!rows.empty() && contains(rows.front(), "ON")) return server.stop();
@@ -53,8 +55,9 @@ Result<void> found_new_cluster(RestoredCopy& copy) {
 }
 
 /// Reads the position as the member's start program will, but while the restore can still fail.
-Result<protocol::Position> recover_new_position(RestoredCopy& copy, const BackupRecord& backup) {
-  auto argv = new_cluster_options();
+Result<protocol::Position> recover_new_position(RestoredCopy& copy, const BackupRecord& backup,
+                                                protocol::SiteNumber site) {
+  auto argv = new_cluster_options(site);
   argv.insert(argv.begin(), {"mariadbd", "--wsrep-recover", "--log-error=/tmp/recover.log"});
   RETURN_IF_ERROR(copy.container->run(argv));
   ASSIGN_OR_RETURN(const auto log, read_file(copy.scratch->temporary() + "/recover.log"));
@@ -83,10 +86,11 @@ Result<Bytes> remove_leftovers(const std::string& directory) {
   return size;
 }
 
-Result<void> publish_copy(RestoredCopy& copy, const BackupRecord& backup, const std::string& to) {
+Result<void> publish_copy(RestoredCopy& copy, const BackupRecord& backup, protocol::SiteNumber site,
+                          const std::string& to) {
   RETURN_IF_ERROR(copy.server ? copy.server->stop() : Result<void>{});
-  RETURN_IF_ERROR(found_new_cluster(copy));
-  ASSIGN_OR_RETURN(const auto position, recover_new_position(copy, backup));
+  RETURN_IF_ERROR(found_new_cluster(copy, site));
+  ASSIGN_OR_RETURN(const auto position, recover_new_position(copy, backup, site));
   copy.server.reset();
   copy.container.reset();
 
@@ -114,6 +118,11 @@ Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
                    "backup " + backup.id() + " needs MariaDB " + backup.series,
                    {.fix = {"Set galera.version to " + backup.series + ", then restore again."}});
   }
+  if (job.request.seeds_site && plan.gtid.empty()) {
+    return refusal(Reason::BinlogGap, "backup " + backup.id() + " has no binlog position",
+                   {.cause = "A replica could not tell where to continue after it.",
+                    .fix = {"Run `skep backup create` on the primary, then try again."}});
+  }
 
   const auto staged = job.settings.paths.volume + "/" + std::string(agent::database::kStagedName);
   std::error_code ignored;  // The rename fails if anything is left.
@@ -124,7 +133,8 @@ Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
     if (!checked) return findings_of(job).backup_failed(backup, checked.error());
   }
   job.progress("finishing", {}, {});
-  const auto published = publish_copy(copy, backup, staged);
+  const protocol::SiteNumber site = job.request.seeds_site.value_or(job.settings.site);
+  const auto published = publish_copy(copy, backup, site, staged);
   if (!published) return copy.scratch->explain(published.error());
   if (const OwnerRecord* owner = catalog.owner()) copy.result.owner = owner->cluster;
   return copy.result;

@@ -4,7 +4,6 @@
 
 #include "common/reasons/backup.h"
 #include "common/strings.h"
-#include "protocol/mariadb/binlog_settings.h"
 
 namespace skep::backup {
 namespace {
@@ -48,10 +47,11 @@ Error replay_failed(std::string cause, std::vector<std::string> evidence) {
 
 }  // namespace
 
-std::optional<protocol::Gtid> RelayLog::cluster_gtid_before(std::uint64_t offset) const {
+std::optional<protocol::Gtid> RelayLog::gtid_before(std::uint64_t offset,
+                                                    std::uint32_t domain) const {
   std::optional<protocol::Gtid> last;
   for (const Transaction& each : transactions) {
-    if (each.begin < offset && each.gtid.domain == protocol::kClusterGtidDomain) last = each.gtid;
+    if (each.begin < offset && each.gtid.domain == domain) last = each.gtid;
   }
   return last;
 }

@@ -29,8 +29,8 @@ struct RelayLog {
   std::uint64_t size = 0;
   bool is_last = false;  // The input has ended, possibly within a transaction.
 
-  /// Returns the last of the cluster's own transactions that begins before `offset`.
-  std::optional<protocol::Gtid> cluster_gtid_before(std::uint64_t offset) const;
+  /// Returns the last transaction of `domain` that begins before `offset`.
+  std::optional<protocol::Gtid> gtid_before(std::uint64_t offset, std::uint32_t domain) const;
 
   /// Returns the first transaction that begins at `offset` or later.
   std::optional<protocol::Gtid> gtid_from(std::uint64_t offset) const;

@@ -9,22 +9,12 @@
 #include "agent/backup/member/member_sql.h"
 #include "agent/clients/own_table.h"
 #include "common/strings.h"
-#include "protocol/mariadb/binlog_settings.h"
 
 namespace skep::backup {
 namespace {
 
 constexpr agent::OwnTable kAlignmentTable{
     .name = "gtid_alignment", .columns = "id tinyint(4), seq_no bigint(20) unsigned", .key = "id"};
-
-/// Returns the sequence number of the cluster's domain in a list of GTIDs, or 0.
-std::uint64_t cluster_sequence_in(const std::string& gtids) {
-  for (const std::string& gtid : split(gtids, ',')) {
-    if (gtid.starts_with(std::to_string(protocol::kClusterGtidDomain) + "-"))
-      return parse_integer<std::uint64_t>(gtid.substr(gtid.rfind('-') + 1)).value_or(0);
-  }
-  return 0;
-}
 
 std::vector<std::uint64_t> sequences_in(const Catalog& catalog) {
   std::vector<std::uint64_t> sequences;
@@ -67,7 +57,8 @@ Result<void> align_gtids(const protocol::BackupSettings& settings, const Catalog
   if (rows.size() != 1 || rows.front().size() != 4)
     return Error{Code::Unavailable, "MariaDB reports no Galera position"};
   const SqlRow& row = rows.front();
-  const std::uint64_t own = std::max(cluster_sequence_in(row[0]), cluster_sequence_in(row[1]));
+  const std::uint64_t own = std::max(sequence_in(row[0], settings.domain()).value_or(0),
+                                     sequence_in(row[1], settings.domain()).value_or(0));
   std::vector<std::uint64_t> known = sequences_in(catalog);
   known.insert(known.end(), {own, parse_integer<std::uint64_t>(row[2]).value_or(0)});
   const std::uint64_t next =

@@ -12,7 +12,6 @@
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
 #include "common/strings.h"
-#include "protocol/mariadb/binlog_settings.h"
 #include "protocol/mariadb/gtid.h"
 
 namespace skep::backup {
@@ -34,6 +33,11 @@ std::string describe_range(const protocol::ListedRange& range) {
 
 enum class TargetSide { Before, Within, After };
 
+/// Returns false for a GTID of another site, whose numbers say nothing about `range`.
+bool is_comparable_with(const protocol::RestoreTarget& target, const protocol::ListedRange& range) {
+  return target.to_gtid.empty() || domain_of(target.to_gtid) == domain_of(range.from_gtid);
+}
+
 TargetSide side_of(const protocol::RestoreTarget& target, const protocol::ListedRange& range) {
   const auto compare = [](auto value, auto from, auto to) {
     if (value < from) return TargetSide::Before;
@@ -46,15 +50,19 @@ TargetSide side_of(const protocol::RestoreTarget& target, const protocol::Listed
                  sequence_of(range.to_gtid));
 }
 
-Result<void> check_target_form(const protocol::RestoreTarget& target) {
+Result<void> check_target_form(const Catalog& catalog, const protocol::RestoreTarget& target) {
   if (target.to_gtid.empty()) return {};
   const auto gtid = protocol::parse_gtid(target.to_gtid);
   if (!gtid || target.to_time) {
     return Error{Code::Invalid, "the target must be either a time or a GTID such as 700-7000-42"};
   }
-  if (gtid->domain == protocol::kClusterGtidDomain) return {};
+  std::set<std::string> domains;
+  for (const BackupRecord& backup : catalog.backups) {
+    if (!backup.gtid.empty()) domains.insert(std::to_string(domain_of(backup.gtid)));
+  }
+  if (domains.empty() || domains.contains(std::to_string(gtid->domain))) return {};
   return refusal(Reason::RestoreTargetOutOfRange, "cannot restore to GTID " + target.to_gtid,
-                 {fmt::format("The cluster's GTIDs start with {}.", protocol::kClusterGtidDomain),
+                 {fmt::format("The cluster's GTIDs start with {}.", join(domains, " or ")),
                   {},
                   {"Find the GTID with: skep backup events --match TEXT"}});
 }
@@ -97,10 +105,12 @@ Error target_out_of_range(const Catalog& catalog, const protocol::RestoreTarget&
   std::set<TargetSide> sides;
   for (const protocol::ListedRange& range : ranges) {
     explanation.evidence.push_back(describe_range(range));
-    sides.insert(side_of(target, range));
+    if (is_comparable_with(target, range)) sides.insert(side_of(target, range));
   }
-  if (sides.empty()) {
+  if (ranges.empty()) {
     explanation.cause = "There are no archived binlogs to replay.";
+  } else if (sides.empty()) {
+    explanation.cause = "It belongs to another timeline.";
   } else if (!sides.contains(TargetSide::After)) {
     explanation.cause = "It is before the earliest restorable point.";
   } else if (!sides.contains(TargetSide::Before)) {
@@ -179,7 +189,7 @@ Error ambiguous_backup(const std::vector<TargetCandidate>& candidates, const std
 
 Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
                                                         const protocol::RestoreTarget& target) {
-  RETURN_IF_ERROR(check_target_form(target));
+  RETURN_IF_ERROR(check_target_form(catalog, target));
   std::vector<TargetCandidate> candidates;
   for (const BackupRecord& backup : catalog.backups) {
     if (target.backup.empty() ? !catalog.failed_verification(backup)
@@ -196,6 +206,7 @@ Result<std::vector<const BackupRecord*>> choose_backups(const Catalog& catalog,
   if (target.to_time || !target.to_gtid.empty()) {
     const auto leads_to_target = [&](const TargetCandidate& candidate) {
       return !candidate.backup->fingerprint.empty() &&
+             is_comparable_with(target, candidate.range) &&
              side_of(target, candidate.range) == TargetSide::Within;
     };
     if (std::ranges::none_of(candidates, leads_to_target)) disregard_failures(catalog, candidates);

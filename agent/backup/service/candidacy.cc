@@ -70,7 +70,7 @@ void Candidacy::step(bool busy) {
 void Candidacy::look_for_missing_write() {
   if (!view_ || view_->table_error || view_->archived == checked_run_) return;
   const auto found = find_missing_write(repository_, settings_.paths.volume + "/data",
-                                        settings_.state_uuid, view_->archived);
+                                        settings_.domain(), settings_.state_uuid, view_->archived);
   if (!found || (*found && !repository_.add(**found))) return;
   checked_run_ = view_->archived;
   if (*found) gap_ = (*found)->sequence;

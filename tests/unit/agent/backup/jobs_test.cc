@@ -165,6 +165,8 @@ TEST(ScratchOptions, TakeOverOnlyWhatConcernsTheData) {
                                  "ft_.skip_grant_tables", "plugin_load=a\nskip_grant_tables",
                                  "lower_case_table_names=1", "loose_innodb_page_size=8K"}),
             scratch_option_file({}) + "lower_case_table_names=1\nloose_innodb_page_size=8K\n");
+  EXPECT_EQ(scratch_option_file({"read_only=ON", "gtid_domain_id=703", "init_slave=DO 0"}),
+            scratch_option_file({}));
   EXPECT_EQ(scratch_time_zone({"default_time_zone=+02:00"}), "LOCAL-02:00");
 }
 

@@ -31,12 +31,25 @@ TEST(LocalBinlogsTest, KeepsWhatTheArchiveLacksUntilTheReserveIsReached) {
                     .limit = gib(2),
                     .volume = gib(100),
                     .available = gib(50),
-                    .archive_ends_in = 3};
+                    .held = {3}};
   EXPECT_EQ(binlogs_to_purge(logs), 3U);
   logs.available = gib(13);  // The archived logs free enough.
   EXPECT_EQ(binlogs_to_purge(logs), 3U);
   logs.available = gib(12);  // After a gap, the rest is of no use.
   EXPECT_EQ(binlogs_to_purge(logs), 8U);
+}
+
+TEST(LocalBinlogsTest, AReplicaLosesItsLogsWithoutCostingTheArchiveAny) {
+  LocalBinlogs logs{.sizes = std::vector(10, gib(1)),
+                    .limit = gib(2),
+                    .volume = gib(100),
+                    .available = gib(50),
+                    .held = {1, 6}};
+  EXPECT_EQ(binlogs_to_purge(logs), 1U);
+  EXPECT_FALSE(is_short_of_space(logs));
+  logs.available = gib(12);
+  EXPECT_EQ(binlogs_to_purge(logs), 6U);
+  EXPECT_TRUE(is_short_of_space(logs));
 }
 
 TEST(LocalBinlogsTest, AlignsWellAboveWhatAnyMemberCanHaveReached) {

@@ -49,11 +49,11 @@ TEST(ReplayStatus, IsFinishedOnlyOnceTheLastTransactionIsCommitted) {
 
 TEST(RelayLog, NamesTheTransactionsAroundAnOffset) {
   const RelayLog relay = sample_relay_log();
-  EXPECT_EQ(relay.cluster_gtid_before(4), std::nullopt);
+  EXPECT_EQ(relay.gtid_before(4, 700), std::nullopt);
   EXPECT_EQ(relay.gtid_from(4), kFirst);
-  EXPECT_EQ(relay.cluster_gtid_before(600), kFirst);  // An imported one cannot be a target.
+  EXPECT_EQ(relay.gtid_before(600, 700), kFirst);  // An imported one cannot be a target.
   EXPECT_EQ(relay.gtid_from(600), kLast);
-  EXPECT_EQ(relay.cluster_gtid_before(900), kLast);
+  EXPECT_EQ(relay.gtid_before(900, 700), kLast);
   EXPECT_EQ(relay.gtid_from(900), std::nullopt);
   EXPECT_EQ(parse_relay_log_info("5\n/tmp/relay.000001\n600\nnone.000001\n823\n0\n"), 600U);
   EXPECT_EQ(parse_relay_log_info("5\n/tmp/relay.000002\n256\n"), 0U);

@@ -48,7 +48,7 @@ class Archive : public ::testing::Test {
     BackupRecord backup{
         .stream = *repository.add(StreamRecord{}), .time = second(time), .position = {timeline, 1}};
     backup.min_rank = next_rank(catalog(), backup.time);
-    const auto anchor = find_anchor(directory.path(), binlog_name(file), UINT64_MAX);
+    const auto anchor = find_anchor(directory.path(), domain, binlog_name(file), UINT64_MAX);
     EXPECT_TRUE(anchor);
     if (anchor) anchor->apply_to(backup);
     EXPECT_TRUE(repository.add(backup));
@@ -95,6 +95,7 @@ class Archive : public ::testing::Test {
 
   test::TempDirectory directory;
   std::uint32_t file = 1;
+  std::uint32_t domain = kIdentity.domain;
   std::string timeline = "6f1c2a3e-0b1d-11f0-9c4e-7a1b2c3d4e5f";
   FakeRepository repository;
   std::optional<Archiver> archiver;

@@ -95,7 +95,7 @@ TEST_F(Archive, SuccessorContinuesAfterDdlWhereverItsFilesEnd) {
 TEST_F(Archive, HalfAnAlterIsLeftToAnotherMember) {
   const std::string start = ddl({.sequence = 2, .extra_flags = 2});
   const std::string commit =
-      ddl({.sequence = 1, .domain = protocol::kLocalGtidDomain, .extra_flags = 4});
+      ddl({.sequence = 1, .domain = kIdentity.local_domain, .extra_flags = 4});
   EXPECT_EQ(archive(start + commit + rows({3})), Reason::BinlogGap);
   archiver.reset();
   replace_binlogs(rows({1}) + ddl({2}) + rows({3}));

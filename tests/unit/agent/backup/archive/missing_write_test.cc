@@ -20,7 +20,8 @@ class MissingWriteTest : public Archive {
   /// Returns the number of what a member with these transactions finds missing, or 0.
   std::uint64_t check_on_peer(const std::string& transactions) {
     std::ofstream(peer / binlog_name(1)) << file_start() + transactions;
-    const auto gap = find_missing_write(repository, peer.path(), timeline, archiver->run()).value();
+    const auto gap =
+        find_missing_write(repository, peer.path(), domain, timeline, archiver->run()).value();
     if (!gap) return 0;
     EXPECT_TRUE(repository.add(*gap));
     return gap->sequence;
@@ -37,6 +38,13 @@ TEST_F(MissingWriteTest, ANumberThatNoMemberUsedIsHarmlessAndCostsNoDownload) {
 
 TEST_F(MissingWriteTest, AMemberThatCountsDifferentlyProvesNothing) {
   EXPECT_EQ(check_on_peer(run(1, 2) + rows({.sequence = 3, .seqno = 77}) + run(4, 6)), 0U);
+}
+
+TEST_F(MissingWriteTest, WhatAFollowerAddsIsNotMissing) {
+  const std::string of_primary = rows({.sequence = 4, .domain = 702});
+  const std::string position =
+      rows({.sequence = 4, .database = "mysql", .table = "gtid_slave_pos"});
+  EXPECT_EQ(check_on_peer(run(1, 3) + of_primary + position + run(5, 6)), 0U);
 }
 
 TEST_F(MissingWriteTest, EndsTheArchiveUntilALaterBackup) {

@@ -54,7 +54,7 @@ TEST_F(Archive, ReplaysImportedButNotLocalTransactions) {
   archive(rows({2}) + rows({.sequence = 91, .domain = 0}));
   back_up(2);
   archive(rows({.sequence = 92, .domain = 0}) +
-          ddl({.sequence = 50, .domain = protocol::kLocalGtidDomain}) + rows({3}));
+          ddl({.sequence = 50, .domain = kIdentity.local_domain}) + rows({3}));
   EXPECT_EQ(restore(), "92 3");
   EXPECT_EQ(restore({first_backup, {}, "700-7000-3"}), "2 91 92 3");
 }
