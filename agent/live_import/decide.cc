@@ -9,9 +9,6 @@ namespace {
 using protocol::ImportSpec;
 using protocol::ImportState;
 
-/// The source no longer has the next transaction, so asking again does not help.
-constexpr unsigned kSourceLacksPosition = 1236;
-
 /// The errors with which a view change, a shutdown or a conflict rolls a transaction back.
 /// Source: MariaDB manual, "MariaDB Error Code Reference".
 constexpr std::array<unsigned, 7> kInterruptions{1047, 1053, 1180, 1205, 1213, 1317, 1927};
@@ -25,22 +22,47 @@ bool may_follow(const ImportSpec& spec, const Standing& standing, const Row& row
   return row.id == spec.id && row.error.empty() && !spec.interrupted_ddl && !standing.leaving;
 }
 
+bool is_finishing(const Standing& standing) {
+  return standing.site && standing.site->finishing;
+}
+
+/// Returns whether a new start could get the replica further than it gets now.
+bool needs_new_connection(const Standing& standing, const Replica& replica) {
+  if (!standing.site) return !replica.receiving && !replica.source_lacks_position();
+  const bool has_received_until = !standing.site->until.empty() && replica.receive_errno == 0;
+  // A start discards the relay log, which may be all that is left of a lost site.
+  return !replica.is_connected() && !has_received_until && standing.site->may_connect;
+}
+
+Change finish(const ImportSpec& spec, const SiteTerms& site, const Observation& seen) {
+  const Replica& replica = seen.replica;
+  const bool may_pass_until = !site.until.empty() && seen.row->started_id != spec.id;
+  if (replica.is_running() && may_pass_until) return {Action::Stop};
+  if (replica.receiving) return {Action::StopReceiving};
+  if (replica.applying) return {replica.has_applied_all ? Action::Stop : Action::None};
+  const auto position = resume_position(seen);
+  if (!position) return {Action::Resign};
+  return {seen.row->exact ? Action::None : Action::Finish, *position};
+}
+
 Change decide_as_holder(const ImportSpec& spec, const Standing& standing, const Observation& seen) {
   const Row& row = *seen.row;
   const Replica& replica = seen.replica;
   const bool current = row.started_id == row.id;  // The operator has not resumed since the start.
   if (has_failed(replica) && current && row.error.empty()) return {Action::Fail, seen.recorded};
+  if (is_finishing(standing)) return finish(spec, *standing.site, seen);
 
   const bool wanted = may_follow(spec, standing, row);
   if (replica.is_running()) {
-    const bool works =
-        replica.applying && (replica.receiving || replica.receive_errno == kSourceLacksPosition);
+    const bool works = replica.applying && !needs_new_connection(standing, replica);
     if (!wanted || !current || !works) return {Action::Stop};
     return {seen.recorded == row.checkpoint ? Action::None : Action::Checkpoint, seen.recorded};
   }
   const auto position = resume_position(seen);
   if (standing.leaving || standing.paused || !position) return {Action::Resign};
-  return {wanted ? Action::Start : Action::None, *position};
+  const bool can_start =
+      !standing.site || (standing.site->may_connect && !standing.has_reached_until);
+  return {wanted && can_start ? Action::Start : Action::None, *position};
 }
 
 }  // namespace
@@ -67,9 +89,10 @@ Change decide(const ImportSpec& spec, const Standing& standing, const Observatio
   if (replica.configured) return {Action::Remove};
 
   const bool vacant = seen.row && seen.row->holder == Holder::Absent;
-  const bool claims = vacant && standing.may_claim && !standing.paused &&
-                      may_follow(spec, standing, *seen.row) && resume_position(seen);
-  return {claims ? Action::Claim : Action::None};
+  if (!vacant || !standing.may_claim || standing.paused || !resume_position(seen)) return {};
+  const bool has_work =
+      is_finishing(standing) ? !seen.row->exact : may_follow(spec, standing, *seen.row);
+  return {has_work ? Action::Claim : Action::None};
 }
 
 protocol::ImportStatus describe(const ImportSpec& spec, const Observation& seen) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "protocol/mariadb/binlog_settings.h"
 #include "protocol/mariadb/gtid_position.h"
 #include "protocol/spec/live_import.h"
 
@@ -25,8 +26,13 @@ struct Replica {
   std::string apply_error{};
   std::optional<Duration> lag{};   // Unset unless it is connected.
   std::uint64_t skip_counter = 0;  // Set by the operator.
+  std::string address{};           // Of the source, as "10.0.8.11:3306".
+  bool has_applied_all = false;    // Of what it has received.
 
   bool is_running() const { return receiving || applying; }
+  bool is_connected() const { return receiving && receive_errno == 0; }
+  /// The source no longer has the next transaction, so asking again does not help.
+  bool source_lacks_position() const { return receive_errno == 1236; }
 };
 
 /// Where the member that the row names is, as seen from this one.
@@ -55,15 +61,32 @@ struct Observation {
   GtidPosition recorded{};
 };
 
+/// How the member follows a paired site (agent/site/README.md). MariaDB must not retry by itself,
+/// because each connection needs a member whose history has just been checked.
+struct SiteTerms {
+  protocol::SiteNumber own = 0;  // Only the domains of other sites count for a position.
+  protocol::SiteNumber source = 0;
+  bool may_connect = false;  // ImportSpec::host is such a member.
+  /// That member's last GTIDs in the domains that are not followed. It would refuse a replica that
+  /// lacks them.
+  GtidPosition skipped{};
+  Duration delay{0};
+  std::string until{};     // If set, the replica stops after this GTID.
+  bool finishing = false;  // It applies what it has received, and then stops for a promotion.
+};
+
 /// What the member's agent knows apart from the observation.
 struct Standing {
   bool leaving = false;   // Planned work is about to stop the member.
   bool paused = false;    // It may keep following, but starts nothing.
   bool may_claim = true;  // False while another member is preferred.
+  std::optional<SiteTerms> site{};
+  bool has_reached_until = false;
 };
 
 enum class Action : std::uint8_t {
   None,
+  StopReceiving,
   Stop,    // Stop the replica.
   Remove,  // Stop it, and delete its password and relay logs.
   // These write the row, and do nothing if it has changed since it was observed.
@@ -71,6 +94,7 @@ enum class Action : std::uint8_t {
   Start,       // Start the replica after `position`.
   Checkpoint,  // Store `position`.
   Fail,        // Store `position` and the replica's error, which keeps all members from starting.
+  Finish,      // Store `position` as exact.
   Resign,
 };
 

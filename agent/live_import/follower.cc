@@ -18,6 +18,14 @@ constexpr Duration kWriterHeadStart{5'000};
 /// Limits the starts of a replica that keeps being interrupted.
 constexpr Duration kStartInterval{5'000};
 constexpr Duration kMaxStatusAge{30'000};
+/// Applications cannot write until the follower has finished.
+constexpr Duration kFinishingInterval{50};
+
+void keep_other_sites(protocol::SiteNumber own, GtidPosition& position) {
+  std::erase_if(position.domains, [own](const auto& entry) {
+    return protocol::site_of_domain(entry.first).value_or(own) == own;
+  });
+}
 
 }  // namespace
 
@@ -25,12 +33,29 @@ void Follower::set_spec(const protocol::NodeSpec& spec) {
   node_ = spec.node;
   standing_.leaving = spec.self().drained || spec.galera.stopped || spec.down;
   standing_.paused = spec.paused;
+  is_paired_ = spec.is_paired();
+  if (is_paired_) return;
+  standing_.site.reset();
   // A ledger that `skep state adopt` has rebuilt knows no import. That ends the one that was
   // running.
   if (!spec.live_import && !spec_) return;
-  const protocol::ImportSpec wanted = spec.live_import.value_or(protocol::ImportSpec{});
-  if (spec_ == wanted) return;
-  spec_ = wanted;
+  set_source(spec.live_import.value_or(protocol::ImportSpec{}));
+}
+
+void Follower::set_site_source(const protocol::ImportSpec& source, std::optional<SiteTerms> terms) {
+  const auto progress = [](const std::optional<SiteTerms>& site) {
+    return site ? std::pair(site->may_connect, site->finishing) : std::pair(false, false);
+  };
+  if (progress(terms) != progress(standing_.site)) probe_now();
+  standing_.site = std::move(terms);
+  set_source(standing_.site ? source : protocol::ImportSpec{});
+}
+
+void Follower::set_source(const protocol::ImportSpec& source) {
+  if (spec_ == source) return;
+  if (!spec_ || spec_->id != source.id) runs_until_ = standing_.has_reached_until = false;
+  if (!change_.empty()) runs_until_ = false;
+  spec_ = source;
   cleaned_up_ = false;
   change_.clear();
   change_error_.clear();
@@ -42,6 +67,8 @@ void Follower::set_spec(const protocol::NodeSpec& spec) {
 void Follower::set_member(bool running) {
   running_ = running;
   if (running) return;
+  runs_until_ = false;
+  seen_.reset();
   change_.clear();
   status_.reset();
 }
@@ -54,19 +81,36 @@ std::optional<Tick> Follower::due() const {
 std::vector<Effect> Follower::next(Tick now) {
   awaiting_ = change_.empty() ? Awaiting::Observation : Awaiting::Change;
   if (awaiting_ == Awaiting::Change) return std::exchange(change_, {});
-  due_ = now + kObservationInterval;
+  due_ = now +
+         (standing_.site && standing_.site->finishing ? kFinishingInterval : kObservationInterval);
   return observation_queries();
 }
 
 void Follower::on_results(std::span<const EffectResult> results, bool is_writer, Tick now) {
   if (std::exchange(awaiting_, Awaiting::Nothing) == Awaiting::Observation) {
-    const auto seen = read_observation(results);
+    auto seen = read_observation(results);
+    if (seen && standing_.site) {
+      keep_other_sites(standing_.site->own, seen->logged);
+      keep_other_sites(standing_.site->own, seen->recorded);
+    }
     if (seen && running_) on_observation(*seen, is_writer, now);
     return;
   }
   const auto failed = std::ranges::find(results, false, &EffectResult::has_value);
   change_error_ =
       failed == results.end() ? "" : truncated(failed->error().message, kMaxReportTextBytes);
+  if (!change_error_.empty()) runs_until_ = false;
+}
+
+/// The position does not show it, because the GTID may be a number that no transaction has.
+void Follower::track_until(const Observation& seen) {
+  const Replica& replica = seen.replica;
+  if (!seen.row || seen.row->holder != Holder::Self) standing_.has_reached_until = false;
+  if (runs_until_ && !replica.is_running()) {
+    standing_.has_reached_until =
+        replica.configured && replica.receive_errno == 0 && replica.apply_errno == 0;
+    runs_until_ = false;
+  }
 }
 
 void Follower::on_observation(const Observation& seen, bool is_writer, Tick now) {
@@ -78,20 +122,27 @@ void Follower::on_observation(const Observation& seen, bool is_writer, Tick now)
   standing_.may_claim = is_writer || now - vacant_since_.value_or(now) >= kWriterHeadStart;
   cleaned_up_ = spec_->has_ended() && !seen.replica.configured;
   observed_at_ = now;
+  seen_ = seen;
+  track_until(seen);
   status_ = seen.in_primary ? std::optional(describe(*spec_, seen)) : std::nullopt;
 
   const Change change = decide(*spec_, standing_, seen);
   if (change.action == Action::None) change_error_.clear();
+  if (change.action == Action::Stop || change.action == Action::StopReceiving) runs_until_ = false;
   if (change.action == Action::Start) {
     if (now < next_start_) return;
     next_start_ = now + kStartInterval;
+    runs_until_ = standing_.site && !standing_.site->until.empty();
     log::info("import_starting", {{"position", change.position.text()}});
   }
-  change_ = change_effects(change, seen, *spec_, node_);
+  change_ = change_effects(change, seen, *spec_, node_, standing_.site);
+  // One step leads to the next, and a site that has changed roles should not wait for each.
+  if (standing_.site && change.action == Action::Claim) probe_now();
 }
 
 std::optional<protocol::ImportStatus> Follower::status(Tick now) const {
-  if (!status_ || spec_->has_ended() || now - observed_at_ > kMaxStatusAge) return std::nullopt;
+  if (is_paired_ || !status_ || spec_->has_ended() || now - observed_at_ > kMaxStatusAge)
+    return std::nullopt;
   protocol::ImportStatus status = *status_;
   if (status.state == protocol::ImportState::Waiting && !change_error_.empty()) {
     status.state = protocol::ImportState::Blocked;

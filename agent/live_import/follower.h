@@ -15,6 +15,9 @@ namespace skep::agent::live_import {
 class Follower {
  public:
   void set_spec(const protocol::NodeSpec& spec);
+  /// In a paired cluster, this takes the place of the spec's import. Without `terms`, the member
+  /// follows nothing.
+  void set_site_source(const protocol::ImportSpec& source, std::optional<SiteTerms> terms);
   void set_member(bool running);
   /// Galera has installed a view.
   void probe_now() { due_ = Tick{}; }
@@ -28,15 +31,23 @@ class Follower {
   /// Returns nullopt unless there is an import, and the member was recently in the Primary
   /// Component.
   std::optional<protocol::ImportStatus> status(Tick now) const;
+  /// Returns the latest observation of the running member.
+  const std::optional<Observation>& observation() const { return seen_; }
+  /// Returns the error of the last change, or "" if that has succeeded.
+  const std::string& change_error() const { return change_error_; }
+  bool has_reached_until() const { return standing_.has_reached_until; }
 
  private:
   enum class Awaiting : std::uint8_t { Nothing, Observation, Change };
 
+  void set_source(const protocol::ImportSpec& source);
   void on_observation(const Observation& seen, bool is_writer, Tick now);
+  void track_until(const Observation& seen);
 
   NodeId node_;
   std::optional<protocol::ImportSpec> spec_;
   Standing standing_;
+  bool is_paired_ = false;
   bool running_ = false;
   bool cleaned_up_ = false;  // The import has ended, and the member has no connection.
 
@@ -45,7 +56,10 @@ class Follower {
   std::vector<Effect> change_;  // For the next call of next().
   std::optional<Tick> vacant_since_;
   Tick next_start_{};
+  /// This agent has started the replica with SiteTerms::until, and has not stopped it.
+  bool runs_until_ = false;
 
+  std::optional<Observation> seen_;
   std::optional<protocol::ImportStatus> status_;
   Tick observed_at_{};
   std::string change_error_;  // Of the last change, if that failed.

@@ -25,6 +25,9 @@ constexpr const char* kAuthoritiesFile = "skep-import-ca.pem";
 constexpr std::size_t kMaxPositionBytes = 8'192;
 
 // Columns of SHOW ALL SLAVES STATUS. Each error's text follows its number.
+constexpr std::size_t kSqlState = 1;
+constexpr std::size_t kSourceHost = 3;
+constexpr std::size_t kSourcePort = 5;
 constexpr std::size_t kIoRunning = 12;
 constexpr std::size_t kSqlRunning = 13;
 constexpr std::size_t kSkipCounter = 22;
@@ -77,7 +80,9 @@ Replica parse_replica(const Rows& rows) {
                .apply_errno = parse_integer<unsigned>(row[kSqlErrno]).value_or(0),
                .receive_error = truncated(row[kIoErrno + 1], kMaxReportTextBytes),
                .apply_error = without_password(row[kSqlErrno + 1]),
-               .skip_counter = parse_integer<std::uint64_t>(row[kSkipCounter]).value_or(0)};
+               .skip_counter = parse_integer<std::uint64_t>(row[kSkipCounter]).value_or(0),
+               .address = row[kSourceHost] + ":" + row[kSourcePort],
+               .has_applied_all = contains(row[kSqlState], "has read all relay log")};
     // The source's clients choose the timestamps from which this is computed.
     if (const auto seconds = parse_integer<std::uint32_t>(row[kSecondsBehind]))
       replica.lag = std::min<Duration>(std::chrono::seconds(*seconds), protocol::kMaxDuration);
@@ -123,28 +128,41 @@ std::string update_row(const Row& row, const std::string& assignments) {
       base_table(kFollowerTable), assignments, row.id, row.version);
 }
 
-std::string change_source(const protocol::ImportSpec& spec) {
+/// MariaDB reconnects once at once, and after that only when MASTER_CONNECT_RETRY has passed.
+std::string site_options(const SiteTerms& site) {
+  return fmt::format(
+      "MASTER_CONNECT_RETRY = 31536000, MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {},"
+      " IGNORE_DOMAIN_IDS = ({})",
+      site.delay / 1s, protocol::binlog_identity(site.source).local_domain);
+}
+
+std::string change_source(const protocol::ImportSpec& spec, const std::optional<SiteTerms>& site) {
   const bool verified = !spec.authorities.empty();
   return fmt::format(
       "CHANGE MASTER TO MASTER_HOST = {}, MASTER_PORT = {}, MASTER_USER = {}, MASTER_PASSWORD = {},"
       " MASTER_SSL = {:d}, MASTER_SSL_VERIFY_SERVER_CERT = {:d}, MASTER_SSL_CA = '{}',"
-      " MASTER_CONNECT_RETRY = 5, MASTER_USE_GTID = slave_pos",
+      " MASTER_USE_GTID = slave_pos, {}",
       quote_string(spec.host), spec.port, quote_string(spec.user),
       quote_string(spec.password.reveal()), spec.tls, verified,
-      verified ? fmt::format("/run/mysqld/{}", kAuthoritiesFile) : "");
+      verified ? fmt::format("/run/mysqld/{}", kAuthoritiesFile) : "",
+      site ? site_options(*site) : "MASTER_CONNECT_RETRY = 5");
 }
 
 std::vector<Effect> start_replica(const GtidPosition& position, const Observation& seen,
-                                  const protocol::ImportSpec& spec) {
+                                  const protocol::ImportSpec& spec,
+                                  const std::optional<SiteTerms>& site) {
   const std::string gtids = quote_string(position.text());
+  GtidPosition requested = site ? site->skipped : GtidPosition{};
+  requested.domains.insert(position.domains.begin(), position.domains.end());
+  const bool has_end = site && !site->until.empty();
   RunSql sql = import_session(
       {fmt::format("SET sql_log_off = 1, long_query_time = 86400, default_master_connection = '{}'",
                    kConnection),
        update_row(*seen.row,
                   "version = version + 1, started_id = id, exact = FALSE, position = " + gtids),
        // A crash can leave the connection's files incomplete.
-       seen.replica.configured ? "RESET SLAVE ALL" : "DO 0", "SET GLOBAL gtid_slave_pos = " + gtids,
-       change_source(spec),
+       seen.replica.configured ? "RESET SLAVE ALL" : "DO 0",
+       "SET GLOBAL gtid_slave_pos = " + quote_string(requested.text()), change_source(spec, site),
        "SET GLOBAL slave_parallel_mode = 'none', GLOBAL replicate_wild_ignore_table = " +
            quote_string(join(spec.ignored_tables, ",")),
        // By default, CREATE TABLE would drop an existing table, and only on this member. With
@@ -152,7 +170,10 @@ std::vector<Effect> start_replica(const GtidPosition& position, const Observatio
        fmt::format("SET GLOBAL slave_ddl_exec_mode = 'STRICT', GLOBAL wsrep_restart_slave = OFF,"
                    " GLOBAL sql_slave_skip_counter = {}",
                    seen.replica.skip_counter),
-       "START SLAVE"});
+       has_end ? "START SLAVE UNTIL master_gtid_pos = " + quote_string(site->until)
+               : "START SLAVE"});
+  // A site that loses power sends no FIN.
+  if (site) sql.statements.insert(sql.statements.end() - 1, "SET GLOBAL slave_net_timeout = 10");
   return {ReplaceFile{.path = fmt::format("{}/{}", database::kSocketDirectory, kAuthoritiesFile),
                       .text = spec.authorities},
           std::move(sql)};
@@ -191,12 +212,15 @@ Result<Observation> read_observation(std::span<const EffectResult> results) {
 }
 
 std::vector<Effect> change_effects(const Change& change, const Observation& seen,
-                                   const protocol::ImportSpec& spec, const NodeId& self) {
+                                   const protocol::ImportSpec& spec, const NodeId& self,
+                                   const std::optional<SiteTerms>& site) {
   const auto write = [&](const std::string& assignments) -> std::vector<Effect> {
     return {import_session({update_row(*seen.row, assignments)})};
   };
   const std::string position = "position = " + quote_string(change.position.text());
   switch (change.action) {
+    case Action::StopReceiving:
+      return {import_session({fmt::format("STOP SLAVE '{}' IO_THREAD", kConnection)})};
     case Action::Stop:
     case Action::Remove:
       return {stop_replica(change.action == Action::Remove)};
@@ -204,13 +228,15 @@ std::vector<Effect> change_effects(const Change& change, const Observation& seen
       return write("version = version + 1, address = @@wsrep_node_incoming_address, node = " +
                    quote_string(self.value));
     case Action::Start:
-      return start_replica(change.position, seen, spec);
+      return start_replica(change.position, seen, spec, site);
     case Action::Checkpoint:
       return write(position);
     case Action::Fail:
       return write(fmt::format(
           "version = version + 1, exact = TRUE, {}, error = {}", position,
           quote_string(fmt::format("{} {}", seen.replica.apply_errno, seen.replica.apply_error))));
+    case Action::Finish:
+      return write("version = version + 1, exact = TRUE, " + position);
     case Action::Resign:
       return write("version = version + 1, address = '', node = ''");
     case Action::None:

@@ -19,6 +19,7 @@ Result<Observation> read_observation(std::span<const EffectResult> results);
 
 /// Returns the effects that make `change`, which decide() has returned for `seen`.
 std::vector<Effect> change_effects(const Change& change, const Observation& seen,
-                                   const protocol::ImportSpec& spec, const NodeId& self);
+                                   const protocol::ImportSpec& spec, const NodeId& self,
+                                   const std::optional<SiteTerms>& site = std::nullopt);
 
 }  // namespace skep::agent::live_import

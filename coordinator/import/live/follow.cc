@@ -15,6 +15,7 @@
 #include "coordinator/import/live/sequences.h"
 #include "coordinator/import/live/server_facts.h"
 #include "protocol/encoding/codec.h"
+#include "protocol/mariadb/follower_table.h"
 
 namespace skep::coordinator::live_import {
 namespace {
@@ -35,14 +36,8 @@ constexpr const char* kDropFollowerTable =
     "SET foreign_key_checks = 0; DROP VIEW IF EXISTS skep.import_follower;"
     " DROP TABLE IF EXISTS skep.import_follower;\n";
 
-// agent/live_import/decide.h describes the columns.
 constexpr std::string_view kCreateFollowerTable = R"(
-CREATE TABLE skep.import_follower (
-  cluster BINARY(36) PRIMARY KEY, position BLOB NOT NULL, earlier_gtids BLOB NOT NULL,
-  id BIGINT UNSIGNED NOT NULL DEFAULT 0, started_id BIGINT UNSIGNED NOT NULL DEFAULT 0,
-  version BIGINT UNSIGNED NOT NULL DEFAULT 0, exact BOOL NOT NULL DEFAULT TRUE,
-  node VARBINARY(255) NOT NULL DEFAULT '', address VARBINARY(255) NOT NULL DEFAULT '',
-  error BLOB NOT NULL DEFAULT '') ENGINE=InnoDB;
+CREATE TABLE {};
 SET @uuid = {};
 INSERT INTO skep.import_follower (cluster, position, earlier_gtids) VALUES (@uuid, {}, {}))";
 
@@ -140,10 +135,10 @@ Result<void> prepare_following(const Members& members, const GtidPosition& posit
       for (const std::string& gtid : split(row.front(), ',')) earlier.insert(gtid);
     }
   }
-  RETURN_IF_ERROR(
-      members.front().execute(kDropFollowerTable + fmt::format(kCreateFollowerTable, kStateUuid,
-                                                               quote_string(position.text()),
-                                                               quote_string(join(earlier, ",")))));
+  RETURN_IF_ERROR(members.front().execute(
+      kDropFollowerTable + fmt::format(kCreateFollowerTable, protocol::kFollowerTableDefinition,
+                                       kStateUuid, quote_string(position.text()),
+                                       quote_string(join(earlier, ",")))));
   record.copied = record.followed_by_agents = true;
   return write_record(members.front(), record);
 }
