@@ -110,6 +110,10 @@ constexpr std::string_view kNotInnodb = R"sql(
 SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, ' (', ENGINE, ')') AS name
 FROM information_schema.TABLES WHERE TABLE_SCHEMA {0} AND ENGINE <> 'InnoDB')sql";
 
+constexpr std::string_view kSequences = R"sql(
+SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name
+FROM information_schema.TABLES WHERE TABLE_SCHEMA {0} AND TABLE_TYPE = 'SEQUENCE')sql";
+
 // COLUMN_KEY also marks a unique key that InnoDB uses as the primary key.
 constexpr std::string_view kWithoutPrimaryKey = R"sql(
 SELECT BINARY CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name FROM information_schema.TABLES
@@ -215,6 +219,10 @@ RunSql not_innodb_query() {
 
 RunSql without_primary_key_query() {
   return names_query(fmt::format(kWithoutPrimaryKey, kIsUserSchema));
+}
+
+RunSql sequences_query() {
+  return names_query(fmt::format(kSequences, kIsUserSchema));
 }
 
 std::optional<protocol::TableList> read_tables(const EffectResult& result) {

@@ -39,6 +39,7 @@ std::optional<protocol::CatalogDigest> read_digest(std::span<const EffectResult>
 
 RunSql not_innodb_query();
 RunSql without_primary_key_query();
+RunSql sequences_query();
 std::optional<protocol::TableList> read_tables(const EffectResult& result);
 
 }  // namespace skep::agent::catalog

@@ -52,12 +52,11 @@ std::vector<Effect> Scanner::next(Tick now) {
   in_flight_ = true;
   run_.requested_at = now;
   if (run_.scanning) {
-    return {marker_query(),
-            tables_query(),
-            programs_query(),
-            not_innodb_query(),
-            without_primary_key_query(),
-            marker_query()};
+    std::vector<Effect> queries{marker_query(), tables_query(), programs_query(),
+                                not_innodb_query(), without_primary_key_query()};
+    if (lists_sequences_) queries.emplace_back(sequences_query());
+    queries.emplace_back(marker_query());
+    return queries;
   }
   poll_due_ = now + kPollInterval;
   return {marker_query(), accounts_query(), marker_query()};
@@ -82,7 +81,7 @@ void Scanner::on_results(std::span<const EffectResult> results, Tick now) {
   const auto after = read_marker(results.back());
   if (!before || !after) return;
   if (scanned) {
-    on_scan(*before, results.subspan(1), *after);
+    on_scan(*before, results.subspan(1, results.size() - 2), *after);
   } else {
     on_poll(*before, results[1], *after, now);
   }
@@ -118,6 +117,7 @@ void Scanner::on_scan(const Marker& before, std::span<const EffectResult> result
                       quiet ? std::optional(after.schema_statements) : std::nullopt);
   run_.rest.series = after.series;
   run_.rest.not_innodb = *std::move(not_innodb);
+  if (results.size() > 4) run_.sequences = read_tables(results[4]).value_or(run_.sequences);
   // A table that is dropped during the query seems to have no key.
   if (quiet) run_.rest.without_primary_key = *std::move(without_primary_key);
   run_.current_at = run_.requested_at;

@@ -59,6 +59,11 @@ std::vector<docker::PublishedPort> published_ports(const NodeSpec& spec) {
 
 }  // namespace
 
+std::string monitor_user(const protocol::NodeSpec& spec) {
+  const protocol::SiteNumber site = spec.site_number();
+  return site == 0 ? "skep_monitor" : "skep_monitor_" + std::to_string(site);
+}
+
 std::string container_name(const NodeSpec& spec) {
   return "db-" + configured_name(spec.node).value;
 }

@@ -29,11 +29,15 @@ constexpr std::string_view kNotifyProgram = "/opt/skep/share/wsrep-notify";
 constexpr std::string_view kNotifySocket = "/run/skep/mysqld/skep-notify.sock";
 constexpr std::string_view kSocketDirectory = "/run/skep/mysqld";
 constexpr std::string_view kSocket = "/run/skep/mysqld/mysqld.sock";
-/// The account that agents use over the network. It has access only to the routing tables.
-constexpr std::string_view kMonitorUser = "skep_monitor";
+/// Matches the accounts with which agents, also those of paired sites, log in over the network.
+constexpr std::string_view kOwnUsersPattern = "^skep_(monitor|site)(_[0-9]+)?$";
 /// Caches the result of position recovery. It is removed before the member starts.
 constexpr std::string_view kPositionPath = "/var/lib/skep/position";
 constexpr std::string_view kRecoverContainer = "skep-recover";
+
+/// Returns the account with which agents probe the members. It has access only to the routing
+/// tables. Each site has its own, because account statements reach the paired sites too.
+std::string monitor_user(const protocol::NodeSpec& spec);
 
 std::string container_name(const protocol::NodeSpec& spec);  // "db-sw1"
 std::string data_directory(const protocol::NodeSpec& spec);

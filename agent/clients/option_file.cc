@@ -7,6 +7,7 @@
 #include "agent/clients/galera_tls.h"
 #include "agent/clients/haproxy.h"
 #include "agent/clients/server_state.h"
+#include "agent/clients/site_mark.h"
 #include "agent/clients/sst_guard.h"
 #include "common/strings.h"
 #include "protocol/mariadb/binlog_settings.h"
@@ -99,6 +100,7 @@ std::string merged_provider_options(const NodeSpec& spec) {
 
 OptionLines replication_options(const NodeSpec& spec, const HostFacts& host) {
   const auto& self = spec.self();
+  const protocol::BinlogIdentity identity = protocol::binlog_identity(spec.site_number());
   const auto appliers = std::clamp(kAppliersPerCore * host.cores, kMinAppliers, kMaxAppliers);
   return {
       "wsrep_on=ON",
@@ -117,8 +119,8 @@ OptionLines replication_options(const NodeSpec& spec, const HostFacts& host) {
       // Otherwise a session with binlog_format=STATEMENT could store different rows on each member.
       "wsrep_forced_binlog_format=ROW",
       // Also without a binary log, because a rolling restart cannot change the domain (binlog.md).
-      "wsrep_gtid_domain_id=" + std::to_string(protocol::kClusterGtidDomain),
-      "server_id=" + std::to_string(protocol::kClusterServerId),
+      "wsrep_gtid_domain_id=" + std::to_string(identity.domain),
+      "server_id=" + std::to_string(identity.server_id),
       "wsrep_sst_method=mariabackup",
       // The SST user authenticates by unix_socket and needs no password (galera.md 5).
       "wsrep_sst_auth=mysql:",
@@ -146,6 +148,11 @@ std::string scheduler_option(const NodeSpec& spec) {
   return protocol::wants_event_scheduler(spec.galera.settings) ? "event_scheduler=OFF\n" : "";
 }
 
+/// Only the agent opens a member of a paired cluster.
+std::string gate_options(const NodeSpec& spec) {
+  return spec.is_paired() ? join(closed_gate_options(), "\n") + "\n" : "";
+}
+
 std::string server_section(const NodeSpec& spec, const HostFacts& host, const OptionLines& extra) {
   std::string text = "[mariadb]\n" + join(server_options(spec, host), "\n") + "\n" +
                      join(replication_options(spec, host), "\n") + "\n";
@@ -163,7 +170,7 @@ std::string config_text(const NodeSpec& spec, const HostFacts& host) {
   // even on the socket, so an expired certificate would break `skep sql` and mariadb-backup.
   return "# Written by Skep. Manual changes will be overwritten.\n" +
          server_section(spec, host, spec.galera.settings) + scheduler_option(spec) +
-         join(peer_options(spec), "\n") +
+         gate_options(spec) + join(peer_options(spec), "\n") +
          "\n\n[client]\nsocket=/run/mysqld/mysqld.sock\nskip-ssl\n\n[sst]\nsst-syslog=-1\n" +
          std::string(kSstFilterOption) + "\n" + kSstKeptFilesOption + "\n" +
          tls_sst_options(spec.tls);

@@ -71,7 +71,8 @@ WITH clients AS (
     COUNT(*) OVER () AS of_server, COUNT(*) OVER (PARTITION BY USER) AS of_account
   FROM information_schema.PROCESSLIST)
 SELECT name, address, COUNT(*), SUM(idle) FROM clients
-WHERE address NOT IN ('', 'localhost') AND name NOT IN ('skep_monitor', 'unauthenticated user')
+WHERE address NOT IN ('', 'localhost')
+  AND name NOT RLIKE '^(skep_monitor|skep_site_|unauthenticated user)'
   AND (of_server >= 0.9 * @@max_connections OR of_account >= 0.9 * NULLIF(@@max_user_connections, 0)
     OR of_account >= 0.9 * (SELECT MIN(NULLIF(max_user_connections, 0)) FROM mysql.user
       WHERE User = name))

@@ -39,12 +39,14 @@ constexpr std::string_view kSessionsQuery = R"(SELECT @@max_connections,
   (SELECT MAX(TIMESTAMPDIFF(MICROSECOND, trx_wait_started, NOW(3))) DIV 1000
     FROM information_schema.INNODB_TRX),
   (SELECT COUNT(*) FROM information_schema.PROCESSLIST
-    WHERE HOST NOT IN ('', 'localhost') AND USER NOT IN ('skep_monitor', 'unauthenticated user')),
+    WHERE HOST NOT IN ('', 'localhost')
+    AND USER NOT RLIKE '^(skep_monitor|skep_site_|unauthenticated user)'),
   (SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE HOST NOT IN ('', 'localhost')
     AND INFO IS NOT NULL AND TIME_MS >= {slow_ms}
     AND STATE NOT RLIKE '^(Waiting|Commit|User |starting)')
 FROM (SELECT 1) AS one LEFT JOIN information_schema.PROCESSLIST
-  ON ID <> CONNECTION_ID() AND USER NOT IN ('system user', 'skep_monitor') AND IF(INFO IS NULL,
+  ON ID <> CONNECTION_ID() AND USER NOT RLIKE '^(system user|skep_monitor|skep_site_)'
+  AND IF(INFO IS NULL,
     COMMAND = 'Sleep' AND TIME_MS >= 1000
       AND ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX),
     HOST <> 'localhost'

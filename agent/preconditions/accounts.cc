@@ -15,7 +15,8 @@ constexpr std::uint64_t kAllPrivileges = (1ULL << 39U) - 1;  // Those of MariaDB
 constexpr std::uint64_t kBackupPrivileges = 0x120140;
 
 RunSql as_root(std::vector<std::string> statements) {
-  statements.insert(statements.begin(), "SET SESSION sql_mode = '', wsrep_sync_wait = 0");
+  statements.insert(statements.begin(),
+                    "SET SESSION sql_mode = '', wsrep_sync_wait = 0, tx_read_only = 0");
   return {.socket = std::string(database::kSocket),
           .statements = std::move(statements),
           .timeout = kProbeTimeout};

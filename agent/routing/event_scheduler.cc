@@ -40,9 +40,10 @@ bool is_wanted(const protocol::NodeSpec& spec) {
   return protocol::wants_event_scheduler(spec.galera.settings);
 }
 
-/// The source of a live import runs the events, and their writes arrive by replication.
-bool is_importing(const protocol::NodeSpec& spec) {
-  return spec.live_import && !spec.live_import->has_ended();
+/// The source of a live import, or the primary site, runs the events, and their writes arrive by
+/// replication.
+bool run_elsewhere(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
+  return snapshot.site_is_closed || (spec.live_import && !spec.live_import->has_ended());
 }
 
 const Member* find_other_scheduler(const protocol::NodeSpec& spec, const Snapshot& snapshot) {
@@ -72,12 +73,12 @@ std::optional<RunSql> EventScheduler::next(const protocol::NodeSpec& spec, const
   // Even the writer yields to another scheduler. If that member's agent is down, nothing stops it,
   // and events run once only if this one is off.
   const bool taken_over = find_other_scheduler(spec, snapshot) != nullptr;
-  const bool allowed = is_writer && !is_importing(spec) && !taken_over;
+  const bool allowed = is_writer && !run_elsewhere(spec, snapshot) && !taken_over;
   const bool may_run = allowed && is_wanted(spec);
   const std::string obstacle = describe_obstacle(spec, snapshot, now);
 
   status_.running = !is_down && own->runs_events.value_or(status_.running);
-  const bool should_be_running = is_writer && is_wanted(spec) && !is_importing(spec);
+  const bool should_be_running = is_writer && is_wanted(spec) && !run_elsewhere(spec, snapshot);
   if (status_.running || !should_be_running) stopped_since_ = now;
   const std::string& cause = obstacle.empty() ? error_ : obstacle;
   status_.obstacle = now - stopped_since_ >= kReportObstacleAfter ? cause : "";
@@ -110,6 +111,13 @@ std::optional<RunSql> EventScheduler::next(const protocol::NodeSpec& spec, const
   // permitted from the first to the second, or the list of overdue events could be out of date.
   const bool may_start = may_run && obstacle.empty() && own->runs_events == false;
   starting_ = starting_ && may_start;
+  // The primary site records the statuses, and they take effect here with a promotion.
+  if (snapshot.site_is_closed) {
+    events_.reset();
+    changes_.clear();
+    status_.held.clear();
+    return std::nullopt;
+  }
   if (events_) plan_changes(spec, snapshot, may_run);
   if (!changes_.empty()) {
     awaiting_ = Awaiting::Change;

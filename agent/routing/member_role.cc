@@ -64,8 +64,8 @@ bool sets_sync_wait(const protocol::NodeSpec& spec) {
 std::string is_application_session(std::uint64_t floor) {
   return fmt::format(
       "ID > {} AND HOST LIKE '%:%' AND COMMAND <> 'Killed'"
-      " AND USER NOT IN ('{}', 'unauthenticated user')",
-      floor, database::kMonitorUser);
+      " AND USER NOT RLIKE '{}' AND USER <> 'unauthenticated user'",
+      floor, database::kOwnUsersPattern);
 }
 
 RunSql take_writer_role(const protocol::NodeSpec& spec, std::uint64_t version) {

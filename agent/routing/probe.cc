@@ -3,6 +3,7 @@
 #include <cstddef>
 
 #include "agent/clients/garbd.h"
+#include "agent/clients/site_mark.h"
 #include "common/strings.h"
 
 namespace skep::agent::routing {
@@ -43,7 +44,7 @@ RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& 
       "SELECT @@global.read_only OR @@global.tx_read_only, @@global.wsrep_on,"
       " @@global.wsrep_reject_queries, @@global.proxy_protocol_networks, USER(),"
       " @@global.event_scheduler, @@global.wsrep_sync_wait, " +
-      role_expression());
+      role_expression() + ", " + std::string(kIsGateShut));
   sql.statements.push_back(select_tables(spec));
   sql.statements.push_back(select_catalogs(spec));
   sql.statements.push_back(select_handovers(spec));
@@ -65,7 +66,9 @@ Result<Sample> read_sample(const EffectResult& result) {
   for (const auto& row : remote->completed[kStatusQuery].rows) {
     if (row.size() == 2) read_status(row[0], row[1], sample);
   }
-  sample.read_only = variables[0][0] != "0";
+  // The members of a closed site are all read-only, and must still serve reads and have a writer.
+  const bool is_gate_shut = variables[0].size() > 8 && variables[0][8] == "1";
+  sample.read_only = variables[0][0] != "0" && !is_gate_shut;
   sample.wsrep_on = variables[0][1] != "0";
   sample.rejects_queries = variables[0][2] != "NONE";
   sample.runs_events = variables[0][5] == "ON";

@@ -44,7 +44,10 @@ std::vector<Request> Router::advance(const LocalMember& local, Tick now) {
 
   std::vector<Request> requests;
   auto snapshot = observer_.snapshot(*spec_, now);
-  if (snapshot) snapshot->stand_in = tables_.choose_stand_in(*spec_, *snapshot, now);
+  if (snapshot) {
+    snapshot->stand_in = tables_.choose_stand_in(*spec_, *snapshot, now);
+    snapshot->site_is_closed = local.site_is_closed;
+  }
   const bool has_proxy = spec_->is_published();
   if (auto call = has_proxy ? proxy_.next(*spec_, snapshot, now) : std::nullopt)
     requests.push_back({{RequestKind::Proxy}, *std::move(call)});

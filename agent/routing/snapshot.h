@@ -19,6 +19,7 @@ struct LocalMember {
   /// The coordinator that sent the spec is still connected, and has sent no other since.
   bool spec_is_current = false;
   std::optional<CatalogRecord> catalog{};  // Unset until the running server has been scanned.
+  bool site_is_closed = false;  // The cluster is paired, and the member is not known to be open.
 };
 
 struct Member {
@@ -54,6 +55,7 @@ enum class ProposalRule : std::uint8_t {
 
 struct Snapshot {
   std::vector<Member> members;   // The data members, in the order of the spec.
+  bool site_is_closed = false;   // As in LocalMember.
   bool sees_primary = false;     // A member of the Primary component responds.
   bool spec_outdated = false;    // Its view has a member that this node's spec lacks.
   WriterRecord record;           // The newest that this node has seen, even if the table lost it.

@@ -28,6 +28,9 @@ namespace {
 /// Allows for the seqno of a probe, which is older than the rows that it reads.
 constexpr std::uint64_t kVersionMargin = 1'000'000;
 
+/// Source: sql/privilege.h in MariaDB.
+constexpr std::uint64_t kReadOnlyAdminBit = std::uint64_t{1} << 33;
+
 struct RoutingTable {
   OwnTable definition;
   std::string_view privileges;  // Of the monitor account, in the order of mysql.tables_priv.
@@ -121,7 +124,7 @@ RunRemoteSql monitor_session(const protocol::NodeSpec& spec, const protocol::Pee
   return {.address = path.address,
           .port = path.port,
           .source_address = path.source_address,  // The same as the proxy's.
-          .user = std::string(database::kMonitorUser),
+          .user = database::monitor_user(spec),
           .password = spec.endpoint.monitor.password,
           .authorities = spec.endpoint.monitor.authorities,
           .server_name = spec.endpoint.monitor.server_name,
@@ -239,14 +242,22 @@ RunSql check_tables(const protocol::NodeSpec& spec) {
         " AND User = '{0}' AND Table_name = '{1}' AND Table_priv LIKE '{2}%')"
         " THEN SIGNAL SQLSTATE '42S02' SET MYSQL_ERRNO = 1146,"
         " MESSAGE_TEXT = '{0} lacks privileges on skep.{1}'; END IF",
-        database::kMonitorUser, table.name, privileges));
+        database::monitor_user(spec), table.name, privileges));
+  }
+  if (spec.is_paired()) {
+    sql.statements.push_back(fmt::format(
+        "IF NOT EXISTS (SELECT 1 FROM mysql.global_priv WHERE Host = '%' AND User = '{0}'"
+        " AND CAST(JSON_VALUE(Priv, '$.access') AS UNSIGNED) & {1})"
+        " THEN SIGNAL SQLSTATE '42S02' SET MYSQL_ERRNO = 1146,"
+        " MESSAGE_TEXT = '{0} lacks READ_ONLY ADMIN'; END IF",
+        database::monitor_user(spec), kReadOnlyAdminBit));
   }
   return sql;
 }
 
 RunSql repair_tables_and_account(const protocol::NodeSpec& spec, std::uint64_t max_revision) {
   const protocol::MonitorLogin& monitor = spec.endpoint.monitor;
-  const std::string account = quote_string(database::kMonitorUser) + "@'%'";
+  const std::string account = quote_string(database::monitor_user(spec)) + "@'%'";
   const std::string record = fmt::format("{}, {}, {:d}", quote_string(spec.cluster.value),
                                          monitor.revision, !monitor.authorities.empty());
   RunSql sql = root_session(spec);
@@ -260,6 +271,12 @@ RunSql repair_tables_and_account(const protocol::NodeSpec& spec, std::uint64_t m
       " REPLACE {4}; END IF",
       account_row(spec), monitor.revision, max_revision, account + login_options(monitor),
       into_base_table("monitor_account", record)));
+  if (spec.is_paired()) {
+    // A site that has begun to follow this one lacks the account, and a GRANT would fail there.
+    sql.statements.push_back("CREATE USER IF NOT EXISTS " + account + " ACCOUNT LOCK");
+    // The members of a closed site need a writer too.
+    sql.statements.push_back("GRANT READ_ONLY ADMIN ON *.* TO " + account);
+  }
   for (const auto& [table, privileges] : kRoutingTables)
     sql.statements.push_back(
         fmt::format("GRANT {} ON skep.{} TO {}", privileges, table.name, account));

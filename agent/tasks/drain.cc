@@ -19,8 +19,9 @@ constexpr Duration kProcessListTimeout{3'000};
 /// Only TCP connections have a port in HOST, which excludes system threads, the agent and
 /// mariabackup. Replicas and the agents' probes never disconnect.
 std::string is_client(std::optional<std::uint64_t> highest_id) {
-  const std::string condition = fmt::format(
-      "HOST LIKE '%:%' AND COMMAND <> 'Binlog Dump' AND USER <> '{}'", database::kMonitorUser);
+  const std::string condition =
+      fmt::format("HOST LIKE '%:%' AND COMMAND <> 'Binlog Dump' AND USER NOT RLIKE '{}'",
+                  database::kOwnUsersPattern);
   return highest_id ? condition + " AND ID <= " + std::to_string(*highest_id) : condition;
 }
 

@@ -18,11 +18,23 @@ constexpr Duration kUpgradeTablesTimeout = std::chrono::weeks(2);
 /// application can replace its table by a view at any time, and checking that calls its functions.
 constexpr const char* kUpgradeGrant = "SELECT, INSERT, CREATE, ALTER, BINLOG ADMIN, SUPER ON *.*";
 
-RunTool upgrade_system_tables(const std::string& container) {
+/// On a closed site, sessions are read-only by default. mariadb-upgrade has no option to undo that,
+/// but it takes the client that runs its statements from the PATH.
+constexpr const char* kWithWritingClient = R"sh(
+directory=$(mktemp -d) || exit
+trap 'rm -r "$directory"' EXIT
+printf '#!/bin/sh\nexec %s "$@" --init-command="SET tx_read_only = 0"\n' "$(command -v mariadb)" \
+  > "$directory/mariadb" && chmod +x "$directory/mariadb" && PATH=$directory:$PATH "$@"
+)sh";
+
+RunTool upgrade_system_tables(const std::string& container, bool is_site) {
+  std::vector<std::string> argv{"docker", "exec", "--user=mysql", container};
+  if (is_site) argv.insert(argv.end(), {"sh", "-c", kWithWritingClient, "skep"});
   // The file that records the data's version is not copied by an SST, hence --force. Root must not
   // open that file, because MariaDB could have replaced it with a link.
-  return {.argv = {"docker", "exec", "--user=mysql", container, "mariadb-upgrade", "--user=mysql",
-                   "--force", "--skip-write-binlog", "--upgrade-system-tables"},
+  argv.insert(argv.end(), {"mariadb-upgrade", "--user=mysql", "--force", "--skip-write-binlog",
+                           "--upgrade-system-tables"});
+  return {.argv = std::move(argv),
           .timeout = kUpgradeTablesTimeout,
           .idle_timeout = kTableUpgradeTimeout};
 }
@@ -44,8 +56,10 @@ RunTool upgrade_other_tables(const std::string& container) {
 Result<Step> UpgradeTablesTask::next(const TaskInput& input) {
   const std::string container = database::container_name(input.context.spec);
   const int finished = programs_started_++;
-  if (finished == 0)
-    return Step{Execute{"running mariadb-upgrade", upgrade_system_tables(container)}};
+  if (finished == 0) {
+    const bool is_site = input.context.spec.site.has_value();
+    return Step{Execute{"running mariadb-upgrade", upgrade_system_tables(container, is_site)}};
+  }
   if (const auto output = tool_output(input.result); !output) {
     const std::string program = finished == 1 ? "mariadb-upgrade" : "mariadb-check";
     return Error{Code::Unavailable, program + " failed: " + output.error().message,

@@ -76,7 +76,7 @@ void subtract(auto& from, const auto& part) {
 
 std::vector<std::string> DigestHistory::next_statements() const {
   if (must_reset_) {
-    return {"SET wsrep_on = OFF, sql_log_bin = OFF",
+    return {"SET wsrep_on = OFF, sql_log_bin = OFF, tx_read_only = 0",
             "TRUNCATE performance_schema.events_statements_summary_by_digest"};
   }
   const char* changed = read_at_ ? "LAST_SEEN > NOW() - INTERVAL 1 MINUTE" : "TRUE";

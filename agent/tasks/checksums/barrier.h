@@ -19,7 +19,7 @@ SET NAMES utf8mb4;
 SET SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, max_statement_time = 0,
   sql_select_limit = 18446744073709551615, sql_big_selects = 1, lock_wait_timeout = 10,
   wait_timeout = 604800, idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0,
-  wsrep_sync_wait = 0, wsrep_OSU_method = 'TOI';
+  wsrep_sync_wait = 0, wsrep_OSU_method = 'TOI', tx_read_only = 0;
 SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ;
 )sql";
 
