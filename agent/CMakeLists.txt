@@ -3,7 +3,7 @@ skep_library(skep_agent_core
   clients/*.cc core/*.cc datadir/*.cc effects/*.cc failover/*.cc reconcile/*.cc)
 skep_sources(skep_agent_core
   health/*.cc catalog/*.cc live_import/*.cc preconditions/*.cc registration/*.cc
-  routing/*.cc workload/*.cc)
+  routing/*.cc site/*.cc workload/*.cc)
 skep_sources(skep_agent_core inspect/*.cc uninstall/*.cc)
 skep_sources(skep_agent_core reconcilers/host/*/*.cc reconcilers/storage/*.cc reconcilers/storage/*/*.cc
   reconcilers/*.cc reconcilers/erasure/*.cc reconcilers/shared/*.cc)

@@ -73,11 +73,6 @@ bool is_container_name(std::string_view text) {
   return !text.empty() && text.find_first_not_of(kAllowed) == std::string_view::npos;
 }
 
-std::optional<Tick> earliest(std::optional<Tick> a, std::optional<Tick> b) {
-  if (!a || !b) return a ? a : b;
-  return std::min(*a, *b);
-}
-
 }  // namespace
 
 std::vector<std::string> watched_files() {
@@ -118,7 +113,7 @@ std::optional<Tick> Core::due() const {
   if (!s.pending_assign) due = earliest(due, s.precondition_monitor.due());
   due = earliest(due, s.catalog_scanner.due());
   due = earliest(due, earliest(s.write_delay.due(), s.table_converter.due()));
-  due = earliest(due, s.follower.due());
+  due = earliest(due, earliest(s.follower.due(), s.site_keeper.due()));
   if (s.connected) due = earliest(due, s.health_due);
   if (s.connected && s.hello_retry_pending) due = earliest(due, s.hello_retry_due);
   // As in store_high_water_mark(), the position is not written while a spec is being stored.
@@ -231,6 +226,8 @@ void Core::State::on(EffectsCompleted& event, Now now) {
     status_dirty = false;  // run_router() sets it if the routes change.
   } else if (const auto* check = std::get_if<ForCheck>(&purpose)) {
     on_check_results(*check, event.results, now.tick);
+  } else if (const auto* activity = std::get_if<site::Activity>(&purpose)) {
+    site_keeper.on_results(*activity, event.results, now.tick);
   } else if (std::holds_alternative<ForRegistrar>(purpose)) {
     registrar.on_result(result, now.tick);
   } else if (std::holds_alternative<ForTask>(purpose)) {
@@ -295,6 +292,7 @@ void Core::State::on(const ViewChanged& /*event*/, Now now) {
   monitor.on_view_change(now.tick);
   router.on_view_change(now.tick);
   follower.probe_now();
+  site_keeper.probe_now();
   loop.trigger(protocol::reconciler::kGalera, now.tick);
 }
 

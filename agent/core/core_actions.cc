@@ -28,7 +28,7 @@ bool HealthDigest::is_equivalent(const HealthDigest& other) const {
     return std::tie(sample.container_running, sample.answered, sample.ready, sample.size,
                     sample.arbitrators, sample.state, sample.cluster_status, sample.state_uuid,
                     sample.fault, sample.phase, digest.engine_fault, digest.drift_count,
-                    digest.has_two_good_samples, digest.task, digest.routing);
+                    digest.has_two_good_samples, digest.task, digest.routing, digest.site);
   };
   return key(*this) == key(other);
 }
@@ -85,7 +85,8 @@ void Core::State::run_router(Tick now) {
                                    .synced = !spec->is_arbitrator() && monitor.good_samples() > 0,
                                    .highest_seqno = persistent_state.highest_seqno,
                                    .spec_is_current = spec_is_current,
-                                   .catalog = catalog_scanner.checksums()};
+                                   .catalog = catalog_scanner.checksums(),
+                                   .site_is_closed = site_keeper.is_closed()};
   const bool proxy_was_up = router.status().proxy_up;
   for (auto& [id, effect] : router.advance(local, now)) execute(std::move(effect), std::move(id));
   // A proxy that hangs causes no container event.
@@ -146,6 +147,7 @@ void Core::State::store_applied_spec(Tick now) {
   if (known || pending_assign || !loop.is_converged(now)) return;
   applied_spec = spec;
   applied_spec->live_import.reset();  // This file would keep the source's password for years.
+  applied_spec->backup.seed_repository.reset();
   execute(ReplaceFile{.path = std::string(kAppliedSpecPath),
                       .text = protocol::encode(*applied_spec),
                       .mode = 0600},
@@ -174,6 +176,11 @@ void Core::State::send_health(Now now) {
                       .has_two_good_samples = monitor.good_samples() > 1,
                       .task = reported_task(),
                       .routing = router.status()};
+  auto site = site_keeper.status(now.tick);
+  if (site) {
+    digest.site.emplace(site->role, site->writable);
+    site->sequences = catalog_scanner.sequences();
+  }
   if (now.tick < health_due && !retry_due && last_digest && digest.is_equivalent(*last_digest))
     return;
   last_digest = std::move(digest);
@@ -182,6 +189,7 @@ void Core::State::send_health(Now now) {
   health.preconditions = precondition_monitor.status();
   health.catalog = catalog_scanner.catalog(now.tick);
   health.live_import = follower.status(now.tick);
+  health.site = std::move(site);
   add_failing_checks(health, now.tick);
   health.task = reported_task();
   health.routing = router.status();

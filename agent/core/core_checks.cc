@@ -1,4 +1,4 @@
-// Connects the precondition monitor, agent/catalog and the import's follower to the core.
+// Connects the precondition monitor, agent/catalog, agent/site and the follower to the core.
 
 #include <utility>
 
@@ -41,13 +41,15 @@ void Core::State::run_checks(Tick now) {
   }
   loop.set_docker_restart(precondition_monitor.docker_restart(), now);
 
+  catalog_scanner.set_lists_sequences(spec->is_paired());
   catalog_scanner.set_member(monitor.member_running(),
                              monitor.good_samples() > 0 && !spec->is_arbitrator());
   if (const auto due = catalog_scanner.due(); due && *due <= now)
     start(catalog_scanner.next(now), ForCheck::Catalog, Lane::Catalog);
 
-  const bool converts =
-      spec->galera.converts_tables && !spec->paused && router.status().writer == spec->node;
+  // A replica gets the primary's conversions through the binlog.
+  const bool converts = spec->galera.converts_tables && !spec->paused &&
+                        router.status().writer == spec->node && !site_keeper.is_closed();
   write_delay.set_active(converts);
   if (const auto due = write_delay.due(); due && *due <= now)
     start({write_delay.next()}, ForCheck::WriteDelay, Lane::Routing);
@@ -56,8 +58,19 @@ void Core::State::run_checks(Tick now) {
     start({table_converter.next(now)}, ForCheck::Conversion, Lane::Routing);
 
   follower.set_member(monitor.member_running());
+  run_site_keeper(now);
   if (const auto due = follower.due(); due && *due <= now)
     start(follower.next(now), ForCheck::Import, Lane::Routing);
+}
+
+void Core::State::run_site_keeper(Tick now) {
+  const site::LocalNode local{.member_running = monitor.member_running(),
+                              .is_writer = router.status().writer == spec->node,
+                              .spec_is_current = spec_is_current};
+  for (auto& [activity, effects] : site_keeper.advance(local, now)) {
+    in_flight.emplace(++last_effect, InFlight{activity, {}});
+    actions.emplace_back(ExecuteEffects{last_effect, std::move(effects), Lane::Routing});
+  }
 }
 
 /// The coordinator stops the member once its drain has ended, so that must not overtake the checks.

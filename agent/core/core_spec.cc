@@ -139,6 +139,7 @@ void Core::State::update_context(const std::optional<std::set<std::string>>& aff
   router.set_spec(*spec, now.tick);
   registrar.set_spec(*spec, now.tick);
   follower.set_spec(*spec);
+  site_keeper.set_spec(*spec);
   enforced_spec = current.effective_spec();
   precondition_monitor.set_spec(enforced_spec);
   task_runner.set_context(current, hello.boot_id);

@@ -28,6 +28,7 @@
 #include "agent/reconcile/reconcile_loop.h"
 #include "agent/registration/registrar.h"
 #include "agent/routing/router.h"
+#include "agent/site/keeper.h"
 #include "agent/tasks/task_runner.h"
 
 namespace skep::agent {
@@ -59,7 +60,7 @@ struct ForRegistrar {};
 enum class ForCheck : std::uint8_t { Preconditions, Catalog, Import, WriteDelay, Conversion };
 enum class ForFailover : std::uint8_t { ExitDetector, TimeoutOverride };
 using Purpose = std::variant<ForReconciler, ForProbe, ForStore, ForLog, routing::RequestId,
-                             ForFailover, ForCheck, ForTask, ForRegistrar>;
+                             ForFailover, ForCheck, ForTask, ForRegistrar, site::Activity>;
 struct InFlight {
   Purpose purpose;
   /// For each Docker request in the batch, whether it is /info. Empty for other effects.
@@ -87,6 +88,7 @@ struct HealthDigest {
   bool has_two_good_samples = false;
   std::optional<protocol::TaskStatus> task;
   protocol::RoutingStatus routing;
+  std::optional<std::pair<protocol::SiteRole, bool>> site;  // With SiteStatus::writable.
 
   /// Ignores seqnos and load counters, which change all the time.
   bool is_equivalent(const HealthDigest& other) const;
@@ -112,6 +114,7 @@ struct Core::State {
   catalog::WriteDelay write_delay;
   catalog::TableConverter table_converter;
   live_import::Follower follower;
+  site::Keeper site_keeper{follower};
   ReportQueue queue;
 
   bool started = false;
@@ -182,6 +185,7 @@ struct Core::State {
   void advance(Now now);
   void run_task(Tick now);
   void run_checks(Tick now);
+  void run_site_keeper(Tick now);
   std::optional<protocol::TaskStatus> reported_task() const;
   void add_failing_checks(protocol::Health& health, Tick now) const;
   void on_check_results(ForCheck check, std::span<const EffectResult> results, Tick now);

@@ -137,6 +137,7 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   rest.task = before.task;
   rest.backup = before.backup;
   rest.live_import = before.live_import;
+  rest.site = before.site;
   rest.restore = before.restore;
   rest.credential_revision = before.credential_revision;
   rest.accounts = before.accounts;
@@ -172,6 +173,9 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
     reconcilers.insert(protocol::reconciler::kEngine);
   if (before.network != after.network) reconcilers.insert(protocol::reconciler::kNetwork);
   if (before.galera != after.galera) reconcilers.insert(protocol::reconciler::kGalera);
+  // These decide a part of the option file.
+  if (before.is_paired() != after.is_paired() || before.site_number() != after.site_number())
+    reconcilers.insert({protocol::reconciler::kGalera, protocol::reconciler::kPosition});
   if (before.endpoint != after.endpoint) reconcilers.insert(protocol::reconciler::kProxy);
   if (before.is_published() != after.is_published())
     reconcilers.insert({protocol::reconciler::kFirewall, protocol::reconciler::kProxy});

@@ -149,6 +149,16 @@ void check_import_fields(const protocol::ImportSpec& spec, FieldChecker& check) 
   check("live_import.password", is_line, spec.password.reveal());
 }
 
+void check_site_fields(const protocol::SiteSpec& spec, FieldChecker& check) {
+  using namespace spec_formats;
+  for (const protocol::PairedSite& other : spec.paired) {
+    check("site.paired.password", is_line, other.password.reveal());
+    for (const std::string& address : other.addresses) {
+      check("site.paired.addresses", is_address, address.substr(0, address.rfind(':')));
+    }
+  }
+}
+
 void check_account_fields(const protocol::AccountsSpec& spec, FieldChecker& check) {
   using namespace spec_formats;
   for (const protocol::DatabaseSpec& schema : spec.databases) {
@@ -169,14 +179,20 @@ void check_account_fields(const protocol::AccountsSpec& spec, FieldChecker& chec
     check("accounts.init_scripts.name", is_sql_name, script.name);
 }
 
-void check_backup_fields(const protocol::NodeSpec& spec, FieldChecker& check) {
+void check_repository_fields(const protocol::RepositoryAccess& access, FieldChecker& check) {
   using namespace spec_formats;
-  check("backup.repository", is_repository, spec.backup.repository.location);
-  for (const auto& [name, value] : spec.backup.repository.environment) {
+  check("backup.repository", is_repository, access.location);
+  for (const auto& [name, value] : access.environment) {
     // Other variables, such as RESTIC_PASSWORD_COMMAND, would run a program.
     const bool allowed = name.starts_with("AWS_") || name.starts_with("RESTIC_REST_");
     check.require("backup.environment", allowed && is_name(name) && is_line(value.reveal()));
   }
+}
+
+void check_backup_fields(const protocol::NodeSpec& spec, FieldChecker& check) {
+  using namespace spec_formats;
+  check_repository_fields(spec.backup.repository, check);
+  if (spec.backup.seed_repository) check_repository_fields(*spec.backup.seed_repository, check);
   check("backup.restored_backup", is_name, spec.backup.restored_backup);
   if (!spec.task || !spec.task->job) return;
   check("task.job.target.backup", is_name, spec.task->job->target.backup);
@@ -195,6 +211,7 @@ Result<void> validate_spec(const protocol::NodeSpec& spec) {
   check_backup_fields(spec, check);
   check_account_fields(spec.accounts, check);
   if (spec.live_import) check_import_fields(*spec.live_import, check);
+  if (spec.site) check_site_fields(*spec.site, check);
   if (check.problem.empty()) return {};
   return refusal(Reason::InvalidSpec, check.problem +
                                           ", so the node keeps its previous spec; correct "

@@ -66,6 +66,7 @@ const std::vector<Component> kComponents{
         Layer{"backup/binlog/"},
         Layer{"runtime/"},
         Layer{"core/"},
+        Layer{"site/"},
         Layer{"catalog/", "inspect/", "live_import/", "preconditions/", "registration/", "uninstall/"},
         Layer{"reconcile/", "health/", "routing/", "tasks/", "failover/"},
         Layer{"reconcilers/"},

@@ -5,7 +5,7 @@ skep_test(common_test common/*.cc LIBRARIES skep_common)
 skep_test(protocol_test protocol/*.cc LIBRARIES skep_protocol skep_samples cppzmq)
 skep_test(sim_test sim/*.cc LIBRARIES skep_sim_storage)
 
-foreach(part clients core datadir failover health live_import reconcilers routing tasks)
+foreach(part clients core datadir failover health live_import reconcilers routing site tasks)
   skep_test(agent_${part}_test agent/${part}/*.cc agent/${part}/*/*.cc LIBRARIES skep_host_fakes)
 endforeach()
 skep_test(agent_backup_test agent/backup/*.cc agent/backup/*/*.cc

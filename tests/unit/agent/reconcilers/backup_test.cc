@@ -48,6 +48,19 @@ TEST_F(BackupServiceTest, ChangesSettingsWithoutARestart) {
   EXPECT_EQ(host->units.at(kUnit).invocation, started.invocation);
 }
 
+TEST_F(BackupServiceTest, PassesOnTheSitesAndTheRepositoryOfASeed) {
+  protocol::SiteSpec& site = context.spec.site.emplace();
+  site.number = 2;
+  site.paired.emplace_back().number = 1;
+  context.spec.backup.seed_repository = context.spec.backup.repository;
+  context.spec.backup.seed_repository->password = Secret("of the primary");
+  const Secret text = protocol::encode_backup_settings(settings_of(context.spec));
+  const auto written = protocol::decode_backup_settings(text.reveal()).value();
+  EXPECT_EQ(written.domain(), 704U);
+  EXPECT_EQ(written.paired_sites, std::vector<protocol::SiteNumber>{1});
+  EXPECT_TRUE(written.backup == context.spec.backup);
+}
+
 TEST_F(BackupServiceTest, ConvergesAfterAnyPowerCut) {
   EXPECT_GT(support::check_power_cuts<BackupReconciler>(context), 5);
 }
