@@ -43,3 +43,9 @@ skep_library(skep_sim_orders orders/*.cc EXCLUDE orders/main.cc)
 target_link_libraries(skep_sim_orders PUBLIC skep_providers skep_softlayer_fake)
 skep_test_program(orders orders/main.cc LIBRARIES skep_sim_orders)
 add_test(NAME order_simulation COMMAND orders --runs 300 --seed 1)
+
+# Two paired clusters, as far as the agents' rules for their roles are concerned.
+skep_library(skep_sim_sites sites/*.cc EXCLUDE sites/main.cc)
+target_link_libraries(skep_sim_sites PUBLIC skep_agent_core skep_common)
+skep_test_program(sites sites/main.cc LIBRARIES skep_sim_sites)
+add_test(NAME site_simulation COMMAND sites --runs 1000 --seed 1)
