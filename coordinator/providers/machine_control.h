@@ -36,6 +36,10 @@ class MachineControl {
   /// Generates the password on first use. The server need not be running.
   virtual Result<BackupServer> backup_server() = 0;
 
+  /// Lets the machines reach those of the cluster on this computer that has `subnet`, which need
+  /// not exist yet. That cluster must do the same. The link lasts until destroy_all(). Idempotent.
+  virtual Result<void> link_to(const std::string& subnet) = 0;
+
   /// Attaches the terminal to the machine until the user detaches. May replace this process.
   virtual Result<void> console(const NodeId& node) = 0;
 

@@ -13,8 +13,10 @@
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/disk.h"
 #include "coordinator/providers/local/driver.h"
+#include "coordinator/providers/local/links.h"
 #include "coordinator/providers/local/names.h"
 #include "coordinator/providers/local/process.h"
+#include "coordinator/providers/local/subnet.h"
 #include "coordinator/providers/local/system.h"
 #include "coordinator/providers/local/tool.h"
 
@@ -57,9 +59,7 @@ class ContainerDriver : public MachineDriver {
     const auto base = std::filesystem::canonical(image, error);
     if (error) return Error{Code::NotFound, image + ": " + error.message()};
     ASSIGN_OR_RETURN(auto identity, make_identity(context_, node));
-    const ContainerNetwork network{
-        .network_manager = std::filesystem::exists(base / "usr/sbin/NetworkManager", error),
-        .gateway = is_custom_system(system) ? host_address_for_machines(context_.environment) : ""};
+    ASSIGN_OR_RETURN(const auto network, network_for(base));
     RETURN_IF_ERROR(write_files(directory + "/upper", container_files(identity, network)));
     RETURN_IF_ERROR(ensure_disk(directory + "/disk.img", context_.config.disk));
     return MachineRecord{
@@ -72,6 +72,8 @@ class ContainerDriver : public MachineDriver {
     RETURN_IF_ERROR(power_off(machine.node));
     delete_stale_veth(machine.node);
     const std::string directory = context_.paths.machine(machine.node);
+    ASSIGN_OR_RETURN(const auto network, network_for(machine.base_image));
+    RETURN_IF_ERROR(write_routes(machine.node, network, directory + "/upper"));
     ASSIGN_OR_RETURN(machine.loop_device, attach_loop_device(directory + "/disk.img"));
     RETURN_IF_ERROR(save_machine(context_.paths, machine));
     const std::string log = directory + "/console.log";
@@ -83,6 +85,21 @@ class ContainerDriver : public MachineDriver {
     if (!nspawn_process(machine.node))
       return Error{Code::Unavailable, "the container failed to start: " + log_tail(log)};
     return machine;
+  }
+
+  /// The file is for the next boot. Reloading it could drop the machine's address for a moment.
+  Result<void> update_routes(const MachineRecord& machine) override {
+    const auto outer = nspawn_process(machine.node);
+    const auto inner = outer ? child_processes(*outer) : std::vector<int>{};
+    if (inner.empty()) return {};
+    const std::string init = std::to_string(inner.front());
+    ASSIGN_OR_RETURN(const auto network, network_for(machine.base_image));
+    RETURN_IF_ERROR(write_routes(machine.node, network, "/proc/" + init + "/root"));
+    for (const std::string& subnet : network.linked_subnets) {
+      RETURN_IF_ERROR(run_tool({"nsenter", "--target", init, "--net", "ip", "route", "replace",
+                                subnet, "via", network.router}));
+    }
+    return {};
   }
 
   Result<void> power_off(const NodeId& node) override {
@@ -120,6 +137,27 @@ class ContainerDriver : public MachineDriver {
   }
 
  private:
+  Result<ContainerNetwork> network_for(const std::filesystem::path& base) const {
+    std::error_code error;
+    const bool is_custom = is_custom_system(context_.config.system);
+    ContainerNetwork network{
+        .network_manager = std::filesystem::exists(base / "usr/sbin/NetworkManager", error),
+        .gateway = is_custom ? host_address_for_machines(context_.environment) : ""};
+    ASSIGN_OR_RETURN(network.linked_subnets, load_linked_subnets(context_.paths));
+    ASSIGN_OR_RETURN(network.router, router_address(context_.environment));
+    return network;
+  }
+
+  /// Writes the network's configuration below `root` again, if the cluster is linked to another.
+  Result<void> write_routes(const NodeId& node, const ContainerNetwork& network,
+                            const std::string& root) const {
+    if (network.linked_subnets.empty()) return {};
+    ASSIGN_OR_RETURN(const Subnet subnet, parse_subnet(context_.environment.subnet));
+    const std::string address =
+        address_in(subnet, host_number(context_, node)) + "/" + std::to_string(subnet.prefix);
+    return write_files(root, {container_network_file(address, network)});
+  }
+
   /// Frees the veth name for the next boot. The kernel destroys a dead network namespace lazily,
   /// and its veth has lingered for over 15 s. Usually it is already gone and the command fails.
   void delete_stale_veth(const NodeId& node) const {

@@ -35,6 +35,9 @@ class MachineDriver {
   /// Starts the machine without waiting for it to boot. Returns the updated record.
   virtual Result<MachineRecord> start(MachineRecord machine) = 0;
 
+  /// Gives a running machine its routes to the linked clusters (links.h). start() does so too.
+  virtual Result<void> update_routes(const MachineRecord& /*machine*/) { return {}; }
+
   /// Kills the machine without a shutdown and releases its resources on the host.
   virtual Result<void> power_off(const NodeId& node) = 0;
 

@@ -89,20 +89,31 @@ std::string tar_header(const FirstBootFile& file) {
 
 }  // namespace
 
+FirstBootFile container_network_file(const std::string& address, const ContainerNetwork& network) {
+  if (network.network_manager) {
+    std::string text = connection_profile(address, network.gateway);
+    for (std::size_t i = 0; i < network.linked_subnets.size(); ++i)
+      text += fmt::format("route{}={},{}\n", i + 1, network.linked_subnets[i], network.router);
+    return {.path = "etc/NetworkManager/system-connections/host0.nmconnection",
+            .text = text,
+            .mode = 0600};
+  }
+  std::string text = network_unit("Name=host0", address, network.gateway);
+  for (const std::string& subnet : network.linked_subnets)
+    text += fmt::format("\n[Route]\nDestination={}\nGateway={}\n", subnet, network.router);
+  return {.path = "etc/systemd/network/10-skep.network", .text = text};
+}
+
 std::vector<FirstBootFile> container_files(const MachineIdentity& identity,
                                            const ContainerNetwork& network) {
   auto files = common_files(identity);
+  files.push_back(container_network_file(identity.address, network));
   if (network.network_manager) {
-    files.push_back({.path = "etc/NetworkManager/system-connections/host0.nmconnection",
-                     .text = connection_profile(identity.address, network.gateway),
-                     .mode = 0600});
     // On a real host, a udev rule keeps NetworkManager away from Docker's veths.
     files.push_back({.path = "etc/NetworkManager/conf.d/10-container.conf",
                      .text = "[keyfile]\nunmanaged-devices=interface-name:veth*\n"});
     return files;
   }
-  files.push_back({.path = "etc/systemd/network/10-skep.network",
-                   .text = network_unit("Name=host0", identity.address, network.gateway)});
   // The image does not enable networkd, because networking is the provider's responsibility.
   files.push_back({.path = "etc/systemd/system/multi-user.target.wants/systemd-networkd.service",
                    .link = "/lib/systemd/system/systemd-networkd.service"});

@@ -34,6 +34,8 @@ struct MachineIdentity {
 struct ContainerNetwork {
   bool network_manager = false;  // Whether the system has NetworkManager, or else systemd-networkd.
   std::string gateway;           // If empty, the machine cannot reach the outside.
+  std::vector<std::string> linked_subnets{};  // Those of other clusters, behind `router`.
+  std::string router{};
 };
 
 /// A VM's network settings. Its interfaces are matched by MAC address because we cannot name them.
@@ -42,6 +44,9 @@ struct VmNetwork {
   std::string private_mac;
   std::string time_server;  // An IPv4 address.
 };
+
+/// Returns the one of container_files() that has the addresses and routes.
+FirstBootFile container_network_file(const std::string& address, const ContainerNetwork& network);
 
 /// These return the files to place in a new machine of each kind.
 std::vector<FirstBootFile> container_files(const MachineIdentity& identity,

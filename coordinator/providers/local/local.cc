@@ -17,6 +17,7 @@
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/disk.h"
 #include "coordinator/providers/local/kvm.h"
+#include "coordinator/providers/local/links.h"
 #include "coordinator/providers/local/names.h"
 #include "coordinator/providers/local/network.h"
 #include "coordinator/providers/local/services.h"
@@ -138,6 +139,7 @@ Result<void> LocalProvider::set_up_network(EnvironmentRecord& environment) const
   ASSIGN_OR_RETURN(auto subnet, parse_subnet(environment.subnet));
   Result<void> result;
   if (environment.machine_kind == "container") result = local::ensure_network(names, subnet);
+  if (result) result = local::ensure_links(paths_, environment);
   if (!result) return result;
   if (environment.package_server_port == 0) {
     const std::string address = local::services_listen_address(environment);
@@ -270,6 +272,22 @@ ProviderEnvironment LocalProvider::saved_environment() const {
 
 Result<BackupServer> LocalProvider::backup_server() {
   return local::ensure_backup_login(paths_);
+}
+
+Result<void> LocalProvider::link_to(const std::string& subnet) {
+  RETURN_IF_ERROR(require_root());
+  ASSIGN_OR_RETURN(const auto lock, local::wait_for_lock(paths_.local() + "/lock"));
+  ASSIGN_OR_RETURN(auto environment, existing_environment());
+  RETURN_IF_ERROR(local::record_link(paths_, environment, subnet));
+  RETURN_IF_ERROR(set_up_network(environment));
+  const auto driver = make_driver(environment);
+  for (const auto& [node, host] : environment.host_numbers) {
+    ASSIGN_OR_RETURN(const auto record, local::load_machine(paths_, node));
+    if (!record) continue;
+    if (auto routed = driver->update_routes(*record); !routed)
+      return std::move(routed).error().within(node.value);
+  }
+  return {};
 }
 
 Result<void> LocalProvider::power_off(const NodeId& node) {

@@ -42,6 +42,8 @@ class LocalProvider : public Provider, public MachineControl {
   Result<std::vector<Machine>> list() override;
   ProviderEnvironment saved_environment() const override;
   Result<BackupServer> backup_server() override;
+  /// Fails with Code::Invalid for virtual machines.
+  Result<void> link_to(const std::string& subnet) override;
   Result<void> console(const NodeId& node) override;
   Result<void> destroy_all() override;
 

@@ -33,8 +33,8 @@ std::uint64_t hash_cluster_id(const ClusterId& cluster) {
 ResourceNames resource_names(const ClusterId& cluster) {
   const std::uint64_t number = hash_cluster_id(cluster);
   const std::string id = short_id(cluster, 8);
-  return {.network_namespace = "skep-" + id,
-          .host_interface = "sk-" + id,
+  return {.network_namespace = kNamespacePrefix + id,
+          .host_interface = kHostInterfacePrefix + id,
           // 239.192.0.0/14 is the organization-local scope (RFC 2365).
           .multicast_group = fmt::format("239.{}.{}.{}", 192 + (number >> 16U) % 4,
                                          (number >> 8U) % 256, 1 + number % 254),

@@ -9,6 +9,10 @@
 
 namespace skep::coordinator::local {
 
+/// Each is followed by the same short form of the cluster's ID.
+inline constexpr const char* kNamespacePrefix = "skep-";
+inline constexpr const char* kHostInterfacePrefix = "sk-";
+
 struct ResourceNames {
   std::string network_namespace;  // Such as "skep-1a2b3c4d".
   std::string host_interface;     // The host's end of the veth pair; at most 15 characters.

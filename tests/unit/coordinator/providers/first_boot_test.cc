@@ -64,6 +64,16 @@ TEST(FirstBoot, LeavesThePackageSourcesOfACustomSystemAlone) {
   for (const FirstBootFile& file : files) EXPECT_THAT(file.text, Not(HasSubstr(identity.mirror)));
 }
 
+TEST(FirstBoot, RoutesOnlyTheLinkedSubnetsThroughTheRouter) {
+  ContainerNetwork network{.linked_subnets = {"10.77.4.0/24"}, .router = "10.77.3.2"};
+  EXPECT_THAT(
+      container_network_file(kIdentity.address, network).text,
+      HasSubstr("IPv6AcceptRA=no\n\n[Route]\nDestination=10.77.4.0/24\nGateway=10.77.3.2\n"));
+  network.network_manager = true;
+  EXPECT_THAT(container_network_file(kIdentity.address, network).text,
+              HasSubstr("address1=10.77.3.11/24\nroute1=10.77.4.0/24,10.77.3.2\n"));
+}
+
 TEST(FirstBoot, RestrictsSecretsToRoot) {
   const auto files = container_files(kIdentity, {});
 
