@@ -13,6 +13,7 @@
 #include "coordinator/cluster/state_directory.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/ledger/cluster_state.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/security/security_settings.h"
 #include "coordinator/policy/swarm/swarm.h"
 #include "coordinator/providers/registry.h"
@@ -149,6 +150,10 @@ Result<void> check_config_change(const ClusterContext& context, const Ledger& le
   // open_ledger() checks this too, but the service opened its ledger before the file was edited.
   RETURN_IF_ERROR(check_cluster_name(ledger, context.config.cluster));
   RETURN_IF_ERROR(check_fixed_options(context, ledger));
+  if (const auto& paired = ledger.facts().get(fact::kPairedSites); !paired.empty()) {
+    const bool is_promotable = std::ranges::any_of(paired, &Pairing::promotable);
+    RETURN_IF_ERROR(check_site_settings(context.config, is_promotable));
+  }
   if (!rebuilds && !ledger.has(fact::kErasure)) {
     RETURN_IF_ERROR(check_swarm_kind_unchanged(context.config, ledger.facts()));
   }

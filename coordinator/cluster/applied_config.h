@@ -48,7 +48,8 @@ Config teardown_config(const ClusterContext& context);
 ///
 /// Fails with Reason::ImmutableSetting if it changes a value that all nodes must share, because the
 /// first node to apply it would drop out of the cluster, or an option that the data files depend
-/// on. Fails with Reason::ClusterMismatch if it renames the cluster.
+/// on. Fails with Reason::ClusterMismatch if it renames the cluster, and with
+/// Reason::PairingRefused if it takes away what a pairing needs.
 /// The kind of swarm may change only if the command `rebuilds`, or finishes an erasure.
 Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger,
                                  bool rebuilds = false);

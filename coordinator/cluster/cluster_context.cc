@@ -150,6 +150,7 @@ void resolve_paths(Config& config, const fs::path& directory) {
   }
   if (config.jump_host) config.jump_host->key = resolve_path(config.jump_host->key, directory);
   config.classic.manager_archive = resolve_path(config.classic.manager_archive, directory);
+  config.replica_of.pairing_file = resolve_path(config.replica_of.pairing_file, directory);
   ClientTlsConfig& tls = config.client_tls;
   for (std::string* path : {&tls.certificate_file, &tls.key_file, &tls.ca_file,
                             &config.console.certificate_file, &config.console.key_file})

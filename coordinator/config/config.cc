@@ -54,6 +54,16 @@ void read_motd(Section& top, Config& config) {
   config.motd = split_lines(value->text);
 }
 
+void read_replica_of(Section& top, Config& config) {
+  const Tree* value = top.find("replica_of");
+  if (value == nullptr) return;
+  Section section = top.section("replica_of");
+  section.read_declared(config::replica_of_settings(config));
+  if (value->kind == Tree::Kind::Map && section.find("pairing_file") == nullptr)
+    section.add_error(*value, "pairing_file", "missing; `skep replica add` writes that file");
+  section.report_unknown_keys();
+}
+
 void fill_defaults(Config& config) {
   if (config.galera.cluster_name.empty()) config.galera.cluster_name = config.cluster;
   for (NodeConfig& node : config.nodes) {
@@ -117,6 +127,7 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   config::read_engine(top.section("engine"), provider, config);
   config::read_consul(top.section("consul"), config);
   config::read_backup(top, config);
+  read_replica_of(top, config);
   config::read_galera(top.section("galera"), warnings, files, config);
   config::read_client(top.section("client"), warnings, config);
   config::read_accounts(top, config);

@@ -177,6 +177,20 @@ struct AutoReplaceConfig {
   bool enabled() const { return after != Duration{0}; }
 };
 
+/// `replica_of`. Once the cluster is seeded, its role is in the ledger (model/nodes/site.h).
+struct ReplicaOfConfig {
+  std::string pairing_file{};  // A path. It is read only for seeding.
+  Duration delay{0};
+
+  bool enabled() const { return !pairing_file.empty(); }
+};
+
+/// The contents of pki/site_secrets.h.
+struct SiteSecrets {
+  std::map<protocol::SiteNumber, Secret> passwords{};  // By pairing_id().
+  protocol::RepositoryAccess seed_repository{};
+};
+
 /// The web console of `skep serve`.
 struct ConsoleConfig {
   std::string listen = "127.0.0.1:9642";  // Empty disables it.
@@ -241,6 +255,8 @@ struct Config {
   AutoReplaceConfig auto_replace{};
   /// The IPv4 addresses of the coordinator's own machine. Set when a run starts.
   std::vector<std::string> own_addresses{};
+  ReplicaOfConfig replica_of{};
+  SiteSecrets site_secrets{};  // Set when a run starts.
 };
 
 /// An error or warning about skep.yaml, printed as "FILE:LINE:COLUMN: KEY: MESSAGE".

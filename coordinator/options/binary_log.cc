@@ -22,14 +22,16 @@ struct ArchiveOption {
   bool is_default = false;  // Members have this value unless the operator sets another.
 };
 
+/// skep.yaml is parsed without the ledger, so these are the options of site 0.
 std::vector<ArchiveOption> archive_options(Bytes limit) {
+  constexpr protocol::BinlogIdentity kIdentity = protocol::binlog_identity(0);
   const std::uint64_t file = std::min(limit.count / kMinBinaryLogFiles, kMaxBinaryLogFile.count);
   return {{"log_bin", std::string(protocol::kBinlogName)},
           {"log_slave_updates", "ON"},
           {"wsrep_gtid_mode", "ON"},
-          {"gtid_domain_id", std::to_string(protocol::kLocalGtidDomain)},
+          {"gtid_domain_id", std::to_string(kIdentity.local_domain)},
           {"max_binlog_size", std::to_string(file / mib(1).count) + "M"},
-          {"server_id", std::to_string(protocol::kClusterServerId), true},
+          {"server_id", std::to_string(kIdentity.server_id), true},
           {"binlog_checksum", "CRC32", true},
           {"log_bin_compress", "OFF", true},
           {"init_file", "", true},  // The start program may need its own.
@@ -52,6 +54,10 @@ Finding archive_conflict(const Option& written, const ArchiveOption& needed) {
           "refused: " + cause + "; remove the option, or set backup.binlog.enabled to false"};
 }
 
+std::string local_domain_line(protocol::SiteNumber site) {
+  return to_line({"gtid_domain_id", std::to_string(protocol::binlog_identity(site).local_domain)});
+}
+
 }  // namespace
 
 void require_archivable_log(Bytes limit, std::vector<Option>& server,
@@ -65,6 +71,11 @@ void require_archivable_log(Bytes limit, std::vector<Option>& server,
     }
     if (!needed.is_default) server.push_back({needed.name, needed.value});
   }
+}
+
+void change_local_domain(std::vector<std::string>& lines, protocol::SiteNumber from,
+                         protocol::SiteNumber to) {
+  std::ranges::replace(lines, local_domain_line(from), local_domain_line(to));
 }
 
 void complete_binary_log(std::vector<Option>& server) {

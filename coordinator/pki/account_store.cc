@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -73,6 +74,12 @@ const Params* find_pending(const Facts& facts, const Request& request) {
   return request.operation<Params>();
 }
 
+/// The ledger learns of a switch only during a run, so having a partner is enough.
+bool may_have_had_other_primary(const Facts& facts) {
+  return facts.get(fact::kLeadership).epoch > 1 ||
+         std::ranges::any_of(facts.get(fact::kPairedSites), &Pairing::promotable);
+}
+
 Result<void> load_init_scripts(const std::string& directory, AccountsConfig& accounts) {
   for (protocol::InitScript& script : accounts.spec.init_scripts) {
     ASSIGN_OR_RETURN(const auto text,
@@ -132,10 +139,13 @@ Result<void> load_accounts(const std::string& directory, const Facts& facts, con
   const auto* restore = find_pending<RestoreParams>(facts, request);
   if (!request.applies_inputs() && rotation == nullptr && restore == nullptr) return {};
   const bool inherits_users = restore != nullptr && restore->origin != facts.get(fact::kClusterId);
+  // Another site may have been the primary meanwhile, and have changed any password.
+  const bool shares_users = restore == nullptr && may_have_had_other_primary(facts);
   RETURN_IF_ERROR(read_or_generate_password(directory + kPasswordSalt, random));
   for (protocol::UserSpec& user : accounts.spec.users) {
     auto version = password_version(facts, accounts, user.name);
-    if (version && rotation != nullptr && rotation->user == user.name) version = rotation->version;
+    const bool is_rotated = rotation != nullptr && rotation->user == user.name;
+    if (version && is_rotated) version = rotation->version;
     const std::string path = password_path(directory, user.name, version);
     ASSIGN_OR_RETURN(const auto password, version
                                               ? read_or_generate_password(path, random)
@@ -144,8 +154,9 @@ Result<void> load_accounts(const std::string& directory, const Facts& facts, con
     accounts.password_ids[user.name] = id;
     user.password_hash = native_password_hash(Secret(password));
     // Nobody has asked for this password, and no application can know it yet.
-    user.keep_existing_password =
+    const bool is_unknown =
         version == 0U && (inherits_users || !facts.has(fact::kAppliedPassword.of(user.name)));
+    user.keep_existing_password = is_unknown || (shares_users && version && !is_rotated);
   }
   return request.applies_inputs() ? load_init_scripts(directory, accounts) : Result<void>{};
 }

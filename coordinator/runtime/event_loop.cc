@@ -21,6 +21,7 @@
 #include "coordinator/pki/import_login.h"
 #include "coordinator/pki/operator_certificate.h"
 #include "coordinator/pki/repository_access.h"
+#include "coordinator/pki/site_secrets.h"
 #include "coordinator/policy/security/client_tls.h"
 #include "coordinator/runtime/checked_install.h"
 #include "coordinator/runtime/this_process.h"
@@ -354,6 +355,9 @@ Result<View> run_coordinator(const Config& config, const Request& request,
   complete.live_import = read_import_logins(
       dependencies
           .directory)[import_change ? import_change->id : dependencies.ledger.get(fact::kImportId)];
+  complete.site_secrets = read_site_secrets(dependencies.directory);
+  if (!read_only)
+    RETURN_IF_ERROR(check_site_passwords(complete.site_secrets, dependencies.ledger.facts()));
   RETURN_IF_ERROR(update_client_ca(complete, dependencies, read_only));
   SystemClock clock;
   Core core(complete, request, read_cluster_state(dependencies.ledger), std::move(keyring),

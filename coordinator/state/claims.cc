@@ -27,6 +27,15 @@ std::string claim_peers(const std::vector<protocol::Peer>& peers) {
   return parts.empty() ? "none" : join(parts, ", ");
 }
 
+/// Leaves out what the agents of a healthy cluster may have stored at different moments.
+std::string claim_pairings(const protocol::NodeSpec& spec) {
+  if (!spec.site) return "none";
+  protocol::NodeSpec lasting;
+  lasting.site = protocol::SiteSpec{
+      .number = spec.site->number, .paired = spec.site->paired, .seed = spec.site->seed};
+  return claim_digest(protocol::encode(lasting));
+}
+
 void add_roster_claims(const protocol::NodeSpec& spec, Claims& claims) {
   claims["nodes"] = claim_peers(spec.peers);
   claims["removed nodes"] = claim_peers(spec.removed_peers);
@@ -74,6 +83,7 @@ Claims list_claims(const NodeSnapshot& snapshot) {
       {"Galera cluster name", spec.galera.cluster_name},
       {"MariaDB image", spec.galera.image},
       {"MariaDB settings", claim_digest(protocol::encode(settings))},
+      {"pairings", claim_pairings(spec)},
       {"swarm kind", std::string(to_string(spec.swarm.kind))},
       {"swarm ID", spec.swarm.cluster},
       {"overlay subnet", spec.network.subnet},

@@ -1,4 +1,5 @@
-// Carries what applications depend on from a lost cluster's state over to its successor.
+// Carries what applications depend on from a lost cluster's state over to its successor, and from a
+// primary to its replica.
 
 #pragma once
 
@@ -21,5 +22,10 @@ struct InheritedCredentials {
 Result<InheritedCredentials> inherit_client_credentials(const StateFile& lost,
                                                         const std::string& directory,
                                                         const Facts& facts);
+
+/// Makes the CA in `pem`, which includes its key, the cluster's client CA. Idempotent. Fails with
+/// Reason::SeedRefused if another CA has already issued a certificate to one of the nodes.
+Result<void> adopt_client_authority(const Secret& pem, const std::string& directory,
+                                    const Facts& facts);
 
 }  // namespace skep::coordinator

@@ -11,9 +11,11 @@
 #include "coordinator/config/limits.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/model/nodes/roster.h"
+#include "coordinator/pki/site_secrets.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"
 #include "coordinator/policy/bringup/node_number.h"
 #include "coordinator/policy/bringup/positions.h"
+#include "coordinator/policy/security/firewall.h"
 #include "coordinator/state/adopted_credentials.h"
 #include "coordinator/state/agreement.h"
 #include "protocol/mariadb/server_settings.h"
@@ -150,6 +152,7 @@ class StateBuilder {
     add_nodes();
     add_roster();
     add_server_settings();
+    if (agreed_.site) add_site(*agreed_.site);
     add_infrastructure();
     add_quorum_recovery();
     if (agreed_.down) add_teardown();
@@ -263,6 +266,37 @@ class StateBuilder {
         set(fact::kNodeSettings.of(snapshot.node),
             protocol::server_settings(snapshot.spec->galera));
     }
+  }
+
+  /// The leadership may be outdated. The next run learns the current one from the members.
+  void add_site(const protocol::SiteSpec& site) {
+    set(fact::kSiteNumber, site.number);
+    set(fact::kUnpairedSites, site.unpaired);
+    set(fact::kLeadership, site.known);
+    if (!site.seed.state_uuid.empty()) set(fact::kSiteSeed, site.seed);
+    set(fact::kStopBefore, site.stop_before);
+    set(fact::kResumptions, site.resumptions);
+    const std::vector<std::string> subnets = paired_subnets();
+    std::vector<Pairing> pairings;
+    for (const protocol::PairedSite& other : site.paired) {
+      const std::size_t index = pairings.size();
+      pairings.push_back({.number = other.number,
+                          .name = other.name,
+                          .promotable = other.promotable,
+                          .addresses = other.addresses,
+                          .subnet = index < subnets.size() ? subnets[index] : ""});
+      state_.files[site_password_file(pairing_id(site.number, other.number))] =
+          other.password.reveal() + "\n";
+    }
+    set(fact::kPairedSites, std::move(pairings));
+  }
+
+  /// Returns what the firewall admits beyond skep.yaml, in the order of the pairings that added it.
+  std::vector<std::string> paired_subnets() const {
+    const auto configured = build_firewall_spec(config_, agreed_.private_subnet).clients;
+    std::vector<std::string> subnets = agreed_.firewall.clients;
+    std::erase_if(subnets, [&](const std::string& subnet) { return contains(configured, subnet); });
+    return subnets;
   }
 
   void add_infrastructure() {

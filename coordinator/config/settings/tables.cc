@@ -24,6 +24,7 @@ Settings all_settings(Config& config) {
   for (protocol::UserSpec& user : config.accounts.spec.users)
     append(all, user_settings(user, config.accounts), user.name);
   append(all, backup_settings(config));
+  append(all, replica_of_settings(config));
   append(all, galera_settings(config));
   append(all, disk_settings(config));
   append(all, client_settings(config));

@@ -25,6 +25,7 @@ Settings account_settings();
 Settings database_settings();
 Settings user_settings(protocol::UserSpec& user, const AccountsConfig& accounts);
 Settings backup_settings(Config& config);
+Settings replica_of_settings(Config& config);
 Settings galera_settings(Config& config);
 Settings client_settings(Config& config);
 Settings network_settings(Config& config);

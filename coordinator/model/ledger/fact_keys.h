@@ -19,6 +19,7 @@
 #include "coordinator/model/ledger/data_check.h"
 #include "coordinator/model/ledger/health_history.h"
 #include "coordinator/model/ledger/operation.h"
+#include "coordinator/model/ledger/pairing.h"
 #include "protocol/mariadb/position.h"
 #include "protocol/report/findings.h"
 #include "protocol/report/health.h"
@@ -95,7 +96,8 @@ using FactValue = std::variant<
     protocol::TaskSpec, protocol::ServerSettings, CredentialState, std::vector<IssuedCertificate>,
     protocol::SwarmKind, TableDifferences, DataCheckHistory, DataCheck, KeptMachine,
     std::vector<Utc>, protocol::LedgerVersion, std::vector<ConditionAge>, TrendHistory,
-    AvailabilityHistory>;
+    AvailabilityHistory, std::vector<Pairing>, std::vector<protocol::SiteNumber>,
+    protocol::Leadership, protocol::SiteSeed, protocol::SiteRequest>;
 
 enum class FactScope : std::uint8_t { Cluster, Node, Named };
 

@@ -35,6 +35,14 @@ bool has_switched_data(const std::vector<Step>& steps) {
   });
 }
 
+bool concerns_site_role(const OperationParams& params) {
+  return std::holds_alternative<SiteSwitchParams>(params) ||
+         std::holds_alternative<SitePromoteParams>(params) ||
+         std::holds_alternative<SiteConfirmParams>(params) ||
+         std::holds_alternative<SiteStopParams>(params) ||
+         std::holds_alternative<SiteResumeParams>(params);
+}
+
 std::string_view operation_kind(const OperationParams& params) {
   return std::visit([](const auto& typed) { return typed.kName; }, params);
 }

@@ -130,6 +130,9 @@ bool is_committed(const Step& step);
 /// Returns whether the steps of a restore have switched the cluster to the restored data.
 bool has_switched_data(const std::vector<Step>& steps);
 
+/// Returns whether the operation changes the site's role, or how it follows as a replica.
+bool concerns_site_role(const OperationParams& params);
+
 /// Returns the kName of the parameters' type.
 std::string_view operation_kind(const OperationParams& params);
 

@@ -13,9 +13,11 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "coordinator/model/ledger/pairing.h"
 #include "protocol/backup/target.h"
 #include "protocol/encoding/fields.h"
 #include "protocol/spec/checksums.h"
+#include "protocol/spec/site.h"
 
 namespace skep::coordinator {
 
@@ -218,17 +220,57 @@ void fields(protocol::Is<EjectParams> auto& m, auto&& f) {
   f("automatic", m.automatic);
 }
 
+/// Pairs the primary with a replica, in place of any earlier pairing of that name. Its password is
+/// stored first (pki/site_secrets.h).
+struct AddReplicaParams {
+  static constexpr std::string_view kName = "replica_add";
+  Pairing replica{};
+  bool operator==(const AddReplicaParams&) const = default;
+};
+
+void fields(protocol::Is<AddReplicaParams> auto& m, auto&& f) {
+  f("replica", m.replica);
+}
+
+/// Ends the primary's pairing with a replica.
+struct RemoveReplicaParams {
+  static constexpr std::string_view kName = "replica_remove";
+  std::string name{};
+  bool operator==(const RemoveReplicaParams&) const = default;
+};
+
+void fields(protocol::Is<RemoveReplicaParams> auto& m, auto&& f) {
+  f("name", m.name);
+}
+
+/// Makes a restore read the primary's repository, and turn the cluster into its replica. The access
+/// to that repository and the pairing's password are stored first (pki/site_secrets.h).
+struct SeedParams {
+  protocol::SiteNumber number = 0;  // The replica's.
+  Pairing primary{};
+  protocol::Leadership leadership{};  // At the time of the pairing.
+  bool operator==(const SeedParams&) const = default;
+};
+
+void fields(protocol::Is<SeedParams> auto& m, auto&& f) {
+  f("number", m.number);
+  f("primary", m.primary);
+  f("leadership", m.leadership);
+}
+
 /// Replaces the data of all members with a backup, and sets the old data aside.
 struct RestoreParams {
   static constexpr std::string_view kName = "restore";
   protocol::RestoreTarget target{};  // It always names the backup.
   std::string from_cluster{};        // The repository's owner, if that has another name.
-  /// What the members run with afterwards. It must have the backup's release series.
+  /// What the members run with afterwards, apart from the site's GTID domain. It must have the
+  /// backup's release series.
   protocol::ServerSettings server{};
   /// The owner of the repository. If that is another cluster, restored users keep their passwords.
   ClusterId origin{};
   bool discards = false;  // The old data is deleted to make space, one node at a time.
   Bytes data_size{};      // Of the backup.
+  std::optional<SeedParams> seed{};
   bool operator==(const RestoreParams&) const = default;
 };
 
@@ -239,7 +281,60 @@ void fields(protocol::Is<RestoreParams> auto& m, auto&& f) {
   f("origin", m.origin);
   f("discards", m.discards);
   f("data_size", m.data_size);
+  f("seed", m.seed);
 }
+
+/// Hands the role of the primary to the partner site.
+struct SiteSwitchParams {
+  static constexpr std::string_view kName = "replica_switch";
+  bool upgrades = false;  // The partner has a newer release series, so this site will not follow.
+  bool operator==(const SiteSwitchParams&) const = default;
+};
+
+void fields(protocol::Is<SiteSwitchParams> auto& m, auto&& f) {
+  f("upgrades", m.upgrades);
+}
+
+/// Makes this site the primary without the consent of the present one.
+struct SitePromoteParams {
+  static constexpr std::string_view kName = "replica_promote";
+  std::uint64_t epoch = 0;  // Of the leadership in which the operator has decided.
+  bool operator==(const SitePromoteParams&) const = default;
+};
+
+void fields(protocol::Is<SitePromoteParams> auto& m, auto&& f) {
+  f("epoch", m.epoch);
+}
+
+/// Opens a primary that has not heard from its partner since a full outage.
+struct SiteConfirmParams {
+  static constexpr std::string_view kName = "replica_confirm";
+  std::uint64_t epoch = 0;  // Of the leadership in which the operator has decided.
+  bool operator==(const SiteConfirmParams&) const = default;
+};
+
+void fields(protocol::Is<SiteConfirmParams> auto& m, auto&& f) {
+  f("epoch", m.epoch);
+}
+
+/// Makes a replica apply all that precedes a transaction, and stop there.
+struct SiteStopParams {
+  static constexpr std::string_view kName = "replica_stop";
+  std::string before{};  // A GTID.
+  bool operator==(const SiteStopParams&) const = default;
+};
+
+void fields(protocol::Is<SiteStopParams> auto& m, auto&& f) {
+  f("before", m.before);
+}
+
+/// Makes a replica follow again after a stop or a failed transaction.
+struct SiteResumeParams {
+  static constexpr std::string_view kName = "replica_resume";
+  bool operator==(const SiteResumeParams&) const = default;
+};
+
+void fields(protocol::Is<SiteResumeParams> auto& /*m*/, auto&& /*f*/) {}
 
 /// Work that a `skep` command does in its own process, such as loading a file from the operator's
 /// computer. The operation keeps others from starting until that command has ended.
@@ -263,6 +358,8 @@ void fields(protocol::Is<CommandParams> auto& m, auto&& f) {
 using OperationParams =
     std::variant<RestartParams, ReplaceParams, RemoveParams, ReconfigureParams, UpgradeParams,
                  GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams, RotateParams,
-                 RestoreParams, CommandParams, RepairParams, EjectParams, AlterParams>;
+                 RestoreParams, CommandParams, RepairParams, EjectParams, AlterParams,
+                 SiteSwitchParams, SitePromoteParams, SiteConfirmParams, SiteStopParams,
+                 SiteResumeParams, AddReplicaParams, RemoveReplicaParams>;
 
 }  // namespace skep::coordinator

@@ -29,7 +29,9 @@
 #include "coordinator/model/nodes/report.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"
+#include "coordinator/model/nodes/site.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/gate_recovery.h"
 #include "coordinator/policy/recovery/recovery_state.h"
@@ -134,6 +136,8 @@ std::vector<Entry> bootstrap_entries(const PolicyInput& input, Intent bootstrap,
   const bool accepts_loss = from && from->seqno < input.state.get(fact::kHighestSeqno);
   if (accepts_loss) put.facts.set(fact::kHighestSeqno, from->seqno);
   if (accepts_loss || excludes_nodes) put.facts.set(fact::kSeqnoLoweredEpoch, epoch);
+  // The lost transactions' GTIDs will be reused. A replica notices that by the new cluster name.
+  if (accepts_loss && is_paired(input.state)) put.facts.set(fact::kGroupEpoch, epoch);
   // A schema change and the source's GTID are not committed together, so a live import cannot
   // tell whether to repeat it.
   if (input.state.has(fact::kImportSource) &&
@@ -316,6 +320,7 @@ std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
   if (is_gate_open(state, fact::kBootstrapGate)) return std::nullopt;
   const bool epoch_is_unused = epoch != 0 && bootstrap_intent(state, epoch) == nullptr;
   if (!epoch_is_unused) return std::nullopt;
+  if (awaits_seed(input.config, state)) return std::nullopt;
   // While a restore prepares its copy, only `skep up` or a recovery starts a stopped cluster. Its
   // data is about to be replaced.
   if (is_staging_restore(state) && open_recovery(state) == nullptr && input.request.maintains())

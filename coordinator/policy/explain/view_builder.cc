@@ -8,6 +8,7 @@
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/model/nodes/serving.h"
+#include "coordinator/model/nodes/site.h"
 #include "coordinator/model/nodes/transfer.h"
 #include "coordinator/model/swarm_kind.h"
 #include "coordinator/model/view/critical_path.h"
@@ -21,6 +22,7 @@
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/recovery/rebuild.h"
 #include "coordinator/policy/recovery/recovery_state.h"
+#include "coordinator/policy/spec/server_settings.h"
 #include "coordinator/policy/spec/spec_builder.h"
 
 namespace skep::coordinator {
@@ -280,7 +282,9 @@ View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events
                                         input.state.facts.all(fact::kStepDuration), view.elapsed);
   }
   view.copy_time = estimate_copy_time(input);
-  if (!view.state_uuid.empty()) view.server_settings = input.state.find(fact::kServerSettings);
+  if (const auto server = input.state.find(fact::kServerSettings);
+      server && !view.state_uuid.empty())
+    view.server_settings = without_site(*server, site_number(input.state));
   return view;
 }
 

@@ -15,7 +15,9 @@
 #include "common/reasons/policy.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/model/nodes/serving.h"
+#include "coordinator/model/nodes/site.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/data_differences.h"
@@ -101,6 +103,15 @@ bool is_staging_restore(const ClusterState& state) {
   return restore != nullptr && !has_switched_data(restore->steps);
 }
 
+bool is_seeding(const ClusterState& state) {
+  const Operation* restore = unfinished_restore(state);
+  return restore != nullptr && std::get<RestoreParams>(restore->params).seed;
+}
+
+protocol::ServerSettings restored_settings(const ClusterState& state, const RestoreParams& params) {
+  return for_site(params.server, params.seed ? params.seed->number : site_number(state));
+}
+
 bool is_draining_for_restore(const ClusterState& state) {
   return is_staging_restore(state) &&
          std::ranges::any_of(current_operation(state)->steps, [](const Step& step) {
@@ -168,9 +179,10 @@ std::vector<Entry> switch_to_staged_copy(const PolicyInput& input, const Restore
     for (const auto& [user, id] : state.facts.all(fact::kAppliedPassword))
       facts.unset(fact::kAppliedPassword.of(user));
   }
+  if (params.seed) facts.append(record_seed(state, *params.seed));
   std::vector<Entry> entries = force_recovery(input, "a backup was restored");
   entries.emplace_back(Put{std::move(facts)});
-  entries.push_back(set_cluster_settings(state, params.server));
+  entries.push_back(set_cluster_settings(state, restored_settings(state, params)));
   return entries;
 }
 

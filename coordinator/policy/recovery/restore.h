@@ -20,6 +20,12 @@ const Operation* unfinished_restore(const ClusterState& state);
 /// Returns whether a restore is unfinished and has not switched to its copy yet.
 bool is_staging_restore(const ClusterState& state);
 
+/// Returns whether the unfinished restore is the seeding of a replica.
+bool is_seeding(const ClusterState& state);
+
+/// Returns the settings that the members have after the restore.
+protocol::ServerSettings restored_settings(const ClusterState& state, const RestoreParams& params);
+
 /// Returns whether a restore keeps clients away from all members, just before it switches.
 bool is_draining_for_restore(const ClusterState& state);
 

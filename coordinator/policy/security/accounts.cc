@@ -5,6 +5,7 @@
 
 #include "common/strings.h"
 #include "coordinator/model/nodes/routing.h"
+#include "coordinator/model/nodes/site.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/permit.h"
 
@@ -30,7 +31,13 @@ std::string describe_database_user(const protocol::UserSpec& user, const Account
   return join(parts, "; ");
 }
 
-/// Returns a description of each entry, by its key in skep.yaml.
+std::string describe_entry_removal(std::string_view key) {
+  if (key.starts_with(kUserKeyPrefix)) return "the user is locked; no data is dropped";
+  return key.starts_with(kDatabaseKeyPrefix) ? "the database is kept" : "nothing is undone";
+}
+
+}  // namespace
+
 std::map<std::string, std::string> describe_accounts(const AccountsConfig& accounts) {
   std::map<std::string, std::string> all;
   for (const protocol::DatabaseSpec& schema : accounts.spec.databases) {
@@ -44,13 +51,6 @@ std::map<std::string, std::string> describe_accounts(const AccountsConfig& accou
   return all;
 }
 
-std::string describe_entry_removal(std::string_view key) {
-  if (key.starts_with(kUserKeyPrefix)) return "the user is locked; no data is dropped";
-  return key.starts_with(kDatabaseKeyPrefix) ? "the database is kept" : "nothing is undone";
-}
-
-}  // namespace
-
 const NodeState* choose_account_member(const PolicyInput& input) {
   const auto writer = current_writer(input.fleet, input.now.tick);
   const NodeState* chosen = nullptr;
@@ -60,6 +60,10 @@ const NodeState* choose_account_member(const PolicyInput& input) {
     if (chosen == nullptr || node.name == writer) chosen = &node;
   }
   return chosen;
+}
+
+bool is_closed_member(const ClusterState& state, const NodeState& node) {
+  return is_paired(state) && !(node.health && node.health->site && node.health->site->writable);
 }
 
 FactUpdates record_accounts(const PolicyInput& input, protocol::TaskKind task,
@@ -76,7 +80,11 @@ FactUpdates record_accounts(const PolicyInput& input, protocol::TaskKind task,
   }
   if (ran_scripts) return facts;
   for (const auto& [user, id] : input.config.accounts.password_ids) {
-    if (!contains(result.kept_passwords, user)) facts.set(fact::kAppliedPassword.of(user), id);
+    if (contains(result.kept_passwords, user)) {
+      facts.unset(fact::kAppliedPassword.of(user));
+    } else {
+      facts.set(fact::kAppliedPassword.of(user), id);
+    }
   }
   return facts;
 }

@@ -12,9 +12,18 @@
 
 namespace skep::coordinator {
 
+/// How long a member of a paired primary may take to open, once it is serving.
+inline constexpr Duration kMemberOpeningTimeout{30'000};
+
+/// Returns a description of each entry, by its key in skep.yaml.
+std::map<std::string, std::string> describe_accounts(const AccountsConfig& accounts);
+
 /// Returns a serving member that is not paused, or null. The writer is preferred, because its
 /// clients can then use a change as soon as it is made.
 const NodeState* choose_account_member(const PolicyInput& input);
+
+/// Returns whether the cluster is paired, and the node has not reported that it accepts writes.
+bool is_closed_member(const ClusterState& state, const NodeState& node);
 
 /// Returns the facts to store after a successful ApplyAccounts or RunInitScripts task.
 FactUpdates record_accounts(const PolicyInput& input, protocol::TaskKind task,

@@ -2,6 +2,7 @@
 
 #include "common/reasons/agent.h"
 #include "common/reasons/host.h"
+#include "common/strings.h"
 
 namespace skep::coordinator {
 
@@ -11,6 +12,14 @@ protocol::FirewallSpec build_firewall_spec(const Config& config,
   if (config.allowed_clients) return {true, *config.allowed_clients};
   if (private_subnet.empty()) return {true};
   return {true, {private_subnet}};
+}
+
+void admit_paired_sites(const ClusterState& state, protocol::FirewallSpec& firewall) {
+  if (!firewall.enabled) return;
+  for (const Pairing& pairing : state.get(fact::kPairedSites)) {
+    if (!pairing.subnet.empty() && !contains(firewall.clients, pairing.subnet))
+      firewall.clients.push_back(pairing.subnet);
+  }
 }
 
 std::optional<Error> tolerated_firewall_failure(const NodeState& node) {

@@ -14,6 +14,8 @@
 #include <set>
 
 #include "common/strings.h"
+#include "coordinator/model/nodes/site.h"
+#include "coordinator/options/binary_log.h"
 #include "coordinator/policy/bringup/gate_bootstrap.h"
 #include "protocol/options/member_options.h"
 
@@ -64,8 +66,19 @@ protocol::ServerSettings configured_settings(const Config& config,
   return server;
 }
 
+protocol::ServerSettings for_site(protocol::ServerSettings settings, protocol::SiteNumber site) {
+  options::change_local_domain(settings.settings, 0, site);
+  return settings;
+}
+
+protocol::ServerSettings without_site(protocol::ServerSettings settings,
+                                      protocol::SiteNumber site) {
+  options::change_local_domain(settings.settings, site, 0);
+  return settings;
+}
+
 protocol::ServerSettings desired_settings(const PolicyInput& input) {
-  return configured_settings(input.config, data_series(input));
+  return for_site(configured_settings(input.config, data_series(input)), site_number(input.state));
 }
 
 protocol::ServerSettings before_upgrade(const protocol::ServerSettings& current,

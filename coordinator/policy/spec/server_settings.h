@@ -9,6 +9,7 @@
 #include <string>
 
 #include "coordinator/policy/plan.h"
+#include "protocol/mariadb/binlog_settings.h"
 #include "protocol/mariadb/server_settings.h"
 
 namespace skep::coordinator {
@@ -18,7 +19,12 @@ namespace skep::coordinator {
 protocol::ServerSettings configured_settings(const Config& config,
                                              const std::string& current_series);
 
-/// Returns configured_settings() for the series that the cluster's data has.
+/// Converts settings as skep.yaml gives them to those of the members of `site`, and back. They
+/// differ in the local GTID domain, unless `site` is 0.
+protocol::ServerSettings for_site(protocol::ServerSettings settings, protocol::SiteNumber site);
+protocol::ServerSettings without_site(protocol::ServerSettings settings, protocol::SiteNumber site);
+
+/// Returns configured_settings() for the cluster's site, and for the series that its data has.
 protocol::ServerSettings desired_settings(const PolicyInput& input);
 
 /// Returns `desired` without a change of series. The rest is rolled out before an upgrade, while it

@@ -48,6 +48,7 @@
 #include "coordinator/policy/spec/live_import.h"
 #include "coordinator/policy/spec/mixed_series.h"
 #include "coordinator/policy/spec/server_settings.h"
+#include "coordinator/policy/spec/site_spec.h"
 #include "coordinator/policy/swarm/swarm.h"
 
 namespace skep::coordinator {
@@ -192,6 +193,8 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   if (node.arbitrator) spec.backup = {};
   if (!node.arbitrator) spec.live_import = build_import_spec(input);
   spec.restore = restore_spec(input.state, node.name);
+  if (spec.restore.staging && is_seeding(input.state))
+    spec.backup.seed_repository = input.config.site_secrets.seed_repository;
   restrict_consul_tokens(node.name, node.server, spec.consul.acl);
   add_certificates(input, node, spec.tls);
   add_supplied_certificate(input.config, node, spec.tls);
@@ -342,7 +345,9 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
   spec.galera.cluster_name = galera_cluster_name(input);
   spec.endpoint = build_endpoint_spec(input, environment);
   spec.firewall = build_firewall_spec(config, spec.private_subnet);
+  admit_paired_sites(input.state, spec.firewall);
   spec.firewall.blocked = kept_addresses(input.state, spec.peers);
+  spec.site = build_site_spec(input);
   spec.credential_revision = credential_revision(input.state.facts);
   spec.network.subnet = config.overlay_subnet;
   spec.network.probe_image = config.probe_image;

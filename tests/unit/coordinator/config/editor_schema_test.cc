@@ -39,6 +39,7 @@ Json file_for(const Key& key) {
       {"credentials": {"file": "secret"}, "domain": "example.com", "datacenter": "tor01"}})"));
   }
   if (key.name == "auto_replace.per_day") file["auto_replace"]["after"] = "1h";
+  if (key.name == "replica_of.delay") file["replica_of"]["pairing_file"] = "a";
   if (key.name.ends_with("environment_file")) file["backup"]["repository"] = "rest:https://a/b";
   if (key.name.ends_with("public_vlan")) file["softlayer"]["private_vlan"] = 1;
   return file;

@@ -43,6 +43,7 @@ users: {app: null}
 registries: {docker.io: {user: a, password: {file: a}}}
 client: {tls: {names: [a], certificate: a, key: a, ca: a}}
 console: {certificate: a, key: a}
+replica_of: {pairing_file: a}
 backup: {repository: 'rest:https://h/', prune: {environment_file: a}}
 )",
       local + "backup: {" + sftp +

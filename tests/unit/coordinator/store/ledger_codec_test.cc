@@ -96,6 +96,13 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
        R"("minutes":[{"observed_ms":9,"start_ms":5,"unavailable_ms":4}]})"},
       {{fact::kTableDifferences, TableDifferences{{{"d", "t"}, {{NodeId("sw1"), 1}}}}},
        R"([{"groups":{"sw1":1},"table":{"database":"d","table":"t"}}])"},
+      {{fact::kPairedSites, std::vector{Pairing{1, "lyra", true, {"a:1"}, "b/24"}}},
+       R"([{"addresses":["a:1"],"name":"lyra","number":1,"promotable":true,"subnet":"b/24"}])"},
+      {{fact::kUnpairedSites, std::vector<protocol::SiteNumber>{0, 2}}, "[0,2]"},
+      {{fact::kLeadership, protocol::Leadership{2, 1}}, R"({"epoch":2,"primary":1})"},
+      {{fact::kSiteSeed, protocol::SiteSeed{"u", "g"}}, R"({"gtid":"g","state_uuid":"u"})"},
+      {{fact::kSiteRequest, protocol::SiteRequest{3, protocol::SiteAction::Promote, 2}},
+       R"({"action":"promote","epoch":2,"id":3})"},
       {{fact::kServerSettings, server}, server_json},
       {{fact::kSwarmKind, protocol::SwarmKind::Classic}, R"("classic")"},
       {{fact::kLastStage.of(kNode), protocol::Stage::Serving}, R"("serving")"}};

@@ -1,0 +1,89 @@
+#include "coordinator/model/nodes/site.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "coordinator/model/limits.h"
+#include "coordinator/model/nodes/routing.h"
+
+namespace skep::coordinator {
+namespace {
+
+bool has_recent_site_report(const NodeState& node, Tick now) {
+  return node.phase == Phase::Online && node.history.samples > 0 && node.last_seen &&
+         now - *node.last_seen <= 2 * kHeartbeatInterval && node.health && node.health->site;
+}
+
+}  // namespace
+
+protocol::SiteNumber site_number(const ClusterState& state) {
+  return static_cast<protocol::SiteNumber>(state.get(fact::kSiteNumber));
+}
+
+bool is_paired(const ClusterState& state) {
+  return state.has(fact::kPairedSites);
+}
+
+bool is_primary_site(const ClusterState& state) {
+  return !state.has(fact::kLeadership) ||
+         state.get(fact::kLeadership).primary == site_number(state);
+}
+
+protocol::Leadership latest_leadership(const ClusterState& state,
+                                       const std::optional<protocol::SiteStatus>& status) {
+  const protocol::Leadership& recorded = state.get(fact::kLeadership);
+  return status && status->leadership.epoch > recorded.epoch ? status->leadership : recorded;
+}
+
+const Pairing* find_pairing(const ClusterState& state, std::string_view name) {
+  for (const Pairing& pairing : state.get(fact::kPairedSites)) {
+    if (pairing.name == name) return &pairing;
+  }
+  return nullptr;
+}
+
+const Pairing* promotable_pairing(const ClusterState& state) {
+  for (const Pairing& pairing : state.get(fact::kPairedSites)) {
+    if (pairing.promotable) return &pairing;
+  }
+  return nullptr;
+}
+
+std::string site_name(const ClusterState& state, const Config& config,
+                      protocol::SiteNumber number) {
+  if (number == site_number(state)) return config.cluster;
+  for (const Pairing& pairing : state.get(fact::kPairedSites)) {
+    if (pairing.number == number) return pairing.name;
+  }
+  return "site " + std::to_string(number);
+}
+
+std::optional<protocol::SiteStatus> current_site_status(const Fleet& fleet, Tick now) {
+  std::vector<const NodeState*> reporting;
+  for (const NodeState& node : fleet.nodes) {
+    if (has_recent_site_report(node, now)) reporting.push_back(&node);
+  }
+  if (reporting.empty()) return std::nullopt;
+
+  const std::optional<NodeId> writer = current_writer(fleet, now);
+  const NodeState* leading = std::ranges::max(reporting, {}, [&](const NodeState* node) {
+    return std::pair(node->health->site->leadership.epoch, writer == node->name);
+  });
+  protocol::SiteStatus merged = *leading->health->site;
+  if (!merged.progress) return merged;
+
+  for (const NodeState* node : reporting) {
+    const protocol::SiteStatus& report = *node->health->site;
+    // What a node says about an earlier epoch concerns another source.
+    if (!report.progress || report.leadership.epoch != merged.leadership.epoch) continue;
+    if (report.progress->state <= merged.progress->state) continue;
+    merged.progress = report.progress;
+    merged.follower = report.follower;
+    merged.source_series = report.source_series;
+    merged.error = report.error;
+  }
+  return merged;
+}
+
+}  // namespace skep::coordinator
