@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/reasons/operations.h"
+#include "coordinator/model/nodes/site.h"
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/security/accounts.h"
 
@@ -27,6 +28,11 @@ std::optional<RunOutcome> AccountSync::complete(RunOutcome outcome) {
       done_.notes.emplace_back("No member was available to apply databases and users.");
       return outcome;
     }
+    if (is_closed_member(run_.state(), *member)) {
+      if (may_open_soon()) return std::nullopt;
+      done_.notes.emplace_back("Databases and users are only applied on an open primary site.");
+      return outcome;
+    }
     member_ = member->name;
     start_task(protocol::TaskKind::ApplyAccounts);
   }
@@ -43,6 +49,11 @@ bool AccountSync::is_needed(const RunOutcome& outcome) const {
          (!outcome.error || !outcome.node.empty()) &&
          current_node_operation(run_.state()) == nullptr &&
          operations::require_running_cluster(run_.policy_input()).has_value();
+}
+
+bool AccountSync::may_open_soon() {
+  if (!closed_since_) closed_since_ = run_.now().tick;
+  return is_primary_site(run_.state()) && run_.now().tick - *closed_since_ < kMemberOpeningTimeout;
 }
 
 void AccountSync::start_task(protocol::TaskKind kind) {
@@ -89,6 +100,9 @@ void AccountSync::describe(View& view) const {
   // Without a UUID, the data has been wiped.
   if (run_.state().has(fact::kStateUuid))
     view.accounts.applied = run_.state().facts.all(fact::kAppliedAccount);
+  // A replica gets its accounts from the primary, so none is waiting to be applied.
+  if (!is_primary_site(run_.state()))
+    view.accounts.applied = describe_accounts(run_.config().accounts);
   const protocol::TaskStatus* status = account_task_status(run_.fleet().find(member_));
   if (status != nullptr && status->state == protocol::TaskState::Running)
     std::ranges::find(view.nodes, member_, &NodeView::name)->activity = status->message;

@@ -27,6 +27,8 @@ class AccountSync {
 
  private:
   bool is_needed(const RunOutcome& outcome) const;
+  /// Returns whether it is still worth waiting for a closed member.
+  bool may_open_soon();
   void start_task(protocol::TaskKind kind);
   /// Returns whether the last task has succeeded.
   Result<bool> follow_task();
@@ -34,6 +36,7 @@ class AccountSync {
   RunState& run_;
   NodeId member_;  // Empty until the first task has started.
   Tick last_report_;
+  std::optional<Tick> closed_since_;
   AccountsView done_;
 };
 

@@ -11,6 +11,7 @@
 #include "coordinator/health/database.h"
 #include "coordinator/health/expiry.h"
 #include "coordinator/health/live_import.h"
+#include "coordinator/health/site.h"
 #include "coordinator/model/view/critical_path.h"
 #include "coordinator/model/view/status_summary.h"
 #include "coordinator/policy/explain/view_builder.h"
@@ -20,6 +21,7 @@
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/spec/live_import.h"
 #include "coordinator/policy/spec/server_settings.h"
+#include "coordinator/policy/spec/site_spec.h"
 #include "coordinator/policy/standby/takeover.h"
 
 namespace skep::coordinator {
@@ -46,6 +48,15 @@ std::string describe_incident(const Incident& incident) {
 
 void drop_unsafe_settings(RunState& run) {
   auto decision = drop_unsafe_options(run.policy_input());
+  if (!decision) return;
+  run.save(std::move(decision->entries));
+  run.log_event({}, "", decision->event, decision->message);
+}
+
+/// A read-only run does this too, in memory. A standby records nothing until it has been accepted.
+void follow_leadership(RunState& run) {
+  if (run.state().has(fact::kTakeoverFrom)) return;
+  auto decision = learn_leadership(run.policy_input());
   if (!decision) return;
   run.save(std::move(decision->entries));
   run.log_event({}, "", decision->event, decision->message);
@@ -141,6 +152,7 @@ bool Core::dispatch(const Event& event) {
 void Core::evaluate() {
   const Tick now = run_.now().tick;
   evaluated_at_ = now;
+  follow_leadership(run_);
   if (run_.take_health_invalid() || now - health_evaluated_at_ >= kHealthInterval) {
     health_evaluated_at_ = now;
     evaluate_health();
@@ -298,6 +310,7 @@ View Core::view(Now now) const {
   }
   view.backups = assess_backups(run_.fleet(), run_.config().backup.enabled, now.utc);
   view.live_import = assess_import(input);
+  view.site = assess_site(input);
   view.availability = summarize_availability(monitor_.availability(), now.utc);
   view.data_check = build_data_check_view(input);
   view.security = build_security_view(input, run_.keyring());

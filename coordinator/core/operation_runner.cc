@@ -10,8 +10,10 @@
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/recovery/corruption.h"
 #include "coordinator/policy/recovery/rebuild.h"
+#include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/standby/takeover.h"
 
 namespace skep::coordinator {
@@ -52,6 +54,16 @@ bool releases_node(const operations::Progress& progress) {
   return progress.decision && progress.decision->event == EventKind::NodeReleased;
 }
 
+/// The command seeds a new replica before it asks for a serving cluster, unless it lacks the
+/// rights.
+Result<void> check_not_awaiting_seed(const PolicyInput& input) {
+  const bool stops_early = input.request.options<UpRequest>().until < protocol::Stage::Serving;
+  if (stops_early || unfinished_restore(input.state) != nullptr) return {};
+  if (!awaits_seed(input.config, input.state)) return {};
+  return refusal(Reason::SeedRefused, "this replica has not been seeded. Nothing was changed",
+                 {.fix = {"sudo skep up"}});
+}
+
 Error no_operation_error() {
   return refusal(Reason::NoOperation, "no operation is in progress",
                  {.fix = {"skep operation list"}});
@@ -86,6 +98,7 @@ Result<void> OperationRunner::check_request() const {
     if (auto conflict = find_rebuild_conflict(run_.policy_input())) return *std::move(conflict);
   }
   RETURN_IF_ERROR(check_roles_unchanged(run_.config()));
+  RETURN_IF_ERROR(check_not_awaiting_seed(run_.policy_input()));
   RETURN_IF_ERROR(implied_operation(run_.policy_input()));
   return {};
 }

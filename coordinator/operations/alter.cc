@@ -11,6 +11,7 @@
 #include "coordinator/operations/steps/any_member.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/pairing.h"
 
 namespace skep::coordinator::operations {
 namespace {
@@ -31,6 +32,7 @@ protocol::TaskSpec alter_task(const StepInput& input, AlterPhase phase) {
 
 Result<Plan> plan(const PolicyInput& input, const AlterParams& params) {
   RETURN_IF_ERROR(require_running_cluster(input));
+  RETURN_IF_ERROR(require_primary_site(input, "alter a table"));
   const std::string table = printable_name(params.table);
   const auto refuse = [&](const std::string& objection) {
     return refusal(Reason::AlterRefused, "cannot alter " + table + ": " + objection);

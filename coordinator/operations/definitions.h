@@ -39,7 +39,14 @@ Result<Plan> plan(const PolicyInput& input, const EjectParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotatePasswordParams& params);
 Result<Plan> plan(const PolicyInput& input, const RotateParams& params);
 Result<Plan> plan(const PolicyInput& input, const RestoreParams& params);
+Result<Plan> plan(const PolicyInput& input, const AddReplicaParams& params);
+Result<Plan> plan(const PolicyInput& input, const RemoveReplicaParams& params);
 Result<Plan> plan(const PolicyInput& input, const CommandParams& params);
+Result<Plan> plan(const PolicyInput& input, const SiteSwitchParams& params);
+Result<Plan> plan(const PolicyInput& input, const SitePromoteParams& params);
+Result<Plan> plan(const PolicyInput& input, const SiteConfirmParams& params);
+Result<Plan> plan(const PolicyInput& input, const SiteStopParams& params);
+Result<Plan> plan(const PolicyInput& input, const SiteResumeParams& params);
 
 /// Returns the steps that replace the current and all later ones after a failure or an abort. They
 /// undo what is reversible and finish what is not. An error means that the operation can only go
@@ -60,7 +67,13 @@ Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const AlterParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RotateParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const RestoreParams&);
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const AddReplicaParams&);
 Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const CommandParams&);
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation, const SiteSwitchParams&);
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
+                     const SitePromoteParams&);
+Result<Steps> unwind(const PolicyInput& input, const Operation& operation,
+                     const SiteConfirmParams&);
 
 /// Each returns the operation that `skep up` needs to make the cluster match skep.yaml, if any.
 /// They fail if the change is not allowed, or if the request lacks the operator's confirmation.

@@ -8,6 +8,7 @@
 // - Only the last unfinished operation runs. Another one can start only if it is a *repair*, which
 //   suspends those before it, or if it destroys the cluster.
 // - An operation that succeeds, fails or is aborted leaves no node that it reserved in maintenance.
+// - A request to change the site's role lasts only while the step that made it is the current one.
 //
 // After a failure or an abort, an operation *unwinds*: the steps from its unwind() replace all
 // those that remain. That happens only once, so a failure while unwinding blocks the operation.
@@ -51,6 +52,7 @@ class Transition {
     for (const Operation& other : input_.state.get(fact::kOperations)) {
       if (supersedes_all) superseded_.push_back(other.id);
     }
+    withdraw_site_request();
     return commit(EventKind::OperationStarted, {}, operation_.title);
   }
 
@@ -139,6 +141,7 @@ class Transition {
     step().duration = std::max(Duration{0}, input_.now.utc - operation_.step_started_at);
     // A node has one task at a time, and the next step would take this one for its own.
     if (!step().node.empty()) facts_.unset(fact::kTask.of(step().node));
+    if (concerns_site_role(operation_.params)) withdraw_site_request();
     operation_.step_started_at = input_.now.utc;
     ++operation_.current;
     clear_obstacle();
@@ -147,6 +150,10 @@ class Transition {
   void end_maintenance(const NodeId& node) {
     facts_.unset(fact::kMaintenance.of(node));
     facts_.unset(fact::kTask.of(node));
+  }
+
+  void withdraw_site_request() {
+    if (input_.state.has(fact::kSiteRequest)) facts_.unset(fact::kSiteRequest);
   }
 
   void finish() {

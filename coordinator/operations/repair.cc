@@ -21,6 +21,7 @@
 #include "coordinator/operations/steps/any_member.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/recovery/data_differences.h"
 
 namespace skep::coordinator::operations {
@@ -90,6 +91,7 @@ bool has_rewritten(const Operation& operation) {
 
 Result<Plan> plan(const PolicyInput& input, const RepairParams& params) {
   RETURN_IF_ERROR(require_running_cluster(input));
+  RETURN_IF_ERROR(require_primary_site(input, "repair a table"));
   const NodeState* source = input.fleet.find(params.source);
   if (source == nullptr || source->arbitrator) return unknown_node_error(params.source);
   if (is_system_table(params.table))

@@ -11,6 +11,9 @@
 // The old data is normally set aside. With --discard-old-data, the staging node deletes its own
 // before staging, and the others theirs after the copy has started. The invariant is that some
 // member has the old data until the restored data has served.
+//
+// A replica is *seeded* by a restore from its primary's repository. The switch then also records
+// the pairing. Its accounts are the primary's, so none are applied.
 
 #include "coordinator/policy/recovery/restore.h"
 
@@ -23,8 +26,10 @@
 #include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/routing.h"
+#include "coordinator/model/nodes/site.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/resync.h"
@@ -95,6 +100,16 @@ Result<void> check_can_discard(const PolicyInput& input, const RestoreParams& pa
   return {};
 }
 
+/// A closed primary may be restored, since its data can be the reason. A replica is only seeded.
+Result<void> check_site_allows_restore(const PolicyInput& input, const RestoreParams& params) {
+  if (!params.seed) return require_primary_site(input.state, std::nullopt, "restore a backup");
+  const SiteSecrets& secrets = input.config.site_secrets;
+  if (!secrets.passwords.contains(params.seed->number) || secrets.seed_repository.location.empty())
+    return Error{Code::Invalid, "the secrets of the pairing file have not been stored"};
+  return check_can_seed(input.config, input.state, current_site_status(input.fleet, input.now.tick),
+                        *params.seed);
+}
+
 }  // namespace
 
 Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
@@ -103,6 +118,7 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
     return refusal(Reason::ClusterStopped, "`skep down` is unfinished. Nothing was changed",
                    {.fix = {"skep down"}});
   }
+  RETURN_IF_ERROR(check_site_allows_restore(input, params));
   const auto writer = current_writer(input.fleet, input.now.tick);
   const NodeState* staging = choose_staging_node(input, writer);
   if (staging == nullptr) {
@@ -112,10 +128,11 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
   const NodeId& source = staging->name;
 
   // A restore may be the only way out of another operation, such as an upgrade that cannot finish.
-  Plan result{.title = "Restore backup " + params.target.backup,
+  Plan result{.title = params.seed ? "Seed from " + params.seed->primary.name
+                                   : "Restore backup " + params.target.backup,
               .steps = {{CheckRestore, source}},
               .is_repair = unfinished_restore(input.state) == nullptr};
-  if (node_settings(input.state, source) != params.server)
+  if (node_settings(input.state, source) != restored_settings(input.state, params))
     append_steps(result.steps, source, {ValidateSettings});
   std::vector<NodeId> discarding;
   if (params.discards) {
@@ -129,7 +146,7 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
   append_steps(result.steps, source, {CommitRestore, StartRestored});
   const bool manages_accounts =
       input.config.accounts.spec != protocol::AccountsSpec{} || input.state.has(fact::kHasAccounts);
-  if (manages_accounts) append_steps(result.steps, source, {ReapplyAccounts});
+  if (manages_accounts && !params.seed) append_steps(result.steps, source, {ReapplyAccounts});
   for (const NodeId& node : discarding) result.steps.push_back({DiscardReplaced, node});
   if (input.fleet.nodes.size() > 1) result.steps.push_back({JoinRestored});
   return result;

@@ -12,6 +12,7 @@
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/retirement.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/security/client_tls.h"
 #include "coordinator/policy/security/rotation.h"
@@ -46,6 +47,7 @@ Result<void> require_all_nodes_online(const PolicyInput& input, RotationScope sc
 /// of its own.
 Result<Plan> plan_client_ca(const PolicyInput& input, bool finish) {
   using enum StepKind;
+  RETURN_IF_ERROR(require_unpaired(input.state, "rotate the client CA", "All sites use that CA."));
   if (!input.config.security.tls)
     return refusal(Reason::NothingToRotate, "there is no client CA, because security.tls is false");
   const bool begun =

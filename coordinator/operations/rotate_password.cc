@@ -4,12 +4,14 @@
 #include "common/reasons/health.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/security/accounts.h"
 
 namespace skep::coordinator::operations {
 
 Result<Plan> plan(const PolicyInput& input, const RotatePasswordParams& params) {
   RETURN_IF_ERROR(require_running_cluster(input));
+  RETURN_IF_ERROR(require_primary_site(input, "rotate a password"));
   const NodeState* member = choose_account_member(input);
   if (member == nullptr) {
     return refusal(Reason::ClusterNotServing,

@@ -11,6 +11,7 @@
 #include "common/reasons/operations.h"
 #include "coordinator/operations/definitions.h"
 #include "coordinator/operations/targets.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/policy/spec/server_settings.h"
 
 namespace skep::coordinator::operations {
@@ -28,6 +29,7 @@ Result<Plan> plan(const PolicyInput& input, const UpgradeParams& params) {
   }
   // A node has the new series already if an earlier upgrade has missed some of the others.
   const bool started = data_series(input) == params.to.series;
+  if (!started) RETURN_IF_ERROR(check_replicas_have_series(input, params.to.series));
   const bool takes_backup = input.config.backup.enabled &&
                             !input.request.options<UpRequest>().backup_confirmed && !started;
   if (takes_backup) append_steps(result.steps, nodes.front(), {BackUp});

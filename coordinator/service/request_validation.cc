@@ -12,6 +12,7 @@
 #include "coordinator/operations/targets.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/recovery/resync.h"
+#include "protocol/mariadb/gtid.h"
 #include "protocol/options/member_options.h"
 
 namespace skep::coordinator {
@@ -47,6 +48,12 @@ struct ParamsValidator {
   Result<void> operator()(const RepairParams&) const { return {}; }
   Result<void> operator()(const AlterParams&) const { return {}; }
   Result<void> operator()(const GiveDiskParams&) const { return {}; }
+  Result<void> operator()(const AddReplicaParams&) const { return {}; }
+  Result<void> operator()(const RemoveReplicaParams&) const { return {}; }
+  Result<void> operator()(const SiteSwitchParams&) const { return {}; }
+  Result<void> operator()(const SitePromoteParams&) const { return {}; }
+  Result<void> operator()(const SiteConfirmParams&) const { return {}; }
+  Result<void> operator()(const SiteResumeParams&) const { return {}; }
 
   Result<void> operator()(const ReconfigureParams&) const { return from_skep_yaml(); }
   Result<void> operator()(const UpgradeParams&) const { return from_skep_yaml(); }
@@ -91,6 +98,9 @@ struct ParamsValidator {
                              options::printable_option_name(line) + ": " + usable.error().message);
     }
     return {};
+  }
+  Result<void> operator()(const SiteStopParams& stop) const {
+    return require_valid(protocol::parse_gtid(stop.before).has_value(), "`before` is a GTID");
   }
   Result<void> operator()(const CommandParams&) const {
     return require_valid(false, "a command starts its operation with the kind `command`");

@@ -246,7 +246,8 @@ constexpr auto kFails = OperationState::Failed;
 
 // CommandParams, RepairParams and AlterParams are not listed: they stop no member, and their work
 // is on rows, which are not modeled.
-static_assert(std::variant_size_v<OperationParams> == 15, "add the new kind of operation below");
+// Neither are those of `skep replica`, because the simulated MariaDB knows nothing of sites.
+static_assert(std::variant_size_v<OperationParams> == 22, "add the new kind of operation below");
 
 constexpr Change kChanges[] = {
     {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},

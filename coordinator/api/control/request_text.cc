@@ -2,6 +2,7 @@
 
 #include <pwd.h>
 
+#include <algorithm>
 #include <limits>
 #include <nlohmann/json.hpp>
 
@@ -27,8 +28,12 @@ struct CommandName {
     if (!params) return "operation resume";
     if (std::holds_alternative<RemoveParams>(*params)) return "machine cancel";
     if (std::holds_alternative<GiveDiskParams>(*params)) return "disk give";
+    if (std::holds_alternative<AddReplicaParams>(*params)) return "replica add";
+    if (std::holds_alternative<RemoveReplicaParams>(*params)) return "replica remove";
     if (std::holds_alternative<RotatePasswordParams>(*params)) return "credentials";
-    return std::string(operation_kind(*params));
+    std::string kind(operation_kind(*params));
+    std::ranges::replace(kind, '_', ' ');  // Such as "replica_switch".
+    return kind;
   }
   std::string operator()(const RecordRequest& record) const {
     if (record.live_import) return "import";

@@ -13,6 +13,7 @@
 
 #include "common/explanation.h"
 #include "common/reasons/backup.h"
+#include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/serving.h"
@@ -135,6 +136,11 @@ Outcome reapply_accounts(const StepInput& input) {
   if (!accepts_queries(*input.node, input.state.get(fact::kStateUuid))) {
     if (auto stall = find_stall(input, *input.node)) return Blocked{*std::move(stall)};
     return Wait{"waiting for the member to serve"};
+  }
+  if (is_closed_member(input.state, *input.node) && !is_task_assigned(input)) {
+    if (input.elapsed <= kMemberOpeningTimeout) return Wait{"waiting for the site to open"};
+    return Blocked{
+        refusal(Reason::NotPrimarySite, "the site has not opened", {.fix = {"skep why"}})};
   }
   const auto kind = protocol::TaskKind::ApplyAccounts;
   Outcome outcome = run_task(input, {.kind = kind}, kReapplyAccountsTimeout);

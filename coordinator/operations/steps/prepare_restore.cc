@@ -99,7 +99,7 @@ bool concerns_old_data(const OperationParams& params) {
          std::holds_alternative<ReconfigureParams>(params) ||
          std::holds_alternative<ResyncParams>(params) ||
          std::holds_alternative<RepairParams>(params) ||
-         std::holds_alternative<CommandParams>(params);
+         std::holds_alternative<CommandParams>(params) || concerns_site_role(params);
 }
 
 }  // namespace
@@ -123,8 +123,9 @@ Outcome stage_restore(const StepInput& input) {
   task.job = protocol::BackupJobRequest{.kind = protocol::BackupJobKind::Stage,
                                         .target = params.target,
                                         .from_cluster = params.from_cluster,
-                                        .server = params.server,
+                                        .server = restored_settings(input.state, params),
                                         .checks_tables = params.discards};
+  if (params.seed) task.job->seeds_site = params.seed->number;
   Outcome outcome = run_task(input, std::move(task));
   if (auto* failed = std::get_if<Failed>(&outcome))
     return fail_staging(input, std::move(failed->error));
@@ -140,9 +141,15 @@ Outcome stage_restore(const StepInput& input) {
     return fail_unchanged(
         {Code::Corrupt, "the restored copy has no new state UUID", Reason::TaskFailed});
   }
+  if (params.seed && copy.gtid.empty()) {
+    return fail_unchanged(
+        {Code::Corrupt, "the restored copy has no GTID to follow from", Reason::TaskFailed});
+  }
   if (auto fits = check_joiner_space(input, copy.data_size); !fits)
     return fail_staging(input, fits.error());
-  return Done{{Put{{{fact::kStagedPosition, position}}}}};
+  Put put{{{fact::kStagedPosition, position}}};
+  if (params.seed) put.facts.set(fact::kStagedGtid, copy.gtid);
+  return Done{{std::move(put)}};
 }
 
 /// Closes all proxies, and lets the writer's clients finish so that their commits get archived.
@@ -177,7 +184,8 @@ Outcome commit_restore(const StepInput& input) {
   }
   Done done{switch_to_staged_copy(input, restore_params(input), input.name)};
   for (const Operation& other : input.state.get(fact::kOperations)) {
-    if (concerns_old_data(other.params)) done.superseded.push_back(other.id);
+    const bool concerns_old_role = restore_params(input).seed && concerns_site_role(other.params);
+    if (concerns_old_data(other.params) || concerns_old_role) done.superseded.push_back(other.id);
   }
   return done;
 }

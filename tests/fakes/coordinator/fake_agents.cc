@@ -132,6 +132,7 @@ void FakeAgent::run_task() {
     const std::string digits = std::to_string(100'000'000'000 + task->id);
     staged = Database{protocol::DataState::HasState, "7e57da7a-0000-4000-8000-" + digits, 0};
     task_->job.emplace().position = protocol::Position{staged->uuid, staged->seqno};
+    if (task->job->seeds_site) task_->job->gtid = "700-7000-42";
   }
   if (task->kind == protocol::TaskKind::DiscardData && task->copy.empty()) database = {};
   if (task->checksums) task_->checksums = read_page(*task->checksums);
@@ -565,6 +566,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.galera.state_uuid = database.uuid;
   health.galera.last_committed = database.seqno;
   health.galera.ready = primary;
+  if (primary && cluster_.site) health.site = cluster_.site;
   health.galera.size = static_cast<std::uint32_t>(std::ranges::count_if(
       all, [&](const FakeAgent* entry) { return is_primary_member(*entry, database.uuid); }));
   health.galera.arbitrators =

@@ -33,7 +33,8 @@ struct FakeCluster {
   /// Every writer so far, with the current one last. Unless a test sets the first, the writer is
   /// always the last usable member, so that rolling operations follow the order of skep.yaml.
   std::vector<NodeId> writers;
-  std::uint64_t switchover = 0;  // Requests up to this number are ignored.
+  std::uint64_t switchover = 0;              // Requests up to this number are ignored.
+  std::optional<protocol::SiteStatus> site;  // What each member of the Primary Component reports.
 };
 
 class FakeAgent {

@@ -134,7 +134,9 @@ struct Case {
 };
 
 // GiveDiskParams and CommandParams are not listed, because their steps wait for no node.
-static_assert(std::variant_size_v<OperationParams> == 15, "add the new kind of operation below");
+// Neither do the steps that change a site's role or its following (site_test.cc).
+// pairing_test.cc loses a node while a replica is added.
+static_assert(std::variant_size_v<OperationParams> == 22, "add the new kind of operation below");
 
 const Case kCases[] = {
     {"reboot",

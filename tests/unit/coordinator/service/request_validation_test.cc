@@ -48,8 +48,9 @@ TEST_F(RequestValidationTest, RejectsWhatNoCommandSends) {
            start(RemoveParams{{node(1), node(1)}}), start(EjectParams{node(1), Duration::max()}),
            start(EjectParams{node(1), Duration{1}, true}), start(RotateParams{.finish = true}),
            start(RotatePasswordParams{"../ledger.db"}), start(CommandParams{}),
-           CommandRequest{CommandParams{.token = "../a"}}, PauseRequest{},
-           UpRequest{.rebuild = true}, OperateRequest{.token = std::string(10'000, 'a')}}) {
+           start(SiteStopParams{"700-7000-1'"}), CommandRequest{CommandParams{.token = "../a"}},
+           PauseRequest{}, UpRequest{.rebuild = true},
+           OperateRequest{.token = std::string(10'000, 'a')}}) {
     const auto result = validate(request);
     ASSERT_FALSE(result) << command_name(request);
     EXPECT_EQ(result.error().code, Code::Invalid) << result.error().message;
