@@ -7,7 +7,9 @@
 
 #include "common/strings.h"
 #include "coordinator/health/outcomes.h"
+#include "coordinator/health/site.h"
 #include "coordinator/model/nodes/routing.h"
+#include "coordinator/model/nodes/site.h"
 #include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
@@ -52,6 +54,7 @@ bool has_usable_writer(const Fleet& fleet, Tick now) {
   using protocol::Usability;
   const auto writer = current_writer(fleet, now);
   if (!writer) return false;
+  if (const auto site = current_site_status(fleet, now); site && !site->writable) return false;
   const Usability usability = member_verdict(fleet, *writer, now).usability;
   // It is Unknown if only Skep's own account cannot log in.
   return usability == Usability::Usable || usability == Usability::Desynced ||
@@ -80,6 +83,11 @@ void AvailabilityTracker::observe(const PolicyInput& input, const IncidentCause&
   if (!previous || now - *previous > kMaxObservationInterval) {
     awake_since_ = now;
     observing_since_.reset();
+  }
+  if (!is_meant_to_take_writes(input)) {
+    // The pause of a switch ends here, because the applications now write to the other site.
+    if (std::exchange(last_outage_, std::nullopt)) ended_ = history_.incidents.back();
+    return skip();
   }
   const bool is_writable = has_usable_writer(input.fleet, now);
   if (!observing_since_) {

@@ -1,7 +1,8 @@
 // Keeps the record of when clients could write, and of the incidents in which they could not.
 //
 // Writes are unavailable while there is no usable writer, and while a commit would wait for a
-// second or more. Only time that a coordinator has observed counts, for or against.
+// second or more. Only time that a coordinator has observed counts, for or against. A paired
+// cluster counts only while it is the primary, and has no usable writer while it is closed.
 
 #pragma once
 

@@ -19,6 +19,7 @@
 #include "coordinator/health/reports.h"
 #include "coordinator/health/rotation.h"
 #include "coordinator/health/services.h"
+#include "coordinator/health/site.h"
 #include "coordinator/health/usability.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/maintenance/pause.h"
@@ -225,6 +226,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_backup_reports(input, conditions);
     check_scheduled_data_check(input, conditions);
     check_import(input, conditions);
+    check_site(input, expected.paused, conditions);
     check_outage(input, conditions);
     check_supplied_certificate(input, conditions);
     check_authorities(input, keyring, conditions);
@@ -281,8 +283,13 @@ IncidentCause HealthMonitor::explain_incident(const PolicyInput& input) const {
   if (const Operation* operation = current_node_operation(input.state))
     best = {Planned, Reason::NodeInMaintenance, "during the operation: " + operation->title};
   for (const auto& [key, tracked] : tracked_) {
-    // A condition that began long before, such as a certificate that expires, explains nothing.
     const Condition& condition = tracked.condition;
+    if (has_trait(condition.reason, Trait::RefusesWrites)) {
+      // A primary is unconfirmed for a moment after every full outage, which has another cause.
+      const Rank rank = tracked.critical ? Pause : Informed;
+      if (rank > best.rank) best = {rank, condition.reason, condition.message};
+    }
+    // A condition that began long before, such as a certificate that expires, explains nothing.
     if (condition.node.empty() || !condition.critical_after || age(tracked, now) > kSuspectLifetime)
       continue;
     const bool is_alarming = severity_after(condition, age(tracked, now)) >= Severity::Warning;

@@ -8,6 +8,7 @@
 #include "common/machine_name.h"
 #include "common/reasons/health.h"
 #include "common/strings.h"
+#include "coordinator/health/site.h"
 #include "coordinator/model/nodes/episodes.h"
 #include "coordinator/model/nodes/routing.h"
 #include "coordinator/model/nodes/workload.h"
@@ -27,6 +28,8 @@ constexpr Duration kMinErrorTime{16'000};
 constexpr std::uint64_t kMinRefusedLogins = 5;
 /// Fewer can be reports or batch jobs, which are meant to take long.
 constexpr std::uint32_t kMinSlowStatements = 10;
+/// ER_OPTION_PREVENTS_STATEMENT, with which a read-only member refuses a write.
+constexpr std::uint32_t kOptionPreventsStatement = 1290;
 
 Series commit_pauses(const NodeState& node) {
   return current_series(node.health->outcomes.commit_pauses);
@@ -87,6 +90,7 @@ void check_server_errors(const NodeState& node, Conditions& conditions) {
   if (errors.time < kMinErrorTime || !outcomes.last_error) return;
 
   const protocol::ServerError& error = *outcomes.last_error;
+  if (error.number == kOptionPreventsStatement && is_in_closed_site(node)) return;
   std::string message =
       fmt::format("clients' statements have been failing for {}, lately with error {}",
                   whole_seconds(errors.span), error.number);

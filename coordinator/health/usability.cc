@@ -9,6 +9,7 @@
 #include "common/reasons/galera.h"
 #include "common/strings.h"
 #include "coordinator/health/outcomes.h"
+#include "coordinator/health/site.h"
 #include "coordinator/model/nodes/routing.h"
 
 namespace skep::coordinator {
@@ -94,6 +95,8 @@ void check_own_member(const Fleet& fleet, const NodeState& node, Tick now, Condi
   const protocol::MemberVerdict verdict = member_verdict(fleet, node.name, now);
   auto fault = usability_fault(node.name, verdict.usability);
   if (!fault || (verdict.usability == Usability::Unreachable && !should_be_routed(node))) return;
+  // The remedy for a read-only member would open it against the will of its site.
+  if (verdict.usability == Usability::ReadOnly && is_in_closed_site(node)) return;
   const bool transferring = std::ranges::any_of(fleet.nodes, [](const NodeState& other) {
     return other.phase == Phase::Online && other.health &&
            other.health->galera.transfer.in_progress;
@@ -157,6 +160,7 @@ void check_forwarding(const NodeState& node, Conditions& conditions) {
 }
 
 void check_events(const NodeState& node, Conditions& conditions) {
+  if (is_in_closed_site(node)) return;  // It is not meant to run events.
   const protocol::SchedulerStatus& scheduler = node.health->routing.scheduler;
   if (!scheduler.obstacle.empty()) {
     conditions.add(Reason::EventsNotRunning, "the writer cannot start the event scheduler")

@@ -18,6 +18,8 @@ std::string scheduler_headline(const View& view, bool wanted) {
   if (const NodeId node = scheduler_node(view); !node.empty())
     return "Events run on " + node.value + ".";
   if (view.live_import) return "No events run until the live import has ended.";
+  if (view.site && view.site->status.role != protocol::SiteRole::Primary)
+    return "No events run, because this site takes no writes.";
   return wanted
              ? "No events run at the moment. They start a few seconds after the writer has moved."
              : "No events run. Set `event_scheduler: ON` in galera.settings, and run `skep up`.";

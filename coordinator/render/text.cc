@@ -223,6 +223,19 @@ void scrub_verdict(Verdict& verdict) {
   std::ranges::for_each(verdict.conditions, scrub_condition);
 }
 
+void scrub_site(SiteView& site) {
+  protocol::SiteStatus& status = site.status;
+  for (std::string* text :
+       {&site.primary, &site.source, &status.follower.value, &status.inherited, &status.error}) {
+    scrub(*text);
+  }
+  if (status.progress) scrub(status.progress->position);
+  for (PairedReplicaView& replica : site.replicas) {
+    scrub(replica.name);
+    scrub(replica.report.progress.position);
+  }
+}
+
 }  // namespace
 
 View sanitize_view(View view) {
@@ -244,6 +257,7 @@ View sanitize_view(View view) {
     scrub(view.live_import->status.position);
     scrub_error(view.live_import->problem);
   }
+  if (view.site) scrub_site(*view.site);
   for (OperationView& operation : view.operations) {
     scrub(operation.title);
     scrub(operation.activity);

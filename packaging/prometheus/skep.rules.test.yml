@@ -302,3 +302,48 @@ tests:
               summary: "lyra is far behind the server that it imports"
               fix: "skep top"
               runbook: /usr/share/doc/skep/runbook/accounts.md#importlagging
+  - interval: 15s
+    input_series:
+      - series: 'skep_site_role{cluster="vega",role="unconfirmed"}'
+        values: '1x1 0x8 1x30'
+      # It is only as far behind as its delay, until it loses its source.
+      - series: 'skep_replica_lag_seconds{cluster="lyra",source="vega"}'
+        values: '3601x9 3700x30'
+      - series: 'skep_replica_delay_seconds{cluster="lyra",source="vega"}'
+        values: '3600x40'
+      - series: 'skep_replica_state{cluster="lyra",source="vega",state="following"}'
+        values: '1x9 0x30'
+      # It was stopped on purpose.
+      - series: 'skep_replica_lag_seconds{cluster="deneb",source="vega"}'
+        values: '9000x40'
+      - series: 'skep_replica_delay_seconds{cluster="deneb",source="vega"}'
+        values: '0x40'
+      - series: 'skep_replica_state{cluster="deneb",source="vega",state="stopped"}'
+        values: '1x40'
+    alert_rule_test:
+      - {eval_time: 1m, alertname: SkepSiteClosed, exp_alerts: []}
+      - {eval_time: 2m, alertname: SkepReplicaLagging, exp_alerts: []}
+      - eval_time: 7m
+        alertname: SkepSiteClosed
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: vega, role: unconfirmed}
+            exp_annotations:
+              summary: "vega is unconfirmed, and takes no writes"
+              fix: "skep why"
+              runbook: /usr/share/doc/skep/runbook/replicas.md
+      - eval_time: 7m
+        alertname: SkepReplicaLagging
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: lyra, source: vega}
+            exp_annotations:
+              summary: "lyra is far behind vega"
+              fix: "skep why"
+              runbook: /usr/share/doc/skep/runbook/replicas.md#replicalagging
+      - eval_time: 7m
+        alertname: SkepReplicaNotFollowing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: lyra, source: vega}
+            exp_annotations:
+              summary: "lyra is not following vega"
+              fix: "skep why"
+              runbook: /usr/share/doc/skep/runbook/replicas.md

@@ -171,6 +171,52 @@ groups:
           summary: "{{ $labels.cluster }} is far behind the server that it imports"
           fix: "skep top"
           runbook: /usr/share/doc/skep/runbook/accounts.md#importlagging
+  - name: skep-replicas
+    rules:
+      - alert: SkepSiteClosed
+        expr: skep_site_role{role=~"unconfirmed|superseded"} == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} is {{ $labels.role }}, and takes no writes"
+          fix: "skep why"
+          runbook: /usr/share/doc/skep/runbook/replicas.md
+      - alert: SkepReplicaLagging
+        expr: >-
+          skep_replica_lag_seconds - skep_replica_delay_seconds > 60
+          unless on (cluster) skep_replica_state{state="stopped"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} is far behind {{ $labels.source }}"
+          fix: "skep why"
+          runbook: /usr/share/doc/skep/runbook/replicas.md#replicalagging
+      - alert: SkepReplicaNotFollowing
+        expr: >-
+          sum by (cluster, source) (skep_replica_state{state=~"following|stopped"}) == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} is not following {{ $labels.source }}"
+          fix: "skep why"
+          runbook: /usr/share/doc/skep/runbook/replicas.md
+      # The source's own view, which does not depend on the replica's coordinator.
+      - alert: SkepPairedReplicaFailing
+        expr: skep_condition{reason=~"PairedReplica.*",severity="warning"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The replica {{ $labels.subject }} of {{ $labels.cluster }} does not keep up"
+          fix: "skep why"
+          runbook: /usr/share/doc/skep/runbook/replicas.md
+      - alert: SkepSequencesOnPrimary
+        expr: skep_condition{reason="SequencesOnPrimary"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} has sequences, which its replicas cannot follow"
+          fix: "skep why"
+          runbook: /usr/share/doc/skep/runbook/replicas.md#sequencesonprimary
   - name: skep-database
     rules:
       - alert: SkepMemberSlow

@@ -272,6 +272,71 @@ void add_import_gauges(GaugeWriter& gauges, const ImportView& view) {
   gauges.value(to_seconds(*view.status.lag));
 }
 
+/// Adds a series for each enumerator, with its name as `label`. That of `current` is 1.
+template <protocol::NamedEnum E>
+void add_state_series(GaugeWriter& gauges, const char* label, E current,
+                      const GaugeWriter::Labels& others = {}) {
+  for (const std::string_view name : protocol::kEnumNames<E>) {
+    GaugeWriter::Labels labels = others;
+    labels.push_back({label, std::string(name)});
+    gauges.flag(name == protocol::to_string(current), labels);
+  }
+}
+
+void add_own_replica_gauges(GaugeWriter& gauges, const SiteView& site) {
+  const protocol::ReplicaProgress* progress = site.progress();
+  if (progress == nullptr) return;
+  const GaugeWriter::Labels source{{"source", site.source}};
+  gauges.declare("skep_replica_state", "On a replica, 1 for the state in which it follows.");
+  add_state_series(gauges, "state", progress->state, source);
+  gauges.declare("skep_replica_lag_seconds", "How far this replica is behind, with its delay.");
+  if (progress->lag) gauges.value(to_seconds(*progress->lag), source);
+  gauges.declare("skep_replica_delay_seconds", "How far this replica stays behind on purpose.");
+  gauges.value(to_seconds(progress->delay), source);
+  gauges.declare("skep_replica_data_timestamp_seconds",
+                 "The primary's time at its last heartbeat that was applied, as a Unix time.");
+  if (site.status.data_as_of != Utc{})
+    gauges.value(to_seconds(site.status.data_as_of.time_since_epoch()), source);
+}
+
+void add_paired_replica_gauges(GaugeWriter& gauges, const SiteView& site) {
+  const auto labels_of = [](const PairedReplicaView& replica) {
+    return GaugeWriter::Labels{{"replica", replica.name}};
+  };
+  gauges.declare("skep_paired_replica_promotable",
+                 "For each replica of this cluster, 1 if it can become the primary.");
+  std::vector<PairedReplicaView> reporting;
+  for (const PairedReplicaView& replica : site.replicas) {
+    gauges.flag(replica.promotable, labels_of(replica));
+    if (replica.report.age) reporting.push_back(replica);
+  }
+  gauges.declare("skep_paired_replica_report_age_seconds", "Time since the replica last reported.");
+  for (const PairedReplicaView& replica : reporting)
+    gauges.value(to_seconds(*replica.report.age), labels_of(replica));
+  gauges.declare("skep_paired_replica_state", "1 for the state that the replica last reported.");
+  for (const PairedReplicaView& replica : reporting)
+    add_state_series(gauges, "state", replica.report.progress.state, labels_of(replica));
+  gauges.declare("skep_paired_replica_lag_seconds", "The lag that it reported, with its delay.");
+  for (const PairedReplicaView& replica : reporting) {
+    const std::optional<Duration>& lag = replica.report.progress.lag;
+    if (lag) gauges.value(to_seconds(*lag), labels_of(replica));
+  }
+  gauges.declare("skep_paired_replica_delay_seconds", "How far it stays behind on purpose.");
+  for (const PairedReplicaView& replica : reporting)
+    gauges.value(to_seconds(replica.report.progress.delay), labels_of(replica));
+}
+
+void add_site_gauges(GaugeWriter& gauges, const SiteView& site) {
+  gauges.declare("skep_site_role", "In a paired cluster, 1 for its role.");
+  add_state_series(gauges, "role", site.status.role);
+  gauges.declare("skep_site_writable", "In a paired cluster, 1 if it is open for writes.");
+  gauges.flag(site.status.writable);
+  gauges.declare("skep_site_epoch", "A number that increases with each switch or promotion.");
+  gauges.value(static_cast<double>(site.status.leadership.epoch), {{"primary", site.primary}});
+  add_own_replica_gauges(gauges, site);
+  if (!site.replicas.empty()) add_paired_replica_gauges(gauges, site);
+}
+
 }  // namespace
 
 std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service,
@@ -296,6 +361,7 @@ std::string render_metrics(const std::optional<View>& view, const ServiceMetrics
   add_expiry_gauges(gauges, view->security);
   add_backup_gauges(gauges, view->backups);
   if (view->live_import) add_import_gauges(gauges, *view->live_import);
+  if (view->site) add_site_gauges(gauges, *view->site);
   add_condition_gauges(gauges, *view);
   return gauges.serialize();
 }

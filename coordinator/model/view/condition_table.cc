@@ -123,7 +123,8 @@ const std::vector<ConditionRule>& condition_table() {
 
     // Clients (usability.cc, services.cc). Routes and proxies normally recover within seconds.
     {NoWriter,                    Usual,  0s,      10s,     "clients", NeverPlanned},
-    {MemberReadOnly,              Usual,  0s,      never,   "clients", Unusable},
+    {MemberReadOnly,              Usual,  0s,      never,   "clients", Unusable,
+         /*suppresses=*/{MemberLeftClosed}},
     {MemberReadOnly,              Severe, never,   0s},     // It is the writer.
     {MemberStale,                 Usual,  0s,      never,   "clients", Unusable},
     {MemberStale,                 Severe, never,   0s},     // It is the writer.
@@ -213,6 +214,37 @@ const std::vector<ConditionRule>& condition_table() {
     {ImportStopped,               Severe, 0s,      never},  // It cannot continue by itself.
     // One large transaction causes a lag that passes by itself.
     {ImportLagging,               Usual,  5min,    never,   "accounts"},
+
+    // The role of a paired cluster (site.cc). Normally the partner confirms it within seconds.
+    {PrimaryUnconfirmed,          Usual,  never,   15s,     "replicas", RefusesWrites},
+    {PrimarySuperseded,           Usual,  never,   0s,      "replicas", NeverPlanned},
+    {SiteRoleUnsettled,           Usual,  never,   1min,    "replicas", RefusesWrites},
+    {MemberLeftOpen,              Usual,  never,   15s,     "replicas", OwnAlert | NeverPlanned},
+    {MemberLeftClosed,            Usual,  30s,     never,   "replicas"},
+    {MemberLeftClosed,            Severe, never,   15s},    // It is the writer.
+    {SequencesOnPrimary,          Usual,  0s,      never,   "replicas", OwnAlert | NeverPlanned},
+
+    // This cluster as a replica (replicas.cc). Mild and Severe depend on its lag.
+    {ReplicaLagging,              Usual,  0s,      never,   "replicas", OwnAlert},
+    {ReplicaLagging,              Severe, never,   0s},
+    // Another member takes over within seconds, here or on the source.
+    {ReplicaNotFollowing,         Mild,   30s,     10min},
+    {ReplicaNotFollowing,         Usual,  0s,      10min,   "replicas"},
+    {ReplicaNotFollowing,         Severe, never,   0s},
+    {ReplicaSourceUnreachable,    Mild,   30s,     10min},
+    {ReplicaSourceUnreachable,    Usual,  0s,      10min,   "replicas", OwnAlert},
+    {ReplicaSourceUnreachable,    Severe, never,   0s},
+    // It is on purpose, but must not be forgotten.
+    {ReplicaStopped,              Usual,  1h,      never,   "replicas"},
+    {ReplicaCannotApply,          Usual,  never,   0s,      "replicas", NeverPlanned},
+    {ReplicaSeedRequired,         Usual,  never,   0s,      "replicas"},
+    {ReplicaSeriesOlder,          Usual,  0s,      never,   "replicas"},
+
+    // The replicas of this cluster (replicas.cc).
+    {PairedReplicaSilent,         Usual,  0s,      never,   "replicas", OwnAlert | OfAnotherSite},
+    {PairedReplicaSilent,         Mild,   never,   never},  // It has never reported.
+    {PairedReplicaLagging,        Usual,  0s,      never,   "replicas", OwnAlert | OfAnotherSite},
+    {PairedReplicaBroken,         Usual,  0s,      never,   "replicas", OwnAlert | OfAnotherSite},
 
     // The work of the coordinator and the operator (health_monitor.cc, machines.cc).
     {NodePaused,                  Usual,  never,   never,   "alerts"},

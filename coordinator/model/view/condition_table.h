@@ -61,6 +61,13 @@ enum class Trait : std::uint16_t {
   // The service.
   /// The member may be what holds back the commits of all, and can then be ejected.
   Ejectable = 1 << 13,
+
+  // Paired clusters.
+
+  /// The site is closed while it lasts, so it explains an incident.
+  RefusesWrites = 1 << 14,
+  /// It is listed and raises an alert, but has no effect on the health of this cluster.
+  OfAnotherSite = 1 << 15,
 };
 
 constexpr Trait operator|(Trait a, Trait b) {

@@ -74,6 +74,19 @@ bool is_healthy_in_maintenance(const View& view) {
          });
 }
 
+bool has_settled_role(const View& view) {
+  using protocol::SiteRole;
+  if (!view.site) return true;
+  const protocol::SiteStatus& status = view.site->status;
+  return status.role == (status.writable ? SiteRole::Primary : SiteRole::Replica);
+}
+
+std::string describe_closed_site(const View& view) {
+  if (!view.site || view.site->status.writable) return "";
+  return view.site->source.empty() ? ", but takes no writes"
+                                   : " as a replica of " + view.site->source;
+}
+
 const NodeView* find_node(const View& view, const NodeId& machine) {
   const auto found = std::ranges::find(view.nodes, machine, &NodeView::name);
   return found == view.nodes.end() ? nullptr : &*found;
@@ -100,7 +113,8 @@ std::string describe_cluster(const View& view) {
   if (is_healthy_in_maintenance(view)) return "is serving during maintenance";
   if (is_fully_serving(view)) {
     const std::size_t paused = paused_count(view);
-    return paused == 0 ? "is serving" : "is serving, " + plural(paused, "node") + " paused";
+    const std::string serving = "is serving" + describe_closed_site(view);
+    return paused == 0 ? serving : serving + ", " + plural(paused, "node") + " paused";
   }
   if (members == view.nodes.size()) return "is serving; some members are still being verified";
   return "is degraded, " + std::to_string(members) + " of " + plural(view.nodes.size(), "member") +

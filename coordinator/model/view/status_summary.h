@@ -26,6 +26,12 @@ bool is_fully_serving(const View& view);
 bool has_reached_target(const View& view);
 /// Returns whether a node is in maintenance, and the cluster is serving and otherwise healthy.
 bool is_healthy_in_maintenance(const View& view);
+/// Returns false while a paired cluster is neither an open primary nor a closed replica. The
+/// conditions for that take longer to become critical than a single command observes.
+bool has_settled_role(const View& view);
+/// Returns the text to follow "is serving", such as " as a replica of vega", or "" if the cluster
+/// is open for writes.
+std::string describe_closed_site(const View& view);
 
 /// Each returns null if `view` has no such entry.
 const NodeView* find_node(const View& view, const NodeId& machine);

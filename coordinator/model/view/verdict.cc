@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "coordinator/model/view/condition_table.h"
+
 namespace skep::coordinator {
 
 std::string_view to_string(Severity severity) {
@@ -26,8 +28,11 @@ Verdict make_verdict(std::vector<ActiveCondition> conditions, std::string health
   });
   Verdict verdict{
       .message = std::move(healthy_message), .age = age, .conditions = std::move(conditions)};
-  if (verdict.conditions.empty()) return verdict;
-  const ActiveCondition& first = verdict.conditions.front();
+  const auto own = std::ranges::find_if(verdict.conditions, [](const ActiveCondition& condition) {
+    return !has_trait(condition.reason, Trait::OfAnotherSite);
+  });
+  if (own == verdict.conditions.end()) return verdict;
+  const ActiveCondition& first = *own;
   verdict.severity = first.severity;
   verdict.reason = first.reason;
   verdict.message = (first.node.empty() ? "" : first.node.value + ": ") + first.message;

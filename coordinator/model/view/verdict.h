@@ -32,7 +32,7 @@ struct ActiveCondition {
 };
 
 /// The overall health of a node or the cluster. `severity`, `reason`, `message` and `duration` are
-/// those of the most severe condition, if there is one.
+/// those of the most severe condition, if there is one. Conditions of other sites do not count.
 struct Verdict {
   Severity severity = Severity::Ok;
   ReasonCode reason = Reason::None;

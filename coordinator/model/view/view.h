@@ -22,6 +22,7 @@
 #include "coordinator/model/view/database_view.h"
 #include "coordinator/model/view/import_view.h"
 #include "coordinator/model/view/security_view.h"
+#include "coordinator/model/view/site_view.h"
 #include "coordinator/model/view/verdict.h"
 #include "protocol/messages.h"
 
@@ -228,13 +229,15 @@ struct View {
   /// Recently finished operations, followed by the unfinished ones. The current one is last.
   std::vector<OperationView> operations;
   OperationId followed_operation = 0;  // The one that this run has started or resumed, if any.
-  /// MariaDB's rolled-out settings, if the cluster has data. They may contain credentials.
+  /// MariaDB's rolled-out settings, if the cluster has data. They may contain credentials. So that
+  /// they can be compared with skep.yaml, they lack what depends on the number of the site.
   std::optional<protocol::ServerSettings> server_settings;
   AccountsView accounts{};
   SecurityView security{};
   RebuildView rebuild{};
   BackupView backups{};
   std::optional<ImportView> live_import{};
+  std::optional<SiteView> site{};  // Unset unless the cluster is paired.
   std::optional<DataCheckView> data_check{};
   AvailabilityView availability{};
   /// What `skep up` would do now.

@@ -222,6 +222,21 @@ void fields(M& m, F&& f) {
   f("problem", m.problem);
 }
 
+template <protocol::Is<PairedReplicaView> M, typename F>
+void fields(M& m, F&& f) {
+  f("name", m.name);
+  f("promotable", m.promotable);
+  f("report", m.report);
+}
+
+template <protocol::Is<SiteView> M, typename F>
+void fields(M& m, F&& f) {
+  f("status", m.status);
+  f("primary", m.primary);
+  f("source", m.source);
+  f("replicas", m.replicas);
+}
+
 template <protocol::Is<DataCheckView> M, typename F>
 void fields(M& m, F&& f) {
   f("check", m.check);
@@ -270,6 +285,7 @@ void fields(M& m, F&& f) {
   f("security", m.security);
   f("backups", m.backups);
   f("live_import", m.live_import);
+  f("site", m.site);
   f("data_check", m.data_check);
   f("availability", m.availability);
   f("rebuild", m.rebuild);

@@ -60,8 +60,11 @@ std::vector<std::string> steps_after_restore(const View& view, const OperationVi
     steps.push_back("skep up  # once " + configured_name(node.name).value +
                     " is back: it was absent, and still has the old data");
   }
-  steps.emplace_back("skep scheduler status  # any scheduled events are off until you enable them");
-  if (!std::get<RestoreParams>(operation.params).discards)
+  const auto& params = std::get<RestoreParams>(operation.params);
+  steps.emplace_back(
+      params.seed ? "skep status  # shows how far the replica is behind"
+                  : "skep scheduler status  # any scheduled events are off until you enable them");
+  if (!params.discards)
     steps.emplace_back("skep set-aside list  # any old data is kept until you delete it");
   for (const Step& step : operation.steps) {
     if (step.kind != StepKind::DiscardReplaced || step.state == StepState::Done) continue;

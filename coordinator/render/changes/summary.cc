@@ -54,7 +54,8 @@ std::string serving_summary(const View& view, bool via_service, const Style& sty
   std::string text =
       summary_headline(paused_count(view) > 0
                            ? describe_cluster(view)
-                           : "is serving with " + plural(view.nodes.size(), "member"),
+                           : "is serving with " + plural(view.nodes.size(), "member") +
+                                 describe_closed_site(view),
                        view, style) +
       summary_section(timeline_lines(view, style)) +
       summary_section(critical_path_lines(view, style));

@@ -39,6 +39,7 @@ void incident_fields(Fields& f, const Incident& incident) {
 std::string availability_headline(const View& view, const Style& style) {
   const AvailabilityView& availability = view.availability;
   if (availability.month.observed < std::chrono::minutes(1)) return "";
+  if (view.site && !view.site->source.empty()) return "";  // A replica takes no writes.
   std::vector<std::string> phrases;
   for (const auto& [name, window] :
        {std::pair("hour", availability.hour), std::pair("day", availability.day),

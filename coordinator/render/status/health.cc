@@ -77,7 +77,7 @@ StatusLabel cluster_label(const View& view) {
   if (is_healthy_in_maintenance(view)) return {Color::Warning, "MAINTENANCE"};
   if (view.verdict.severity < Severity::Warning) {
     if (paused_count(view) == view.nodes.size()) return {Color::Warning, "PAUSED"};
-    if (is_fully_serving(view)) return {Color::Good, "HEALTHY"};
+    if (is_fully_serving(view) && has_settled_role(view)) return {Color::Good, "HEALTHY"};
     // During an operation, agents may still be verifying members that serve without interruption.
     if (current_operation(view) != nullptr && count_usable_members(view) == view.nodes.size())
       return {Color::Warning, "MAINTENANCE"};

@@ -14,6 +14,7 @@
 #include "coordinator/render/status/database.h"
 #include "coordinator/render/status/health.h"
 #include "coordinator/render/status/node_json.h"
+#include "coordinator/render/status/site.h"
 #include "coordinator/render/status/swarm.h"
 #include "coordinator/render/status/transfer.h"
 
@@ -123,7 +124,7 @@ std::string transfers_text(const View& view) {
 
 std::string writer_and_backups_text(const View& view, const Style& style) {
   std::vector<std::string> phrases = backup_headline(view);
-  if (!view.writer.empty()) phrases.insert(phrases.begin(), "Writer " + view.writer.value);
+  if (!view.writer.empty()) phrases.insert(phrases.begin(), "Writer " + writer_label(view));
   return phrases.empty() ? "" : hanging_text("", join(phrases, " · "), style);
 }
 
@@ -181,7 +182,7 @@ std::string status_text(const View& view, const Style& style) {
              "Cluster " + view.cluster + ": " + cluster_status_text(view, style),
              "updated " + short_age(data_age(view)) + " ago (" + clock_time(view.at) + " UTC)",
              right_edge(style)) +
-         "\n" + writer_and_backups_text(view, style) +
+         "\n" + writer_and_backups_text(view, style) + site_headline(view, style) +
          (view.rebuild.unfinished ? "If `skep rebuild` was interrupted, run it again.\n" : "") +
          load_headline(view, style) + availability_headline(view, style) + swarm_headline(view) +
          security_text(view.security, view.at) + data_check_headline(view) +
@@ -199,7 +200,8 @@ void status_fields(Fields& f, const View& view) {
             "stopped", "stalled"}},
     "The label that skep status shows.");
   f("serving", has_usable_member(view) && !is_stalled(view),
-    "Whether applications can use at least one member, and commit.");
+    "Whether applications can use at least one member, and commit. If the cluster is "
+    "paired, site.writable says whether they may.");
   f("down", view.down);
   f.flag("rebuilding", view.rebuild.unfinished,
          "Present while `skep rebuild` is running or interrupted.");
@@ -216,6 +218,10 @@ void status_fields(Fields& f, const View& view) {
   f.when(view.live_import.has_value(), [&] {
     f.nested("import", view.live_import.value_or(ImportView{}), import_status_fields,
              "Present while the cluster is meant to follow the source of a live import.");
+  });
+  f.when(view.site.has_value(), [&] {
+    f.nested("site", view.site.value_or(SiteView{}), site_fields,
+             "Present while the cluster is paired, as a primary or as a replica.");
   });
   f.when(view.data_check.has_value(), [&] {
     f.nested("row_comparison", view.data_check.value_or(DataCheckView{}), data_check_fields,

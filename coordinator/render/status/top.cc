@@ -15,6 +15,7 @@
 #include "coordinator/render/status/database.h"
 #include "coordinator/render/status/health.h"
 #include "coordinator/render/status/node_json.h"
+#include "coordinator/render/status/site.h"
 
 namespace skep::coordinator {
 namespace {
@@ -139,7 +140,7 @@ std::string main_problem_text(const View& view, const Style& style) {
 
 std::string top_text(const View& view, const Style& style) {
   std::string headline = "Cluster " + view.cluster + ": " + cluster_status_text(view, style);
-  if (!view.writer.empty()) headline += " · writer " + view.writer.value;
+  if (!view.writer.empty()) headline += " · writer " + writer_label(view);
   std::string text = hanging_text("", headline + " · " + clock_time(view.at) + " UTC", style);
   bool has_figures = false;
   for (const NodeView& node : view.nodes) {

@@ -11,6 +11,7 @@ import { Events } from "./sections/events.jsx";
 import { Header } from "./sections/header.jsx";
 import { Problems } from "./sections/problems.jsx";
 import { Queries } from "./sections/queries.jsx";
+import { Site } from "./sections/site.jsx";
 import { Summary } from "./sections/summary.jsx";
 import { Timeline } from "./sections/timeline.jsx";
 import { Topology } from "./sections/topology.jsx";
@@ -59,6 +60,7 @@ function Dashboard(state) {
         <Problems problems={problems?.problems} stale={stale} />
       </div>
       {changing && progress}
+      {status.site && <Site site={status.site} />}
       {status.availability && <Availability availability={status.availability} />}
       <Charts history={history} />
       <Database status={status} />

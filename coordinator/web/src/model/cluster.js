@@ -14,12 +14,21 @@ export function isInPrimaryComponent(node) {
   return galera.responding && galera.cluster_status === "Primary";
 }
 
+/** Returns whether the cluster is a paired site that refuses writes. */
+const isClosed = (status) => status.site?.writable === false;
+
+export function describeWriter(status) {
+  if (!status.writer) return "None";
+  return isClosed(status) ? `${status.writer} (read-only)` : status.writer;
+}
+
 /** Returns what clients can send to the node: "writes", "reads" or "none". */
 export function clientTraffic(status, node) {
   if (node.role !== "data" || !isInPrimaryComponent(node)) return "none";
   // During a replacement, two machines have the writer's name.
   const named = status.nodes.filter((other) => other.name === status.writer);
-  if (node === (named.find((other) => !other.maintenance) ?? named[0])) return "writes";
+  const writer = named.find((other) => !other.maintenance) ?? named[0];
+  if (node === writer) return isClosed(status) ? "reads" : "writes";
   return ["serving", "paused"].includes(node.status) && !node.maintenance ? "reads" : "none";
 }
 

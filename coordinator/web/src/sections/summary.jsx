@@ -1,6 +1,6 @@
 import { Badge } from "../components/badge.jsx";
 import { Fact } from "../components/layout.jsx";
-import { countNodes, total } from "../model/cluster.js";
+import { countNodes, describeWriter, total } from "../model/cluster.js";
 import { ago, number } from "../model/format.js";
 
 export function Summary({ status, state, stale }) {
@@ -17,7 +17,7 @@ export function Summary({ status, state, stale }) {
         </p>
       </div>
       <dl class="totals">
-        <Fact name="Writer">{status.writer ?? "None"}</Fact>
+        <Fact name="Writer">{describeWriter(status)}</Fact>
         <Fact name="Queries/s">{number(total(status, "queries_per_second"))}</Fact>
         <Fact name="Commits/s">{number(total(status, "commits_per_second"))}</Fact>
         <Fact name="Connections">{number(total(status, "connections"))}</Fact>

@@ -164,6 +164,18 @@ TEST_F(HttpServerTest, ReportsPortInUseAndInvalidEndpoint) {
 TEST(MetricsTest, MatchesGoldenFile) {
   View view = sample::degraded();
   view.live_import = ImportView{.status = {.lag = Duration(3'000)}};
+  // A former primary both follows its partner and is followed by its other replicas.
+  const protocol::ReplicaProgress progress{.state = protocol::FollowState::Following,
+                                           .lag = Duration(1'500)};
+  const PairedReplicaView reports{.name = "deneb",
+                                  .report = {.age = Duration(2'000), .progress = progress}};
+  view.site = SiteView{.status = {.role = protocol::SiteRole::Replica,
+                                  .leadership = {.epoch = 2, .primary = 1},
+                                  .data_as_of = view.at,
+                                  .progress = progress},
+                       .primary = "lyra",
+                       .source = "lyra",
+                       .replicas = {reports}};
   golden::expect("metrics.txt",
                  render_metrics(view, {.firing_alerts = 1}, view.at + Duration(1'200)));
   EXPECT_THAT(render_metrics(std::nullopt, {}, {}),

@@ -91,6 +91,14 @@ test("a lost node has no links, whatever it last reported", () => {
   assert.deepEqual(traffic, ["writes", "none", "reads"]);
 });
 
+test("a closed site shows no node that takes writes", () => {
+  assert.equal(cluster.describeWriter(goldenStatus()), "sw1");
+  const status = { ...goldenStatus(), site: { writable: false } };
+  const traffic = status.nodes.map((node) => cluster.clientTraffic(status, node));
+  assert.deepEqual(traffic, ["reads", "none", "reads"]);
+  assert.equal(cluster.describeWriter(status), "sw1 (read-only)");
+});
+
 test("nodes are counted by status", () => {
   const nodes = ["lost", "serving", "in_maintenance"].map((status) => ({ status }));
   assert.equal(cluster.countNodes({ nodes }), "1 of 3 members serving, 1 lost, 1 in maintenance");
