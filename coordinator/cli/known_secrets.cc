@@ -8,6 +8,7 @@
 #include "coordinator/pki/account_store.h"
 #include "coordinator/pki/credential_store.h"
 #include "coordinator/pki/repository_access.h"
+#include "coordinator/pki/site_secrets.h"
 
 namespace skep::coordinator {
 namespace {
@@ -65,6 +66,7 @@ std::vector<Secret> known_secrets(const ClusterContext& context) {
   add_node_tokens(context, secrets);
   add_repository_secrets(read_repository_access(context.state_dir), secrets);
   add_repository_secrets(read_prune_login(context), secrets);
+  add_repository_secrets(read_site_secrets(context.state_dir).seed_repository, secrets);
   add_configured_secrets(context.config, secrets);
   add_configured_secrets(applied_config(context), secrets);
   secrets.push_back(read_console_token(context.state_dir).value_or(Secret()));

@@ -14,11 +14,12 @@ using install::shell_quote;
 constexpr std::string_view kSectionPrefix = "--skep:";
 constexpr std::string_view kSectionSuffix = "--";
 
-/// Passes the statements in a here-document, to keep them out of the process list.
+/// Passes the statements in a here-document, to keep them out of the process list. On a closed
+/// site, sessions are read-only by default. These write only to Skep's own schema.
 std::string sql_command(const NodeId& node, const std::string& statements) {
   return "docker exec -i " + shell_quote("db-" + configured_name(node).value) +
-         " mariadb --user=root --batch --skip-column-names <<'SKEP_SQL'\n" + statements +
-         "\nSKEP_SQL\n";
+         " mariadb --user=root --batch --skip-column-names <<'SKEP_SQL'\nSET tx_read_only = 0;\n" +
+         statements + "\nSKEP_SQL\n";
 }
 
 std::string section(const std::string& name, const std::string& command) {

@@ -17,7 +17,7 @@ _skep() {
       --) return ;;
       -c|-o) i=$((i + 1)) ;;
       -*) ;;
-      alerts|backup|local|disk|machine|operation|set-aside|state)
+      alerts|backup|local|disk|machine|operation|replica|set-aside|state)
         command=$word
         [ $((i + 1)) -lt "$COMP_CWORD" ] && command+=" ${COMP_WORDS[i + 1]}"
         break ;;
@@ -31,7 +31,7 @@ _skep() {
     import) [[ $current == -* ]] || { mapfile -t COMPREPLY < <(compgen -f -W "$steps" -- "$current"); return; } ;;
     -c) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     export) [ "$command" != "state export" ] || { mapfile -t COMPREPLY < <(compgen -f -- "$current"); return; } ;;
-    --password-file|--ca-file|--passphrase-file) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
+    --password-file|--ca-file|--passphrase-file|--file) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     -o) mapfile -t COMPREPLY < <(compgen -W 'table json' -- "$current"); return ;;
     --container) mapfile -t COMPREPLY < <(compgen -W 'db consul proxy keepalived agent backup' -- "$current"); return ;;
     --node|--missing|--assume-off|--from|--trust) mapfile -t COMPREPLY < <(compgen -W "$(_skep_nodes)" -- "$current"); return ;;
@@ -40,7 +40,7 @@ _skep() {
   esac
   local choices
   case $command in
-    '') choices="init check plan up status top queries alerts ui why verify events logs diagnose credentials env restore backup recover restart rotate switchover alter eject replace resync repair scheduler acknowledge set-aside operation pause resume down rebuild uninstall machine serve state ssh sql import disk local --version $global" ;;
+    '') choices="init check plan up status top queries alerts ui why verify events logs diagnose credentials env restore backup replica recover restart rotate switchover alter eject replace resync repair scheduler acknowledge set-aside operation pause resume down rebuild uninstall machine serve state ssh sql import disk local --version $global" ;;
     init) choices="--provider --cluster $global" ;;
     import) choices="status cutover abort --database --dry-run --check --from --password-file --ca-file $global" ;;
     credentials) choices="--rotate --password-only --format --ca-out $global" ;;
@@ -89,6 +89,10 @@ _skep() {
     'backup prune') choices="--dry-run --remove --accept $global" ;;
     'backup repair') choices="--forget-lost $global" ;;
     'backup events') choices="--match --since --until -n $global" ;;
+    replica) choices='add remove seed switch promote confirm stop resume export' ;;
+    'replica add') choices="--promotable --subnet --file $global" ;;
+    'replica seed'|'replica promote'|'replica confirm') choices="--confirm $global" ;;
+    'replica stop') choices="--before $global" ;;
     set-aside) choices='list export delete' ;;
     acknowledge|'set-aside list') choices="$(_skep_nodes) $global" ;;
     'set-aside export') choices="$(_skep_nodes) --database --table --tar $global" ;;

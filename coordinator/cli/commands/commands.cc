@@ -19,8 +19,10 @@ bool uses_applied_config(const CommandOptions& options) {
   if (const auto* ui = std::get_if<UiOptions>(&options)) return !ui->listen;
   return is_any_of<CredentialsOptions, DiscardOptions, OperationAbortOptions, OperationListOptions,
                    OperationResumeOptions, OperationShowOptions, PauseOptions, RepairOptions,
-                   ResumeOptions, ResyncOptions, RotateOptions, SchedulerOptions,
-                   StartOperationOptions>(options);
+                   ReplicaAddOptions, ReplicaConfirmOptions, ReplicaExportOptions,
+                   ReplicaPromoteOptions, ReplicaRemoveOptions, ReplicaResumeOptions,
+                   ReplicaStopOptions, ReplicaSwitchOptions, ResumeOptions, ResyncOptions,
+                   RotateOptions, SchedulerOptions, StartOperationOptions>(options);
 }
 
 Result<ClusterContext> context_for(const Invocation& invocation, const CommandOptions& options) {

@@ -252,6 +252,50 @@ struct ReplaceOptions {
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const ReplaceOptions&);
 
+struct ReplicaAddOptions {
+  std::string name;
+  bool promotable = false;
+  std::string subnet;  // In CIDR notation, or empty.
+  std::string file;    // Empty means NAME.pairing.
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaAddOptions&);
+
+struct ReplicaConfirmOptions {
+  Confirmation confirm;  // The cluster name.
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaConfirmOptions&);
+
+struct ReplicaExportOptions {
+  std::string file;
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaExportOptions&);
+
+struct ReplicaPromoteOptions {
+  Confirmation confirm;  // The cluster name.
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaPromoteOptions&);
+
+struct ReplicaRemoveOptions {
+  std::string name;
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaRemoveOptions&);
+
+struct ReplicaResumeOptions {};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaResumeOptions&);
+
+struct ReplicaSeedOptions {
+  Confirmation confirm;  // The cluster name.
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaSeedOptions&);
+
+struct ReplicaStopOptions {
+  std::string before;  // A GTID.
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaStopOptions&);
+
+struct ReplicaSwitchOptions {};
+Result<int> execute(const Invocation&, const ClusterContext&, const ReplicaSwitchOptions&);
+
 struct RestoreOptions {
   std::string backup;  // Empty lets Skep choose.
   std::string to_time;
@@ -424,10 +468,13 @@ using CommandOptions = std::variant<
     LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
     OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
     PromoteOptions, QueriesOptions, RebuildOptions, RecoverOptions, RepairOptions, ReplaceOptions,
-    RestoreOptions, ResumeOptions, ResyncOptions, RotateOptions, SchedulerOptions, ServeOptions,
-    SetAsideDeleteOptions, SetAsideExportOptions, SetAsideListOptions, SettleOptions, SqlOptions,
-    SshOptions, StartOperationOptions, StateExportOptions, StateImportOptions, StateRestoreOptions,
-    StatusOptions, TopOptions, UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
+    ReplicaAddOptions, ReplicaConfirmOptions, ReplicaExportOptions, ReplicaPromoteOptions,
+    ReplicaRemoveOptions, ReplicaResumeOptions, ReplicaSeedOptions, ReplicaStopOptions,
+    ReplicaSwitchOptions, RestoreOptions, ResumeOptions, ResyncOptions, RotateOptions,
+    SchedulerOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions,
+    SetAsideListOptions, SettleOptions, SqlOptions, SshOptions, StartOperationOptions,
+    StateExportOptions, StateImportOptions, StateRestoreOptions, StatusOptions, TopOptions,
+    UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 /// Loads skep.yaml, executes the command and prints any error. Returns the exit status.
 int run_command(const Invocation& invocation, const CommandOptions& options);

@@ -6,12 +6,14 @@
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/live_import/command.h"
+#include "coordinator/cli/commands/replica/site_state.h"
 #include "coordinator/cli/commands/scheduler.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/import/dump_import.h"
 #include "coordinator/import/report.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/remote/commands.h"
 
 namespace skep::coordinator {
@@ -133,6 +135,14 @@ struct DumpImport {
   }
 };
 
+Result<void> check_site_allows_import(const ClusterContext& context, const View& view,
+                                      const ImportOptions& options) {
+  if (options.status || options.abort) return {};
+  if (!options.is_live()) return require_writable_site(context, "import a dump");
+  ASSIGN_OR_RETURN(const auto state, read_state_with_leadership(context, view));
+  return require_unpaired(state, "import from a server", "A cluster follows only one source.");
+}
+
 }  // namespace
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
@@ -141,6 +151,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
       !options.is_live() && !std::filesystem::exists(options.file, ignored))
     return with_fix({Code::Invalid, options.file + ": no such file"}, {"skep import --help"});
   ASSIGN_OR_RETURN(const auto view, read_view(context));
+  RETURN_IF_ERROR(check_site_allows_import(context, view, options));
   ASSIGN_OR_RETURN(const auto machine, find_writer(context, view));
   if (!options.is_live()) return DumpImport{invocation, options, context, view, machine}.run();
   ASSIGN_OR_RETURN(const auto destination,

@@ -10,7 +10,9 @@
 #include "common/strings.h"
 #include "coordinator/backup/inputs.h"
 #include "coordinator/backup/recovery_key.h"
+#include "coordinator/backup/seed_point.h"
 #include "coordinator/cli/change.h"
+#include "coordinator/cli/commands/replica/site_state.h"
 #include "coordinator/cli/commands/restore/params.h"
 #include "coordinator/cli/commands/restore/space.h"
 #include "coordinator/cli/commands/restore/target.h"
@@ -22,6 +24,7 @@
 #include "coordinator/cluster/state_directory.h"
 #include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/model/view/json_output.h"
+#include "coordinator/policy/maintenance/pairing.h"
 #include "coordinator/render/backup/status.h"
 #include "coordinator/render/results.h"
 #include "protocol/mariadb/server_settings.h"
@@ -35,6 +38,7 @@ Result<int> recover_database(const Invocation& invocation, const ClusterContext&
   const std::string& cluster = context.config.cluster;
   if (options.as_name == options.database)
     return Error{Code::Invalid, "--as must differ from --database"};
+  RETURN_IF_ERROR(require_writable_site(context, "recover a database"));
   ASSIGN_OR_RETURN(const auto client, BackupClient::connect(invocation, context));
   ASSIGN_OR_RETURN(const auto point,
                    restoring::resolve_target(client, target, cluster, options.from_cluster));
@@ -100,6 +104,8 @@ struct ClusterRestore {
 
   Result<int> restore_in_place() const {
     RETURN_IF_ERROR(check_recovery_key());
+    ASSIGN_OR_RETURN(const auto state, read_state_with_leadership(context, view));
+    RETURN_IF_ERROR(require_primary_site(state, std::nullopt, "restore a backup"));
     const BackupConfig applied = applied_config(context).backup;
     if (!applied.enabled || applied.repository != context.config.backup.repository) {
       return refusal(Reason::BackupSettingsNotApplied,
@@ -116,7 +122,9 @@ struct ClusterRestore {
     // Otherwise setting up the nodes would generate a new password.
     RETURN_IF_ERROR(read_backup_inputs(context));
     auto params = plan();
-    if (!params && !may_be_reachable_from_nodes(params.error())) return params.error();
+    const Config& config = context.config;
+    if (!params && !may_be_reachable_from_nodes(config, config.backup.repository, params.error()))
+      return params.error();
     if (!params) print_stderr("This computer cannot read the repository. The nodes will try.\n");
     RETURN_IF_ERROR(confirm(options.discard_old_data));
     RETURN_IF_ERROR(use_recovery_key());
@@ -172,14 +180,6 @@ struct ClusterRestore {
     ASSIGN_OR_RETURN(const auto point, resolve(client));
     print_stderr(point_text(point));
     return restoring::make_params(context.config, view, point, options);
-  }
-
-  bool may_be_reachable_from_nodes(const Error& error) const {
-    if (context.config.capabilities.on_this_computer) return false;
-    const bool is_path = context.config.backup.repository.starts_with('/');
-    return error.reason == Reason::RepositoryUnreachable ||
-           error.reason == Reason::RepositoryNotMounted ||
-           (is_path && error.reason == Reason::RepositoryNotFound);
   }
 
   /// --yes is enough only if there is no data to replace.

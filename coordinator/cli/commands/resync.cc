@@ -7,6 +7,7 @@
 #include "common/machine_name.h"
 #include "common/strings.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/commands/replica/site_state.h"
 #include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/applied_config.h"
@@ -65,6 +66,7 @@ std::string list_unlike(const DefinitionChecksums& found, const NodeId& source) 
 Result<int> repair_definition(const Invocation& invocation, const ClusterContext& context,
                               const DefinedObject& object, const NodeId& source) {
   if (invocation.json) return Error{Code::Invalid, "--trigger and --view have no JSON output"};
+  RETURN_IF_ERROR(require_writable_site(context, "repair a definition"));
   ASSIGN_OR_RETURN(const auto members, find_data_members(context));
   ASSIGN_OR_RETURN(const auto found, compare_definitions(members, object));
   const std::string name = sanitize(object.description());

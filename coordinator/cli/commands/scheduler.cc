@@ -3,6 +3,7 @@
 #include "coordinator/cli/commands/scheduler.h"
 
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/commands/replica/site_state.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/remote/commands.h"
 #include "coordinator/remote/scheduler.h"
@@ -21,6 +22,7 @@ void print_held_events(const ClusterContext& context) {
 
 Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                     const SchedulerOptions& options) {
+  if (options.enable) RETURN_IF_ERROR(require_writable_site(context, "enable events"));
   ASSIGN_OR_RETURN(const auto view, read_view(context));
   ASSIGN_OR_RETURN(const auto machine, find_writer(context, view));
   const InContainer writer = in_member_container(context, machine);

@@ -11,8 +11,9 @@ namespace skep::coordinator {
 namespace {
 
 int status_exit_code(const StatusOptions& options, const View& view) {
-  const bool healthy = is_healthy_in_maintenance(view) ||
-                       (is_fully_serving(view) && view.verdict.severity != Severity::Critical);
+  const bool serves = is_healthy_in_maintenance(view) ||
+                      (is_fully_serving(view) && view.verdict.severity != Severity::Critical);
+  const bool healthy = serves && has_settled_role(view);
   return static_cast<int>(options.exit_code && !healthy ? Exit::CheckFailed : Exit::Success);
 }
 

@@ -15,6 +15,7 @@
 #include "coordinator/cli/cancellation.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/commands/replica/seed.h"
 #include "coordinator/cli/preflight.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
@@ -130,6 +131,12 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
                    {.fix = {"skep plan", retry_command(invocation) + " --yes"}});
   }
   ASSIGN_OR_RETURN(auto request, prepare_up(invocation, context, options));
+  if (is_unseeded_replica(context)) {
+    ASSIGN_OR_RETURN(const auto seeded, seed_new_replica(invocation, context, request));
+    const bool stops_early = options.until < protocol::Stage::Serving;
+    if (stops_early || exit_status(seeded.view, true) != 0)
+      return print_up_result(invocation, seeded);
+  }
   const bool edited = can_read_applied_config(context) && !is_applied(context);
 
   // The coordinator knows which confirmations it needs, and asks before it changes anything.

@@ -125,6 +125,15 @@ struct RetryArguments {
     if (options.surplus) add({"--surplus"});
   }
   void operator()(const DiscardOptions& options) { add({options.machine}); }
+  void operator()(const ReplicaAddOptions& options) {
+    add({options.name});
+    if (options.promotable) add({"--promotable"});
+    if (!options.subnet.empty()) add({"--subnet", options.subnet});
+    if (!options.file.empty()) add({"--file", shell_word(options.file)});
+  }
+  void operator()(const ReplicaRemoveOptions& options) { add({options.name}); }
+  void operator()(const ReplicaStopOptions& options) { add({"--before", options.before}); }
+  void operator()(const ReplicaExportOptions& options) { add({shell_word(options.file)}); }
   void operator()(const RestoreOptions& options) {
     if (!options.backup.empty()) add({shell_word(options.backup)});
     if (!options.to_time.empty()) add({"--to-time", shell_word(options.to_time)});

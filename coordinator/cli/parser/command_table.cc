@@ -44,6 +44,7 @@ void define_commands(CLI::App& app, Invocation& invocation,
   const CommandGroup maintain{app, "Maintain and recover", selected};
   add_maintain_commands(maintain);
   add_backup_commands(maintain);
+  add_replica_commands(maintain);
   add_recover_commands(maintain);
   add_machine_commands({app, "Manage machines", selected});
 }

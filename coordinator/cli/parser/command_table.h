@@ -22,6 +22,7 @@ void add_inspect_commands(const CommandGroup& group);
 void add_connect_commands(const CommandGroup& group);
 void add_maintain_commands(const CommandGroup& group);
 void add_backup_commands(const CommandGroup& group);
+void add_replica_commands(const CommandGroup& group);
 void add_recover_commands(const CommandGroup& group);
 void add_machine_commands(const CommandGroup& group);
 

@@ -85,6 +85,28 @@ class ReconstructTest : public testing::Test {
   std::vector<NodeSnapshot> nodes{member(1), member(2), member(3, 19)};
 };
 
+TEST_F(ReconstructTest, RestoresThePairingsWithTheirPasswords) {
+  for (NodeSnapshot& snapshot : nodes) {
+    snapshot.spec->firewall.clients = {"10.0.8.0/24"};
+    snapshot.spec->site =
+        protocol::SiteSpec{.number = 2,
+                           .paired = {{1, "lyra", true, {"10.0.8.11:3306"}, Secret("pw")}},
+                           .known = {2, 1},
+                           .seed = {kUuid, "702-7001-9"}};
+  }
+  const auto state = rebuild();
+  ASSERT_TRUE(state);
+  EXPECT_EQ(state->facts.get(fact::kSiteNumber), 2U);
+  EXPECT_EQ(state->facts.get(fact::kLeadership), (protocol::Leadership{2, 1}));
+  EXPECT_EQ(state->facts.get(fact::kSiteSeed).gtid, "702-7001-9");
+  EXPECT_THAT(state->facts.get(fact::kPairedSites),
+              testing::ElementsAre(Pairing{1, "lyra", true, {"10.0.8.11:3306"}, "10.0.8.0/24"}));
+  EXPECT_EQ(state->files.at("secrets/site_password.2"), "pw\n");
+
+  nodes[2].spec->site.reset();
+  EXPECT_EQ(rebuild().error().reason, Reason::NodesDisagree);
+}
+
 TEST_F(ReconstructTest, RestoresReplacedMachinesAndServerRoles) {
   const NodeId machine("sw2-gen3");
   const NodeSnapshot old_host = nodes[1];
