@@ -79,6 +79,7 @@ nav:
           - backups.md
           - restoring.md
           - append-only.md
+          - replicas.md
       - Monitor:
           - The database: monitoring.md
           - The console: console.md
@@ -109,6 +110,7 @@ nav:
           - Users and imports: runbook/accounts.md
           - Backups and restores: runbook/backups.md
           - The backup repository: runbook/repository.md
+          - Replica clusters: runbook/replicas.md
       - The nodes:
           - Risks to the next restart: runbook/preconditions.md
           - Disks and volumes: runbook/storage.md
