@@ -167,8 +167,10 @@ FollowState Keeper::follow_state(Tick now) const {
 
 /// The lag is measured on the primary's clock, unless this agent has never had an answer.
 protocol::ReplicaProgress Keeper::progress(Tick now) const {
-  protocol::ReplicaProgress progress{
-      .state = follow_state(now), .position = applied().text(), .delay = site().delay};
+  protocol::ReplicaProgress progress{.state = follow_state(now),
+                                     .position = applied().text(),
+                                     .delay = site().delay,
+                                     .differs = site().differs};
   const MemberSample& own = seen_->member;
   if (!own.record) return progress;
   const auto& answer = link_.last_answer();

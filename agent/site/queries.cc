@@ -41,10 +41,10 @@ constexpr std::string_view kReportDefinition =
     "id tinyint(4), epoch bigint(20) unsigned, primary_site int(10) unsigned,"
     " closed_for bigint(20) unsigned, state varchar(32), position varchar(4096),"
     " lag_ms bigint(20), delay_ms bigint(20), series varchar(16), addresses varchar(1024),"
-    " written bigint(20)";
+    " differs tinyint(1), written bigint(20)";
 constexpr std::string_view kReportColumns =
     "epoch, primary_site, closed_for, state, position, lag_ms, delay_ms, series, addresses, "
-    "written";
+    "differs, written";
 
 constexpr std::string_view kNowInMilliseconds = "ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000)";
 constexpr std::size_t kMaxSiteAddresses = 16;
@@ -111,21 +111,22 @@ std::optional<Record> parse_record(const Rows& rows) {
 }
 
 std::optional<Report> parse_report(const Rows& rows, Utc now) {
-  if (rows.rows.size() != 1 || rows.rows[0].size() != 10) return std::nullopt;
+  if (rows.rows.size() != 1 || rows.rows[0].size() != 11) return std::nullopt;
   const SqlRow& row = rows.rows[0];
   Report report{
       .progress = {.state = protocol::parse_enum<protocol::FollowState>(row[3]).value_or(
                        protocol::FollowState::Waiting),
                    .position = GtidPosition::parse(row[4]).value_or(GtidPosition{}).text(),
                    .lag = parse_duration(row[5]),
-                   .delay = parse_duration(row[6]).value_or(Duration{0})},
+                   .delay = parse_duration(row[6]).value_or(Duration{0}),
+                   .differs = row[9] == "1"},
       .series = protocol::series_of_version(row[7]),
       .addresses = valid_addresses(split(row[8], ','))};
   const bool is_valid = parse_integer_into(row[0], report.leadership.epoch) &&
                         parse_integer_into(row[1], report.leadership.primary) &&
                         parse_integer_into(row[2], report.closed_for);
   if (!is_valid) return std::nullopt;
-  if (const Utc written = parse_time(row[9]); written != Utc{})
+  if (const Utc written = parse_time(row[10]); written != Utc{})
     report.age = std::clamp<Duration>(now - written, Duration{0}, protocol::kMaxDuration);
   return report;
 }
@@ -350,13 +351,14 @@ std::string update_report(SiteNumber site, const Report& report) {
   const protocol::ReplicaProgress& progress = report.progress;
   return fmt::format(
       "UPDATE {} SET epoch = {}, primary_site = {}, closed_for = {}, state = {}, position = {},"
-      " lag_ms = {}, delay_ms = {}, series = {}, addresses = {}, written = {} WHERE @@wsrep_on",
+      " lag_ms = {}, delay_ms = {}, series = {}, addresses = {}, differs = {}, written = {}"
+      " WHERE @@wsrep_on",
       base_table(protocol::site_report_table(site)), report.leadership.epoch,
       report.leadership.primary, report.closed_for,
       quote_string(protocol::to_string(progress.state)), quote_string(progress.position),
       progress.lag.value_or(Duration{-1}).count(), progress.delay.count(),
       quote_string(report.series), quote_string(join(valid_addresses(report.addresses), ",")),
-      kNowInMilliseconds);
+      progress.differs ? "TRUE" : "FALSE", kNowInMilliseconds);
 }
 
 RunSql store_addresses(SiteNumber site, const std::vector<std::string>& addresses) {
@@ -393,7 +395,7 @@ RunSql repair_pairings(const protocol::SiteSpec& spec) {
     const std::string position = login.site == spec.number ? "''" : "@@gtid_binlog_pos";
     sql.statements.push_back(
         "INSERT IGNORE " +
-        into_base_table(table, "1, 0, 0, 0, '', " + position + ", -1, 0, '', '', 0"));
+        into_base_table(table, "1, 0, 0, 0, '', " + position + ", -1, 0, '', '', FALSE, 0"));
     if (login.password == nullptr) continue;
     for (const SiteAccount& account : accounts_of(login.site)) {
       sql.statements.push_back(fmt::format("IF NOT ({}) THEN {}; END IF",

@@ -469,10 +469,8 @@ void check_scheduled_data_check(const PolicyInput& input, Conditions& conditions
 
 void check_source_differences(const PolicyInput& input, Conditions& conditions) {
   constexpr std::size_t kMaxNames = 3;
+  if (!differs_from_source(input.state)) return;
   const DataCheckHistory& history = input.state.get(fact::kDataCheckHistory);
-  if (history.source_differences.empty() || is_primary_site(input.state) ||
-      history.state_uuid != input.state.get(fact::kStateUuid))
-    return;
   Excerpt tables;
   for (const protocol::TableName& name : history.source_differences) {
     if (tables.count++ < kMaxNames) tables.first.push_back(printable_name(name));

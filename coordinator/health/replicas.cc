@@ -95,6 +95,10 @@ void check_paired_replica(const PairedReplicaView& replica, const std::string& s
   } else if (progress.state == FollowState::CannotApply) {
     add(Reason::PairedReplicaBroken, "cannot apply a transaction",
         "It does not follow until it is resumed.");
+  } else if (progress.differs) {
+    add(Reason::PairedReplicaBroken, "has other data than this cluster",
+        "A comparison on the replica has found tables that differ. It cannot take over in a "
+        "switch.");
   } else if (is_blocked_by_series(progress, report.series, series)) {
     add(Reason::PairedReplicaBroken, "has MariaDB " + report.series + ", so it does not follow",
         "This cluster has " + series + ", and MariaDB cannot replicate to an older series.");

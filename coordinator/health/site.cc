@@ -65,7 +65,7 @@ void report_superseded(const SiteView& site, Conditions& conditions) {
       .explanation = {
       .cause = "It may have transactions that " + site.primary + " lacks, so it cannot follow.",
       .evidence = site_evidence(site),
-      .fix = {"skep replica export unreplicated.binlog  # saves those transactions",
+      .fix = {"skep replica export unreplicated.sql  # saves those transactions",
               "Pair the sites again on " + site.primary +
                   ", and name the new file in replica_of.pairing_file here.",
               "skep replica seed  # sets this cluster's data aside"}};

@@ -50,6 +50,7 @@ std::string describe_partner_obstacle(const PolicyInput& input, const SiteSwitch
     return "has not reported for " + format_duration(*report.age);
   if (progress.state != protocol::FollowState::Following)
     return fmt::format("is not following: its state is {}", protocol::to_string(progress.state));
+  if (progress.differs) return "has tables that differ from this site's (ReplicaDiffers)";
   if (progress.delay > Duration{0}) return "has a delay (replica_of.delay)";
   if (!progress.lag) return "does not know its lag";
   if (*progress.lag > kMaxSwitchLag) return "is " + format_duration(*progress.lag) + " behind";

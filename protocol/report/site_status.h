@@ -55,6 +55,7 @@ struct ReplicaProgress {
   std::string position{};         // The GTIDs that it has applied.
   std::optional<Duration> lag{};  // Includes the delay. It keeps growing without a link.
   Duration delay{0};
+  bool differs = false;  // See SiteSpec::differs.
   bool operator==(const ReplicaProgress&) const = default;
 };
 
@@ -63,6 +64,7 @@ void fields(Is<ReplicaProgress> auto& m, auto&& f) {
   f("position", m.position);
   f("lag_ms", m.lag);
   f("delay_ms", m.delay);
+  f("differs", m.differs);
 }
 
 /// The last report of a paired site that follows this one.

@@ -99,6 +99,7 @@ struct SiteSpec {
   std::string stop_before{};  // A GTID. It applies all that precedes it, without any delay.
   /// Rises each time that the operator resumes, which clears the error of a failed transaction.
   std::uint64_t resumptions = 0;
+  bool differs = false;  // A comparison has found tables that differ from the source's.
 
   /// Returns null if no site can change roles with this one.
   const PairedSite* partner() const {
@@ -124,6 +125,7 @@ void fields(Is<SiteSpec> auto& m, auto&& f) {
   f("delay_ms", m.delay);
   f("stop_before", m.stop_before);
   f("resumptions", m.resumptions);
+  f("differs", m.differs);
 }
 
 /// Returns the account with which `site` logs in to the sites that it is paired with.

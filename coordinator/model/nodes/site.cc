@@ -30,6 +30,12 @@ bool is_primary_site(const ClusterState& state) {
          state.get(fact::kLeadership).primary == site_number(state);
 }
 
+bool differs_from_source(const ClusterState& state) {
+  const DataCheckHistory& history = state.get(fact::kDataCheckHistory);
+  return !history.source_differences.empty() && !is_primary_site(state) &&
+         history.state_uuid == state.get(fact::kStateUuid);
+}
+
 protocol::Leadership latest_leadership(const ClusterState& state,
                                        const std::optional<protocol::SiteStatus>& status) {
   const protocol::Leadership& recorded = state.get(fact::kLeadership);

@@ -24,6 +24,10 @@ bool is_paired(const ClusterState& state);
 /// a cluster that was never paired. A primary can still be closed; see protocol::SiteRole.
 bool is_primary_site(const ClusterState& state);
 
+/// Returns whether this is a replica whose present data a comparison has found to differ from its
+/// source's.
+bool differs_from_source(const ClusterState& state);
+
 /// Returns fact::kLeadership, unless `status` has a higher epoch.
 protocol::Leadership latest_leadership(const ClusterState& state,
                                        const std::optional<protocol::SiteStatus>& status);

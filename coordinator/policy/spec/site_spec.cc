@@ -16,7 +16,8 @@ std::optional<protocol::SiteSpec> build_site_spec(const PolicyInput& input) {
                           .request = state.find(fact::kSiteRequest),
                           .delay = input.config.replica_of.delay,
                           .stop_before = state.get(fact::kStopBefore),
-                          .resumptions = state.get(fact::kResumptions)};
+                          .resumptions = state.get(fact::kResumptions),
+                          .differs = differs_from_source(state)};
   const auto& passwords = input.config.site_secrets.passwords;
   for (const Pairing& pairing : state.get(fact::kPairedSites)) {
     const auto password = passwords.find(pairing_id(spec.number, pairing.number));

@@ -108,6 +108,10 @@ std::vector<std::string> promotion_warnings(const protocol::SiteStatus& status,
                   "writes until the two sites have contact, and those never arrive here. Keep the "
                   "applications away from {0}, or power it off.",
                   partner)};
+  if (status.progress && status.progress->differs) {
+    warnings.push_back("Some of this site's tables differ from those of " + partner +
+                       ". `skep why` names them.");
+  }
   if (!status.sequences.empty()) {
     warnings.push_back(fmt::format(
         "This site has sequences, such as {}. They may repeat values that {} has handed out. "

@@ -267,6 +267,15 @@ TEST_F(KeeperTest, TheRelayLogIsKeptWhileTheSourceIsAwayAndTheLagGrows) {
   EXPECT_GT(status().progress->lag, 1min);
 }
 
+TEST_F(KeeperTest, AReplicaTellsItsSourceThatItDiffers) {
+  become_site(1);
+  hold_follower_row();
+  set_replica("Yes", "0");
+  EXPECT_THAT(run(5s), HasSubstr("differs = FALSE"));
+  spec.site->differs = true;
+  EXPECT_THAT(run(5s), HasSubstr("differs = TRUE"));
+}
+
 TEST_F(KeeperTest, AForcedPromotionFirstAppliesAllThatWasReceived) {
   become_site(1);
   hold_follower_row();

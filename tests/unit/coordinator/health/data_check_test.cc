@@ -328,10 +328,12 @@ TEST_F(SourceCheckTest, NamesWhatDiffersFromTheSourceAndBlamesNoMember) {
                           "pass equal checksums here and on lyra for 248 tables"));
   EXPECT_THAT(differing_nodes(), IsEmpty());
   EXPECT_TRUE(is_raised(Reason::ReplicaDiffers));
+  EXPECT_TRUE(harness.agent(2).spec()->site->differs);
 
   source() = equal_tables;
   EXPECT_THAT(verify_sites(), ElementsAre("pass equal checksums here and on lyra for 250 tables"));
   EXPECT_FALSE(is_raised(Reason::ReplicaDiffers));
+  EXPECT_FALSE(harness.agent(2).spec()->site->differs);
 }
 
 TEST_F(SourceCheckTest, TheMembersAreStillComparedInTheRestOfATableThatDiffers) {

@@ -205,6 +205,8 @@ TEST_F(SiteHealthTest, ASourceOnlyWarnsAboutItsReplicas) {
   EXPECT_EQ(findings(24h), "");
   hear_from_replica(1s, {.state = FollowState::BinlogsMissing});
   EXPECT_EQ(findings(24h), ":PairedReplicaBroken=warning");
+  hear_from_replica(1s, {.state = FollowState::Following, .lag = 1s, .differs = true});
+  EXPECT_EQ(findings(24h), ":PairedReplicaBroken=warning");
   hear_from_replica(1s, {.state = FollowState::Blocked});
   report_of(1).replicas.at(0).series = "10.11";
   EXPECT_EQ(findings(), ":PairedReplicaBroken=warning");

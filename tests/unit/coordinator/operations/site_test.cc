@@ -134,6 +134,7 @@ TEST_F(SiteOperationTest, ASwitchIsRefusedUnlessBothSitesAreReady) {
       [](auto& report) { report.progress.state = FollowState::Stopped; },
       [](auto& report) { report.progress.delay = 1min; },
       [](auto& report) { report.progress.lag = 11s; },
+      [](auto& report) { report.progress.differs = true; },
       [](auto& report) { report.series = "10.6"; },
       [](auto& report) { report.series = "11.8"; },  // The operator was not told of an upgrade.
       [&](auto&) { site().sequences = {"shop.numbers"}; },
