@@ -75,4 +75,9 @@ std::string prevent() {
                      seize_hold_lock(Duration{0}), restart_applier());
 }
 
+std::string skip_failed() {
+  return if_receiving(fmt::format(
+      "SET GLOBAL sql_slave_skip_counter = 1; START SLAVE '{}' SQL_THREAD", kConnection));
+}
+
 }  // namespace skep::agent::replica_hold

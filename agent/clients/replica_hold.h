@@ -56,4 +56,8 @@ std::string resume_after(Duration max_wait);
 /// Ends any hold at once, and prevents another for as long as this session lasts.
 std::string prevent();
 
+/// After prevent(), with kConnection as the session's default: lets an applier that has failed go
+/// on with the next transaction. It fails if the applier runs.
+std::string skip_failed();
+
 }  // namespace skep::agent::replica_hold

@@ -18,6 +18,13 @@ bool has_failed(const Replica& replica) {
          std::ranges::count(kInterruptions, replica.apply_errno) == 0;
 }
 
+/// Only the relay log shows which statement is next. Restarting the applier discards that log
+/// unless the replica is receiving, and always discards its UNTIL.
+bool can_skip_failure(const Standing& standing, const Replica& replica) {
+  const bool has_end = standing.site && !standing.site->until.empty();
+  return replica.is_failure_harmless && replica.receiving && !has_end;
+}
+
 bool may_follow(const ImportSpec& spec, const Standing& standing, const Row& row) {
   return row.id == spec.id && row.error.empty() && !spec.interrupted_ddl && !standing.leaving;
 }
@@ -63,7 +70,8 @@ Change decide_as_holder(const ImportSpec& spec, const Standing& standing, const 
   const Row& row = *seen.row;
   const Replica& replica = seen.replica;
   const bool current = row.started_id == row.id;  // The operator has not resumed since the start.
-  if (has_failed(replica) && current && row.error.empty()) return {Action::Fail, seen.recorded};
+  if (has_failed(replica) && current && row.error.empty())
+    return {can_skip_failure(standing, replica) ? Action::SkipFailed : Action::Fail, seen.recorded};
   if (is_finishing(standing)) return finish(spec, *standing.site, seen);
 
   const bool wanted = may_follow(spec, standing, row);

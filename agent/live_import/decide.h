@@ -24,6 +24,8 @@ struct Replica {
   unsigned apply_errno = 0;  // Lasts until the next start of the replica or of the server.
   std::string receive_error{};
   std::string apply_error{};
+  /// The statement that has failed was logged with a table that the source did not have either.
+  bool is_failure_harmless = false;
   std::optional<Duration> lag{};   // Unset unless it is connected.
   std::uint64_t skip_counter = 0;  // Set by the operator.
   std::string address{};           // Of the source, as "10.0.8.11:3306".
@@ -98,8 +100,9 @@ enum class Action : std::uint8_t {
   None,
   StopReceiving,
   EndHold,
-  Stop,    // Stop the replica.
-  Remove,  // Stop it, and delete its password and relay logs.
+  SkipFailed,  // Continue after a statement whose failure is harmless.
+  Stop,        // Stop the replica.
+  Remove,      // Stop it, and delete its password and relay logs.
   /// Make mysql.gtid_slave_pos discard its rows, on this member only.
   RecordInMemory,
   ForgetRecorded,  // Free that memory. A start does so too.

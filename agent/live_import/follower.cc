@@ -22,6 +22,8 @@ constexpr Duration kStartInterval{5'000};
 constexpr Duration kMaxStatusAge{30'000};
 /// Applications cannot write until the follower has finished.
 constexpr Duration kFinishingInterval{50};
+/// One harmless failure is often followed by another, and each stops the replica until it is seen.
+constexpr Duration kIntervalAfterSkip{100};
 /// The server ends a hold by itself, unless somebody has killed the statement that does so.
 constexpr Duration kMaxObservedHold = replica_hold::kMaxTime + 5s;
 /// These take 12 MB, and a few milliseconds in each observation.
@@ -113,6 +115,8 @@ void Follower::on_results(std::span<const EffectResult> results, bool is_writer,
     recorded_since_.reset();
   } else if (last_action_ == Action::Stop && standing_.has_recorded_many) {
     probe_now();
+  } else if (last_action_ == Action::SkipFailed) {
+    due_ = std::min(due_, now + kIntervalAfterSkip);
   }
 }
 
@@ -155,6 +159,8 @@ void Follower::on_observation(const Observation& seen, bool is_writer, Tick now)
     runs_until_ = standing_.site && !standing_.site->until.empty();
     log::info("import_starting", {{"position", change.position.text()}});
   }
+  if (change.action == Action::SkipFailed)
+    log::info("import_skipping", {{"error", seen.replica.apply_error}});
   last_action_ = change.action;
   change_ = change_effects(change, seen, *spec_, node_, standing_.site);
   // One step leads to the next, and a site that has changed roles should not wait for each.

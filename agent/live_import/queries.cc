@@ -71,6 +71,21 @@ std::string without_password(const std::string& error) {
                    kMaxReportTextBytes);
 }
 
+/// MariaDB logs a DROP with all the names that the client gave, also if some of them did not exist.
+/// A Galera member logs the RENAME of a temporary table, but not the table. In both cases the
+/// statement has done here what it did on the source. `error` quotes it.
+bool is_harmless_failure(unsigned number, const std::string& error) {
+  constexpr unsigned kDropOfUnknownTable = 1051;
+  constexpr unsigned kDropOfUnknownSequence = 4091;
+  constexpr unsigned kNoSuchTable = 1146;
+  const std::size_t quote = error.find(". Query: '");
+  if (quote == std::string::npos) return false;
+  const std::string statement = join(split_fields(error.substr(quote)), " ");
+  if (number == kNoSuchTable) return mentions_any(statement, {"rename table ", "rename tables "});
+  return (number == kDropOfUnknownTable || number == kDropOfUnknownSequence) &&
+         contains(statement, "'DROP ");
+}
+
 Replica parse_replica(const Rows& rows) {
   using namespace replica_hold::column;
   Replica replica;
@@ -86,6 +101,7 @@ Replica parse_replica(const Rows& rows) {
                .skip_counter = parse_integer<std::uint64_t>(row[kSkipCounter]).value_or(0),
                .address = row[kSourceHost] + ":" + row[kSourcePort],
                .has_applied_all = contains(row[kSqlState], "has read all relay log")};
+    replica.is_failure_harmless = is_harmless_failure(replica.apply_errno, row[kSqlErrno + 1]);
     const bool is_paused = !replica.applying && row[kUntil] == "None";
     replica.is_held =
         replica.receiving && replica.apply_errno == 0 && (is_paused || row[kUntil] == "Master");
@@ -159,6 +175,13 @@ std::string change_source(const protocol::ImportSpec& spec, const std::optional<
       site ? site_options(*site) : "MASTER_CONNECT_RETRY = 5");
 }
 
+/// IDEMPOTENT lets a DROP of a missing table succeed. But it also makes CREATE TABLE drop an
+/// existing table, and only on this member. So it is for the times when a failed DROP could not be
+/// skipped.
+std::string set_ddl_mode(bool can_skip) {
+  return fmt::format("SET GLOBAL slave_ddl_exec_mode = '{}'", can_skip ? "STRICT" : "IDEMPOTENT");
+}
+
 std::vector<Effect> start_replica(const GtidPosition& position, const Observation& seen,
                                   const protocol::ImportSpec& spec,
                                   const std::optional<SiteTerms>& site) {
@@ -174,10 +197,9 @@ std::vector<Effect> start_replica(const GtidPosition& position, const Observatio
        "SET GLOBAL gtid_slave_pos = " + quote_string(requested.text()), change_source(spec, site),
        "SET GLOBAL slave_parallel_mode = 'none', GLOBAL replicate_wild_ignore_table = " +
            quote_string(join(spec.ignored_tables, ",")),
-       // By default, CREATE TABLE would drop an existing table, and only on this member. With
-       // wsrep_restart_slave, the replica would come back by itself after a partition.
-       fmt::format("SET GLOBAL slave_ddl_exec_mode = 'STRICT', GLOBAL wsrep_restart_slave = OFF,"
-                   " GLOBAL sql_slave_skip_counter = {}",
+       set_ddl_mode(!has_end),
+       // With wsrep_restart_slave, the replica would come back by itself after a partition.
+       fmt::format("SET GLOBAL wsrep_restart_slave = OFF, GLOBAL sql_slave_skip_counter = {}",
                    seen.replica.skip_counter),
        has_end ? "START SLAVE UNTIL master_gtid_pos = " + quote_string(site->until)
                : "START SLAVE"});
@@ -252,8 +274,11 @@ std::vector<Effect> change_effects(const Change& change, const Observation& seen
   switch (change.action) {
     case Action::StopReceiving:
       // A hold may have begun since the observation, and the applier could not start again later.
-      return {import_session(
-          {replica_hold::prevent(), fmt::format("STOP SLAVE '{}' IO_THREAD", kConnection)})};
+      return {import_session({set_ddl_mode(false), replica_hold::prevent(),
+                              fmt::format("STOP SLAVE '{}' IO_THREAD", kConnection)})};
+    case Action::SkipFailed:
+      return {import_session({fmt::format("SET default_master_connection = '{}'", kConnection),
+                              replica_hold::prevent(), replica_hold::skip_failed()})};
     case Action::EndHold:
       return {import_session({replica_hold::resume_after(Duration{0})})};
     case Action::Stop:
