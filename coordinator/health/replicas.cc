@@ -164,6 +164,7 @@ void check_own_replication(const SiteView& site, const std::string& series,
           .explanation = explained(
           "Its source or the link to it is down, or the pairing was ended or replaced.",
           {"Restore the source or the link. The replica then continues by itself.",
+           "If the login is refused, run `skep replica seed` with a current pairing file.",
            "If the primary is lost for good, see ReplicaSourceUnreachable in the runbook."});
       return;
     case FollowState::Stopped:

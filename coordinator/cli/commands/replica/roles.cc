@@ -122,10 +122,11 @@ std::vector<std::string> promotion_warnings(const protocol::SiteStatus& status,
       status.role == protocol::SiteRole::Replica &&
       (!status.source_series.empty() || operations::is_following_source(status));
   if (has_contact) {
-    warnings.push_back(fmt::format(
-        "{0} is running, and in contact with this site. `skep replica switch` on {0} changes the "
-        "roles and loses nothing.",
-        partner));
+    warnings.push_back(
+        fmt::format("{0} was in contact with this site a few seconds ago. If it is still running, "
+                    "`skep replica "
+                    "switch` on {0} changes the roles and loses nothing.",
+                    partner));
   }
   return warnings;
 }
