@@ -84,13 +84,20 @@ Explanation explain_server_error(const NodeId& node, const protocol::ServerError
                               node.value, error.number)}};
 }
 
+/// The errors are remembered for a while, so the site may have opened since. A member that is left
+/// closed has a condition of its own.
+bool is_refusal_of_closed_site(const NodeState& node, const protocol::ServerError& error) {
+  if (error.number != kOptionPreventsStatement || !node.health->site) return false;
+  return is_in_closed_site(node) || contains(error.message, "--read-only");
+}
+
 void check_server_errors(const NodeState& node, Conditions& conditions) {
   const protocol::Outcomes& outcomes = node.health->outcomes;
   const Series errors = current_series(outcomes.server_errors);
   if (errors.time < kMinErrorTime || !outcomes.last_error) return;
 
   const protocol::ServerError& error = *outcomes.last_error;
-  if (error.number == kOptionPreventsStatement && is_in_closed_site(node)) return;
+  if (is_refusal_of_closed_site(node, error)) return;
   std::string message =
       fmt::format("clients' statements have been failing for {}, lately with error {}",
                   whole_seconds(errors.span), error.number);

@@ -216,7 +216,7 @@ const std::vector<ConditionRule>& condition_table() {
     {ImportLagging,               Usual,  5min,    never,   "accounts"},
 
     // The role of a paired cluster (site.cc). Normally the partner confirms it within seconds.
-    {PrimaryUnconfirmed,          Usual,  never,   15s,     "replicas", RefusesWrites},
+    {PrimaryUnconfirmed,          Usual,  0s,      15s,     "replicas", RefusesWrites},
     {PrimarySuperseded,           Usual,  never,   0s,      "replicas", NeverPlanned},
     {SiteRoleUnsettled,           Usual,  never,   1min,    "replicas", RefusesWrites},
     {MemberLeftOpen,              Usual,  never,   15s,     "replicas", OwnAlert | NeverPlanned},

@@ -5,6 +5,7 @@
 #include "common/explanation.h"
 #include "common/reasons/health.h"
 #include "coordinator/health/health_monitor.h"
+#include "coordinator/health/outcomes.h"
 #include "coordinator/health/usability.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -126,7 +127,7 @@ TEST_F(SiteHealthTest, APrimaryAndAReplicaThatKeepsUpHaveNoCondition) {
 
 TEST_F(SiteHealthTest, AClosedPrimaryIsCriticalUnlessItPasses) {
   play(SiteRole::Unconfirmed);
-  EXPECT_EQ(findings(14s), ":PrimaryUnconfirmed=info");
+  EXPECT_EQ(findings(14s), ":PrimaryUnconfirmed=warning");
   EXPECT_EQ(findings(15s), ":PrimaryUnconfirmed=critical");
   EXPECT_THAT(last, HasSubstr("skep replica confirm"));
   play(SiteRole::Superseded);
@@ -234,6 +235,19 @@ TEST_F(SiteHealthTest, NobodyIsAdvisedToOpenAMemberOfAReplica) {
   Conditions conditions;
   check_usability(fleet, *fleet.find(node(1)), now.tick, conditions);
   EXPECT_TRUE(conditions.take().empty());
+}
+
+TEST_F(SiteHealthTest, WritesThatASiteRefusedBeforeItOpenedAreNoProblem) {
+  const auto count_conditions = [&](const std::string& option) {
+    protocol::Outcomes& outcomes = health_of(1).outcomes;
+    outcomes.server_errors = {{.length = 1min}};
+    outcomes.last_error = {1290, "The MariaDB server is running with the " + option + " option"};
+    Conditions conditions;
+    check_client_outcomes(*fleet.find(node(1)), conditions);
+    return conditions.take().size();
+  };
+  EXPECT_EQ(count_conditions("--read-only"), 0U);
+  EXPECT_EQ(count_conditions("--secure-file-priv"), 1U);
 }
 
 TEST_F(SiteHealthTest, AnUnconfirmedPrimaryIsUnavailable) {
