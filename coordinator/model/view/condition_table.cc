@@ -20,14 +20,15 @@ namespace skep::coordinator {
 // A condition is only information until it has lasted as long as a column says. If its severity
 // also depends on a measured value, it has a second row, whose comment says when that applies. The
 // threshold is next to the check.
+// NOLINTNEXTLINE(readability-function-size): it is one table.
 const std::vector<ConditionRule>& condition_table() {
   using namespace Reason;
   using namespace std::chrono_literals;
   using enum Grade;
   using enum Trait;
-  constexpr std::optional<Duration> never;
+  const std::optional<Duration> never;
   // Long enough for one more sample, which tells a change of Galera's membership from a fault.
-  constexpr Duration recheck = kHeartbeatInterval + kHeartbeatInterval / 4;
+  const Duration recheck = kHeartbeatInterval + kHeartbeatInterval / 4;
 
   // clang-format off
   static const std::vector<ConditionRule> kTable{
