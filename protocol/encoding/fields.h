@@ -845,6 +845,7 @@ void fields(M& m, F&& f) {
   f("databases", m.databases);
   f("users", m.users);
   f("init_scripts", m.init_scripts);
+  f("removable_users", m.removable_users);
 }
 
 template <Is<AccountsResult> M, typename F>

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -51,6 +52,9 @@ struct AccountsSpec {
   std::vector<DatabaseSpec> databases{};
   std::vector<UserSpec> users{};
   std::vector<InitScript> init_scripts{};
+  /// If set, only these may be locked for no longer being in `users`. Paired sites share the record
+  /// of managed accounts, so it also has the users of the other site's skep.yaml.
+  std::optional<std::vector<std::string>> removable_users{};
   bool operator==(const AccountsSpec&) const = default;
 };
 

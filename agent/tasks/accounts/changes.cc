@@ -30,6 +30,11 @@ void lower_names(protocol::AccountsSpec& spec) {
   }
 }
 
+bool is_of_another_site(const protocol::AccountsSpec& spec, const std::string& user) {
+  return spec.removable_users && find_user(spec, user) == nullptr &&
+         !contains(*spec.removable_users, user);
+}
+
 /// A client is matched with the most specific account only, even if that one is locked.
 bool may_shadow(const AccountName& name, const UserSpec& user) {
   return name.host != "%" && std::ranges::any_of(user.hosts, [](const std::string& host) {
@@ -179,7 +184,8 @@ std::vector<AccountName> removed_accounts(const protocol::AccountsSpec& spec,
   for (const auto& [name, recorded] : observed.recorded) {
     const UserSpec* user = find_user(spec, name.user);
     const bool declared = user != nullptr && contains(user->hosts, name.host);
-    if (!declared && recorded.contains(usage())) removed.push_back(name);
+    if (!declared && recorded.contains(usage()) && !is_of_another_site(spec, name.user))
+      removed.push_back(name);
   }
   return removed;
 }
@@ -192,6 +198,11 @@ Result<Changes> plan_changes(protocol::AccountsSpec spec, const Observed& observ
   // Removals come last, so that a client whose host is replaced can connect throughout.
   for (const AccountName& name : removed_accounts(spec, observed)) {
     RETURN_IF_ERROR(planner.remove_account(name, find_user(spec, name.user)));
+  }
+  for (const auto& [name, recorded] : observed.recorded) {
+    if (!recorded.contains(usage()) || !is_of_another_site(spec, name.user)) continue;
+    planner.changes.result.notes.push_back(
+        to_sql(name) + " comes from another site's skep.yaml, and was left as it is.");
   }
   return std::move(planner.changes);
 }

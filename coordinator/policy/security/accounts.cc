@@ -51,6 +51,20 @@ std::map<std::string, std::string> describe_accounts(const AccountsConfig& accou
   return all;
 }
 
+protocol::AccountsSpec accounts_to_apply(const Config& config, const ClusterState& state) {
+  protocol::AccountsSpec spec = config.accounts.spec;
+  for (protocol::UserSpec& user : spec.users)
+    user.require_tls = user.require_tls && config.security.tls;
+  if (!is_paired(state) && state.get(fact::kUnpairedSites).empty()) return spec;
+  // These are the users whose removal `skep plan` shows.
+  spec.removable_users.emplace();
+  for (const auto& [key, description] : state.facts.all(fact::kAppliedAccount)) {
+    if (key.starts_with(kUserKeyPrefix))
+      spec.removable_users->push_back(key.substr(std::string_view(kUserKeyPrefix).size()));
+  }
+  return spec;
+}
+
 const NodeState* choose_account_member(const PolicyInput& input) {
   const auto writer = current_writer(input.fleet, input.now.tick);
   const NodeState* chosen = nullptr;

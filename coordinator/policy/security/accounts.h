@@ -18,6 +18,10 @@ inline constexpr Duration kMemberOpeningTimeout{30'000};
 /// Returns a description of each entry, by its key in skep.yaml.
 std::map<std::string, std::string> describe_accounts(const AccountsConfig& accounts);
 
+/// Returns the accounts for an ApplyAccounts or RunInitScripts task. A site that is or was paired
+/// locks only the users that it has applied itself.
+protocol::AccountsSpec accounts_to_apply(const Config& config, const ClusterState& state);
+
 /// Returns a serving member that is not paused, or null. The writer is preferred, because its
 /// clients can then use a change as soon as it is made.
 const NodeState* choose_account_member(const PolicyInput& input);

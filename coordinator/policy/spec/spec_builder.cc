@@ -40,6 +40,7 @@
 #include "coordinator/policy/recovery/recovery_state.h"
 #include "coordinator/policy/recovery/restore.h"
 #include "coordinator/policy/recovery/resync.h"
+#include "coordinator/policy/security/accounts.h"
 #include "coordinator/policy/security/certificates.h"
 #include "coordinator/policy/security/client_tls.h"
 #include "coordinator/policy/security/consul_credentials.h"
@@ -263,13 +264,11 @@ void add_galera_spec(const PolicyInput& input, const NodeState& node, Stage unti
   }
 }
 
-void add_account_task(const Config& config, const NodeState& node, NodeSpec& spec) {
+void add_account_task(const PolicyInput& input, const NodeState& node, NodeSpec& spec) {
   if (!spec.task) spec.task = node.account_task;
   if (spec.task && (spec.task->kind == protocol::TaskKind::ApplyAccounts ||
                     spec.task->kind == protocol::TaskKind::RunInitScripts))
-    spec.accounts = config.accounts.spec;
-  for (protocol::UserSpec& user : spec.accounts.users)
-    user.require_tls = user.require_tls && config.security.tls;
+    spec.accounts = accounts_to_apply(input.config, input.state);
 }
 
 /// Any other task comes first.
@@ -410,7 +409,7 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   spec.paused = is_paused(input.state, node.name);
   hold_until_restored_join(input.state, node, spec);
   add_maintenance(input.state, spec);
-  add_account_task(input.config, node, spec);
+  add_account_task(input, node, spec);
   add_checksum_task(input.state, spec);
   // A recovery compares final positions, and those can be read only from stopped members.
   if (is_fenced(input, node)) {

@@ -100,6 +100,17 @@ TEST_F(AccountsTest, LocksARemovedUserOnceAndKeepsTheDatabase) {
   EXPECT_THAT(run().value().changes, IsEmpty());
 }
 
+TEST_F(AccountsTest, LeavesTheUserOfAnotherSiteAlone) {
+  converge();
+  spec = {.removable_users = std::vector<std::string>{"report"}};
+  EXPECT_THAT(run().value().notes, ElementsAre(testing::HasSubstr("another site")));
+  EXPECT_FALSE(app().locked);
+  EXPECT_EQ(app().held, all);
+  spec.removable_users->emplace_back("app");
+  converge();
+  EXPECT_TRUE(app().locked);
+}
+
 TEST_F(AccountsTest, ARemovedDefinerKeepsItsGrants) {
   converge();
   server.state.definers = {"app@%"};

@@ -61,6 +61,15 @@ TEST_F(AccountSyncTest, EveryUpRunsTheTasksOnOneMember) {
   EXPECT_THAT(planned(), IsEmpty());
 }
 
+TEST_F(AccountSyncTest, ASiteThatWasPairedRemovesOnlyItsOwnUsers) {
+  harness.up();
+  ClusterState state = read_cluster_state(harness.ledger());
+  EXPECT_FALSE(accounts_to_apply(harness.config(), state).removable_users);
+  state.facts.apply({{fact::kUnpairedSites, std::vector<protocol::SiteNumber>{1}}});
+  EXPECT_THAT(accounts_to_apply(harness.config(), state).removable_users,
+              testing::Optional(ElementsAre("app")));
+}
+
 TEST_F(AccountSyncTest, AFailedScriptFailsUpButLeavesTheUsersApplied) {
   make_fail(TaskKind::RunInitScripts);
   EXPECT_TRUE(harness.up().error);
