@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "common/strings.h"
+#include "coordinator/config/host_list.h"
 #include "coordinator/config/host_name.h"
+#include "coordinator/config/insert_hosts.h"
 #include "coordinator/config/provider_schema.h"
 #include "coordinator/config/readers.h"
 #include "coordinator/config/section.h"
@@ -85,6 +87,8 @@ const config::ProviderSchema& read_provider(
     Config unused;
     provider->read_section(top, provider == selected ? config : unused, subnets);
   }
+  if (const Tree* source = top.find("hosts_from"); source && config.capabilities.manages_machines)
+    top.add_error(*source, "hosts_from", "applies only to existing hosts (`provider: hosts`)");
   return *selected;
 }
 
@@ -99,7 +103,8 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   config.path = path;
   Diagnostics errors;
   Diagnostics warnings;
-  const config::ParsedTree yaml = config::parse_tree(text);
+  const ConfigText parts = split_config_text(text);
+  config::ParsedTree yaml = config::parse_tree(parts.written);
   for (const config::SyntaxError& error : yaml.errors)
     errors.add(error.location, "", error.message);
   if (!yaml.errors.empty()) {  // Stop here, or every unparsed key would be reported as missing.
@@ -114,8 +119,12 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   config.states_single_writer = top.find("single_writer") != nullptr;
   const ProviderSchema& provider = read_provider(top, providers, config, subnets);
   read_motd(top, config);
+  const HostsFrom* source = find_hosts_from(config);
+  if (source != nullptr) insert_hosts(errors, *source, parts.host_list, yaml.tree);
   const Tree* nodes = top.find("nodes");
-  config::read_nodes(errors, nodes, provider, config);
+  // A file with `hosts_from` has no nodes until its host list is known. The rest is still checked.
+  if (nodes != nullptr || top.find("hosts_from") == nullptr)
+    config::read_nodes(errors, nodes, provider, config);
   config::read_host_keys(top, config);
   config::read_ssh(top.section("ssh"), config);
   config::read_security(top.section("security"), config);
@@ -145,6 +154,10 @@ ParsedConfig config::parse(const std::string& path, const std::string& text,
   if (nodes != nullptr) config::check_images(errors, warnings, *nodes, config);
   parsed.errors = errors.sorted();
   parsed.warnings = warnings.sorted();
+  if (source != nullptr) {
+    name_host_source(*source, nodes, parsed.errors);
+    name_host_source(*source, nodes, parsed.warnings);
+  }
   return parsed;
 }
 

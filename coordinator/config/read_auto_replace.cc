@@ -100,6 +100,8 @@ void read_spares(Section& section, const Tree& owner, Config& config) {
     return;
   }
   if (list == nullptr && !config.auto_replace.enabled()) return;
+  // Spares are checked against the nodes, which `hosts_from` may not have supplied yet.
+  if (config.nodes.empty()) return;
   if (list == nullptr || list->kind != Tree::Kind::List || list->items.size() > kMaxNodes) {
     return section.add_error(list != nullptr ? *list : owner, "spares",
                              "expected a list of unused hosts, such as [10.0.8.21]");

@@ -107,8 +107,11 @@ void read_node(Diagnostics& errors, const Tree& tree, std::size_t index,
   const auto duplicate = std::ranges::find_if(
       config.nodes, [&](const NodeConfig& other) { return other.name == node.name; });
   if (duplicate != config.nodes.end()) {
-    errors.add(name_location, key,
-               node.name.value + " is already used on line " + std::to_string(duplicate->line));
+    const std::string complaint =
+        duplicate->line == node.line
+            ? " is listed twice"
+            : " is already used on line " + std::to_string(duplicate->line);
+    errors.add(name_location, key, node.name.value + complaint);
   }
   config.nodes.push_back(std::move(node));
 }

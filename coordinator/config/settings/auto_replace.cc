@@ -54,7 +54,7 @@ Settings auto_replace_settings(Config& config) {
            "A list of unused hosts, which are taken in order. Each is an address, or a map with "
            "`address`, `private_address` and `zone`. A spare gets the SSH settings and the "
            "`disk` of the node that it replaces, which must be in its zone. Required for the "
-           "`hosts` provider.",
+           "`hosts` provider, unless it has `hosts_from`.",
        .schema = R"({"items": {"type": ["string", "object"]}})"},
   };
   return shown_if(replace.enabled(), table);

@@ -106,7 +106,8 @@ Settings general_settings(Config& config) {
       {.key = "nodes",
        .type = Type::Section,
        .description =
-           "A list of up to 64 nodes. Required. Use an odd number: the cluster serves only while "
+           "A list of up to 64 nodes. Required, unless `hosts_from` supplies it. "
+           "Use an odd number: the cluster serves only while "
            "a majority is up. Each entry is a host name, or a map with the following keys. "
            "Reordering the list does not change a node's overlay address. A name has at most 56 "
            "characters, and must not end in `-gen` and a number, as the names of replacement "

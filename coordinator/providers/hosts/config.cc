@@ -11,16 +11,22 @@ void check_address(Diagnostics& errors, const Tree* value, const std::string& ke
   errors.add(value->location, key, "\"" + text + "\" is not an IPv4 address such as 10.0.8.11");
 }
 
+/// The nodes of `hosts_from` all have the same line.
+std::string already_used(const NodeConfig& first, const NodeConfig& second) {
+  return first.line == second.line ? " is already used by " + first.name.value
+                                   : " is already used on line " + std::to_string(first.line);
+}
+
 /// Rejects two nodes with the same SSH endpoint: both would configure one machine at once.
 void check_ssh_endpoints(Diagnostics& errors, const Config& config) {
-  std::map<std::string, int> lines;
+  std::map<std::string, const NodeConfig*> users;
   for (const NodeConfig& node : config.nodes) {
     if (node.address.empty()) continue;
     const std::string endpoint = node.address + ":" + std::to_string(node.port);
-    const auto [first, inserted] = lines.emplace(endpoint, node.line);
+    const auto [first, inserted] = users.emplace(endpoint, &node);
     if (inserted) continue;
     errors.add(Location{.line = node.line, .column = 1}, "nodes." + node.name.value + ".address",
-               endpoint + " is already used on line " + std::to_string(first->second));
+               endpoint + already_used(*first->second, node));
   }
 }
 
@@ -49,9 +55,23 @@ void read_host(Section& section, NodeConfig& node) {
   }
 }
 
+void read_hosts_from(Section& top, Config& config) {
+  const Tree* tree = top.find("hosts_from");
+  if (tree == nullptr) return;
+  HostsFrom source{.location = {.line = tree->location.line, .column = 1}};
+  Section section = top.section("hosts_from");
+  section.read_declared(hosts_from_settings(source));
+  section.report_unknown_keys();
+  if (source.command.empty() == source.file.empty()) {
+    top.add_error(*tree, "hosts_from",
+                  "set either `command` or `file`, as in {command: [tofu, output, -json]}");
+  }
+  config.provider_settings = std::move(source);
+}
+
 void check_hosts(Diagnostics& errors, const Config& config, const Subnets& subnets) {
   check_ssh_endpoints(errors, config);
-  std::map<std::string, int> lines;
+  std::map<std::string, const NodeConfig*> users;
   for (const NodeConfig& node : config.nodes) {
     const Location location{.line = node.line, .column = 1};
     const std::string key = "nodes." + node.name.value + ".private_address";
@@ -66,10 +86,8 @@ void check_hosts(Diagnostics& errors, const Config& config, const Subnets& subne
       }
     }
     const std::string& peer = node.private_address.empty() ? node.address : node.private_address;
-    const auto [first, inserted] = lines.emplace(peer, node.line);
-    if (!inserted) {
-      errors.add(location, key, peer + " is already used on line " + std::to_string(first->second));
-    }
+    const auto [first, inserted] = users.emplace(peer, &node);
+    if (!inserted) errors.add(location, key, peer + already_used(*first->second, node));
     if (node.private_address.empty()) continue;
     const auto address = parse_ipv4(node.private_address);
     if (address && subnets.private_network && !subnets.private_network->subnet.contains(*address)) {

@@ -2,6 +2,7 @@
 
 #include "coordinator/providers/hosts/config.h"
 #include "coordinator/providers/hosts/hosts.h"
+#include "coordinator/providers/settings.h"
 
 namespace skep::coordinator {
 namespace {
@@ -24,6 +25,10 @@ nodes:
     address: 10.0.8.12
   - name: sw3
     address: 10.0.8.13
+
+## To take the machines from OpenTofu, Terraform or a script instead, replace `nodes` with:
+##
+##   hosts_from: {command: [tofu, output, -json], key: ~/.ssh/id_ed25519}
 )";
 
 class HostsType : public ProviderType {
@@ -33,8 +38,17 @@ class HostsType : public ProviderType {
   ProviderCapabilities capabilities() const override { return {.manages_machines = false}; }
   config::Starter starter() const override {
     return {.text = kHostsStarter,
-            .edit_hint = "Edit it to add the addresses of your hosts.",
+            .edit_hint = "Edit it to add the addresses of your hosts, or `hosts_from`.",
             .initial = {{"network.private", "10.0.8.0/24"}}};
+  }
+
+  config::Settings settings(Config& config) const override {
+    return config::hosts_from_settings(settings_as<HostsFrom>(config.provider_settings));
+  }
+
+  void read_section(config::Section& top, Config& config,
+                    config::Subnets& /*subnets*/) const override {
+    config::read_hosts_from(top, config);
   }
 
   void read_node(config::Section& entry, const Config& /*config*/,

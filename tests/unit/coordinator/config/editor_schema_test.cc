@@ -9,6 +9,7 @@
 #include <set>
 #include <tuple>
 
+#include "coordinator/config/host_list.h"
 #include "coordinator/providers/local/config.h"
 #include "coordinator/providers/registry.h"
 #include "coordinator/providers/softlayer/config.h"
@@ -26,8 +27,11 @@ Json file_for(const Key& key) {
   Json file = Json::parse(R"({"cluster": "vega", "nodes": [{"name": "sw1"}],
     "users": {"localhost": null},
     "registries": {"localhost": {"user": "me", "password": {"file": "secret"}}}})");
-  if (contains(json_string(key.rules, "description"), "For an existing host") ||
-      key.name == "auto_replace.spares") {
+  if (key.name.starts_with("hosts_from")) {
+    file.merge_patch(Json::parse(R"({"provider": "hosts", "network": {"private": "10.0.8.0/24"},
+      "nodes": null, "hosts_from": {"file": "a"}})"));
+  } else if (contains(json_string(key.rules, "description"), "For an existing host") ||
+             key.name == "auto_replace.spares") {
     file.update(Json::parse(R"({"provider": "hosts", "network": {"private": "10.0.8.0/24"},
       "nodes": [{"name": "sw1", "address": "10.0.8.11"}]})"));
   } else if (key.name.starts_with("ssh")) {
@@ -54,7 +58,8 @@ Json file_with(const Key& key, const Json& value) {
 }
 
 ParsedConfig parse_file(const Json& file) {
-  return parse_config("skep.yaml", file.dump(1));
+  const std::string hosts = R"({"nodes": [{"name": "sw1", "address": "10.0.8.11"}]})";
+  return parse_config("skep.yaml", config::join_config_text({file.dump(1), hosts}));
 }
 
 /// Returns the parser's errors about the key `name`, one on each line.

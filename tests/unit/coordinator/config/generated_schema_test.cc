@@ -19,7 +19,8 @@ constexpr const char* kFrame = R"json({
   "title": "skep.yaml",
   "description": "One MariaDB Galera cluster. See skep.yaml(5) for details.",
   "type": "object",
-  "required": ["cluster", "nodes"],
+  "required": ["cluster"],
+  "anyOf": [{"required": ["nodes"]}, {"required": ["hosts_from"]}],
   "definitions": {
     "size": {
       "type": "string", "pattern": "^[0-9]+ *([KMGT]i?)?B$",

@@ -30,6 +30,7 @@ provider: hosts
 nodes: [{name: app, address: 10.0.8.11}]
 network: {private: 10.0.8.0/25}
 )";
+  const std::string listed = "cluster: old\nprovider: hosts\nnetwork: {private: 10.0.8.0/25}\n";
   const std::string cloud =
       "cluster: old\nprovider: softlayer\nnodes: [{name: app}]\n"
       "auto_replace: {after: 1h, max_price: 9/hour}\n";
@@ -49,6 +50,8 @@ backup: {repository: 'rest:https://h/', prune: {environment_file: a}}
       local + "backup: {" + sftp +
           ", prune: {repository: 'sftp:me@h:/b', ssh_key_file: b, known_hosts_file: b}}\n",
       hosts + "ssh: {jump_host: {address: a}}\nauto_replace: {after: 1h, spares: [10.0.8.31]}\n",
+      listed + "hosts_from: {file: a}\n",
+      listed + "hosts_from: {command: [a]}\n",
       cloud + "softlayer: {" + account + ", credentials: {file: a}, private_vlan: 2}\n",
       cloud + "softlayer: {" + account + ", credentials: {command: [a]}}\n",
       local + "softlayer: {" + account + ", credentials: {file: a}}\n",
