@@ -19,6 +19,7 @@
 #include "coordinator/cli/service_client.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/applied_config.h"
+#include "coordinator/cluster/context_hosts.h"
 #include "coordinator/cluster/service_inputs.h"
 #include "coordinator/cluster/state_directory.h"
 #include "coordinator/inputs/account_inputs.h"
@@ -144,6 +145,7 @@ Result<ChangeResult> run_change(const Invocation& invocation, const ClusterConte
   if (request.applies_inputs() || replaces_machines(request)) {
     RETURN_IF_ERROR(copy_registry_passwords(context));
     RETURN_IF_ERROR(refresh_provider_files(context));
+    RETURN_IF_ERROR(submit_hosts(context));
   }
   auto submission = submit_to_service(context, request);
   if (!submission && submission.error().code == Code::Refused) return submission.error();

@@ -11,6 +11,7 @@
 #include "common/files.h"
 #include "common/reasons/commands.h"
 #include "coordinator/cluster/state_directory.h"
+#include "coordinator/config/host_list.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/ledger/cluster_state.h"
 #include "coordinator/policy/maintenance/pairing.h"
@@ -54,6 +55,12 @@ std::optional<Config> read_config_copy(const ClusterContext& context, const std:
   if (!parsed.errors.empty()) return std::nullopt;
   resolve_paths(parsed.config, fs::path(context.state_dir).parent_path());
   return std::move(parsed.config);
+}
+
+/// Returns the host list in the copy of skep.yaml at `path`, or "".
+std::string read_host_list_copy(const std::string& path) {
+  const auto text = read_file(path, kMaxConfigSize);
+  return text && *text ? config::split_config_text(**text).host_list : "";
 }
 
 Result<void> check_fixed_options(const ClusterContext& context, const Ledger& ledger) {
@@ -114,6 +121,11 @@ Config applied_config(const ClusterContext& context) {
   if (!applied) return context.config;
   keep_behavior_of_applied_version(context, *applied);
   return *std::move(applied);
+}
+
+std::string applied_host_list(const ClusterContext& context) {
+  return config::with_host_keys_of(read_host_list_copy(applied_config_path(context)),
+                                   read_host_list_copy(machine_settings_path(context)));
 }
 
 Result<void> save_machine_settings(const ClusterContext& context) {

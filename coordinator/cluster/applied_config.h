@@ -2,6 +2,7 @@
 //
 // The service (`skep serve`) uses this copy, so edits have no effect until the next `up`.
 // The same goes for the defaults of a newer Skep, so the copy has the version that saved it.
+// With `hosts_from`, the copy ends with the hosts that were applied (config/host_list.h).
 // It lacks the options of galera.config_file. The ledger has the options that the members use.
 
 #pragma once
@@ -31,6 +32,10 @@ bool can_read_applied_config(const ClusterContext& context);
 
 /// Returns the applied configuration, or the current one if it is missing, unreadable or invalid.
 Config applied_config(const ClusterContext& context);
+
+/// Returns the host list of the applied configuration, or "" if there is none. It includes the host
+/// keys that came with any saved machine settings, as operating_config() does.
+std::string applied_host_list(const ClusterContext& context);
 
 /// Saves the machine settings (size, operating system) of the current skep.yaml for new machines,
 /// without applying the rest of it. They are used until save_applied_config() supersedes them.

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "common/check.h"
 #include "common/explanation.h"
 #include "common/files.h"
 #include "common/json.h"
@@ -18,8 +19,10 @@
 #include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/socket.h"
 #include "coordinator/api/control/view_codec.h"
+#include "coordinator/cluster/context_hosts.h"
 #include "coordinator/cluster/service_inputs.h"
 #include "coordinator/cluster/state_directory.h"
+#include "coordinator/config/host_list.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/config/spelling.h"
 #include "coordinator/model/errors.h"
@@ -75,6 +78,23 @@ Result<void> check_config_is_trusted(const fs::path& config) {
       {.fix = {"Check each command and each path that the file names. Then:",
                "sudo systemctl stop " + service_unit_name(cluster), "sudo chown root " + path,
                "sudo chmod 640 " + path, "sudo skep serve --install"}});
+}
+
+/// Fills in the rest of `context` from its file name, text and state directory.
+Result<ClusterContext> parse_context(ClusterContext context, ConfigFindings* findings,
+                                     const std::optional<options::FileSource>& option_files) {
+  const fs::path directory = fs::path(context.state_dir).parent_path();
+  ParsedConfig parsed =
+      parse_config(context.file, context.text, option_files.value_or(files_relative_to(directory)));
+  if (findings != nullptr) *findings = {context.file, parsed.errors, parsed.warnings};
+  if (!parsed.errors.empty())
+    return Error{Code::Invalid, context.file + " is invalid; run `skep check`",
+                 Reason::ConfigInvalid};
+  context.config = std::move(parsed.config);
+  resolve_paths(context.config, directory);
+  // Before the hosts are known, the roster would list every machine as deleted.
+  if (!context.config.nodes.empty()) context.roster = read_roster(context);
+  return context;
 }
 
 }  // namespace
@@ -171,6 +191,13 @@ void resolve_paths(Config& config, const fs::path& directory) {
 
 Result<ClusterContext> load_context(const std::string& config, ConfigFindings* findings,
                                     const std::optional<options::FileSource>& option_files) {
+  ASSIGN_OR_RETURN(const auto context, load_context_without_hosts(config, findings, option_files));
+  return with_recorded_hosts(context, findings, option_files);
+}
+
+Result<ClusterContext> load_context_without_hosts(
+    const std::string& config, ConfigFindings* findings,
+    const std::optional<options::FileSource>& option_files) {
   const std::string found = config.empty() ? find_config(".") : config;
   if (found.empty()) {
     return with_fix({Code::Invalid, "no skep.yaml in this directory or its parents"},
@@ -193,19 +220,25 @@ Result<ClusterContext> load_context(const std::string& config, ConfigFindings* f
   ClusterContext context;
   context.file = fs::proximate(path, fs::current_path(ec), ec).string();
   if (context.file.empty()) context.file = found;
-  const fs::path directory = path.lexically_normal().parent_path();
-  ParsedConfig parsed =
-      parse_config(context.file, **text, option_files.value_or(files_relative_to(directory)));
-  if (findings != nullptr) *findings = {context.file, parsed.errors, parsed.warnings};
-  if (!parsed.errors.empty())
-    return Error{Code::Invalid, context.file + " is invalid; run `skep check`",
+  // A copy of the applied configuration ends with a host list, which must not count as current.
+  context.text = config::split_config_text(**text).written;
+  context.state_dir = (path.lexically_normal().parent_path() / ".skep").string();
+  return parse_context(std::move(context), findings, option_files);
+}
+
+Result<ClusterContext> with_hosts(const ClusterContext& context, const std::string& list,
+                                  ConfigFindings* findings,
+                                  const std::optional<options::FileSource>& option_files) {
+  CHECK(!list.empty(), "the host list is empty");
+  ClusterContext complete = context;
+  complete.text = config::join_config_text({config::split_config_text(context.text).written, list});
+  // A larger text could be applied, but not be read back.
+  if (complete.text.size() > kMaxConfigSize.count) {
+    return Error{Code::Invalid,
+                 context.file + " and its hosts are larger than " + format_bytes(kMaxConfigSize),
                  Reason::ConfigInvalid};
-  context.config = std::move(parsed.config);
-  context.text = std::move(**text);
-  context.state_dir = (directory / ".skep").string();
-  resolve_paths(context.config, directory);
-  context.roster = read_roster(context);
-  return context;
+  }
+  return parse_context(std::move(complete), findings, option_files);
 }
 
 std::vector<NodeConfig> nodes_as_written(const ClusterContext& context) {

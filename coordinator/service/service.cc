@@ -14,13 +14,13 @@
 #include "common/reasons/commands.h"
 #include "common/reasons/health.h"
 #include "common/reasons/state.h"
-#include "common/sha256.h"
 #include "common/strings.h"
 #include "coordinator/alerts/receivers.h"
 #include "coordinator/api/control/permissions.h"
 #include "coordinator/api/control/request_text.h"
 #include "coordinator/api/http/metrics.h"
 #include "coordinator/cluster/applied_config.h"
+#include "coordinator/cluster/context_hosts.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/embedded/embedded_coordinator.h"
 #include "coordinator/inputs/option_file_inputs.h"
@@ -199,13 +199,14 @@ Result<void> Service::authorize(const ControlRequest& request, const Peer& peer)
   return allowed;
 }
 
-/// The service applies its own skep.yaml. Fails unless the client has read the same contents.
+/// The service applies its own skep.yaml. Fails unless the client has read the same contents, and
+/// the service has the hosts that the client has seen.
 Result<void> Service::check_same_config(const ChangeRequest& submitted) const {
   if (submitted.config_sha256.empty()) return {};
   std::error_code ec;
   const std::string file = std::filesystem::absolute(context_.file, ec).string();
   const auto text = read_file(file, kMaxConfigSize);
-  if (text && *text && sha256(**text) == submitted.config_sha256) return {};
+  if (text && *text && find_submitted_hosts(context_, **text, submitted.config_sha256)) return {};
   return refusal(Reason::ServiceConfigDiffers,
                  "your configuration differs from " + file +
                      ", which the service uses; edit that file, or stop the service and run "
@@ -448,11 +449,13 @@ Result<void> Service::run_request(const SubmittedRequest& submitted) {
 }
 
 /// Only a request that applies skep.yaml needs galera.config_file, which root must have copied.
-Result<ClusterContext> Service::load_current_context(const Request& request) const {
+Result<ClusterContext> Service::load_current_context(const ChangeRequest& change) const {
   ConfigFindings findings;
-  auto context = load_context(
-      config_, &findings,
-      request.applies_edits() ? copied_option_files(context_.state_dir) : options::FileSource{});
+  const options::FileSource files = change.request.applies_edits()
+                                        ? copied_option_files(context_.state_dir)
+                                        : options::FileSource{};
+  auto context = load_context_without_hosts(config_, &findings, files);
+  if (context) context = with_submitted_hosts(*context, change.config_sha256, &findings, files);
   // The client has found no error, or it would not have asked. The service may read other files.
   if (!context && !findings.errors.empty()) {
     const Diagnostic& first = findings.errors.front();
@@ -470,7 +473,7 @@ Result<View> Service::load_and_run(const SubmittedRequest& submitted) {
   };
   if (!reads_current_config(request)) return run_once(context_, request, should_stop);
 
-  ASSIGN_OR_RETURN(const auto context, load_current_context(request));
+  ASSIGN_OR_RETURN(const auto context, load_current_context(submitted.params));
   if (request.applies_inputs()) {
     RETURN_IF_ERROR(check_repository_is_copied(context));
     if (auto missing = find_missing_key(context, ledger_)) return std::move(*missing);

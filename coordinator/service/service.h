@@ -71,7 +71,7 @@ class Service {
                         const std::function<bool()>& should_stop);
   void watch();
   Result<void> run_request(const SubmittedRequest& submitted);
-  Result<ClusterContext> load_current_context(const Request& request) const;
+  Result<ClusterContext> load_current_context(const ChangeRequest& change) const;
   Result<View> load_and_run(const SubmittedRequest& submitted);
 
   std::string config_;

@@ -35,8 +35,9 @@ CheckResult check_configuration(const ClusterContext& context) {
     const auto allowed = ledger ? check_config_change(context, **ledger) : Result<void>{};
     if (!allowed) return CheckResult::fail(Check::Config, allowed.error());
   }
-  return CheckResult::pass(
-      Check::Config, context.file + " is valid, " + plural(context.config.nodes.size(), "node"));
+  const std::size_t count = context.config.nodes.size();
+  const std::string nodes = count == 0 ? "but hosts_from was not read" : plural(count, "node");
+  return CheckResult::pass(Check::Config, context.file + " is valid, " + nodes);
 }
 
 /// A file from before the mode existed keeps its behavior, so the operator has to be told.

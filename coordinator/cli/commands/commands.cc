@@ -2,6 +2,9 @@
 
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/applied_config.h"
+#include "coordinator/cluster/context_hosts.h"
+#include "coordinator/cluster/state_directory.h"
+#include "coordinator/inputs/host_inputs.h"
 
 namespace skep::coordinator {
 namespace {
@@ -25,6 +28,30 @@ bool uses_applied_config(const CommandOptions& options) {
                    RotateOptions, SchedulerOptions, StartOperationOptions>(options);
 }
 
+/// These commands must work on a new machine that has only skep.yaml, or must run nothing.
+bool needs_no_hosts(const CommandOptions& options, const ClusterContext& context) {
+  if (const auto* serve = std::get_if<ServeOptions>(&options)) return !serve->export_file.empty();
+  if (const auto* check = std::get_if<CheckOptions>(&options)) return check->config_only;
+  if (is_any_of<BackupEventsOptions, BackupListOptions, BackupVerifyOptions>(options))
+    return !has_ledger(context);
+  return is_any_of<StateImportOptions, StateRestoreOptions>(options);
+}
+
+/// Loads skep.yaml. With `hosts_from`, only the commands that bring in hosts ask its source.
+Result<ClusterContext> load_for_command(const Invocation& invocation, const CommandOptions& options,
+                                        ConfigFindings& findings) {
+  if (uses_applied_config(options)) return load_applied_context(invocation.config, &findings);
+  ASSIGN_OR_RETURN(auto context, load_context_without_hosts(invocation.config, &findings));
+  if (needs_no_hosts(options, context)) return context;
+  if (is_any_of<CheckOptions, PlanOptions, UpOptions>(options))
+    return with_current_hosts(context, OnSourceFailure::Fail, findings);
+  // These may need a new host or its key, but are also needed when much else is broken.
+  if (is_any_of<AdoptOptions, RebuildOptions, ReplaceOptions, RestoreOptions, ServeOptions>(
+          options))
+    return with_current_hosts(context, OnSourceFailure::UseRecordedHosts, findings);
+  return with_recorded_hosts(context, &findings);
+}
+
 Result<ClusterContext> context_for(const Invocation& invocation, const CommandOptions& options) {
   if (const auto* init = std::get_if<InitOptions>(&options)) {
     ClusterContext empty;  // There is no skep.yaml yet.
@@ -32,8 +59,7 @@ Result<ClusterContext> context_for(const Invocation& invocation, const CommandOp
     return empty;
   }
   ConfigFindings findings;
-  auto context = uses_applied_config(options) ? load_applied_context(invocation.config, &findings)
-                                              : load_context(invocation.config, &findings);
+  auto context = load_for_command(invocation, options, findings);
   if (!findings.errors.empty())
     return report_config_errors(invocation, findings.file, findings.errors);
   if (is_any_of<CheckOptions, PlanOptions, RebuildOptions, UpOptions>(options))

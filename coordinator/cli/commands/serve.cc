@@ -6,6 +6,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/export_file.h"
 #include "coordinator/cli/terminal.h"
+#include "coordinator/cluster/context_hosts.h"
 #include "coordinator/cluster/state_directory.h"
 #include "coordinator/service/install/install.h"
 #include "coordinator/service/standby/standby.h"
@@ -51,8 +52,11 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
       read_state = [&] { return read_export(options.export_file, options.passphrase_file); };
     RETURN_IF_ERROR(prepare_standby(context, read_state));
   }
-  RETURN_IF_ERROR(options.install ? install_service(invocation, context)
-                                  : run_service(invocation.config, context));
+  // With `hosts_from`, a new standby has just got its hosts from the export.
+  ASSIGN_OR_RETURN(const auto complete,
+                   options.export_file.empty() ? context : with_recorded_hosts(context));
+  RETURN_IF_ERROR(options.install ? install_service(invocation, complete)
+                                  : run_service(invocation.config, complete));
   return 0;
 }
 

@@ -21,6 +21,7 @@
 #include "coordinator/cli/terminal.h"
 #include "coordinator/cluster/applied_config.h"
 #include "coordinator/cluster/state_directory.h"
+#include "coordinator/config/hosts_from.h"
 #include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/inputs/certificate_inputs.h"
 #include "coordinator/pki/client_certificate.h"
@@ -35,7 +36,8 @@ namespace {
 
 /// Sets UpRequest::confirmed_removals. --yes is not enough, because
 /// this destroys data.
-Result<void> confirm_removals(const UpOptions& options, const View& view, UpRequest& request) {
+Result<void> confirm_removals(const UpOptions& options, const Config& config, const View& view,
+                              UpRequest& request) {
   std::vector<std::string> names;
   for (const NodeView& node : view.nodes) {
     if (node.listing != Listing::Deleted) continue;
@@ -44,7 +46,8 @@ Result<void> confirm_removals(const UpOptions& options, const View& view, UpRequ
     if (!contains(names, name)) names.push_back(name);
   }
   RETURN_IF_ERROR(check_no_unique_rows(view, request.confirmed_removals));
-  print_stderr("skep.yaml no longer lists " + join(names, ", ") + ".\n");
+  const std::string source = find_hosts_from(config) == nullptr ? "skep.yaml" : "hosts_from";
+  print_stderr(source + " no longer lists " + join(names, ", ") + ".\n");
   const std::string question =
       view.capabilities.manages_machines
           ? "Removing a node destroys its machine and its copy of the data."
@@ -145,7 +148,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     const View& view = result.view;
     const ReasonCode reason = view.error ? view.error->reason : Reason::None;
     if (reason == Reason::RemovalNotConfirmed && !removals_confirmed) {
-      RETURN_IF_ERROR(confirm_removals(options, view, request));
+      RETURN_IF_ERROR(confirm_removals(options, context.config, view, request));
       RETURN_IF_ERROR(check_billing_account(context, request.confirmed_removals));
       removals_confirmed = true;
     } else if (reason == Reason::BackupNotConfirmed && !request.backup_confirmed) {

@@ -6,6 +6,7 @@
 #include "common/reasons/commands.h"
 #include "coordinator/cluster/service_inputs.h"
 #include "coordinator/cluster/state_directory.h"
+#include "coordinator/config/host_list.h"
 #include "coordinator/providers/ssh_keys.h"
 #include "coordinator/service/install/filesystem.h"
 #include "coordinator/systemd/installation.h"
@@ -60,7 +61,8 @@ Result<void> move_config(const ClusterContext& context, const fs::path& file,
   if (fs::read_symlink(file, ec) == home / "skep.yaml") return {};
   const auto service = find_service_account();
   if (!service) return Error{Code::NotFound, "the user skep does not exist"};
-  RETURN_IF_ERROR(replace_file((home / "skep.yaml").string(), context.text, 0640, service->group));
+  const std::string written = config::split_config_text(context.text).written;
+  RETURN_IF_ERROR(replace_file((home / "skep.yaml").string(), written, 0640, service->group));
   return replace_with_link(file.string(), (home / "skep.yaml").string());
 }
 
