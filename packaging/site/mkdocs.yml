@@ -47,6 +47,7 @@ nav:
   - Set up:
       - Your own hosts:
           - Creating a cluster: hosts.md
+          - Hosts from OpenTofu or a script: hosts-from.md
           - checking.md
           - disks.md
           - firewall.md
