@@ -31,7 +31,7 @@ struct Replica {
   std::string address{};           // Of the source, as "10.0.8.11:3306".
   bool has_applied_all = false;    // Of what it has received.
   /// It receives, and has no error, but does not apply or is about to stop. A comparison of the
-  /// sites does that for a moment (agent/clients/replica_hold.h).
+  /// sites does that for a moment (protocol/mariadb/replica_hold.h).
   bool is_held = false;
 
   bool is_running() const { return receiving || applying; }

@@ -4,11 +4,11 @@
 #include <tuple>
 #include <utility>
 
-#include "agent/clients/replica_hold.h"
 #include "agent/effects/limits.h"
 #include "agent/live_import/queries.h"
 #include "common/log.h"
 #include "common/strings.h"
+#include "protocol/mariadb/replica_hold.h"
 
 namespace skep::agent::live_import {
 namespace {
@@ -25,7 +25,7 @@ constexpr Duration kFinishingInterval{50};
 /// One harmless failure is often followed by another, and each stops the replica until it is seen.
 constexpr Duration kIntervalAfterSkip{100};
 /// The server ends a hold by itself, unless somebody has killed the statement that does so.
-constexpr Duration kMaxObservedHold = replica_hold::kMaxTime + 5s;
+constexpr Duration kMaxObservedHold = protocol::replica_hold::kMaxTime + 5s;
 /// These take 12 MB, and a few milliseconds in each observation.
 constexpr std::int64_t kMaxRecordedGtids = 250'000;
 

@@ -7,17 +7,18 @@
 
 #include "agent/clients/database.h"
 #include "agent/clients/own_table.h"
-#include "agent/clients/replica_hold.h"
 #include "agent/effects/limits.h"
 #include "agent/effects/results.h"
 #include "common/reasons/galera.h"
 #include "common/sql.h"
 #include "common/strings.h"
 #include "protocol/limits.h"
+#include "protocol/mariadb/replica_hold.h"
 
 namespace skep::agent::live_import {
 namespace {
 
+namespace replica_hold = protocol::replica_hold;
 using replica_hold::kConnection;
 
 constexpr const char* kFollowerTable = "import_follower";

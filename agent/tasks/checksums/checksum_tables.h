@@ -61,7 +61,7 @@ class ChecksumTablesTask final : public SessionTask<ChecksumTablesTask> {
   std::optional<protocol::ChecksumResult> source_result_;  // Set if the task reads the source too.
   bool is_on_source_ = false;
   source::Connection connection_;
-  replica_hold::Position position_;  // Of the source's snapshot.
+  protocol::FilePosition position_;  // Of the source's snapshot.
   Duration round_trip_{0};           // The shortest time that the source has taken to answer.
 };
 

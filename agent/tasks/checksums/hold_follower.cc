@@ -37,7 +37,7 @@ RunInSession with_answer_timeout(RunInSession statements) {
 
 Result<Step> ChecksumTablesTask::find_source(const TaskInput& input) {
   const bool only_lists = input.context.spec.task->checksums->slices.empty();
-  const std::string begin = only_lists ? "DO 0" : replica_hold::begin();
+  const std::string begin = only_lists ? "DO 0" : protocol::replica_hold::begin();
   set_activity("Connecting to the source");
   return send(as_holder(then_show_connection(barrier::kSessionSettings + begin)),
               &ChecksumTablesTask::on_source_found);
@@ -59,19 +59,19 @@ Result<Step> ChecksumTablesTask::start_watchdog(const TaskInput& /*input*/,
                                                 const Result<Rows>& rows) {
   if (!rows) return source::failure(rows.error());
   set_activity("Applying up to a snapshot of the source");
-  return send(
-      {.session = "watchdog",
-       .socket = std::string(database::kSocket),
-       .sql = barrier::kSessionSettings + replica_hold::resume_after(replica_hold::kMaxTime),
-       .wait = Duration{0}},
-      &ChecksumTablesTask::pause_follower);
+  return send({.session = "watchdog",
+               .socket = std::string(database::kSocket),
+               .sql = barrier::kSessionSettings +
+                      protocol::replica_hold::resume_after(protocol::replica_hold::kMaxTime),
+               .wait = Duration{0}},
+              &ChecksumTablesTask::pause_follower);
 }
 
 Result<Step> ChecksumTablesTask::pause_follower(const TaskInput& input,
                                                 const Result<Rows>& /*rows*/) {
   // The watchdog could not connect.
   if (!input.result) return source::failure(input.result.error());
-  return send(as_holder(replica_hold::pause()), &ChecksumTablesTask::on_follower_paused);
+  return send(as_holder(protocol::replica_hold::pause()), &ChecksumTablesTask::on_follower_paused);
 }
 
 Result<Step> ChecksumTablesTask::on_follower_paused(const TaskInput& input,
@@ -90,8 +90,9 @@ Result<Step> ChecksumTablesTask::on_source_snapshot(const TaskInput& input,
   if (!position) return source::failure(position.error());
   position_ = *position;
   round_trip_ = input.elapsed - asked_at_;
-  return send(as_holder(then_show_connection(replica_hold::apply_until(position_, kMaxCatchUp))),
-              &ChecksumTablesTask::on_caught_up);
+  return send(
+      as_holder(then_show_connection(protocol::replica_hold::apply_until(position_, kMaxCatchUp))),
+      &ChecksumTablesTask::on_caught_up);
 }
 
 Result<Step> ChecksumTablesTask::on_caught_up(const TaskInput& input, const Result<Rows>& rows) {
@@ -105,8 +106,9 @@ Result<Step> ChecksumTablesTask::on_caught_up(const TaskInput& input, const Resu
 }
 
 Result<Step> ChecksumTablesTask::release_follower() {
-  return send(as_holder(std::string(source::kShowConnection) + "; " + replica_hold::release()),
-              &ChecksumTablesTask::on_follower_released);
+  return send(
+      as_holder(std::string(source::kShowConnection) + "; " + protocol::replica_hold::release()),
+      &ChecksumTablesTask::on_follower_released);
 }
 
 /// The replica was at the position before the members' snapshots. If it still was afterwards, they

@@ -34,9 +34,9 @@ RunInSession in_source_session(const protocol::NodeSpec& spec, const Connection&
 }  // namespace
 
 Connection parse_connection(const Rows& rows) {
-  namespace column = replica_hold::column;
+  namespace column = protocol::replica_hold::column;
   for (const SqlRow& row : rows.rows) {
-    if (row.size() <= column::kUntil || row[0] != replica_hold::kConnection) continue;
+    if (row.size() <= column::kUntil || row[0] != protocol::replica_hold::kConnection) continue;
     return {.host = row[column::kSourceHost],
             .port = parse_integer<std::uint16_t>(row[column::kSourcePort]).value_or(0),
             .follows = row[column::kIoRunning] == "Yes" && row[column::kSqlRunning] == "Yes" &&
@@ -64,8 +64,8 @@ std::string reader_settings() {
   return std::string(barrier::kSessionSettings) + kIdleTimeout + "SET sql_log_bin = 0";
 }
 
-Result<replica_hold::Position> parse_snapshot(const Rows& rows) {
-  replica_hold::Position position;
+Result<protocol::FilePosition> parse_snapshot(const Rows& rows) {
+  protocol::FilePosition position;
   for (const SqlRow& row : rows.rows) {
     if (row.size() != 2) continue;
     if (row[0] == "Binlog_snapshot_file") position.file = row[1];

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "agent/clients/replica_hold.h"
 #include "agent/effects/effect.h"
+#include "protocol/mariadb/replica_hold.h"
 #include "protocol/spec/node_spec.h"
 
 namespace skep::agent::tasks::source {
@@ -16,7 +16,7 @@ struct Connection {
   std::string host;
   std::uint16_t port = 0;
   bool follows = false;  // It is connected, and applies without an end.
-  replica_hold::Position applied{};
+  protocol::FilePosition applied{};
 };
 
 inline constexpr const char* kShowConnection = "SHOW ALL SLAVES STATUS";
@@ -41,7 +41,7 @@ inline constexpr const char* kTakeSnapshot =
     "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT aligned;"
     " SHOW SESSION STATUS LIKE 'Binlog\\_snapshot\\_%'";
 /// Returns the end of the last transaction that the snapshot has, or fails with Code::Corrupt.
-Result<replica_hold::Position> parse_snapshot(const Rows& rows);
+Result<protocol::FilePosition> parse_snapshot(const Rows& rows);
 
 /// Returns `cause` with Reason::SourceNotCompared. The members could still be compared.
 Error failure(Error cause);

@@ -191,9 +191,9 @@ class SourceChecksumTest : public ChecksumTaskTest {
       steps.emplace_back("release");
       offset += applied_in_hold;
     }
-    namespace column = replica_hold::column;
+    namespace column = protocol::replica_hold::column;
     std::vector<std::string> status(60, "Yes");
-    status[0] = replica_hold::kConnection;
+    status[0] = protocol::replica_hold::kConnection;
     status[column::kSourceHost] = "10.0.0.2";
     status[column::kAppliedFile] = "mysql-bin.000002";
     status[column::kAppliedOffset] = std::to_string(offset);

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <string>
 
 #include "common/time.h"
+#include "protocol/mariadb/file_position.h"
 
-namespace skep::agent::replica_hold {
+namespace skep::protocol::replica_hold {
 
 /// The replication connection of agent/live_import.
 inline constexpr const char* kConnection = "skep_import";
@@ -33,20 +33,13 @@ inline constexpr std::size_t kSqlErrno = 38;
 /// The server ends a hold after this time, whatever the agent does.
 inline constexpr Duration kMaxTime{10'000};
 
-/// A position in the binlog of the member that the replica is connected to.
-struct Position {
-  std::string file;
-  std::uint64_t offset = 0;
-  bool operator==(const Position&) const = default;
-};
-
 /// Makes the session the holder, or fails if there is another.
 std::string begin();
 /// For the holder. The replica keeps receiving.
 std::string pause();
 /// For the holder, after pause(). Waits until the replica is at `position`, but at most for
 /// `timeout`, and does not say which. The replica applies nothing after `position`.
-std::string apply_until(const Position& position, Duration timeout);
+std::string apply_until(const FilePosition& position, Duration timeout);
 /// For the holder. Disconnecting does the same. Only resume_after() lets the replica continue.
 std::string release();
 
@@ -60,4 +53,4 @@ std::string prevent();
 /// on with the next transaction. It fails if the applier runs.
 std::string skip_failed();
 
-}  // namespace skep::agent::replica_hold
+}  // namespace skep::protocol::replica_hold

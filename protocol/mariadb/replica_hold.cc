@@ -1,4 +1,4 @@
-#include "agent/clients/replica_hold.h"
+#include "protocol/mariadb/replica_hold.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 
 #include "common/sql.h"
 
-namespace skep::agent::replica_hold {
+namespace skep::protocol::replica_hold {
 namespace {
 
 constexpr const char* kHoldLock = "'skep_hold'";
@@ -52,7 +52,7 @@ std::string pause() {
 }
 
 // UNTIL master_gtid_pos would need both threads stopped, and a new connection to the source.
-std::string apply_until(const Position& position, Duration timeout) {
+std::string apply_until(const FilePosition& position, Duration timeout) {
   const std::string file = quote_string(position.file);
   const std::string start =
       fmt::format("START SLAVE '{}' SQL_THREAD UNTIL MASTER_LOG_FILE = {}, MASTER_LOG_POS = {}",
@@ -80,4 +80,4 @@ std::string skip_failed() {
       "SET GLOBAL sql_slave_skip_counter = 1; START SLAVE '{}' SQL_THREAD", kConnection));
 }
 
-}  // namespace skep::agent::replica_hold
+}  // namespace skep::protocol::replica_hold
