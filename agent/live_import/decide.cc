@@ -13,9 +13,23 @@ using protocol::ImportState;
 /// Source: MariaDB manual, "MariaDB Error Code Reference".
 constexpr std::array<unsigned, 7> kInterruptions{1047, 1053, 1180, 1205, 1213, 1317, 1927};
 
+bool was_interrupted(const Replica& replica) {
+  return std::ranges::count(kInterruptions, replica.apply_errno) > 0;
+}
+
 bool has_failed(const Replica& replica) {
-  return !replica.applying && replica.apply_errno != 0 &&
-         std::ranges::count(kInterruptions, replica.apply_errno) == 0;
+  return !replica.applying && replica.apply_errno != 0 && !was_interrupted(replica);
+}
+
+/// Returns whether the row has yet to learn that a transaction has failed.
+bool has_new_failure(const Observation& seen) {
+  const bool operator_has_resumed = seen.row->started_id != seen.row->id;
+  return has_failed(seen.replica) && !operator_has_resumed && seen.row->error.empty();
+}
+
+bool knows_position(const Observation& seen) {
+  return seen.row->file_position ? resume_file_position(seen).has_value()
+                                 : resume_position(seen).has_value();
 }
 
 /// Only the relay log shows which statement is next. Restarting the applier discards that log
@@ -66,22 +80,50 @@ Change finish(const ImportSpec& spec, const SiteTerms& site, const Observation& 
   return {seen.row->exact ? Action::None : Action::Finish, *position};
 }
 
-Change decide_as_holder(const ImportSpec& spec, const Standing& standing, const Observation& seen) {
+/// Returns Action::None if the running replica may go on as it is.
+Action correct_running_replica(const ImportSpec& spec, const Standing& standing,
+                               const Observation& seen) {
+  const Replica& replica = seen.replica;
+  const bool current = seen.row->started_id == seen.row->id;  // The operator has not resumed since.
+  const bool works =
+      (replica.applying || replica.is_held) && !needs_new_connection(standing, replica);
+  if (!may_follow(spec, standing, *seen.row) || !current || !works) return Action::Stop;
+  if (must_restart_to_forget(standing, replica)) return Action::Stop;
+  const bool is_awaited = standing.site && standing.site->is_awaited;
+  return replica.is_held && (is_awaited || standing.is_held_too_long) ? Action::EndHold
+                                                                      : Action::None;
+}
+
+/// No member records which of MySQL's transactions it has. So the row is made exact whenever the
+/// replica stops, and the replica starts only from an exact row.
+Change follow_by_file(const ImportSpec& spec, const Standing& standing, const Observation& seen) {
+  const Replica& replica = seen.replica;
+  const auto position = resume_file_position(seen);
+  if (position && has_new_failure(seen))
+    return {can_skip_failure(standing, replica) ? Action::SkipFailed : Action::Fail, {}, position};
+  if (replica.is_running()) {
+    const Action action = correct_running_replica(spec, standing, seen);
+    // A stop rolls back the present transaction. One that takes long must get to its end.
+    const bool has_advanced = replica.applied != seen.row->file_position;
+    const bool stores_position =
+        standing.is_file_position_old && has_advanced && !replica.is_held && !standing.paused;
+    return {action == Action::None && stores_position ? Action::Stop : action};
+  }
+  if (position && !seen.row->exact) return {Action::Finish, {}, position};
+  if (!position || standing.leaving || standing.paused) return {Action::Resign};
+  return {may_follow(spec, standing, *seen.row) ? Action::Start : Action::None, {}, position};
+}
+
+Change follow_by_gtid(const ImportSpec& spec, const Standing& standing, const Observation& seen) {
   const Row& row = *seen.row;
   const Replica& replica = seen.replica;
-  const bool current = row.started_id == row.id;  // The operator has not resumed since the start.
-  if (has_failed(replica) && current && row.error.empty())
+  if (has_new_failure(seen))
     return {can_skip_failure(standing, replica) ? Action::SkipFailed : Action::Fail, seen.recorded};
   if (is_finishing(standing)) return finish(spec, *standing.site, seen);
 
-  const bool wanted = may_follow(spec, standing, row);
   if (replica.is_running()) {
-    const bool is_held = standing.site && replica.is_held;
-    const bool works = (replica.applying || is_held) && !needs_new_connection(standing, replica);
-    if (!wanted || !current || !works) return {Action::Stop};
-    if (must_restart_to_forget(standing, replica)) return {Action::Stop};
-    if (is_held && (standing.site->is_awaited || standing.is_held_too_long))
-      return {Action::EndHold};
+    const Action action = correct_running_replica(spec, standing, seen);
+    if (action != Action::None) return {action};
     return {seen.recorded == row.checkpoint ? Action::None : Action::Checkpoint, seen.recorded};
   }
   const auto position = resume_position(seen);
@@ -94,7 +136,7 @@ Change decide_as_holder(const ImportSpec& spec, const Standing& standing, const 
   if (resigns || !position) return {Action::Resign};
   const bool can_start =
       !standing.site || (standing.site->may_connect && !standing.has_reached_until);
-  return {wanted && can_start ? Action::Start : Action::None, *position};
+  return {may_follow(spec, standing, row) && can_start ? Action::Start : Action::None, *position};
 }
 
 }  // namespace
@@ -117,19 +159,31 @@ std::optional<GtidPosition> resume_position(const Observation& seen) {
   return position;
 }
 
+std::optional<FilePosition> resume_file_position(const Observation& seen) {
+  if (seen.row->exact) return seen.row->file_position;
+  // The other members may have committed a transaction that was interrupted here.
+  if (seen.row->holder != Holder::Self || was_interrupted(seen.replica)) return std::nullopt;
+  return seen.replica.applied;
+}
+
 Change decide(const ImportSpec& spec, const Standing& standing, const Observation& seen) {
   const Replica& replica = seen.replica;
   if (spec.has_ended()) return {replica.configured ? Action::Remove : Action::None};
+  // Its last commit may have reached only the others, so its position must not be used again.
+  if (!seen.in_primary && replica.follows_by_file) return {Action::Remove};
   // An idle replica survives a partition, during which another member may take over.
   if (!seen.in_primary) return {replica.is_running() ? Action::Stop : Action::None};
   if (!seen.row_is_known) return {};
   if (must_record_in_memory(standing, seen)) return {Action::RecordInMemory};
-  if (seen.row && seen.row->holder == Holder::Self) return decide_as_holder(spec, standing, seen);
+  if (seen.row && seen.row->holder == Holder::Self) {
+    return seen.row->file_position ? follow_by_file(spec, standing, seen)
+                                   : follow_by_gtid(spec, standing, seen);
+  }
   if (replica.configured) return {Action::Remove};
 
   const bool vacant = seen.row && seen.row->holder == Holder::Absent;
   if (!vacant && standing.has_recorded_many) return {Action::ForgetRecorded};
-  if (!vacant || !standing.may_claim || standing.paused || !resume_position(seen)) return {};
+  if (!vacant || !standing.may_claim || standing.paused || !knows_position(seen)) return {};
   const bool has_work =
       is_finishing(standing) ? !seen.row->exact : may_follow(spec, standing, *seen.row);
   return {has_work ? Action::Claim : Action::None};
@@ -145,20 +199,22 @@ protocol::ImportStatus describe(const ImportSpec& spec, const Observation& seen)
   const Row& row = *seen.row;
   const Replica& replica = seen.replica;
   if (row.holder != Holder::Absent) status.follower = row.node;
-  status.position = row.checkpoint.text();
+  status.position = row.file_position ? row.file_position->text() : row.checkpoint.text();
+  const bool is_started = row.started_id == row.id && (replica.applying || replica.is_held);
   if (!row.error.empty()) {
     status.state = ImportState::CannotApply;
     status.error = row.error;
-  } else if (row.holder == Holder::Self && row.started_id == row.id && replica.applying) {
-    status.position = seen.recorded.text();
+  } else if (row.holder == Holder::Self && is_started) {
+    if (!row.file_position) status.position = seen.recorded.text();
+    if (row.file_position && replica.applied) status.position = replica.applied->text();
     status.error = replica.receive_error;
     if (!status.error.empty()) {
       status.state = ImportState::CannotReceive;
-    } else if (replica.lag) {
+    } else if (replica.lag || replica.is_held) {
       status.state = ImportState::Following;
-      status.lag = replica.lag;
+      status.lag = replica.lag.value_or(Duration{0});
     }
-  } else if (row.holder == Holder::Absent && !resume_position(seen)) {
+  } else if (row.holder == Holder::Absent && !knows_position(seen)) {
     status.state = ImportState::PositionUnknown;
   }
   return status;

@@ -8,11 +8,13 @@
 #include <vector>
 
 #include "protocol/mariadb/binlog_settings.h"
+#include "protocol/mariadb/file_position.h"
 #include "protocol/mariadb/gtid_position.h"
 #include "protocol/spec/live_import.h"
 
 namespace skep::agent::live_import {
 
+using protocol::FilePosition;
 using protocol::GtidPosition;
 
 /// The member's replication connection to the source.
@@ -30,9 +32,13 @@ struct Replica {
   std::uint64_t skip_counter = 0;  // Set by the operator.
   std::string address{};           // Of the source, as "10.0.8.11:3306".
   bool has_applied_all = false;    // Of what it has received.
-  /// It receives, and has no error, but does not apply or is about to stop. A comparison of the
-  /// sites does that for a moment (protocol/mariadb/replica_hold.h).
+  /// It receives, and has no error, but does not apply or is about to stop. A comparison with the
+  /// source does that for a moment (protocol/mariadb/replica_hold.h).
   bool is_held = false;
+  bool follows_by_file = false;  // The source is MySQL.
+  /// The end of the last transaction that it has applied. Unset if the server has restarted since,
+  /// because the file with that position is not written together with the rows.
+  std::optional<FilePosition> applied{};
 
   bool is_running() const { return receiving || applying; }
   bool is_connected() const { return receiving && receive_errno == 0; }
@@ -53,6 +59,9 @@ struct Row {
   GtidPosition checkpoint{};
   bool exact = false;   // No replica has run since `checkpoint` was written.
   std::string error{};  // Why a transaction could not be applied.
+  /// Takes the place of `checkpoint` if the source is MySQL, and changes only while no replica
+  /// runs.
+  std::optional<FilePosition> file_position{};
 };
 
 struct Observation {
@@ -93,7 +102,8 @@ struct Standing {
   std::optional<SiteTerms> site{};
   bool has_reached_until = false;
   bool is_held_too_long = false;
-  bool has_recorded_many = false;  // The server should forget them. README.md says why.
+  bool has_recorded_many = false;     // The server should forget them. README.md says why.
+  bool is_file_position_old = false;  // The replica should stop for a moment to store a new one.
 };
 
 enum class Action : std::uint8_t {
@@ -118,11 +128,15 @@ enum class Action : std::uint8_t {
 struct Change {
   Action action = Action::None;
   GtidPosition position{};
+  std::optional<FilePosition> file_position{};  // Takes its place if the source is MySQL.
 };
 
 /// Returns the last transactions of the source that the member's data contains, or nullopt if the
 /// member cannot tell. It is final only while no replica runs. `seen.row` must be set.
 std::optional<GtidPosition> resume_position(const Observation& seen);
+
+/// The same for a row with a file position.
+std::optional<FilePosition> resume_file_position(const Observation& seen);
 
 Change decide(const protocol::ImportSpec& spec, const Standing& standing, const Observation& seen);
 

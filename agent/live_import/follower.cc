@@ -28,6 +28,10 @@ constexpr Duration kIntervalAfterSkip{100};
 constexpr Duration kMaxObservedHold = protocol::replica_hold::kMaxTime + 5s;
 /// These take 12 MB, and a few milliseconds in each observation.
 constexpr std::int64_t kMaxRecordedGtids = 250'000;
+/// Limits the binary logs that `skep import` must read after the follower of MySQL was lost. Each
+/// new file position costs a new connection, which fetches the relay log again.
+constexpr Duration kFilePositionInterval{60'000};
+constexpr Duration kMaxRestartTime{3'000};
 
 void keep_other_sites(protocol::SiteNumber own, GtidPosition& position) {
   std::erase_if(position.domains, [own](const auto& entry) {
@@ -69,6 +73,7 @@ void Follower::set_source(const protocol::ImportSpec& source) {
   change_.clear();
   change_error_.clear();
   status_.reset();
+  keeps_status_until_ = Tick{};
   next_start_ = Tick{};
   probe_now();
 }
@@ -115,6 +120,9 @@ void Follower::on_results(std::span<const EffectResult> results, bool is_writer,
     recorded_since_.reset();
   } else if (last_action_ == Action::Stop && standing_.has_recorded_many) {
     probe_now();
+  } else if (seen_ && seen_->replica.follows_by_file &&
+             (last_action_ == Action::Stop || last_action_ == Action::Finish)) {
+    probe_now();
   } else if (last_action_ == Action::SkipFailed) {
     due_ = std::min(due_, now + kIntervalAfterSkip);
   }
@@ -140,6 +148,9 @@ void Follower::on_observation(const Observation& seen, bool is_writer, Tick now)
   standing_.may_claim = is_writer || now - vacant_since_.value_or(now) >= kWriterHeadStart;
   held_since_ = seen.replica.is_held ? std::optional(held_since_.value_or(now)) : std::nullopt;
   standing_.is_held_too_long = now - held_since_.value_or(now) > kMaxObservedHold;
+  running_since_ =
+      seen.replica.is_running() ? std::optional(running_since_.value_or(now)) : std::nullopt;
+  standing_.is_file_position_old = now - running_since_.value_or(now) >= kFilePositionInterval;
   if (!recorded_since_ && seen.in_primary) recorded_since_ = seen.seqno;
   standing_.has_recorded_many =
       !seen.is_recorded_on_disk &&
@@ -148,16 +159,23 @@ void Follower::on_observation(const Observation& seen, bool is_writer, Tick now)
   observed_at_ = now;
   seen_ = seen;
   track_until(seen);
-  status_ = seen.in_primary ? std::optional(describe(*spec_, seen)) : std::nullopt;
+  if (!seen.in_primary) {
+    status_.reset();
+  } else if (now >= keeps_status_until_ || seen.replica.is_running()) {
+    status_ = describe(*spec_, seen);
+  }
 
   const Change change = decide(*spec_, standing_, seen);
+  if (change.action == Action::Stop && seen.replica.follows_by_file)
+    keeps_status_until_ = now + kMaxRestartTime;
   if (change.action == Action::None) change_error_.clear();
   if (change.action == Action::Stop || change.action == Action::StopReceiving) runs_until_ = false;
   if (change.action == Action::Start) {
     if (now < next_start_) return;
     next_start_ = now + kStartInterval;
     runs_until_ = standing_.site && !standing_.site->until.empty();
-    log::info("import_starting", {{"position", change.position.text()}});
+    log::info("import_starting", {{"position", change.file_position ? change.file_position->text()
+                                                                    : change.position.text()}});
   }
   if (change.action == Action::SkipFailed)
     log::info("import_skipping", {{"error", seen.replica.apply_error}});

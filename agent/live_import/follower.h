@@ -56,6 +56,8 @@ class Follower {
   std::vector<Effect> change_;  // For the next call of next().
   std::optional<Tick> vacant_since_;
   std::optional<Tick> held_since_;
+  std::optional<Tick> running_since_;
+  Tick keeps_status_until_{};  // The replica has stopped only to store its file position.
   std::optional<std::int64_t> recorded_since_;  // The seqno at which the server last forgot.
   Action last_action_ = Action::None;
   Tick next_start_{};

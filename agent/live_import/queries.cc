@@ -91,7 +91,7 @@ Replica parse_replica(const Rows& rows) {
   using namespace replica_hold::column;
   Replica replica;
   for (const SqlRow& row : rows.rows) {
-    if (row.size() <= kSqlErrno + 1 || row[0] != kConnection) continue;
+    if (row.size() <= kUsingGtid || row[0] != kConnection) continue;
     replica = {.configured = true,
                .receiving = row[kIoRunning] != "No",
                .applying = row[kSqlRunning] != "No",
@@ -106,6 +106,10 @@ Replica parse_replica(const Rows& rows) {
     const bool is_paused = !replica.applying && row[kUntil] == "None";
     replica.is_held =
         replica.receiving && replica.apply_errno == 0 && (is_paused || row[kUntil] == "Master");
+    replica.follows_by_file = row[kUsingGtid] == "No";
+    // A start sets these filters, and a restart of the server clears them.
+    if (contains(split(row[kIgnoredTables], ','), "skep.%"))
+      replica.applied = FilePosition::parse(row[kAppliedFile] + ":" + row[kAppliedOffset]);
     // The source's clients choose the timestamps from which this is computed.
     if (const auto seconds = parse_integer<std::uint32_t>(row[kSecondsBehind]))
       replica.lag = std::min<Duration>(std::chrono::seconds(*seconds), protocol::kMaxDuration);
@@ -128,7 +132,8 @@ Result<void> add_row(const SqlRow& cells, Observation& seen) {
   row.error = truncated(cells[5], kMaxReportTextBytes);
   if (cells[7] == "1") row.holder = Holder::InView;
   if (cells[6] == "1") row.holder = Holder::Self;
-  ASSIGN_OR_RETURN(row.checkpoint, parse_gtids(cells[8]));
+  row.file_position = FilePosition::parse(cells[8]);
+  ASSIGN_OR_RETURN(row.checkpoint, parse_gtids(row.file_position ? "" : cells[8]));
 
   // The binary log also has the cluster's own GTIDs, and those of earlier imports.
   const std::vector<std::string> earlier = split(cells[9], ',');
@@ -164,16 +169,28 @@ std::string site_options(const SiteTerms& site) {
       site.delay / 1s, protocol::binlog_identity(site.source).local_domain);
 }
 
-std::string change_source(const protocol::ImportSpec& spec, const std::optional<SiteTerms>& site) {
+std::string assign_position(const Change& change) {
+  return "position = " +
+         quote_string(change.file_position ? change.file_position->text() : change.position.text());
+}
+
+std::string start_options(const std::optional<FilePosition>& position) {
+  if (!position) return "MASTER_USE_GTID = slave_pos";
+  return fmt::format("MASTER_USE_GTID = no, MASTER_LOG_FILE = {}, MASTER_LOG_POS = {}",
+                     quote_string(position->file), position->offset);
+}
+
+std::string change_source(const Change& start, const protocol::ImportSpec& spec,
+                          const std::optional<SiteTerms>& site) {
   const bool verified = !spec.authorities.empty();
   return fmt::format(
       "CHANGE MASTER TO MASTER_HOST = {}, MASTER_PORT = {}, MASTER_USER = {}, MASTER_PASSWORD = {},"
       " MASTER_SSL = {:d}, MASTER_SSL_VERIFY_SERVER_CERT = {:d}, MASTER_SSL_CA = '{}',"
-      " MASTER_USE_GTID = slave_pos, {}",
+      " {}, {}",
       quote_string(spec.host), spec.port, quote_string(spec.user),
       quote_string(spec.password.reveal()), spec.tls, verified,
       verified ? fmt::format("/run/mysqld/{}", kAuthoritiesFile) : "",
-      site ? site_options(*site) : "MASTER_CONNECT_RETRY = 5");
+      start_options(start.file_position), site ? site_options(*site) : "MASTER_CONNECT_RETRY = 5");
 }
 
 /// IDEMPOTENT lets a DROP of a missing table succeed. But it also makes CREATE TABLE drop an
@@ -183,19 +200,31 @@ std::string set_ddl_mode(bool can_skip) {
   return fmt::format("SET GLOBAL slave_ddl_exec_mode = '{}'", can_skip ? "STRICT" : "IDEMPOTENT");
 }
 
-std::vector<Effect> start_replica(const GtidPosition& position, const Observation& seen,
+/// With a file position, the row also gets the cluster's own GTID. If the follower is lost,
+/// `skep import` counts the transactions after both. One that is skipped would spoil that count.
+std::string record_start(const Change& start, const Observation& seen) {
+  std::string assignments =
+      "version = version + 1, started_id = id, exact = FALSE, " + assign_position(start);
+  if (start.file_position) {
+    assignments += seen.replica.skip_counter == 0 ? ", earlier_gtids = @@gtid_binlog_pos"
+                                                  : ", earlier_gtids = ''";
+  }
+  return update_row(*seen.row, assignments);
+}
+
+std::vector<Effect> start_replica(const Change& start, const Observation& seen,
                                   const protocol::ImportSpec& spec,
                                   const std::optional<SiteTerms>& site) {
-  const std::string gtids = quote_string(position.text());
   GtidPosition requested = site ? site->skipped : GtidPosition{};
-  requested.domains.insert(position.domains.begin(), position.domains.end());
+  requested.domains.insert(start.position.domains.begin(), start.position.domains.end());
   const bool has_end = site && !site->until.empty();
   RunSql sql = import_session(
       {fmt::format("SET sql_log_off = 1, long_query_time = 86400, default_master_connection = '{}'",
                    kConnection),
        // A crash can leave the connection's files incomplete.
        seen.replica.configured ? "RESET SLAVE ALL" : "DO 0",
-       "SET GLOBAL gtid_slave_pos = " + quote_string(requested.text()), change_source(spec, site),
+       "SET GLOBAL gtid_slave_pos = " + quote_string(requested.text()),
+       change_source(start, spec, site),
        "SET GLOBAL slave_parallel_mode = 'none', GLOBAL replicate_wild_ignore_table = " +
            quote_string(join(spec.ignored_tables, ",")),
        set_ddl_mode(!has_end),
@@ -204,16 +233,15 @@ std::vector<Effect> start_replica(const GtidPosition& position, const Observatio
                    seen.replica.skip_counter),
        has_end ? "START SLAVE UNTIL master_gtid_pos = " + quote_string(site->until)
                : "START SLAVE"});
-  const std::string write_row = update_row(
-      *seen.row, "version = version + 1, started_id = id, exact = FALSE, position = " + gtids);
   // A member whose row has changed must leave its table alone, which is evidence of the position.
   // Without the table, the connection is that evidence, and must exist before the row is inexact.
-  sql.statements.insert(
-      seen.is_recorded_on_disk ? sql.statements.begin() + 2 : sql.statements.end() - 1, write_row);
+  const bool is_table_evidence = seen.is_recorded_on_disk && !start.file_position;
+  sql.statements.insert(is_table_evidence ? sql.statements.begin() + 2 : sql.statements.end() - 1,
+                        record_start(start, seen));
   // A site that loses power sends no FIN.
   if (site) sql.statements.insert(sql.statements.end() - 1, "SET GLOBAL slave_net_timeout = 10");
   // The end of an earlier hold would clear the UNTIL, and its position is of another connection.
-  if (site) sql.statements.insert(sql.statements.begin() + 1, replica_hold::prevent());
+  sql.statements.insert(sql.statements.begin() + 1, replica_hold::prevent());
   return {ReplaceFile{.path = fmt::format("{}/{}", database::kSocketDirectory, kAuthoritiesFile),
                       .text = spec.authorities},
           std::move(sql)};
@@ -271,7 +299,7 @@ std::vector<Effect> change_effects(const Change& change, const Observation& seen
   const auto write = [&](const std::string& assignments) -> std::vector<Effect> {
     return {import_session({update_row(*seen.row, assignments)})};
   };
-  const std::string position = "position = " + quote_string(change.position.text());
+  const std::string position = assign_position(change);
   switch (change.action) {
     case Action::StopReceiving:
       // A hold may have begun since the observation, and the applier could not start again later.
@@ -293,7 +321,7 @@ std::vector<Effect> change_effects(const Change& change, const Observation& seen
       return write("version = version + 1, address = @@wsrep_node_incoming_address, node = " +
                    quote_string(self.value));
     case Action::Start:
-      return start_replica(change.position, seen, spec, site);
+      return start_replica(change, seen, spec, site);
     case Action::Checkpoint:
       return write(position);
     case Action::Fail:

@@ -5,6 +5,7 @@
 
 #include "common/machine_name.h"
 #include "common/reasons/commands.h"
+#include "protocol/mariadb/file_position.h"
 
 namespace skep::coordinator {
 namespace {
@@ -35,6 +36,12 @@ Explanation explain_stopped_import(const ImportView& view) {
               {"Make the source available. If its password or CA has changed, run:", resume,
                "If it has deleted logs that are still needed, start over:", abort}};
     case ImportState::PositionUnknown:
+      if (protocol::FilePosition::parse(view.status.position)) {
+        return {
+            "The member that followed MySQL was lost before it could store its position.",
+            {},
+            {"This finds it in the binary logs, or says that the copy must be repeated:", resume}};
+      }
       return {"No member can tell whether the source's next transaction has been applied.",
               {"the last one that is known to be applied is " + view.status.position},
               {"Check it as the runbook describes under ImportStopped, or start over:", abort}};

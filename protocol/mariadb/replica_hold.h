@@ -22,12 +22,14 @@ inline constexpr std::size_t kSourcePort = 5;
 inline constexpr std::size_t kAppliedFile = 11;
 inline constexpr std::size_t kIoRunning = 12;
 inline constexpr std::size_t kSqlRunning = 13;
+inline constexpr std::size_t kIgnoredTables = 19;
 inline constexpr std::size_t kSkipCounter = 22;
 inline constexpr std::size_t kAppliedOffset = 23;
 inline constexpr std::size_t kUntil = 25;
 inline constexpr std::size_t kSecondsBehind = 34;
 inline constexpr std::size_t kIoErrno = 36;
 inline constexpr std::size_t kSqlErrno = 38;
+inline constexpr std::size_t kUsingGtid = 44;
 }  // namespace column
 
 /// The server ends a hold after this time, whatever the agent does.

@@ -82,6 +82,15 @@ TEST_F(FollowerTest, StartsAfterTheLastGtidThatThisImportHasLogged) {
   EXPECT_THAT(observe(), AllOf(HasSubstr("gtid_slave_pos = '0-1-8'"), HasSubstr("= 'it''s'")));
 }
 
+TEST_F(FollowerTest, AHeldReplicaIsLeftAloneForAWhile) {
+  set_replica("No");
+  replicas.rows[0][25] = "None";
+  EXPECT_EQ(observe(), "");
+  EXPECT_EQ(follower.status(now)->state, ImportState::Following);
+  now += 20s;
+  EXPECT_THAT(observe(), HasSubstr("SQL_THREAD"));
+}
+
 TEST_F(FollowerTest, AMemberWithoutABinaryLogLeavesTheTakeoverToOthers) {
   row[kRecorded] = "0-1-6";
   EXPECT_EQ(observe(), "");
@@ -238,6 +247,58 @@ TEST(FollowerWithoutImportTest, LeavesTheReplicaOfSkep10Alone) {
   follower.set_spec({.node = NodeId("sw1"), .peers = {{.node = NodeId("sw1")}}});
   follower.set_member(true);
   EXPECT_FALSE(follower.due());
+}
+
+class MysqlFollowerTest : public FollowerTest {
+ protected:
+  MysqlFollowerTest() { row[kPosition] = "log.000002:154"; }
+
+  /// The replica has got to `offset` in this run of the server.
+  void set_applied(const char* running, const char* offset, const char* error_number = "0") {
+    set_replica(running, error_number);
+    SqlRow& status = replicas.rows[0];
+    status[11] = "log.000002";
+    status[12] = running;
+    status[19] = "skep.%,sys.%";
+    status[23] = offset;
+    status[44] = "No";
+  }
+};
+
+TEST_F(MysqlFollowerTest, StartsOnlyFromAnExactRowAndStoresTheClustersGtid) {
+  EXPECT_EQ(observe(), "");
+  EXPECT_EQ(follower.status(now)->state, ImportState::PositionUnknown);
+  row[kExact] = row[kIsSelf] = "1";
+  EXPECT_THAT(observe(), AllOf(HasSubstr("MASTER_LOG_FILE = 'log.000002', MASTER_LOG_POS = 154"),
+                               HasSubstr("earlier_gtids = @@gtid_binlog_pos")));
+}
+
+TEST_F(MysqlFollowerTest, StoresItsPositionOnceAMinuteUnlessATransactionTakesLonger) {
+  set_applied("Yes", "154");
+  EXPECT_EQ(observe(), "");
+  now += 2min;
+  EXPECT_EQ(observe(), "");
+  set_applied("Yes", "900");
+  EXPECT_THAT(observe(), HasSubstr("STOP SLAVE"));
+  set_applied("No", "950");
+  EXPECT_THAT(observe(), HasSubstr("exact = TRUE, position = 'log.000002:950'"));
+  EXPECT_EQ(follower.status(now)->state, ImportState::Following);
+}
+
+TEST_F(MysqlFollowerTest, DistrustsItsPositionAfterARestartOrAnInterruption) {
+  set_applied("No", "900");
+  replicas.rows[0][19] = "";
+  EXPECT_THAT(observe(), AllOf(HasSubstr("node = ''"), Not(HasSubstr("exact"))));
+  set_applied("No", "900", "1213");
+  EXPECT_THAT(observe(), AllOf(HasSubstr("node = ''"), Not(HasSubstr("exact"))));
+  set_applied("Yes", "900");
+  ready = "OFF";
+  EXPECT_THAT(observe(), HasSubstr("RESET SLAVE"));
+}
+
+TEST_F(MysqlFollowerTest, AFailedTransactionLeavesAnExactPosition) {
+  set_applied("No", "900", "1062");
+  EXPECT_THAT(observe(), HasSubstr("exact = TRUE, position = 'log.000002:900', error = '1062"));
 }
 
 }  // namespace follower_test
