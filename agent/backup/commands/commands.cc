@@ -9,11 +9,13 @@
 
 #include "agent/backup/archive/unreplicated.h"
 #include "agent/backup/catalog/ranges.h"
+#include "agent/backup/jobs/receive.h"
 #include "agent/backup/repository/pipe_io.h"
 #include "agent/backup/schedule/problems.h"
 #include "agent/backup/service/service.h"
 #include "common/json_codec.h"
 #include "common/strings.h"
+#include "protocol/encoding/fields.h"
 
 namespace skep::backup {
 namespace {
@@ -45,6 +47,14 @@ Result<void> unreplicated_command(const Invocation& invocation) {
   return write_fully(STDERR_FILENO, dump_json({{"transactions", count}}) + "\n");
 }
 
+Result<void> receive_command(const Invocation& invocation) {
+  ASSIGN_OR_RETURN(const auto json, parse_json(invocation.argument));
+  ASSIGN_OR_RETURN(const auto request, decode_json<protocol::ReceiveRequest>(json));
+  return receive_stream(request, STDIN_FILENO, [](const protocol::ReceiveStatus& status) {
+    return print_json(encode_json(status));
+  });
+}
+
 constexpr auto kSubcommands = std::to_array<Subcommand>({
     {"serve", "", false, serve_command, "Run the backup service"},
     {"submit", "", true, submit_command, "Queue the job on stdin, unless its ID is known"},
@@ -57,6 +67,7 @@ constexpr auto kSubcommands = std::to_array<Subcommand>({
     {"put-state", "", true, put_state_command, "Queue the sealed state on stdin for upload"},
     {"get-state", "KEY_ID", false, get_state_command, "Print the newest sealed state"},
     {"unreplicated", "GTID", false, unreplicated_command, "Print what follows GTID, as a binlog"},
+    {"receive", "JSON", false, receive_command, "Make a copy from another server's backup stream"},
 });
 
 int print_usage() {
@@ -69,6 +80,8 @@ int print_usage() {
 }
 
 Result<void> run_subcommand(const Subcommand& command, Invocation invocation) {
+  // An import also works without backups, and a node then has no settings for them.
+  if (command.run == receive_command) return command.run(invocation);
   const bool piped = invocation.settings_path == "-";
   if (piped || command.reads_input) {
     RETURN_IF_ERROR(collect_into(invocation.input, kMaxCommandInput)(STDIN_FILENO));

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <climits>
 
@@ -14,6 +15,9 @@
 
 namespace skep::backup {
 namespace {
+
+/// mariadb-backup has about one for each of its threads.
+constexpr std::size_t kMaxOpenFiles = 100'000;
 
 Error malformed_stream() {
   return {Code::Corrupt,
@@ -36,6 +40,7 @@ struct Forwarder {
   int to;
   Duration stall_timeout;
   std::function<bool()> may_wait;
+  PathCheck check_path;
   StreamSummary summary{};
   Result<void> state{};
 
@@ -69,17 +74,26 @@ struct Forwarder {
     }
   }
 
-  std::string text(std::uint64_t size) {
+  std::string text(std::uint64_t size, const PathCheck& check = {}) {
     if (size > PIPE_BUF) fail(malformed_stream());
     std::string bytes(state ? size : 0, '\0');
     for (std::size_t done = 0; done < size && state;) {
       done += count(TEMP_FAILURE_RETRY(::read(from, &bytes[done], size - done)));
     }
+    if (state && check) state = check(bytes);
     if (can_write()) state = write_fully(to, bytes);
     return bytes;
   }
 
   std::uint64_t number(std::size_t size) { return chunk_number(text(size)); }
+  std::string path() { return text(number(4), check_path); }
+
+  /// Forwards a payload, and appends it to `kept` up to a limit.
+  void keep(std::uint64_t size, std::string& kept) {
+    const std::uint64_t part = std::min<std::uint64_t>(size, PIPE_BUF - kept.size());
+    kept += text(part);
+    skip(size - part);
+  }
 };
 
 void forward_payload(Forwarder& stream, const std::string& path) {
@@ -89,6 +103,10 @@ void forward_payload(Forwarder& stream, const std::string& path) {
     stream.summary.position = parse_galera_info(stream.text(size));
   } else if (contains(info_file_names("binlog_info"), path)) {
     stream.summary.binlog = parse_binlog_info(stream.text(size));
+  } else if (contains(info_file_names("info"), path)) {
+    stream.keep(size, stream.summary.info);
+  } else if (path == "backup-my.cnf") {
+    stream.keep(size, stream.summary.options);
   } else {
     stream.skip(size);
   }
@@ -98,12 +116,17 @@ void forward_chunk(Forwarder& stream) {
   if (stream.text(kChunkMagic.size()) != kChunkMagic) stream.fail(malformed_stream());
   stream.skip(1);  // The flags.
   const auto type = static_cast<ChunkType>(stream.number(1));
-  const std::string path = stream.text(stream.number(4));
+  const std::string path = stream.path();
+  std::set<std::string>& open_files = stream.summary.open_files;
+  if (type == ChunkType::Payload) open_files.insert(path);
+  if (type != ChunkType::Payload && type != ChunkType::Seek) open_files.erase(path);
+  if (open_files.size() > kMaxOpenFiles) stream.fail(malformed_stream());
   switch (type) {
     case ChunkType::Payload:
       return forward_payload(stream, path);
     case ChunkType::Rename:
-      return stream.skip(stream.number(4));
+      stream.path();
+      return;
     case ChunkType::Seek:
       return stream.skip(8);
     case ChunkType::Remove:
@@ -117,8 +140,12 @@ void forward_chunk(Forwarder& stream) {
 
 Result<StreamSummary> forward_mbstream(int from, int to, Duration stall_timeout,
                                        const std::function<bool()>& may_wait,
-                                       const StreamObserver& observe) {
-  Forwarder stream{.from = from, .to = to, .stall_timeout = stall_timeout, .may_wait = may_wait};
+                                       const StreamObserver& observe, const PathCheck& check_path) {
+  Forwarder stream{.from = from,
+                   .to = to,
+                   .stall_timeout = stall_timeout,
+                   .may_wait = may_wait,
+                   .check_path = check_path};
   while (stream.state && !stream.at_end()) {
     stream.state = observe(stream.summary);
     forward_chunk(stream);

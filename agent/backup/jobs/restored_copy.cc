@@ -35,12 +35,6 @@ FOR t IN (SELECT table_schema, table_name FROM information_schema.tables
     AND table_name = t.table_name AND partition_method = 'SYSTEM_TIME' LIMIT 1;
 END FOR)";
 
-Bytes available_memory() {
-  const std::string text = read_file("/proc/meminfo").value_or("").value_or("");
-  return kib(
-      parse_integer<std::uint64_t>(trim(text_between(text, "MemAvailable:", "kB"))).value_or(0));
-}
-
 /// Only the series that made a backup can prepare it. An image that the repository names is never
 /// pulled.
 Result<std::string> choose_image(const protocol::ServerSettings& server,
@@ -69,35 +63,6 @@ Result<void> download_backup(const JobContext& job, const BackupRecord& backup,
   // An interrupted download also makes mbstream fail, which says nothing about the backup.
   if (downloaded) downloaded = tool->wait();
   return downloaded ? downloaded : blame_backup(downloaded.error());
-}
-
-Result<void> check_fixed_settings(const std::string& data, const std::vector<std::string>& member) {
-  const auto options = read_file(data + "/backup-my.cnf", kib(64));
-  if (options && *options) RETURN_IF_ERROR(check_page_size(**options, member));
-  if (!folds_table_names(member)) return {};
-  std::error_code ec;
-  for (std::filesystem::recursive_directory_iterator entry(data, ec); !ec && entry != end(entry);
-       entry.increment(ec)) {
-    if (entry->path().extension() == ".frm")
-      RETURN_IF_ERROR(check_name_is_folded(entry->path().lexically_relative(data).string()));
-  }
-  return {};
-}
-
-/// Applies the redo log. If galera_info is missing, this also writes InnoDB's position to it.
-Result<void> prepare_backup(RestoredCopy& copy) {
-  const std::string directory = copy.scratch->data() + "/";
-  const auto names = info_file_names("galera_info");
-  for (const std::string& name : names) ::unlink((directory + name).c_str());
-  const auto prepared =
-      copy.container->run({"mariadb-backup", "--prepare", "--target-dir=/var/lib/mysql",
-                           "--use-memory=" + std::to_string(copy.sizes.buffer_pool.count)});
-  if (!prepared) return blame_backup(prepared.error());
-  for (const std::string& name : names) {
-    const auto text = read_file(directory + name, kib(1));
-    if (text && *text) copy.stored = parse_galera_info(**text);
-  }
-  return {};
 }
 
 Result<std::uint64_t> run_table_checks(RestoredCopy& copy) {
@@ -138,6 +103,41 @@ Result<void> replay_on_copy(const JobContext& job, const RestorePlan& plan, Rest
 Result<void> RestoredCopy::start_server() {
   if (server) return {};
   ASSIGN_OR_RETURN(server, ScratchServer::start(*container, *scratch, replay_server_options()));
+  return {};
+}
+
+Bytes available_memory() {
+  const std::string text = read_file("/proc/meminfo").value_or("").value_or("");
+  return kib(
+      parse_integer<std::uint64_t>(trim(text_between(text, "MemAvailable:", "kB"))).value_or(0));
+}
+
+Result<void> check_fixed_settings(const std::string& data, const std::vector<std::string>& member) {
+  const auto options = read_file(data + "/backup-my.cnf", kib(64));
+  if (options && *options) RETURN_IF_ERROR(check_page_size(**options, member));
+  if (!folds_table_names(member)) return {};
+  std::error_code ec;
+  for (std::filesystem::recursive_directory_iterator entry(data, ec); !ec && entry != end(entry);
+       entry.increment(ec)) {
+    if (entry->path().extension() == ".frm")
+      RETURN_IF_ERROR(check_name_is_folded(entry->path().lexically_relative(data).string()));
+  }
+  return {};
+}
+
+Result<void> prepare_backup(RestoredCopy& copy) {
+  const std::string directory = copy.scratch->data() + "/";
+  // If galera_info is missing, the tool writes InnoDB's position to it.
+  const auto names = info_file_names("galera_info");
+  for (const std::string& name : names) ::unlink((directory + name).c_str());
+  const auto prepared =
+      copy.container->run({"mariadb-backup", "--prepare", "--target-dir=/var/lib/mysql",
+                           "--use-memory=" + std::to_string(copy.sizes.buffer_pool.count)});
+  if (!prepared) return blame_backup(prepared.error());
+  for (const std::string& name : names) {
+    const auto text = read_file(directory + name, kib(1));
+    if (text && *text) copy.stored = parse_galera_info(**text);
+  }
   return {};
 }
 

@@ -4,6 +4,8 @@
 
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "agent/backup/archive/findings.h"
 #include "agent/backup/archive/resolve.h"
@@ -28,6 +30,16 @@ struct RestoredCopy {
   /// Starts `server` unless it is running.
   Result<void> start_server();
 };
+
+/// Returns the memory that the node could give to a job, for restore_sizes().
+Bytes available_memory();
+
+/// Fails with Reason::RestoreNeedsOtherSettings unless a server with the options `member` can use
+/// the unpacked backup in `data`.
+Result<void> check_fixed_settings(const std::string& data, const std::vector<std::string>& member);
+
+/// Applies the redo log, and sets `copy.stored` to InnoDB's own position, if it has one.
+Result<void> prepare_backup(RestoredCopy& copy);
 
 /// Returns the job's way to record what it finds. `job` must outlive it.
 Findings findings_of(const JobContext& job);

@@ -1,10 +1,9 @@
-// Turns a restored copy into the data directory from which a new timeline is bootstrapped.
+#include "agent/backup/jobs/stage.h"
 
 #include <filesystem>
 #include <thread>
 
 #include "agent/backup/jobs/jobs.h"
-#include "agent/backup/jobs/restored_copy.h"
 #include "agent/backup/mariadb/backup_files.h"
 #include "agent/backup/mariadb/tool_errors.h"
 #include "agent/backup/repository/pipe_io.h"
@@ -55,14 +54,14 @@ Result<void> found_new_cluster(RestoredCopy& copy, protocol::SiteNumber site) {
 }
 
 /// Reads the position as the member's start program will, but while the restore can still fail.
-Result<protocol::Position> recover_new_position(RestoredCopy& copy, const BackupRecord& backup,
-                                                protocol::SiteNumber site) {
+Result<protocol::Position> recover_new_position(RestoredCopy& copy, protocol::SiteNumber site) {
   auto argv = new_cluster_options(site);
   argv.insert(argv.begin(), {"mariadbd", "--wsrep-recover", "--log-error=/tmp/recover.log"});
   RETURN_IF_ERROR(copy.container->run(argv));
   ASSIGN_OR_RETURN(const auto log, read_file(copy.scratch->temporary() + "/recover.log"));
   const auto position = parse_galera_info(protocol::recovered_position_text(log.value_or("")));
-  if (position && position->uuid != backup.position.uuid) return *position;
+  if (position && position->uuid != copy.result.position.value_or(protocol::Position{}).uuid)
+    return *position;
   return damaged_backup("the restored copy did not get a new state UUID");
 }
 
@@ -86,11 +85,12 @@ Result<Bytes> remove_leftovers(const std::string& directory) {
   return size;
 }
 
-Result<void> publish_copy(RestoredCopy& copy, const BackupRecord& backup, protocol::SiteNumber site,
-                          const std::string& to) {
+}  // namespace
+
+Result<void> publish_copy(RestoredCopy& copy, protocol::SiteNumber site, const std::string& to) {
   RETURN_IF_ERROR(copy.server ? copy.server->stop() : Result<void>{});
   RETURN_IF_ERROR(found_new_cluster(copy, site));
-  ASSIGN_OR_RETURN(const auto position, recover_new_position(copy, backup, site));
+  ASSIGN_OR_RETURN(const auto position, recover_new_position(copy, site));
   copy.server.reset();
   copy.container.reset();
 
@@ -100,13 +100,11 @@ Result<void> publish_copy(RestoredCopy& copy, const BackupRecord& backup, protoc
   copy.result.data_size = size;
   ASSIGN_OR_RETURN(const auto series,
                    create_database_file(data + "/" + std::string(agent::database::kSeriesName),
-                                        backup.series + "\n"));
+                                        copy.result.series + "\n"));
   RETURN_IF_ERROR(sync_file_system(data));
   if (::rename(data.c_str(), to.c_str()) != 0) return errno_error(to);
   return sync_file_system(to);
 }
-
-}  // namespace
 
 Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
   job.progress("connecting", {}, {});
@@ -134,7 +132,7 @@ Result<protocol::BackupJobResult> stage_restore(const JobContext& job) {
   }
   job.progress("finishing", {}, {});
   const protocol::SiteNumber site = job.request.seeds_site.value_or(job.settings.site);
-  const auto published = publish_copy(copy, backup, site, staged);
+  const auto published = publish_copy(copy, site, staged);
   if (!published) return copy.scratch->explain(published.error());
   if (const OwnerRecord* owner = catalog.owner()) copy.result.owner = owner->cluster;
   return copy.result;

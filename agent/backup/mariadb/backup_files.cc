@@ -19,7 +19,7 @@ std::optional<BinlogCoordinates> parse_binlog_info(std::string_view text) {
   const auto fields = split_fields(text);
   const auto offset = fields.size() > 1 ? parse_integer<std::uint64_t>(fields[1]) : std::nullopt;
   if (!offset || contains(fields[0], "/")) return std::nullopt;
-  return BinlogCoordinates{fields[0], *offset};
+  return BinlogCoordinates{fields[0], *offset, fields.size() > 2 ? fields[2] : ""};
 }
 
 bool is_leftover_file(std::string_view name) {

@@ -21,6 +21,7 @@ std::optional<protocol::Position> parse_galera_info(std::string_view text);
 struct BinlogCoordinates {
   std::string file;
   std::uint64_t offset = 0;
+  std::string gtids{};
 };
 
 /// Parses binlog_info, which is "FILE OFFSET GTIDS".

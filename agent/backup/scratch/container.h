@@ -41,6 +41,8 @@ class Container {
   /// Kills all programs and waits until the container is gone.
   ~Container();
 
+  const std::string& name() const { return name_; }
+
   /// Kills all programs. Does not block.
   void kill();
 

@@ -7,6 +7,7 @@
 
 #include "agent/backup/jobs/mbstream.h"
 #include "agent/backup/jobs/upload_spool.h"
+#include "agent/backup/mariadb/foreign_stream.h"
 #include "agent/backup/mariadb/scratch_options.h"
 #include "agent/backup/mariadb/tool_errors.h"
 #include "agent/backup/repository/pipe_io.h"
@@ -36,8 +37,8 @@ std::string payload(const std::string& path, const std::string& content) {
   return chunk('P', path) + number(content.size(), 8) + number(0, 12) + content;
 }
 
-Result<StreamSummary> forward(const std::string& input, std::string& output,
-                              int capacity = 1 << 20) {
+Result<StreamSummary> forward(const std::string& input, std::string& output, int capacity = 1 << 20,
+                              const PathCheck& check_path = {}) {
   Pipe from = make_pipe().value();
   Pipe to = make_pipe().value();
   ::fcntl(to.write.get(), F_SETPIPE_SZ, capacity);
@@ -45,10 +46,48 @@ Result<StreamSummary> forward(const std::string& input, std::string& output,
   from.write.close();
   auto summary = forward_mbstream(
       from.read.get(), to.write.get(), Duration{0}, [] { return false; },
-      [](const StreamSummary&) { return Result<void>{}; });
+      [](const StreamSummary&) { return Result<void>{}; }, check_path);
   to.write.close();
   EXPECT_TRUE(collect_into(output, mib(1))(to.read.get()));
   return summary;
+}
+
+TEST(Mbstream, KnowsWhichFilesHaveNotEnded) {
+  std::string output;
+  const auto summary = forward(payload("a", "1") + payload("xtrabackup_info", "partial = N\n") +
+                                   chunk('E', "xtrabackup_info"),
+                               output);
+  EXPECT_EQ(summary.value().open_files, std::set<std::string>{"a"});
+  EXPECT_EQ(summary.value().info, "partial = N\n");
+}
+
+TEST(ForeignStream, NoPathThatLeadsOutsideIsPassedOn) {
+  for (const std::string path : {"../evil", "/evil", "a/../../evil", "a/b/evil", "evil.ibd.qp"}) {
+    for (const std::string& input :
+         {payload(path, "x"), chunk('R', "a") + number(path.size(), 4) + path}) {
+      std::string output;
+      EXPECT_FALSE(forward(input, output, 1 << 20, check_stream_path)) << path;
+      EXPECT_EQ(output.find("evil"), std::string::npos);
+    }
+  }
+  EXPECT_TRUE(check_stream_path("./shop/p#P#p0.ibd"));
+}
+
+TEST(ForeignStream, MustBeAFullBackupOfTheSameSeries) {
+  const auto info = [](const std::string& version, const std::string& partial) {
+    return "tool_version = 11.8.1\nserver_version = " + version + "\npartial = " + partial +
+           "\nincremental = N\n";
+  };
+  EXPECT_TRUE(check_backup_info(info("11.8.3-MariaDB-log", "N"), "11.8"));
+  EXPECT_FALSE(check_backup_info(info("10.11.9-MariaDB", "N"), "11.8"));
+  EXPECT_FALSE(check_backup_info(info("11.8.3-MariaDB", "Y"), "11.8"));
+  EXPECT_FALSE(check_backup_info("", "11.8"));
+}
+
+TEST(ForeignStream, KeepsNoOptionThatNamesAFileOrAPlugin) {
+  EXPECT_EQ(format_options("[mysqld]\ninnodb_page_size=8192\nplugin_load=evil\n!include /x\n"
+                           "innodb_undo_directory=/etc\ninnodb_page_size=1 init_file=/x\n"),
+            "[mysqld]\ninnodb_page_size=8192\n");
 }
 
 TEST(Mbstream, PassesEveryByteAndReadsThePosition) {
