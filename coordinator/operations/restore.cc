@@ -14,6 +14,9 @@
 //
 // A replica is *seeded* by a restore from its primary's repository. The switch then also records
 // the pairing. Its accounts are the primary's, so none are applied.
+//
+// `skep import --seed` has *received* its copy before the operation starts. StageRestore then only
+// waits until the node has taken that.
 
 #include "coordinator/policy/recovery/restore.h"
 
@@ -110,6 +113,12 @@ Result<void> check_site_allows_restore(const PolicyInput& input, const RestorePa
                         *params.seed);
 }
 
+std::string restore_title(const RestoreParams& params) {
+  if (params.seed) return "Seed from " + params.seed->primary.name;
+  if (params.received) return "Start from the files of " + params.received->source;
+  return "Restore backup " + params.target.backup;
+}
+
 }  // namespace
 
 Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
@@ -119,8 +128,11 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
                    {.fix = {"skep down"}});
   }
   RETURN_IF_ERROR(check_site_allows_restore(input, params));
+  if (params.received && (params.discards || params.seed))
+    return Error{Code::Invalid, "a received copy neither discards data nor seeds a replica"};
   const auto writer = current_writer(input.fleet, input.now.tick);
-  const NodeState* staging = choose_staging_node(input, writer);
+  const NodeState* staging = params.received ? input.fleet.find(params.received->node)
+                                             : choose_staging_node(input, writer);
   if (staging == nullptr) {
     return refusal(Reason::NodeUnreachable, "no data node is reachable. Nothing was changed",
                    {.fix = {"skep up  # starts machines that are off"}});
@@ -128,8 +140,7 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
   const NodeId& source = staging->name;
 
   // A restore may be the only way out of another operation, such as an upgrade that cannot finish.
-  Plan result{.title = params.seed ? "Seed from " + params.seed->primary.name
-                                   : "Restore backup " + params.target.backup,
+  Plan result{.title = restore_title(params),
               .steps = {{CheckRestore, source}},
               .is_repair = unfinished_restore(input.state) == nullptr};
   if (node_settings(input.state, source) != restored_settings(input.state, params))
@@ -141,8 +152,10 @@ Result<Plan> plan(const PolicyInput& input, const RestoreParams& params) {
     append_steps(result.steps, source, {Reserve, Drain, Stop, DiscardData});
   }
   append_steps(result.steps, source, {StageRestore});
-  append_steps(result.steps, params.discards ? discarding.back() : writer.value_or(source),
-               {DrainCluster, FlushArchive});
+  const NodeId last_writer = params.discards ? discarding.back() : writer.value_or(source);
+  append_steps(result.steps, last_writer, {DrainCluster});
+  if (!params.received || input.config.backup.enabled)
+    append_steps(result.steps, last_writer, {FlushArchive});
   append_steps(result.steps, source, {CommitRestore, StartRestored});
   const bool manages_accounts =
       input.config.accounts.spec != protocol::AccountsSpec{} || input.state.has(fact::kHasAccounts);

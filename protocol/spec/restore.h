@@ -16,6 +16,8 @@ struct RestoreSpec {
   bool staging = false;
   /// The restore will delete the old data, so that gets a name which it knows: replaced.EPOCH.
   bool discards = false;
+  /// With `staging`: no job prepares the copy, because `skep import` has left one on the node.
+  bool takes_received_copy = false;
   bool operator==(const RestoreSpec&) const = default;
 };
 
@@ -23,6 +25,7 @@ void fields(Is<RestoreSpec> auto& m, auto&& f) {
   f("epoch", m.epoch);
   f("staging", m.staging);
   f("discards", m.discards);
+  f("takes_received_copy", m.takes_received_copy);
 }
 
 struct RestoreFindings {

@@ -16,6 +16,7 @@
 #include "coordinator/model/ledger/pairing.h"
 #include "protocol/backup/target.h"
 #include "protocol/encoding/fields.h"
+#include "protocol/mariadb/position.h"
 #include "protocol/spec/checksums.h"
 #include "protocol/spec/site.h"
 
@@ -258,6 +259,20 @@ void fields(protocol::Is<SeedParams> auto& m, auto&& f) {
   f("leadership", m.leadership);
 }
 
+/// A copy of another server's data, which `skep import --seed` has prepared on a node.
+struct ReceivedCopy {
+  std::string source{};  // For display: "10.0.0.5:3306".
+  NodeId node{};
+  protocol::Position position{};  // It has a new state UUID.
+  bool operator==(const ReceivedCopy&) const = default;
+};
+
+void fields(protocol::Is<ReceivedCopy> auto& m, auto&& f) {
+  f("source", m.source);
+  f("node", m.node);
+  f("position", m.position);
+}
+
 /// Replaces the data of all members with a backup, and sets the old data aside.
 struct RestoreParams {
   static constexpr std::string_view kName = "restore";
@@ -271,6 +286,7 @@ struct RestoreParams {
   bool discards = false;  // The old data is deleted to make space, one node at a time.
   Bytes data_size{};      // Of the backup.
   std::optional<SeedParams> seed{};
+  std::optional<ReceivedCopy> received{};  // Takes the place of `target`.
   bool operator==(const RestoreParams&) const = default;
 };
 
@@ -282,6 +298,7 @@ void fields(protocol::Is<RestoreParams> auto& m, auto&& f) {
   f("discards", m.discards);
   f("data_size", m.data_size);
   f("seed", m.seed);
+  f("received", m.received);
 }
 
 /// Hands the role of the primary to the partner site.

@@ -75,9 +75,39 @@ Failed fail_staging(const StepInput& input, Error error) {
                                          " copies it again from another member.");
     return {std::move(error)};
   }
-  if (error.reason == Reason::DiskTooSmall)
+  if (error.reason == Reason::DiskTooSmall && !restore_params(input).received)
     error.explanation.fix.emplace_back("Or give up the present data, with --discard-old-data.");
   return fail_unchanged(std::move(error));
+}
+
+/// Checks a copy that is on the step's node, and records its position.
+Outcome accept_copy(const StepInput& input, const protocol::Position& position, Bytes size,
+                    Put put) {
+  // The UUID is what tells the copy from the old data. If it were the present one, the recovery
+  // would choose the highest seqno, which the old data has, and so undo the restore.
+  const bool starts_new_history = protocol::is_uuid(position.uuid) && position.usable() &&
+                                  position.uuid != input.state.get(fact::kStateUuid);
+  if (!starts_new_history) {
+    return fail_unchanged(
+        {Code::Corrupt, "the restored copy has no new state UUID", Reason::TaskFailed});
+  }
+  if (auto fits = check_joiner_space(input, size); !fits) return fail_staging(input, fits.error());
+  put.facts.set(fact::kStagedPosition, position);
+  return Done{{std::move(put)}};
+}
+
+/// The node deletes a received copy if its command ends before the agent has taken it.
+Outcome await_received_copy(const StepInput& input, const RestoreParams& params) {
+  const protocol::Position& position = params.received.value().position;
+  const ReconcilerStatus* status = input.node->reconciler(protocol::reconciler::kRestore);
+  if (status != nullptr && status->report.findings.restore.staged_uuid == position.uuid)
+    return accept_copy(input, position, params.data_size, {});
+  if (input.elapsed <= kRestoreObstacleTimeout) return Wait{"taking the received copy"};
+  return fail_unchanged({Code::Unavailable,
+                         "the received copy is no longer on " + input.name.value,
+                         Reason::StagedCopyLost,
+                         {.fix = {"skep up  # if the agents are older than this version",
+                                  "Run the same `skep import` command again."}}});
 }
 
 /// Runs a task that only matters on a working member. Its failure does not stop the restore,
@@ -119,6 +149,7 @@ Outcome stage_restore(const StepInput& input) {
   if (input.node == nullptr) return fail_unchanged(unknown_node_error(input.name));
   if (auto stopped = await_restart_after_down(input)) return *std::move(stopped);
   const RestoreParams& params = restore_params(input);
+  if (params.received) return await_received_copy(input, params);
   protocol::TaskSpec task{.kind = protocol::TaskKind::BackupJob};
   task.job = protocol::BackupJobRequest{.kind = protocol::BackupJobKind::Stage,
                                         .target = params.target,
@@ -132,24 +163,14 @@ Outcome stage_restore(const StepInput& input) {
   if (!std::holds_alternative<Done>(outcome)) return outcome;
 
   const auto copy = input.node->health->task->job.value_or(protocol::BackupJobResult{});
-  const auto position = copy.position.value_or(protocol::Position{});
-  // The UUID is what tells the copy from the old data. If it were the present one, the recovery
-  // would choose the highest seqno, which the old data has, and so undo the restore.
-  const bool starts_new_history = protocol::is_uuid(position.uuid) && position.usable() &&
-                                  position.uuid != input.state.get(fact::kStateUuid);
-  if (!starts_new_history) {
-    return fail_unchanged(
-        {Code::Corrupt, "the restored copy has no new state UUID", Reason::TaskFailed});
-  }
   if (params.seed && copy.gtid.empty()) {
     return fail_unchanged(
         {Code::Corrupt, "the restored copy has no GTID to follow from", Reason::TaskFailed});
   }
-  if (auto fits = check_joiner_space(input, copy.data_size); !fits)
-    return fail_staging(input, fits.error());
-  Put put{{{fact::kStagedPosition, position}}};
+  Put put;
   if (params.seed) put.facts.set(fact::kStagedGtid, copy.gtid);
-  return Done{{std::move(put)}};
+  return accept_copy(input, copy.position.value_or(protocol::Position{}), copy.data_size,
+                     std::move(put));
 }
 
 /// Closes all proxies, and lets the writer's clients finish so that their commits get archived.

@@ -131,10 +131,15 @@ bool predates_restore(const ClusterState& state, const NodeId& node) {
 protocol::RestoreSpec restore_spec(const ClusterState& state, const NodeId& node) {
   const Operation* restore = unfinished_restore(state);
   const bool staging = is_staging_restore(state);
-  return {.epoch = state.get(fact::kRestoreEpoch),
-          .staging = staging && restore->steps.front().node == node,
-          .discards =
-              restore != nullptr && !staging && std::get<RestoreParams>(restore->params).discards};
+  protocol::RestoreSpec spec{.epoch = state.get(fact::kRestoreEpoch)};
+  if (restore == nullptr) return spec;
+  const auto& params = std::get<RestoreParams>(restore->params);
+  spec.staging = staging && restore->steps.front().node == node;
+  spec.discards = !staging && params.discards;
+  // CheckRestore waits for a node that has nothing left to do, so that must come first.
+  const bool is_checked = restore->steps.front().state == StepState::Done;
+  spec.takes_received_copy = spec.staging && params.received && is_checked;
+  return spec;
 }
 
 std::optional<Error> find_restore_obstacle(const PolicyInput& input) {

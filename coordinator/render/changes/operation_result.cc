@@ -61,6 +61,10 @@ std::vector<std::string> steps_after_restore(const View& view, const OperationVi
                     " is back: it was absent, and still has the old data");
   }
   const auto& params = std::get<RestoreParams>(operation.params);
+  if (params.received) {
+    steps.emplace_back("skep import --from URL  # creates the accounts, and follows the source");
+    return steps;
+  }
   steps.emplace_back(
       params.seed ? "skep status  # shows how far the replica is behind"
                   : "skep scheduler status  # any scheduled events are off until you enable them");

@@ -6,6 +6,7 @@
 #include "agent/datadir/set_aside.h"
 #include "agent/reconcilers/shared/crash_counters.h"
 #include "common/strings.h"
+#include "protocol/backup/receive.h"
 
 namespace skep::agent::restore {
 namespace {
@@ -80,7 +81,14 @@ std::optional<Change> next_change(const Facts& facts, const NodeSpec& spec, bool
                   .effect = datadir::delete_tree(spec.disk.mysql_path + "/" +
                                                  std::string(datadir::kDiscardedName))};
   }
-  if (spec.restore.staging || !contains(facts.volume, database::kStagedName)) return std::nullopt;
+  const bool has_copy = contains(facts.volume, database::kStagedName);
+  if (spec.restore.takes_received_copy && !has_copy) {
+    const std::string received =
+        spec.disk.mysql_path + "/" + std::string(protocol::kReceivedCopyPath);
+    return Change{.description = "take the copy that `skep import` has prepared",
+                  .effect = datadir::rename_directory(received, staged_directory(spec))};
+  }
+  if (spec.restore.staging || !has_copy) return std::nullopt;
   return Change{.description = "delete the unused copy of a restore",
                 .effect = datadir::delete_tree(staged_directory(spec))};
 }

@@ -85,5 +85,15 @@ TEST_F(RestoreReconcilerTest, KeepsTheCopyUntilTheRestoreIsAborted) {
   EXPECT_EQ(reconcile(), "data=old ");
 }
 
+TEST_F(RestoreReconcilerTest, StagesTheCopyOfAnImport) {
+  add("data", kOld);
+  add("scratch/received", kNew);
+  context.spec.galera.state_uuid = kOld;
+  context.spec.restore = {.staging = true};
+  EXPECT_EQ(reconcile(), "data=old ");
+  context.spec.restore.takes_received_copy = true;
+  EXPECT_EQ(reconcile(), "data=old staged=new ");
+}
+
 }  // namespace restore_test
 }  // namespace skep::agent::restore

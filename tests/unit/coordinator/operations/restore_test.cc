@@ -58,6 +58,21 @@ TEST_F(RestoreTest, RecordsAFailedFlushAndContinues) {
   EXPECT_EQ(flush_state(), StepState::Failed);
 }
 
+TEST_F(RestoreTest, SwitchesToAReceivedCopyOnlyIfItsNodeHasIt) {
+  start();
+  const std::string uuid = "7e57da7a-0000-4000-8000-00000000beef";
+  params = {.server = params.server, .received = {{"old:3306", NodeId("sw2"), {uuid, 0}}}};
+  EXPECT_EQ(reason_of(operate(params)), Reason::StagedCopyLost);
+  EXPECT_EQ(pinned(), old_uuid);
+
+  at_step(StepKind::StageRestore, [&] {
+    harness.agent(2).staged = {protocol::DataState::HasState, uuid, 0};
+  });
+  EXPECT_EQ(error_of(operate(params)), "");
+  expect_restored();
+  EXPECT_EQ(pinned(), uuid);
+}
+
 TEST_F(RestoreTest, RestoresASingleNode) {
   start(1);
   EXPECT_EQ(error_of(operate(params)), "");
