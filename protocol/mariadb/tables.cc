@@ -17,6 +17,9 @@ constexpr const char* kStoresRows =
     "TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED')"
     " AND IFNULL(ENGINE, '') IN ('InnoDB', 'MyISAM', 'Aria', 'ARCHIVE', 'CSV', 'ROCKSDB', '')";
 
+/// See make_portable().
+constexpr const char* kPortableFloat = "floating point";
+
 /// Returns whether values keep their order in a user variable. ENUM values, for example, do not.
 bool can_delimit_chunks(const std::string& type) {
   return contains({"tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "char",
@@ -29,6 +32,8 @@ std::string encode_column(const Column& column) {
   std::string value = quote_identifier(column.name);
   // A FLOAT prints with only six digits.
   if (column.type == "float") value = "CAST(" + value + " AS DOUBLE)";
+  // A point has the bits of its coordinates. The sum turns -0, which MariaDB does not keep, into 0.
+  if (column.type == kPortableFloat) value = "POINT(" + value + " + 0e0, 0)";
   // Any other value could be longer than max_allowed_packet.
   if (!can_delimit_chunks(column.type)) value = "MD5(" + value + ")";
   return "QUOTE(CAST(" + value + " AS BINARY))";
@@ -100,7 +105,8 @@ SELECT 'table', TABLE_SCHEMA, TABLE_NAME, ENGINE, CREATE_TIME, TABLE_ROWS
 SELECT 'view', TABLE_SCHEMA, TABLE_NAME, '', '', '' FROM information_schema.TABLES
   WHERE {0} AND TABLE_TYPE = 'VIEW';
 SELECT 'column', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, DATA_TYPE, ''
-  FROM information_schema.COLUMNS WHERE {0} AND IS_GENERATED = 'NEVER' ORDER BY ORDINAL_POSITION;
+  FROM information_schema.COLUMNS WHERE {0} AND IFNULL(GENERATION_EXPRESSION, '') = ''
+  ORDER BY ORDINAL_POSITION;
 SELECT 'key', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, SEQ_IN_INDEX, ''
   FROM information_schema.STATISTICS WHERE {0} AND INDEX_NAME = 'PRIMARY' AND INDEX_TYPE = 'BTREE'
   AND SUB_PART IS NULL AND COLLATION = 'A' ORDER BY SEQ_IN_INDEX;
@@ -148,6 +154,13 @@ Tables parse_tables(const std::vector<SqlRow>& rows) {
     if (row[0] == "key") add_key_column(table->second, row[3], row[4]);
   }
   return tables;
+}
+
+void make_portable(Table& table) {
+  for (Column& column : table.columns) {
+    if (column.type == "float" || column.type == "double") column.type = kPortableFloat;
+    if (column.type == "geomcollection") column.type = "geometrycollection";
+  }
 }
 
 std::set<TableName> parse_views(const std::vector<SqlRow>& rows) {

@@ -62,6 +62,10 @@ std::string list_tables_sql(const std::optional<TableName>& only = {});
 Tables parse_tables(const std::vector<SqlRow>& rows);
 std::set<TableName> parse_views(const std::vector<SqlRow>& rows);
 
+/// Changes the types so that MySQL and MariaDB compute the same checksums, although they print some
+/// numbers differently. Both sessions must also have character_set_connection = binary.
+void make_portable(Table& table);
+
 /// Lists those tables among the `window` names that follow `after`, with the same job account, and
 /// opens no others. Each row has the database and the name. A final row has those of the window's
 /// end, and the number of names beyond it. With `changed_since`, in seconds since 1970, it lists
