@@ -1,0 +1,83 @@
+#include "coordinator/import/live/local_writes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/processes.h"
+#include "common/strings.h"
+#include "coordinator/import/live/binlog_events.h"
+
+namespace skep::coordinator::live_import {
+namespace {
+
+// The source's rows keep its server ID, so the tool skips them without decoding them.
+constexpr const char* kListLocalWrites = R"sh(
+set -eo pipefail
+cd "$1"
+mariadb-binlog --no-defaults --server-id="$3" --base64-output=decode-rows \
+  --skip-annotate-row-events --skip-gtid-strict-mode -- "${@:5}" |
+  awk -v domain="$2" -v last="$4" '
+    /^#[0-9].*\tGTID / { sub(/.*\tGTID /, ""); split($1, gtid, "-")
+                         is_later = gtid[1] == domain && gtid[3] + 0 > last + 0 }
+    !is_later { next }
+    /^#[0-9].*\tTable_map: / { sub(/^[^\t]*\tTable_map: /, ""); sub(/ mapped to number [0-9].*/, "")
+                               if (!seen[$0]++) print }
+    tolower($0) ~ /^(\/\*.*\*\/)?[ \t]*truncate/ && !seen[$0]++ { print "!" $0 }'
+)sh";
+
+Result<LocalWrites> scan_binlogs(const Member& member, const std::string& directory,
+                                 const std::vector<std::string>& files, const protocol::Gtid& own) {
+  Argv script{"bash",
+              "-c",
+              kListLocalWrites,
+              "skep",
+              directory,
+              std::to_string(own.domain),
+              std::to_string(own.server_id),
+              std::to_string(own.sequence)};
+  script.insert(script.end(), files.begin(), files.end());
+  ASSIGN_OR_RETURN(auto argv, member.in_container(script));
+  ASSIGN_OR_RETURN(const auto result, run({.argv = std::move(argv),
+                                           .inherit_environment = true,
+                                           .timeout = kLongTimeout,
+                                           .max_output = mib(64)}));
+  if (result.status != 0) {
+    return Error{Code::Unavailable,
+                 member.name.value + " cannot read its binary logs: " + trim(result.err)};
+  }
+  LocalWrites writes;
+  for (const std::string& line : split_lines(result.out)) {
+    if (line.starts_with("`skep`.") || contains(line, "skep_verify")) continue;
+    (line.starts_with('!') ? writes.truncations : writes.tables).insert(line);
+  }
+  return writes;
+}
+
+}  // namespace
+
+bool LocalWrites::may_have_changed(const protocol::TableName& name) const {
+  return tables.contains(qualified_name(name)) ||
+         std::ranges::any_of(truncations, [&](const std::string& statement) {
+           return contains(to_lower(statement), to_lower(name.table));
+         });
+}
+
+Result<std::optional<LocalWrites>> find_local_writes(const Members& members,
+                                                     const protocol::Gtid& own) {
+  for (const Member& member : members) {
+    ASSIGN_OR_RETURN(const auto session, member.connect());
+    // The snapshot waits until the member has applied what the others have committed.
+    ASSIGN_OR_RETURN(const auto base,
+                     session->query_value("START TRANSACTION WITH CONSISTENT SNAPSHOT; COMMIT;"
+                                          " SELECT @@log_bin_basename",
+                                          kLongTimeout));
+    ASSIGN_OR_RETURN(const auto files, binlogs_after(*session, own));
+    if (files.empty()) continue;
+    ASSIGN_OR_RETURN(auto writes,
+                     scan_binlogs(member, base.substr(0, base.rfind('/') + 1), files, own));
+    return std::optional(std::move(writes));
+  }
+  return std::optional<LocalWrites>();
+}
+
+}  // namespace skep::coordinator::live_import

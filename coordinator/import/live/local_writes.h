@@ -1,0 +1,30 @@
+// Finds the tables that somebody has written in the cluster itself, instead of on the source.
+
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "coordinator/import/live/member.h"
+#include "protocol/mariadb/gtid.h"
+#include "protocol/mariadb/tables.h"
+
+namespace skep::coordinator::live_import {
+
+/// Skep's own tables are left out.
+struct LocalWrites {
+  std::set<std::string> tables{};       // As in SQL: `shop`.`orders`.
+  std::set<std::string> truncations{};  // The first line of each such statement.
+
+  bool empty() const { return tables.empty() && truncations.empty(); }
+  /// Pure. For a TRUNCATE, it is enough that the statement has the name of the table.
+  bool may_have_changed(const protocol::TableName& name) const;
+};
+
+/// Reads a member's binary logs after the cluster's GTID `own`. Returns nullopt if no member still
+/// has all of them.
+Result<std::optional<LocalWrites>> find_local_writes(const Members& members,
+                                                     const protocol::Gtid& own);
+
+}  // namespace skep::coordinator::live_import
