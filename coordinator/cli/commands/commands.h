@@ -141,8 +141,11 @@ struct ImportOptions {
   bool status = false;
   bool cutover = false;
   bool abort = false;
+  std::string seed{};  // The file with a mariadb-backup stream of the source. "-" is stdin.
+  bool compare = false;
+  bool compare_all = false;  // In the cutover, even if `compare` has been run.
 
-  bool is_live() const { return !from.empty() || status || cutover || abort; }
+  bool is_live() const { return !from.empty() || status || compare || cutover || abort; }
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const ImportOptions&);
 

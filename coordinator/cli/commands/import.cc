@@ -152,10 +152,11 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
     return with_fix({Code::Invalid, options.file + ": no such file"}, {"skep import --help"});
   ASSIGN_OR_RETURN(const auto view, read_view(context));
   RETURN_IF_ERROR(check_site_allows_import(context, view, options));
-  ASSIGN_OR_RETURN(const auto machine, find_writer(context, view));
-  if (!options.is_live()) return DumpImport{invocation, options, context, view, machine}.run();
-  ASSIGN_OR_RETURN(const auto destination,
-                   live_import::find_destination(context, view, machine.node));
+  if (!options.is_live()) {
+    ASSIGN_OR_RETURN(const auto machine, find_writer(context, view));
+    return DumpImport{invocation, options, context, view, machine}.run();
+  }
+  ASSIGN_OR_RETURN(const auto destination, live_import::find_destination(context, view));
   return live_import::run_live_import(invocation, context, options, destination);
 }
 

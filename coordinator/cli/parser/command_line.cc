@@ -75,8 +75,9 @@ Result<void> finish_options(CommandOptions& options, std::vector<std::string> tr
     return Error{Code::Invalid, "FILE or --from URL is required"};
   if (load != nullptr) {
     const bool loads = !load->file.empty() || !load->from.empty() || load->dry_run;
-    if (loads + load->status + load->cutover + load->abort > 1)
-      return Error{Code::Invalid, "Give only one of FILE, --from, status, cutover and abort."};
+    if (loads + load->status + load->compare + load->cutover + load->abort > 1)
+      return Error{Code::Invalid,
+                   "Give only one of FILE, --from, status, compare, cutover and abort."};
   }
   const auto* sql = std::get_if<SqlOptions>(&options);
   if (sql != nullptr && sql->statement && is_blank(*sql->statement)) {

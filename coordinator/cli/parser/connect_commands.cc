@@ -14,7 +14,8 @@ void add_import_command(const CommandGroup& group) {
        .details = "Checks the dump or the server first, and converts or refuses what Galera would "
                   "not replicate. A server is copied, and then followed until the cutover.",
        .examples = {"import all.sql.gz --dry-run", "import shop.sql --database shop",
-                    "import --from mariadb://mover@10.0.0.5"}});
+                    "import --from mariadb://mover@10.0.0.5",
+                    "import --from mariadb://mover@10.0.0.5 --seed backup.xbstream"}});
   auto* file = app.add_option("FILE", options.file, "The dump, which may be compressed");
   app.add_option("--database", options.database,
                  "Create and use this database if the dump selects none")
@@ -22,7 +23,7 @@ void add_import_command(const CommandGroup& group) {
       ->needs(file);
   auto* dry_run = app.add_flag("--dry-run,--check", options.dry_run, "Check, but change nothing");
   auto* from = app.add_option("--from", options.from,
-                              "Copy and follow mariadb://USER@HOST[:PORT], or resume")
+                              "Copy and follow mariadb:// or mysql://USER@HOST[:PORT], or resume")
                    ->option_text("URL")
                    ->excludes(file);
   app.add_option("--password-file", options.password_file, "Read its password instead of asking")
@@ -31,9 +32,12 @@ void add_import_command(const CommandGroup& group) {
   app.add_option("--ca-file", options.ca_file, "Require TLS, and verify the server with this CA")
       ->option_text("FILE")
       ->needs(from);
+  app.add_option("--seed", options.seed, "Copy from its mariadb-backup stream; - is standard input")
+      ->option_text("FILE")
+      ->needs(from);
 
   const CommandGroup live{app, "Commands for a running server", group.selected};
-  // Each also has the flag of 1.0. The callback of `import` runs after that of its subcommand.
+  // Each also has a flag, as in 1.0. The callback of `import` runs after that of its subcommand.
   const auto add_step = [&, &parent = app](const std::string& name, const std::string& summary,
                                            bool& chosen) {
     CLI::App* step =
@@ -44,13 +48,18 @@ void add_import_command(const CommandGroup& group) {
     return step;
   };
   add_step("status", "Show the replication lag", options.status);
+  CLI::App* compare =
+      add_step("compare", "Compare checksums while the server is in use", options.compare);
   CLI::App* cutover =
-      add_step("cutover", "Compare checksums, and detach if they are equal", options.cutover);
+      add_step("cutover", "Check that nothing differs, and detach", options.cutover);
+  cutover->add_flag("--compare", options.compare_all,
+                    "Compare all checksums, even after `skep import compare`");
   add_step("abort", "Detach without comparing, and delete no data", options.abort);
-  cutover
-      ->add_option("--password-file", options.password_file,
-                   "Read the server's password instead of asking")
-      ->option_text("FILE");
+  for (CLI::App* step : {compare, cutover}) {
+    step->add_option("--password-file", options.password_file,
+                     "Read the server's password instead of asking")
+        ->option_text("FILE");
+  }
 }
 
 void add_scheduler_commands(const CommandGroup& group) {

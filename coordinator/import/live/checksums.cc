@@ -16,84 +16,124 @@ namespace skep::coordinator::live_import {
 namespace {
 
 constexpr std::size_t kMaxDifferences = 20;
-
-/// The source or a member.
-struct Server {
-  NodeId name;
-  Session reader;
-  protocol::Tables tables;
-};
-
-/// The reader opens no view, and the lister can read no rows.
-Result<Server> open_server(const NodeId& name,
-                           const std::function<Result<Session>(const Grants&)>& connect) {
-  ASSIGN_OR_RETURN(auto reader, connect({"SELECT ON *.*"}));
-  RETURN_IF_ERROR(reader->query(
-      "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT aligned;", kLongTimeout));
-  ASSIGN_OR_RETURN(const auto lister, connect({kDescribeTables}));
-  ASSIGN_OR_RETURN(const auto rows, lister->query(protocol::list_tables_sql(), kLongTimeout));
-  return Server{name, std::move(reader), protocol::parse_tables(rows)};
-}
-
-/// The source is the first.
-Result<std::vector<Server>> open_servers(const Members& members, const Source& source) {
-  std::vector<Server> servers(1);
-  ASSIGN_OR_RETURN(servers[0], open_server(NodeId("source"), [&](const Grants&) {
-                     return members.front().connect_to(source);
-                   }));
-  for (const Member& member : members) {
-    auto server = open_server(member.name, std::bind_front(&Member::connect_as, &member));
-    if (!server) return std::move(server).error().within(member.name.value);
-    servers.push_back(std::move(*server));
-  }
-  return servers;
-}
+constexpr Duration kSnapshotLifetime{300'000};
+constexpr int kMaxReadsOfTable = 3;
 
 /// Returns the source's tables, and those that members have in the imported databases.
-std::set<protocol::TableName> tables_to_compare(const std::vector<Server>& servers,
-                                                std::set<std::string> databases) {
-  for (const auto& [name, table] : servers.front().tables) databases.insert(name.database);
+std::set<protocol::TableName> tables_to_compare(const Snapshots& snapshots,
+                                                const ComparisonRequest& request) {
+  std::set<std::string> databases = request.databases;
+  for (const auto& [name, table] : snapshots.front().tables) databases.insert(name.database);
   std::set<protocol::TableName> names;
-  for (const Server& server : servers) {
-    for (const auto& [name, table] : server.tables) {
-      if (databases.contains(name.database)) names.insert(name);
+  for (const Snapshot& snapshot : snapshots) {
+    for (const auto& [name, table] : snapshot.tables) {
+      if (databases.contains(name.database) && (!request.includes || request.includes(name)))
+        names.insert(name);
     }
   }
   return names;
 }
 
-/// All servers read at the same time, and without rests, because the applications are waiting.
-Result<std::vector<Reading>> read_table(const std::vector<Server>& servers,
-                                        const protocol::TableName& name,
-                                        const OnProgress& on_progress) {
-  std::vector<Reading> readings;
-  std::vector<std::size_t> unfinished;
-  for (const Server& server : servers) {
-    readings.push_back({server.name});
-    if (!server.tables.contains(name)) continue;
-    readings.back().table = protocol::empty_checksum(name, server.tables.at(name));
-    unfinished.push_back(readings.size() - 1);
+/// All servers read the same table at the same time.
+class TableReader {
+ public:
+  explicit TableReader(const ComparisonRequest& request) : request_(request) {}
+
+  const Snapshots& snapshots() const { return snapshots_; }
+
+  Result<void> renew_snapshots() {
+    snapshots_.clear();
+    ASSIGN_OR_RETURN(snapshots_, request_.open_snapshots());
+    opened_at_ = SystemClock().now().tick;
+    return {};
   }
-  for (std::uint64_t size = protocol::kMinChunkRows, chunk = 0; !unfinished.empty(); ++chunk) {
-    const std::uint64_t rows = readings[unfinished.front()].table.rows;
-    const std::uint64_t estimate = servers[unfinished.front()].tables.at(name).estimated_rows;
-    RETURN_IF_ERROR(
-        on_progress(fmt::format("{} of about {} rows", rows, std::max(rows, estimate))));
-    const Tick started = SystemClock().now().tick;
-    for (const std::size_t i : unfinished) {
-      RETURN_IF_ERROR(servers[i].reader->send(
-          protocol::checksum_chunk_sql(name, servers[i].tables.at(name), chunk == 0, size) +
+
+  Result<std::vector<Reading>> read(const protocol::TableName& name,
+                                    const OnProgress& on_progress) {
+    if (are_snapshots_old()) RETURN_IF_ERROR(renew_snapshots());
+    std::vector<Reading> readings;
+    std::vector<Cursor> cursors;
+    for (const Snapshot& snapshot : snapshots_) {
+      readings.push_back({snapshot.server});
+      if (!snapshot.tables.contains(name)) continue;
+      readings.back().table = protocol::empty_checksum(name, snapshot.tables.at(name));
+      cursors.push_back({readings.size() - 1, snapshot.tables.at(name)});
+    }
+    for (std::uint64_t size = protocol::kMinChunkRows; !cursors.empty();) {
+      const std::uint64_t rows = readings[cursors.front().server].table.rows;
+      RETURN_IF_ERROR(on_progress(fmt::format(
+          "{} of about {} rows", rows, std::max(rows, cursors.front().table.estimated_rows))));
+      if (are_snapshots_old() && are_at_same_key(readings)) {
+        RETURN_IF_ERROR(renew_snapshots());
+        for (Cursor& cursor : cursors) cursor.is_new = true;
+      }
+      const Tick started = SystemClock().now().tick;
+      RETURN_IF_ERROR(read_chunk(name, size, cursors, readings));
+      size = protocol::next_chunk_size(size, SystemClock().now().tick - started);
+    }
+    return readings;
+  }
+
+ private:
+  /// A server that has more rows to read.
+  struct Cursor {
+    std::size_t server;
+    protocol::Table table;
+    bool is_new = true;  // Its session has no position in the table yet.
+  };
+
+  bool are_snapshots_old() const {
+    return request_.is_source_in_use && SystemClock().now().tick - opened_at_ > kSnapshotLifetime;
+  }
+
+  /// MySQL and MariaDB may sort a key differently. Each row must be read in the same snapshot on
+  /// all servers.
+  static bool are_at_same_key(const std::vector<Reading>& readings) {
+    return std::ranges::all_of(readings, [&](const Reading& reading) {
+      const protocol::TableChecksum& source = readings.front().table;
+      return reading.table.end == source.end && reading.table.checksum == source.checksum;
+    });
+  }
+
+  Result<void> read_chunk(const protocol::TableName& name, std::uint64_t size,
+                          std::vector<Cursor>& cursors, std::vector<Reading>& readings) const {
+    for (const Cursor& cursor : cursors) {
+      RETURN_IF_ERROR(snapshots_[cursor.server].reader->send(
+          protocol::checksum_chunk_sql(name, cursor.table, cursor.is_new, size,
+                                       readings[cursor.server].table.end) +
           protocol::kReleaseTables));
     }
-    for (const std::size_t i : std::exchange(unfinished, {})) {
-      auto result = servers[i].reader->receive(kLongTimeout);
-      if (!result) return std::move(result).error().within(servers[i].name.value);
-      ASSIGN_OR_RETURN(const bool more, protocol::add_chunk(*result, readings[i].table));
-      if (more) unfinished.push_back(i);
+    for (Cursor& cursor : std::exchange(cursors, {})) {
+      const Snapshot& snapshot = snapshots_[cursor.server];
+      auto result = snapshot.reader->receive(kLongTimeout);
+      if (!result) return std::move(result).error().within(snapshot.server.value);
+      ASSIGN_OR_RETURN(const bool more,
+                       protocol::add_chunk(*result, readings[cursor.server].table));
+      cursor.is_new = false;
+      if (more) cursors.push_back(std::move(cursor));
     }
-    size = protocol::next_chunk_size(size, SystemClock().now().tick - started);
+    return {};
   }
-  return readings;
+
+  const ComparisonRequest& request_;
+  Snapshots snapshots_;
+  Tick opened_at_{};
+};
+
+Result<std::vector<Reading>> read_until_decided(TableReader& reader,
+                                                const protocol::TableName& name,
+                                                const OnProgress& on_progress) {
+  bool has_differed = false;
+  for (int reads = 1;; ++reads) {
+    auto readings = reader.read(name, on_progress);
+    if (readings &&
+        (difference_from_source(*readings).empty() || std::exchange(has_differed, true)))
+      return readings;
+    // An error with a reason is not that of a statement.
+    if (!readings && (reads >= kMaxReadsOfTable || readings.error().reason != Reason::None))
+      return readings;
+    RETURN_IF_ERROR(reader.renew_snapshots());
+  }
 }
 
 std::string describe_reading(const Reading& reading) {
@@ -117,17 +157,19 @@ std::string difference_from_source(const std::vector<Reading>& readings) {
   return parts.empty() ? "" : describe_reading(readings.front()) + "; " + join(parts, "; ");
 }
 
-Result<Compared> compare_with_source(const Members& members, const Record& record,
+Result<Compared> compare_with_source(const ComparisonRequest& request,
                                      const OnProgress& on_progress) {
-  ASSIGN_OR_RETURN(const auto servers, open_servers(members, record.source));
+  TableReader reader(request);
+  RETURN_IF_ERROR(reader.renew_snapshots());
   Compared compared;
   std::vector<std::string> differences;
-  const auto names = tables_to_compare(servers, record.databases);
+  const auto names = tables_to_compare(reader.snapshots(), request);
   for (const auto& name : names) {
     const std::string title = fmt::format("Comparing {} (table {} of {}): ", to_string(name),
                                           ++compared.tables, names.size());
-    auto readings = read_table(servers, name,
-                               [&](const std::string& rows) { return on_progress(title + rows); });
+    const auto report = [&](const std::string& rows) { return on_progress(title + rows); };
+    auto readings = request.is_source_in_use ? read_until_decided(reader, name, report)
+                                             : reader.read(name, report);
     if (!readings) return std::move(readings).error().within("cannot compare " + to_string(name));
     compared.rows += readings->front().table.rows;
     if (const std::string text = difference_from_source(*readings); !text.empty())
@@ -140,7 +182,7 @@ Result<Compared> compare_with_source(const Members& members, const Record& recor
                  {"Somebody wrote to these tables in the cluster, or on the source with "
                   "sql_log_bin = 0.",
                   std::move(differences),
-                  {"Correct the tables in the cluster, and run `skep import cutover` again.",
+                  {"Correct the tables in the cluster, and repeat the command.",
                    "Or keep using the source, and start over after `skep import abort`."}});
 }
 

@@ -1,13 +1,14 @@
-// Compares the tables of a source that is no longer written with those of every member.
+// Compares the tables of the source with those of every member.
 
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "coordinator/import/live/member.h"
-#include "coordinator/import/live/record.h"
+#include "coordinator/import/live/snapshots.h"
 #include "protocol/spec/checksums.h"
 
 namespace skep::coordinator::live_import {
@@ -27,8 +28,18 @@ struct Reading {
 /// not. Pure.
 std::string difference_from_source(const std::vector<Reading>& readings);
 
-/// Fails with Reason::ImportDataDiffers, naming the tables. `record` must have the password.
-Result<Compared> compare_with_source(const Members& members, const Record& record,
+struct ComparisonRequest {
+  std::function<Result<Snapshots>()> open_snapshots;
+  /// If so, the snapshots are renewed every few minutes, so that no server keeps old rows for long.
+  /// A table that differs or cannot be read is also read again, because a snapshot does not cover
+  /// DDL.
+  bool is_source_in_use = false;
+  std::set<std::string> databases{};  // A member must have no other tables in these.
+  std::function<bool(const protocol::TableName&)> includes{};  // By default, all tables.
+};
+
+/// Fails with Reason::ImportDataDiffers, naming the tables.
+Result<Compared> compare_with_source(const ComparisonRequest& request,
                                      const OnProgress& on_progress);
 
 }  // namespace skep::coordinator::live_import

@@ -19,20 +19,9 @@ namespace {
 /// An INSERT is at most this large, unless it has only one row.
 constexpr Bytes kBatchSize = kib(512);
 
-constexpr const char* kDdlMarker = R"(
-SELECT SUM(VARIABLE_VALUE) FROM information_schema.GLOBAL_STATUS
-  WHERE VARIABLE_NAME RLIKE '^COM_(CREATE|ALTER|DROP|RENAME|GRANT|REVOKE)(?!_TEMPORARY)')";
-
-constexpr const char* kStartSnapshot = R"(
-START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY;
-SAVEPOINT started;
-SELECT BINLOG_GTID_POS(
-    MAX(IF(VARIABLE_NAME = 'BINLOG_SNAPSHOT_FILE', VARIABLE_VALUE, NULL)),
-    MAX(IF(VARIABLE_NAME = 'BINLOG_SNAPSHOT_POSITION', VARIABLE_VALUE, NULL)))
-  FROM information_schema.SESSION_STATUS)";
-
-/// Releases the metadata locks, which would block DDL on the source.
-constexpr const char* kReleaseTable = "ROLLBACK TO SAVEPOINT started;\n";
+constexpr const char* kShowDdlCounters =
+    "SHOW GLOBAL STATUS WHERE LOWER(Variable_name) RLIKE"
+    " '^com_(create|alter|drop|rename|grant|revoke)' AND Variable_name NOT LIKE '%temporary%'";
 
 Result<void> copy_table(SqlSession& source, SqlSession& target, const protocol::TableName& name,
                         const protocol::Table& table, const OnProgress& on_progress) {
@@ -54,7 +43,8 @@ Result<void> copy_table(SqlSession& source, SqlSession& target, const protocol::
     ++count;
     return {};
   };
-  const std::string select = select_rows_sql(name, table) + kReleaseTable;
+  // Its metadata locks would block DDL on the source.
+  const std::string select = select_rows_sql(name, table) + protocol::kReleaseTables;
   RETURN_IF_ERROR(source.for_each_row(select, add, kLongTimeout));
   RETURN_IF_ERROR(flush());
   RETURN_IF_ERROR(target.receive(kLongTimeout));
@@ -80,13 +70,16 @@ Result<void> copy_rows(SqlSession& source, const SourceSnapshot& snapshot, const
 }  // namespace
 
 Result<std::string> read_ddl_marker(SqlSession& source) {
-  return source.query_value(kDdlMarker);
+  ASSIGN_OR_RETURN(const auto counters, source.query(kShowDdlCounters));
+  std::string marker;
+  for (const SqlRow& counter : counters) marker += counter.back() + " ";
+  return marker;
 }
 
-Result<SourceSnapshot> start_snapshot(SqlSession& source, const std::string& ddl_marker) {
-  ASSIGN_OR_RETURN(const auto gtids, source.query_value(kStartSnapshot, kLongTimeout));
-  auto position = GtidPosition::parse(gtids);
-  if (!position) return std::move(position).error().within("the position of the snapshot");
+Result<SourceSnapshot> start_snapshot(SqlSession& source, const ServerFacts& facts,
+                                      const std::string& ddl_marker) {
+  ASSIGN_OR_RETURN(const auto place, start_source_snapshot(source, facts));
+  ASSIGN_OR_RETURN(auto position, position_at(source, facts, place));
   ASSIGN_OR_RETURN(const auto tables, source.query(protocol::list_tables_sql(), kLongTimeout));
   ASSIGN_OR_RETURN(const auto marker, read_ddl_marker(source));
   if (marker != ddl_marker) {
@@ -94,7 +87,7 @@ Result<SourceSnapshot> start_snapshot(SqlSession& source, const std::string& ddl
                    "the source's definitions changed while they were read; nothing was changed",
                    {.fix = {"Repeat the command while nobody changes tables or accounts there."}});
   }
-  return SourceSnapshot{std::move(*position), protocol::parse_tables(tables)};
+  return SourceSnapshot{std::move(position), protocol::parse_tables(tables)};
 }
 
 Result<void> copy_snapshot(SqlSession& source, const SourceSnapshot& snapshot,

@@ -5,22 +5,23 @@
 #include <string>
 
 #include "coordinator/import/live/definitions.h"
-#include "protocol/mariadb/gtid_position.h"
+#include "coordinator/import/live/position.h"
 #include "protocol/mariadb/tables.h"
 
 namespace skep::coordinator::live_import {
 
 struct SourceSnapshot {
-  GtidPosition position;
+  SourcePosition position;
   protocol::Tables tables;
 };
 
 /// Returns a value that changes with the server's definitions and accounts.
 Result<std::string> read_ddl_marker(SqlSession& source);
 
-/// Starts a transaction on the source, without locks. Fails with Reason::ImportSourceBusy if the
-/// definitions may have changed since `ddl_marker` was read.
-Result<SourceSnapshot> start_snapshot(SqlSession& source, const std::string& ddl_marker);
+/// Like start_source_snapshot(). Also fails with Reason::ImportSourceBusy if the definitions may
+/// have changed since `ddl_marker` was read.
+Result<SourceSnapshot> start_snapshot(SqlSession& source, const ServerFacts& facts,
+                                      const std::string& ddl_marker);
 
 /// Creates the definitions through `member`, replacing those of an earlier attempt, and copies the
 /// rows of the snapshot in small transactions.

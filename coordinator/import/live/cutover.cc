@@ -1,12 +1,16 @@
 #include "coordinator/import/live/cutover.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
+#include "coordinator/import/live/binlog_events.h"
+#include "coordinator/import/live/local_writes.h"
+#include "coordinator/import/live/outline.h"
 #include "coordinator/import/live/sequences.h"
-#include "coordinator/import/live/server_facts.h"
 #include "coordinator/remote/scheduler.h"
 #include "protocol/mariadb/events.h"
 
@@ -16,8 +20,20 @@ namespace {
 /// Notices a busy source before the operator has waited for the checksums.
 constexpr const char* kWatchForWrites = "DO SLEEP(2);\n";
 
-Result<void> check_unchanged(SqlSession& source, const GtidPosition& expected) {
-  ASSIGN_OR_RETURN(const auto position, read_binlog_position(source));
+constexpr const char* kEventsOfSource =
+    "(SELECT EVENT_SCHEMA AS db, EVENT_NAME AS name, STATUS FROM information_schema.EVENTS) AS e";
+
+Result<void> require_all_serving(const Members& members) {
+  for (const Member& member : members) {
+    if (const auto serving = read_connections(member); !serving)
+      return not_serving(member, serving.error());
+  }
+  return {};
+}
+
+Result<void> check_unchanged(SqlSession& source, const ServerFacts& facts,
+                             const SourcePosition& expected) {
+  ASSIGN_OR_RETURN(const auto position, read_binlog_position(source, facts));
   if (position == expected) return {};
   return refusal(Reason::ImportSourceBusy,
                  "the source is still being written, so the cluster keeps following it",
@@ -32,46 +48,111 @@ Result<void> check_unchanged(SqlSession& source, const GtidPosition& expected) {
 /// Replication has turned all events off. Those that the source has disabled must stay so.
 Result<void> copy_disabled_events(SqlSession& source, const Member& member) {
   ASSIGN_OR_RETURN(const auto rows,
-                   source.query(std::string("SELECT ") + protocol::kEventKey +
-                                " FROM mysql.event AS e WHERE status = 'DISABLED'"));
+                   source.query(fmt::format("SELECT {} FROM {} WHERE STATUS = 'DISABLED'",
+                                            protocol::kEventKey, kEventsOfSource)));
   std::vector<std::string> keys;
   for (const SqlRow& row : rows) keys.push_back(join(row, ""));
   return release_events(member.in_container, keys, false);
 }
 
+/// The members' definitions are compared with each other all the time, so one stands for all.
+Result<void> compare_definitions(SqlSession& source, const Member& member, const Record& record) {
+  ASSIGN_OR_RETURN(const auto theirs, read_source_outline(source));
+  ASSIGN_OR_RETURN(const auto ours, read_member_outline(member));
+  std::vector<std::string> differences = outline_differences(theirs, ours, record.databases);
+  if (differences.empty()) return {};
+  return refusal(Reason::ImportDataDiffers,
+                 "the definitions differ, so the cluster keeps following the source",
+                 {"Somebody changed them in the cluster, or on the source with sql_log_bin = 0.",
+                  std::move(differences),
+                  {"Correct them in the cluster, and repeat the command.",
+                   "Or keep using the source, and start over after `skep import abort`."}});
+}
+
+/// Compares the rows that no earlier comparison stands for.
+Result<void> compare_final_rows(const Members& members, const Record& record,
+                                const ServerFacts& facts, FinalState& state,
+                                const OnProgress& on_progress) {
+  ComparisonRequest request{
+      .open_snapshots = [&] { return open_final_snapshots(members, record.source, facts); },
+      .databases = record.databases};
+  state.earlier = record.comparison;
+  if (record.comparison) {
+    RETURN_IF_ERROR(on_progress("Looking for writes in the cluster since the comparison"));
+    ASSIGN_OR_RETURN(const auto writes, find_local_writes(members, record.comparison->own_gtid));
+    state.misses_local_writes = !writes;
+    if (!writes || writes->empty()) return {};
+    request.includes = [writes](const auto& name) { return writes->may_have_changed(name); };
+  }
+  ASSIGN_OR_RETURN(state.compared, compare_with_source(request, on_progress));
+  return {};
+}
+
 }  // namespace
+
+Result<void> compare_in_use(const Members& members, Record& record, const Agents& agents,
+                            const OnProgress& on_progress) {
+  RETURN_IF_ERROR(require_all_serving(members));
+  const Member& writer = members.front();
+  // Whatever this one finds, the cutover must not rely on an earlier one.
+  record.comparison.reset();
+  RETURN_IF_ERROR(write_record(writer, record));
+  Comparison comparison{.started_at = SystemClock().now().utc};
+  ServerFacts facts;
+  {
+    ASSIGN_OR_RETURN(const auto member, writer.connect());
+    ASSIGN_OR_RETURN(comparison.own_gtid, read_own_gtid(*member));
+    ASSIGN_OR_RETURN(const auto source, writer.connect_to(record.source));
+    ASSIGN_OR_RETURN(facts, read_settings(*source));
+  }
+  const auto open = [&] {
+    return open_aligned_snapshots(members, record.source, facts, agents, on_progress);
+  };
+  ASSIGN_OR_RETURN(const auto compared, compare_with_source({.open_snapshots = open,
+                                                             .is_source_in_use = true,
+                                                             .databases = record.databases},
+                                                            on_progress));
+  comparison.tables = compared.tables;
+  comparison.rows = compared.rows;
+  record.comparison = comparison;
+  return write_record(writer, record);
+}
 
 Result<FinalState> verify_final_state(const Members& members, Record& record, const Agents& agents,
                                       const OnProgress& on_progress) {
-  for (const Member& member : members) {
-    if (const auto serving = read_connections(member); !serving)
-      return not_serving(member, serving.error());
-  }
-  // Resuming would take the operator's word that the position is right.
-  ASSIGN_OR_RETURN(const auto view, agents.observe());
-  if (view && view->status.state == protocol::ImportState::PositionUnknown) return *view->problem;
+  RETURN_IF_ERROR(require_all_serving(members));
+  const Member& writer = members.front();
   RETURN_IF_ERROR(
       on_progress("Checking that " + record.source.address() + " is no longer written"));
-  ASSIGN_OR_RETURN(const auto session, members.front().connect_to(record.source));
-  SqlSession& source = *session;
-  ASSIGN_OR_RETURN(const auto position, read_binlog_position(source));
-  RETURN_IF_ERROR(source.send(kWatchForWrites));
-  RETURN_IF_ERROR(start_following(members, record, agents));
-  RETURN_IF_ERROR(check_unchanged(source, position));
-  RETURN_IF_ERROR(catch_up(agents, position, on_progress));
+  ASSIGN_OR_RETURN(const auto source, writer.connect_to(record.source));
+  ASSIGN_OR_RETURN(const auto facts, read_settings(*source));
+  FinalState state;
+  ASSIGN_OR_RETURN(state.position, read_binlog_position(*source, facts));
+  RETURN_IF_ERROR(source->send(kWatchForWrites));
 
-  RETURN_IF_ERROR(copy_sequences(source, members.front()));
-  RETURN_IF_ERROR(copy_disabled_events(source, members.front()));
-  const auto compared = compare_with_source(members, record, on_progress);
-  // A firewall may have dropped the idle connection during a long comparison.
-  ASSIGN_OR_RETURN(const auto fresh, members.front().connect_to(record.source));
-  ASSIGN_OR_RETURN(const auto facts, read_settings(*fresh));
-  // This comes first, because a late write also explains a difference.
-  RETURN_IF_ERROR(check_unchanged(*fresh, position));
-  if (!compared) return compared.error();
+  ASSIGN_OR_RETURN(const auto view, agents.observe());
+  // Resuming after MariaDB's GTID was lost would take the operator's word that it is right.
+  if (view && view->status.state == protocol::ImportState::PositionUnknown && !facts.is_mysql())
+    return *view->problem;
+  if (!view || view->problem)
+    RETURN_IF_ERROR(start_following(members, record, agents, on_progress));
+  RETURN_IF_ERROR(catch_up(agents, state.position, on_progress));
   ASSIGN_OR_RETURN(const auto rights, record.rights.empty() ? Rights() : read_rights(members));
-  return FinalState{position, *compared, facts["read_only"] != "OFF",
-                    accounts_with_new_rights(record.rights, rights)};
+  state.changed_accounts = accounts_with_new_rights(record.rights, rights);
+  RETURN_IF_ERROR(check_unchanged(*source, facts, state.position));
+
+  RETURN_IF_ERROR(copy_sequences(*source, writer));
+  RETURN_IF_ERROR(copy_disabled_events(*source, writer));
+  auto compared = compare_definitions(*source, writer, record);
+  if (compared) compared = compare_final_rows(members, record, facts, state, on_progress);
+  // A firewall may have dropped the idle connection during a long comparison.
+  ASSIGN_OR_RETURN(const auto fresh, writer.connect_to(record.source));
+  ASSIGN_OR_RETURN(const auto final_facts, read_settings(*fresh));
+  // This comes first, because a late write also explains a difference.
+  RETURN_IF_ERROR(check_unchanged(*fresh, facts, state.position));
+  RETURN_IF_ERROR(compared);
+  state.source_is_read_only = final_facts["read_only"] != "OFF";
+  return state;
 }
 
 }  // namespace skep::coordinator::live_import

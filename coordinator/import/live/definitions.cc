@@ -16,6 +16,12 @@ SET character_set_results = binary;
 SELECT type, db, name FROM mysql.proc ORDER BY type;
 SELECT 'TRIGGER', TRIGGER_SCHEMA, TRIGGER_NAME FROM information_schema.TRIGGERS ORDER BY ACTION_ORDER;
 SELECT 'EVENT', db, name FROM mysql.event)";
+// MySQL 8 has no mysql.proc and no mysql.event.
+constexpr const char* kListProgramsOfMysql = R"(
+SET character_set_results = binary;
+SELECT ROUTINE_TYPE, ROUTINE_SCHEMA, ROUTINE_NAME FROM information_schema.ROUTINES ORDER BY 1;
+SELECT 'TRIGGER', TRIGGER_SCHEMA, TRIGGER_NAME FROM information_schema.TRIGGERS ORDER BY ACTION_ORDER;
+SELECT 'EVENT', EVENT_SCHEMA, EVENT_NAME FROM information_schema.EVENTS)";
 
 Argv tables_and_views(const ServerFacts& facts) {
   Argv options{"--skip-triggers", "--no-data", "--no-create-db", "--databases", "--"};
@@ -24,6 +30,11 @@ Argv tables_and_views(const ServerFacts& facts) {
 }
 
 Argv grant_tables(const ServerFacts& facts) {
+  if (facts.is_mysql()) {
+    Argv tables{"mysql", "user", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv"};
+    if (facts.series() != "5.7") tables.emplace_back("role_edges");
+    return tables;
+  }
   const char* accounts = facts["version"].starts_with("10.3.") ? "user" : "global_priv";
   return {"mysql",        accounts,     "db",           "tables_priv",
           "columns_priv", "procs_priv", "proxies_priv", "roles_mapping"};
@@ -31,9 +42,9 @@ Argv grant_tables(const ServerFacts& facts) {
 
 /// skep.yaml may have created a database already. Tables that the source creates later inherit the
 /// collation, so it must be the same on both sides.
-std::string create_databases(const ServerFacts& facts) {
+std::string create_databases(const Catalog& catalog) {
   std::string sql;
-  for (const auto& [name, collation] : facts.databases) {
+  for (const auto& [name, collation] : catalog.databases) {
     sql += fmt::format("CREATE DATABASE {0};\nALTER DATABASE {0} COLLATE {1};\n",
                        quote_identifier(name), quote_string(collation));
   }
@@ -65,7 +76,9 @@ Result<dump::CatalogProgram> read_program(SqlSession& source, const SqlRow& name
 Result<std::vector<dump::CatalogProgram>> read_programs(const Member& member, const Source& source,
                                                         const ServerFacts& facts) {
   ASSIGN_OR_RETURN(const auto session, member.connect_to(source));
-  ASSIGN_OR_RETURN(const auto names, session->query(kListPrograms, kLongTimeout));
+  ASSIGN_OR_RETURN(
+      const auto names,
+      session->query(facts.is_mysql() ? kListProgramsOfMysql : kListPrograms, kLongTimeout));
   std::vector<dump::CatalogProgram> programs;
   for (const SqlRow& name : names) {
     if (name.size() != 3 || !facts.databases.contains(name[1])) continue;
@@ -91,25 +104,29 @@ Result<std::vector<dump::Step>> convert_all(dump::Converter& converter, const du
 
 }  // namespace
 
-Result<Definitions> read_definitions(const Member& member, const Source& source,
-                                     const ServerFacts& facts, dump::Target target) {
-  target.runs_events = true;  // The source does, perhaps even after the cutover.
-  ASSIGN_OR_RETURN(const auto tables, member.dump_from(source, tables_and_views(facts)));
-  ASSIGN_OR_RETURN(const auto programs, read_programs(member, source, facts));
-  ASSIGN_OR_RETURN(const auto accounts, member.dump_from(source, grant_tables(facts)));
+Result<Catalog> read_catalog(const Member& member, const Source& source, const ServerFacts& facts) {
+  Catalog catalog{.databases = facts.databases};
+  ASSIGN_OR_RETURN(catalog.tables, member.dump_from(source, tables_and_views(facts)));
+  ASSIGN_OR_RETURN(catalog.programs, read_programs(member, source, facts));
+  ASSIGN_OR_RETURN(catalog.accounts, member.dump_from(source, grant_tables(facts)));
+  return catalog;
+}
 
+Result<Definitions> convert_catalog(const Catalog& catalog, const std::string& importer,
+                                    dump::Target target) {
+  target.runs_events = true;  // The source does, perhaps even after the cutover.
   const auto names_importer = [&](const std::string& sql) {
-    return contains(sql, "DEFINER=" + quote_identifier(source.user) + "@") ||
-           contains(sql, "DEFINER=\"" + source.user + "\"@");
+    return contains(sql, "DEFINER=" + quote_identifier(importer) + "@") ||
+           contains(sql, "DEFINER=\"" + importer + "\"@");
   };
-  if (!names_importer(tables) &&
-      std::ranges::none_of(programs, names_importer, &dump::CatalogProgram::statement))
-    target.declared_users.insert(source.user);
+  if (!names_importer(catalog.tables) &&
+      std::ranges::none_of(catalog.programs, names_importer, &dump::CatalogProgram::statement))
+    target.declared_users.insert(importer);
   dump::Converter converter(target);
-  ASSIGN_OR_RETURN(auto steps,
-                   convert_all(converter, target.server,
-                               create_databases(facts) + tables + "USE mysql;\n" + accounts));
-  for (const dump::CatalogProgram& program : programs) converter.add(program);
+  const std::string sql =
+      create_databases(catalog) + catalog.tables + "USE mysql;\n" + catalog.accounts;
+  ASSIGN_OR_RETURN(auto steps, convert_all(converter, target.server, sql));
+  for (const dump::CatalogProgram& program : catalog.programs) converter.add(program);
   dump::Scan scan = std::move(converter).finish();
   return Definitions{std::move(target), std::move(steps), std::move(scan)};
 }

@@ -2,6 +2,8 @@
 
 #pragma once
 
+#include <map>
+#include <string>
 #include <vector>
 
 #include "coordinator/import/dump/converter.h"
@@ -10,14 +12,25 @@
 
 namespace skep::coordinator::live_import {
 
+/// What the source says about itself. All of it is untrusted.
+struct Catalog {
+  std::map<std::string, std::string> databases{};  // The default collation of each.
+  std::string tables{};                            // A dump of the tables and views, without rows.
+  std::string accounts{};                          // A dump of the grant tables.
+  std::vector<dump::CatalogProgram> programs{};
+};
+
 struct Definitions {
   dump::Target target;
   std::vector<dump::Step> steps;  // They create the databases, tables and views.
   dump::Scan scan;                // The findings, accounts and stored programs.
 };
 
-/// Changes nothing. The account of the import is left out unless it is the definer of an object.
-Result<Definitions> read_definitions(const Member& member, const Source& source,
-                                     const ServerFacts& facts, dump::Target target);
+/// Changes nothing.
+Result<Catalog> read_catalog(const Member& member, const Source& source, const ServerFacts& facts);
+
+/// The user `importer` is left out unless it is the definer of an object. Pure.
+Result<Definitions> convert_catalog(const Catalog& catalog, const std::string& importer,
+                                    dump::Target target);
 
 }  // namespace skep::coordinator::live_import

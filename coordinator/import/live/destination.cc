@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "coordinator/cluster/state_directory.h"
 #include "coordinator/remote/commands.h"
 
 namespace skep::coordinator::live_import {
@@ -15,10 +16,15 @@ Member import_member(const ClusterContext& context, const std::vector<Machine>& 
 
 }  // namespace
 
-Result<Destination> find_destination(const ClusterContext& context, const View& view,
-                                     const NodeId& writer) {
+Result<Destination> find_destination(const ClusterContext& context, const View& view) {
   ASSIGN_OR_RETURN(const auto machines, find_machines(context));
-  Destination destination;
+  ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
+  Destination destination{
+      .state_uuid = view.state_uuid,
+      .server = view.server_settings.value_or(protocol::ServerSettings{}),
+      .site = static_cast<protocol::SiteNumber>(ledger->facts().get(fact::kSiteNumber))};
+  ASSIGN_OR_RETURN(destination.writer, find_writer(context, view));
+  const NodeId writer = destination.writer.node;
   destination.members.push_back(import_member(context, machines, writer));
   for (const NodeConfig& node : context.roster) {
     if (node.role != NodeRole::Arbitrator && node.name != writer)

@@ -15,12 +15,15 @@ namespace skep::coordinator::live_import {
 /// The cluster that receives the import.
 struct Destination {
   Members members{};
+  Machine writer{};
+  std::string state_uuid{};
+  protocol::ServerSettings server{};
+  protocol::SiteNumber site = 0;
   std::set<std::string> declared_users{};
   FreeSpace free_space{};
 };
 
 /// Asks the provider for the machines. `context` must outlive the result.
-Result<Destination> find_destination(const ClusterContext& context, const View& view,
-                                     const NodeId& writer);
+Result<Destination> find_destination(const ClusterContext& context, const View& view);
 
 }  // namespace skep::coordinator::live_import

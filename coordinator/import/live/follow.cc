@@ -12,6 +12,7 @@
 #include "common/random.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
+#include "coordinator/import/live/lost_position.h"
 #include "coordinator/import/live/sequences.h"
 #include "coordinator/import/live/server_facts.h"
 #include "protocol/encoding/codec.h"
@@ -19,6 +20,8 @@
 
 namespace skep::coordinator::live_import {
 namespace {
+
+using protocol::ImportState;
 
 /// Leaves most of a message to the rest of the node's spec.
 constexpr Bytes kMaxImportSpecSize = kib(256);
@@ -123,13 +126,14 @@ Result<protocol::ImportSpec> make_import_spec(const Record& record, bool encrypt
                 "databases may number 4,000 together."}};
 }
 
-Result<void> prepare_following(const Members& members, const GtidPosition& position,
+Result<void> prepare_following(const Members& members, const SourcePosition& position,
                                Record& record) {
   // No trace of an earlier import may pass for progress of this one.
   std::set<std::string> earlier;
   for (const Member& member : members) {
-    const auto rows = member.query("SET GLOBAL gtid_slave_pos = " + quote_string(position.text()) +
-                                   "; SELECT @@gtid_binlog_state");
+    const auto rows =
+        member.query("SET GLOBAL gtid_slave_pos = " + quote_string(position.gtids.text()) +
+                     "; SELECT @@gtid_binlog_state");
     if (!rows) return not_serving(member, rows.error());
     for (const SqlRow& row : *rows) {
       for (const std::string& gtid : split(row.front(), ',')) earlier.insert(gtid);
@@ -143,7 +147,8 @@ Result<void> prepare_following(const Members& members, const GtidPosition& posit
   return write_record(members.front(), record);
 }
 
-Result<void> start_following(const Members& members, Record& record, const Agents& agents) {
+Result<void> start_following(const Members& members, Record& record, const Agents& agents,
+                             const OnProgress& on_progress) {
   const Member& writer = members.front();
   ASSIGN_OR_RETURN(const auto session, writer.connect_to(record.source));
   ASSIGN_OR_RETURN(const auto facts, read_settings(*session));
@@ -151,8 +156,15 @@ Result<void> start_following(const Members& members, Record& record, const Agent
   ASSIGN_OR_RETURN(auto spec, make_import_spec(record, facts.is_encrypted(), sequences));
   if (!record.followed_by_agents) {
     ASSIGN_OR_RETURN(const auto position, stop_replica_of_skep_1_0(members));
-    RETURN_IF_ERROR(prepare_following(members, position, record));
+    RETURN_IF_ERROR(prepare_following(members, {position}, record));
   }
+  ASSIGN_OR_RETURN(const auto view, agents.observe());
+  const auto state = view ? view->status.state : ImportState::Waiting;
+  if (facts.is_mysql() && state == ImportState::PositionUnknown)
+    RETURN_IF_ERROR(recover_file_position(members, *session, spec, on_progress));
+  // The operator may have skipped a transaction, or changed rows to let it pass.
+  if (state == ImportState::CannotApply || state == ImportState::PositionUnknown)
+    record.comparison.reset();
   RETURN_IF_ERROR(write_record(writer, record));
 
   // The specs go first. If the coordinator is busy, the members then keep following as they did.
@@ -191,12 +203,7 @@ Result<void> detach_source(const Members& members, const Agents& agents) {
   return remove_record(members.front());
 }
 
-Result<GtidPosition> read_binlog_position(SqlSession& source) {
-  ASSIGN_OR_RETURN(const auto gtids, source.query_value("SELECT @@gtid_binlog_pos"));
-  return GtidPosition::parse(gtids);
-}
-
-Result<ImportView> catch_up(const Agents& agents, const GtidPosition& target,
+Result<ImportView> catch_up(const Agents& agents, const SourcePosition& target,
                             const OnProgress& on_progress) {
   const Tick started = SystemClock().now().tick;
   Tick followed_at = started;
@@ -208,19 +215,18 @@ Result<ImportView> catch_up(const Agents& agents, const GtidPosition& target,
     if (view && !*view) return refusal(Reason::ImportStopped, "the import was ended meanwhile");
     const Tick now = SystemClock().now().tick;
     if (const auto problem = view ? (*view)->problem : view.error()) {
-      const bool failed = view && (*view)->status.state == protocol::ImportState::CannotApply;
+      const bool failed = view && (*view)->status.state == ImportState::CannotApply;
       if (failed || now - followed_at > kMaxTimeWithoutFollower) return *problem;
       RETURN_IF_ERROR(on_progress("Waiting for a member to follow the source"));
       continue;
     }
     followed_at = now;
     const protocol::ImportStatus& status = (*view)->status;
-    ASSIGN_OR_RETURN(const auto applied, GtidPosition::parse(status.position));
-    const std::uint64_t left = applied.distance_to(target);
-    if (left == 0) return **view;
-    RETURN_IF_ERROR(on_progress(fmt::format("Catching up: lag {} s, {} to go",
-                                            status.lag.value_or(Duration{0}).count() / 1000,
-                                            plural(left, "transaction"))));
+    ASSIGN_OR_RETURN(const auto applied, SourcePosition::parse(status.position));
+    const std::string left = applied.remainder_to(target);
+    if (left.empty()) return **view;
+    RETURN_IF_ERROR(on_progress(fmt::format(
+        "Catching up: lag {} s, {} to go", status.lag.value_or(Duration{0}).count() / 1000, left)));
   }
 }
 

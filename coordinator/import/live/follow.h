@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "coordinator/import/live/member.h"
+#include "coordinator/import/live/position.h"
 #include "coordinator/import/live/record.h"
 #include "coordinator/model/view/import_view.h"
 #include "protocol/mariadb/tables.h"
@@ -37,12 +38,14 @@ Result<protocol::ImportSpec> make_import_spec(const Record& record, bool encrypt
 
 /// Creates the row through which the members choose the follower, with `position` as its start, and
 /// marks `record` as copied. No replica may be running. Every member must be serving.
-Result<void> prepare_following(const Members& members, const GtidPosition& position,
+Result<void> prepare_following(const Members& members, const SourcePosition& position,
                                Record& record);
 
 /// Starts or resumes following, and clears the error of a transaction that has failed. Takes over
-/// the replica of an import that Skep 1.0 has begun. `record` must have the password.
-Result<void> start_following(const Members& members, Record& record, const Agents& agents);
+/// the replica of an import that Skep 1.0 has begun, and finds a position in MySQL's logs that was
+/// lost. `record` must have the password.
+Result<void> start_following(const Members& members, Record& record, const Agents& agents,
+                             const OnProgress& on_progress);
 
 /// Removes the connection and its password. A member that is away does so when it returns.
 Result<void> stop_following(const Members& members, const Agents& agents);
@@ -51,10 +54,8 @@ Result<void> stop_following(const Members& members, const Agents& agents);
 /// command can be repeated.
 Result<void> detach_source(const Members& members, const Agents& agents);
 
-Result<GtidPosition> read_binlog_position(SqlSession& source);
-
 /// Waits until the follower has applied `target`. Fails with Reason::ImportStopped.
-Result<ImportView> catch_up(const Agents& agents, const GtidPosition& target,
+Result<ImportView> catch_up(const Agents& agents, const SourcePosition& target,
                             const OnProgress& on_progress);
 
 }  // namespace skep::coordinator::live_import

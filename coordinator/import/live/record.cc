@@ -64,12 +64,12 @@ Result<Session> lock_import(const Members& members) {
                  {.fix = {"skep status"}});
 }
 
-Result<void> check_can_continue(const std::optional<Record>& record, bool cutover) {
+Result<void> check_can_continue(const std::optional<Record>& record, bool needs_copy) {
   if (record && record->restored) {
     return refusal(Reason::ImportStopped, "the import cannot continue after a restore",
                    {.fix = {"skep import abort"}});
   }
-  if (cutover && (!record || !record->copied)) {
+  if (needs_copy && (!record || !record->copied)) {
     return refusal(Reason::ImportNotStarted, "no server has been copied completely",
                    {.fix = {"skep import --from " + (record ? record->source.url() : "URL")}});
   }
@@ -87,6 +87,13 @@ Result<Record> parse_record(const std::string& text) {
   for (const auto& entry : json_strings(document, "rights")) record.rights.insert(entry);
   for (const auto& name : json_strings(document, "unrelated")) {
     if (is_application_database(name)) record.unrelated.insert(name);
+  }
+  if (const auto gtid = protocol::parse_gtid(json_string(document, "comparison.own_gtid"))) {
+    record.comparison = {
+        .started_at = Utc(Duration(json_int(document, "comparison.started_at"))),
+        .own_gtid = *gtid,
+        .tables = static_cast<std::uint64_t>(json_int(document, "comparison.tables")),
+        .rows = static_cast<std::uint64_t>(json_int(document, "comparison.rows"))};
   }
   if (!std::ranges::all_of(record.databases, is_application_database)) return damaged_record();
   return record;
@@ -109,13 +116,19 @@ Result<std::optional<Record>> read_record(const Member& member) {
 }
 
 Result<void> write_record(const Member& member, const Record& record) {
-  const Json document{{"url", record.source.url()},
-                      {"ca", record.source.ca},
-                      {"databases", record.databases},
-                      {"unrelated", record.unrelated},
-                      {"rights", record.rights},
-                      {"copied", record.copied},
-                      {"followed_by_agents", record.followed_by_agents}};
+  Json document{{"url", record.source.url()},
+                {"ca", record.source.ca},
+                {"databases", record.databases},
+                {"unrelated", record.unrelated},
+                {"rights", record.rights},
+                {"copied", record.copied},
+                {"followed_by_agents", record.followed_by_agents}};
+  if (const auto& comparison = record.comparison) {
+    document["comparison"] = {{"started_at", comparison->started_at.time_since_epoch().count()},
+                              {"own_gtid", to_string(comparison->own_gtid)},
+                              {"tables", comparison->tables},
+                              {"rows", comparison->rows}};
+  }
   return member.execute(
       fmt::format("{} SET @uuid = {}; REPLACE INTO skep.live_import VALUES (1, {}, @uuid)",
                   kCreateRecordTable, kStateUuid, quote_string(dump_json(document))));

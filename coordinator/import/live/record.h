@@ -2,12 +2,14 @@
 
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "coordinator/import/live/member.h"
 #include "coordinator/import/live/rights.h"
+#include "protocol/mariadb/gtid.h"
 
 namespace skep::coordinator::live_import {
 
@@ -16,6 +18,14 @@ inline constexpr const char* kStateUuid =
     "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
     " WHERE VARIABLE_NAME = 'WSREP_CLUSTER_STATE_UUID')";
 
+/// The last `skep import compare` that has found no difference.
+struct Comparison {
+  Utc started_at{};
+  protocol::Gtid own_gtid{};  // The cluster's last transaction at that time.
+  std::uint64_t tables = 0;
+  std::uint64_t rows = 0;
+};
+
 struct Record {
   Source source{};                    // Its password is not stored.
   std::set<std::string> databases{};  // Those that the copy writes to.
@@ -23,7 +33,8 @@ struct Record {
   Rights rights{};                    // At the end of the copy. Empty if Skep 1.0 made it.
   bool copied = false;
   bool followed_by_agents = false;  // False if Skep 1.0 has copied it, until it is resumed.
-  bool restored = false;            // Set on reading if the row comes from a backup.
+  std::optional<Comparison> comparison{};
+  bool restored = false;  // Set on reading if the row comes from a backup.
 };
 
 /// Excludes other import commands for as long as the session lives. Fails with
@@ -31,8 +42,8 @@ struct Record {
 Result<Session> lock_import(const Members& members);
 
 /// Fails with Reason::ImportStopped after a restore, and with Reason::ImportNotStarted if a
-/// `cutover` has no complete copy.
-Result<void> check_can_continue(const std::optional<Record>& record, bool cutover);
+/// command that `needs_copy` finds no complete one.
+Result<void> check_can_continue(const std::optional<Record>& record, bool needs_copy);
 
 /// Reads the JSON of a row. Fails with Code::Corrupt unless Skep could have written it.
 Result<Record> parse_record(const std::string& text);

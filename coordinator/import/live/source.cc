@@ -90,6 +90,12 @@ Result<void> check_password(const Secret& password) {
 }
 
 Secret client_option_file(const Source& source) {
+  if (source.host.empty()) {
+    return Secret(fmt::format(
+        "[client]\nsocket=/run/mysqld/mysqld.sock\nuser={}\ndefault-character-set=utf8mb4\n"
+        "skip-ssl\n",
+        quote_option(source.user)));
+  }
   return Secret(fmt::format(
       "[client]\nprotocol=tcp\nhost={}\nport={}\nuser={}\npassword={}\n"
       "default-character-set=utf8mb4\nssl\n{}\n",

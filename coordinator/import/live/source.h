@@ -16,7 +16,7 @@ inline constexpr const char* kSourceCaPath = "/tmp/skep-import-ca.pem";
 
 struct Source {
   std::string user{};
-  std::string host{};
+  std::string host{};  // Empty for the server on the socket of the client's own container.
   std::uint16_t port = 3306;
   Secret password{};
   std::string ca{};  // PEM. If empty, TLS is optional and the server is not verified.

@@ -1,7 +1,12 @@
 #include "coordinator/cli/commands/live_import/command.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <filesystem>
 #include <functional>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "common/explanation.h"
@@ -10,10 +15,12 @@
 #include "coordinator/cli/commands/live_import/login.h"
 #include "coordinator/cli/commands/live_import/report.h"
 #include "coordinator/cli/commands/scheduler.h"
+#include "coordinator/cli/operation_client.h"
 #include "coordinator/cli/progress_line.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/embedded/cluster_reader.h"
 #include "coordinator/import/live/saved_password.h"
+#include "coordinator/import/live/saved_seed.h"
 #include "coordinator/import/live/start.h"
 #include "coordinator/model/view/json_output.h"
 #include "coordinator/pki/import_login.h"
@@ -22,6 +29,8 @@ namespace skep::coordinator::live_import {
 namespace {
 
 constexpr Duration kAgentConnectTimeout{10'000};
+constexpr Duration kWriterTimeout{60'000};
+constexpr Duration kWriterCheckInterval{1'000};
 
 /// Classifies an error of SQL or SSH, which has no reason yet.
 Error import_failure(Error error) {
@@ -49,13 +58,38 @@ Result<std::optional<ImportView>> observe_import(const ClusterContext& context) 
   return sanitize_view(std::move(view)).live_import;
 }
 
+/// After a restore, the agents need a moment to choose the writer.
+Result<Destination> await_destination(const ClusterContext& context) {
+  const Tick started = SystemClock().now().tick;
+  while (true) {
+    ASSIGN_OR_RETURN(const auto view, read_view(context));
+    auto destination = find_destination(context, view);
+    if (destination || SystemClock().now().tick - started > kWriterTimeout) return destination;
+    std::this_thread::sleep_for(kWriterCheckInterval);
+  }
+}
+
+Result<Descriptor> open_seed(const std::string& path) {
+  if (path == "-" && ::isatty(STDIN_FILENO) != 0)
+    return Error{Code::Invalid,
+                 "--seed - reads the stream from a pipe, but the input is a terminal"};
+  Descriptor stream(path == "-" ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
+                                : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!stream.is_open()) return Error{Code::Invalid, path + ": cannot open the file"};
+  if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) {
+    return with_fix({Code::Invalid, path + " is a directory, but --seed needs a stream"},
+                    {"mariadb-backup --backup --stream=xbstream > FILE"});
+  }
+  return stream;
+}
+
 struct LiveImport {
   const Invocation& invocation;
   const ClusterContext& context;
   const ImportOptions& options;
   const Destination& destination;
   std::optional<Record> record;
-  Source source{};  // For --from and --cutover.
+  Source source{};  // Unless the command is `status` or `abort`.
   ProgressLine progress{progress_style(invocation)};
   Agents agents{[this](const protocol::ImportSpec& spec, const std::string& url) {
                   return submit_import(invocation, context, spec, url);
@@ -81,7 +115,8 @@ struct LiveImport {
 
   Result<void> find_source() {
     if (options.status || options.abort) return {};
-    ASSIGN_OR_RETURN(auto named, options.cutover ? record->source : parse_source_url(options.from));
+    ASSIGN_OR_RETURN(auto named,
+                     options.from.empty() ? record->source : parse_source_url(options.from));
     if (record && record->source.address() != named.address()) {
       return refusal(Reason::ImportInProgress,
                      "the cluster is already importing " + record->source.address(),
@@ -92,7 +127,23 @@ struct LiveImport {
     return {};
   }
 
+  Result<Destination> restore(const RestoreParams& params) {
+    progress.clear();
+    const auto changed = follow_operation(invocation, context, {.operation = params});
+    restore_interrupts();
+    RETURN_IF_ERROR(changed);
+    if (exit_status(changed->view, true) == 0) return await_destination(context);
+    Error error = changed->view.error.value_or(
+        refusal(Reason::ImportStopped, "the switch to the seed was interrupted"));
+    error.explanation.fix.emplace_back(
+        "If `skep operation` shows it as unfinished, resume it. Then:");
+    error.explanation.fix.push_back("skep import --from " + source.url());
+    return error;
+  }
+
   Result<Report> start() {
+    ASSIGN_OR_RETURN(const auto seed,
+                     options.seed.empty() ? Descriptor() : open_seed(options.seed));
     Report checked;
     const auto on_checked = [&](const ServerFacts& facts, const dump::Findings* findings) {
       checked = source_report(source, facts, findings, result_style(invocation));
@@ -100,16 +151,17 @@ struct LiveImport {
       if (!invocation.json) print(checked.text);
       return options.dry_run ? Result<void>{} : save_password(source, context.state_dir);
     };
-    const StartRequest request{.source = source,
+    const StartRequest request{.context = context,
+                               .source = source,
                                .previous = record,
-                               .declared_users = destination.declared_users,
-                               .free_space = destination.free_space,
+                               .seed = seed.is_open() ? std::optional(seed.get()) : std::nullopt,
                                .dry_run = options.dry_run,
                                .on_checked = on_checked,
-                               .as_operation = std::bind_front(&LiveImport::as_operation, this)};
-    ASSIGN_OR_RETURN(const auto view, start_import(destination.members, request, agents,
+                               .as_operation = std::bind_front(&LiveImport::as_operation, this),
+                               .restore = std::bind_front(&LiveImport::restore, this)};
+    ASSIGN_OR_RETURN(const auto view, start_import(destination, request, agents,
                                                    std::bind_front(&LiveImport::show, this)));
-    Report report = view ? following_report(source, view->status) : dry_run_report();
+    Report report = view ? following_report(source, view->status, std::nullopt) : dry_run_report();
     report.source = checked.source;
     report.inspection = checked.inspection;
     report.definitions = checked.definitions;
@@ -119,9 +171,16 @@ struct LiveImport {
   Result<Report> status() const {
     ASSIGN_OR_RETURN(const auto view, agents.observe());
     if (view && view->problem) return *view->problem;
+    ASSIGN_OR_RETURN(const auto seed, read_saved_seed(context.state_dir));
+    if (!record && seed && seed->state_uuid == destination.state_uuid) {
+      return refusal(
+          Reason::ImportStopped,
+          "the cluster has the tables of " + seed->source + ", but does not follow it yet",
+          {.fix = {"skep import --from mariadb://USER@" + seed->source}});
+    }
     if (!record) return no_import_report();
     if (!record->copied) return copying_report(record->source);
-    if (view) return following_report(record->source, view->status);
+    if (view) return following_report(record->source, view->status, record->comparison);
     return Error{Code::Unavailable,
                  "the agents are not following " + record->source.address(),
                  Reason::ImportStopped,
@@ -130,8 +189,17 @@ struct LiveImport {
                   .fix = {"skep import --from " + record->source.url()}}};
   }
 
+  Result<Report> compare() {
+    record->source = source;
+    RETURN_IF_ERROR(as_operation("Compare with " + source.address(), [&](const OnProgress& report) {
+      return compare_in_use(destination.members, *record, agents, report);
+    }));
+    return comparison_report(source, record->comparison.value());
+  }
+
   Result<Report> cutover() {
     record->source = source;
+    if (options.compare_all) record->comparison.reset();
     FinalState state;
     const auto work = [&](const OnProgress& report) -> Result<void> {
       ASSIGN_OR_RETURN(state, verify_final_state(destination.members, *record, agents, report));
@@ -144,14 +212,17 @@ struct LiveImport {
 
   Result<Report> perform() {
     if (options.status) return status();
+    if (options.compare) return compare();
     if (!options.abort) return options.cutover ? cutover() : start();
     progress.callback()("Removing any connection to a source");
     RETURN_IF_ERROR(detach_source(destination.members, agents));
+    RETURN_IF_ERROR(forget_seed(context.state_dir));
     return record ? abort_report(*record) : no_import_report();
   }
 
   Result<Report> run() {
-    if (!options.abort) RETURN_IF_ERROR(check_can_continue(record, options.cutover));
+    if (!options.abort)
+      RETURN_IF_ERROR(check_can_continue(record, options.compare || options.cutover));
     RETURN_IF_ERROR(find_source());
     auto report = perform();
     progress.clear();

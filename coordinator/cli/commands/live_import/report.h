@@ -19,6 +19,7 @@ struct Report {
   std::optional<std::string> source{};  // Its URL.
 
   struct Inspection {
+    std::string_view product;
     std::string version;
     std::string_view tls;
     Bytes size;
@@ -26,6 +27,7 @@ struct Report {
   std::optional<Inspection> inspection{};
   std::optional<dump::Findings> definitions{};
   std::optional<protocol::ImportStatus> following{};
+  std::optional<Comparison> comparison{};
   std::optional<FinalState> cutover{};
 };
 
@@ -38,7 +40,9 @@ Report source_report(const Source& source, const ServerFacts& facts, const dump:
 Report no_import_report();
 Report dry_run_report();
 Report copying_report(const Source& source);
-Report following_report(const Source& source, const protocol::ImportStatus& status);
+Report following_report(const Source& source, const protocol::ImportStatus& status,
+                        const std::optional<Comparison>& comparison);
+Report comparison_report(const Source& source, const Comparison& comparison);
 Report cutover_report(const Source& source, const FinalState& state);
 Report abort_report(const Record& record);
 

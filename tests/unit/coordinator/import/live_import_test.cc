@@ -3,7 +3,10 @@
 #include "coordinator/import/live/checksums.h"
 #include "coordinator/import/live/compatibility.h"
 #include "coordinator/import/live/follow.h"
+#include "coordinator/import/live/outline.h"
 #include "coordinator/import/live/rows.h"
+#include "coordinator/import/live/saved_seed.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::coordinator::live_import {
 namespace {
@@ -50,8 +53,42 @@ TEST_F(ImportCompatibilityTest, ChecksVersionAndPrivileges) {
   EXPECT_THAT(check_access(with("version", "10.2.44"), cluster), has_only_problem("older"));
   source.privileges = {"SELECT", "SHOW VIEW", "EVENT", "REPLICATION SLAVE", "BINLOG MONITOR"};
   EXPECT_EQ(check_access(source, cluster).at(0).problem, "the account lacks TRIGGER");
+}
+
+TEST_F(ImportCompatibilityTest, FollowsSomeVersionsOfMysql) {
   source.variables.erase("gtid_binlog_pos");
-  EXPECT_THAT(check_access(source, cluster), has_only_problem("MySQL"));
+  for (const char* version : {"5.7.44-log", "8.0.33", "8.4.2"})
+    EXPECT_THAT(check_access(with("version", version), cluster), IsEmpty());
+  for (const char* version : {"5.6.51", "9.1.0"})
+    EXPECT_THAT(check_access(with("version", version), cluster), has_only_problem("only 5.7"));
+  cluster.variables["version"] = "10.11.9-MariaDB";
+  EXPECT_THAT(check_access(with("version", "8.0.33"), cluster), has_only_problem("11.4"));
+}
+
+TEST_F(ImportCompatibilityTest, GivesAStatementForEachObstacleOfMysql) {
+  source.login = {"'mover'@'%'", "caching_sha2_password"};
+  source.variables["ssl_cipher"] = "AES";
+  EXPECT_THAT(check_mysql(source, cluster, true), IsEmpty());
+  source.variables["binlog_transaction_compression"] = "ON";
+  source.json_columns = {{{"shop", "a`b"}, "doc", true}};
+  EXPECT_THAT(
+      incompatible("old", check_mysql(source, cluster, false)).explanation.fix,
+      AllOf(Contains("SET PERSIST binlog_transaction_compression = 'OFF';"),
+            Contains(HasSubstr("ALTER USER 'mover'@'%' IDENTIFIED WITH mysql_native_password")),
+            Contains(
+                AllOf(HasSubstr("`shop`.`a``b` MODIFY `doc` LONGTEXT"), HasSubstr("NOT NULL")))));
+}
+
+TEST_F(ImportCompatibilityTest, FilesNeedTheSameFormatAndAnEmptyCluster) {
+  EXPECT_THAT(check_files(source, cluster), has_only_problem("not MariaDB 10.11"));
+  source.variables["version"] = "11.8.1-MariaDB";
+  source.variables["innodb_data_file_path"] = "ibdata1:12M:autoextend";
+  cluster.occupied = {"skep"};
+  EXPECT_THAT(check_files(source, cluster), IsEmpty());
+  EXPECT_THAT(check_files(with("innodb_page_size", "8192"), cluster), has_only_problem("page"));
+  EXPECT_THAT(check_files(with("innodb_encrypt_log", "ON"), cluster), has_only_problem("encrypt"));
+  cluster.occupied.insert("other");
+  EXPECT_THAT(check_files(source, cluster), has_only_problem("other"));
 }
 
 TEST_F(ImportCompatibilityTest, ChecksReplicationSettings) {
@@ -96,6 +133,42 @@ TEST(LiveImportTest, APositionHasTheHighestGtidOfEachDomain) {
   EXPECT_EQ(position.text(), "0-1-9,2-3-4");
   EXPECT_EQ(position.distance_to(GtidPosition::parse("0-1-12,2-3-1,5-1-1").value()), 4U);
   EXPECT_FALSE(GtidPosition::parse("NULL"));
+}
+
+TEST(LiveImportTest, FilePositionsAreOrderedByTheNumberOfTheFile) {
+  const auto remainder = [](const char* from, const char* to) {
+    return SourcePosition::parse(from).value().remainder_to(SourcePosition::parse(to).value());
+  };
+  EXPECT_EQ(remainder("log.999999:900", "log.1000000:4"), "the logs up to log.1000000");
+  EXPECT_EQ(remainder("log.1000000:4", "log.999999:900"), "");
+  EXPECT_EQ(remainder("log.000001:4", "log.000001:4"), "");
+  EXPECT_EQ(remainder("log.000001:4", "log.000001:14"), "10 B");
+  EXPECT_EQ(remainder("0-1-5", "0-1-7"), "2 transactions");
+}
+
+TEST(LiveImportTest, TheClusterMayHaveMoreIndexesButNotMoreColumns) {
+  const Outline source{"a\ttable a.t", "a\tcolumn a.t.id int", "a\ttrigger a.log"};
+  Outline cluster = source;
+  cluster.insert({"a\tindex a.t (id)", "b\ttable b.t"});
+  EXPECT_THAT(outline_differences(source, cluster, {"a"}), IsEmpty());
+  cluster.erase("a\ttrigger a.log");
+  cluster.insert("a\tcolumn a.t.more int");
+  EXPECT_THAT(outline_differences(source, cluster, {"a"}),
+              ElementsAre("the cluster lacks the trigger a.log",
+                          "only the cluster has the column a.t.more int"));
+}
+
+TEST(LiveImportTest, ASavedSeedKeepsBytesThatAreNotUtf8) {
+  const test::TempDirectory directory;
+  EXPECT_FALSE(read_saved_seed(directory.path()).value());
+  const Catalog catalog{
+      {{"shop", "latin1_bin"}}, "t\xe9", "\xff", {{"DO '\xe9'", {.database = "shop"}}}};
+  ASSERT_TRUE(save_seed(directory.path(), {"old:3306", "uuid", "0-1-5", catalog}));
+  const Catalog read = read_saved_seed(directory.path()).value().value().catalog;
+  EXPECT_EQ(read.databases, catalog.databases);
+  EXPECT_EQ(read.tables + read.accounts + read.programs.at(0).statement,
+            "t\xe9\xff"
+            "DO '\xe9'");
 }
 
 TEST(LiveImportTest, RowsKeepNullApartFromText) {
