@@ -73,6 +73,7 @@ nav:
       - Data:
           - accounts.md
           - importing.md
+          - live-import.md
           - Changing tables: schema-changes.md
           - events.md
           - mariadb-options.md
