@@ -12,8 +12,17 @@
 namespace skep::coordinator::live_import {
 namespace {
 
+/// mariadb-backup records @@gtid_current_pos, which leaves out a domain if another member of a
+/// Galera cluster has written its last transaction.
+bool agrees_with_stream(const GtidPosition& source, const GtidPosition& stream) {
+  return std::ranges::all_of(stream.domains, [&](const auto& entry) {
+    const auto found = source.domains.find(entry.first);
+    return found != source.domains.end() && found->second == entry.second;
+  });
+}
+
 /// The members of a hand-built Galera cluster can have different GTIDs for the same transaction. So
-/// the source must have the stream's GTIDs at the stream's own place in its binary log.
+/// the position is what the source has at the stream's own place in its binary log.
 Result<SourcePosition> find_stream_position(const Member& member, const Source& source,
                                             const ServerFacts& facts,
                                             const protocol::UnpackedStream& stream) {
@@ -22,7 +31,7 @@ Result<SourcePosition> find_stream_position(const Member& member, const Source& 
   ASSIGN_OR_RETURN(const auto session, member.connect_to(source));
   if (place && claimed) {
     auto position = position_at(*session, facts, *place);
-    if (position && *position == *claimed) return position;
+    if (position && agrees_with_stream(position->gtids, claimed->gtids)) return position;
     if (!position && position.error().code != Code::Corrupt) return position;
   }
   return incompatible(
