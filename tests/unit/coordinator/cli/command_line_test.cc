@@ -243,8 +243,8 @@ TEST(CommandLineTest, EveryCommandHasHelpWithValidExamples) {
     }
   }
   // `restart`, `switchover` and `eject` share StartOperationOptions, `scheduler` has two
-  // subcommands, and `import` three.
-  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> + 6);
+  // subcommands, and `import` four.
+  EXPECT_EQ(with_example.size(), std::variant_size_v<CommandOptions> + 7);
 }
 
 }  // namespace command_line_test

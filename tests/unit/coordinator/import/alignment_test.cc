@@ -54,9 +54,9 @@ TEST_F(AlignmentTest, FindsTheLastAppliedTransactionOfAnyHistory) {
     std::mt19937 random(seed);
     source.events = cluster.events = {};
     protocol::FilePosition expected = source.end();
-    const unsigned applied = random() % 12;
+    const auto applied = random() % 12;
     for (unsigned i = 0; i < 12; ++i) {
-      const unsigned kind = random() % 5;
+      const auto kind = random() % 5;
       const std::string table = kind == 0 ? "my_lab.t" : (kind == 1 ? "myXlab.t" : "shop.t");
       const auto write = [&](Log& log) {
         kind == 4 ? log.statement("use `shop`; TRUNCATE t") : log.rows(table);

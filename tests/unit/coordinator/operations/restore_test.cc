@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "common/reasons/agent.h"
+#include "common/reasons/backup.h"
 #include "common/reasons/operations.h"
 #include "common/reasons/policy.h"
 #include "tests/unit/coordinator/operations/membership_fixture.h"
