@@ -37,10 +37,9 @@ Explanation explain_stopped_import(const ImportView& view) {
                "If it has deleted logs that are still needed, start over:", abort}};
     case ImportState::PositionUnknown:
       if (protocol::FilePosition::parse(view.status.position)) {
-        return {
-            "The member that followed MySQL was lost before it could store its position.",
-            {},
-            {"This finds it in the binary logs, or says that the copy must be repeated:", resume}};
+        return {"The member that followed MySQL was lost before it could store its position.",
+                {},
+                {resume + "  # finds it, or says that the copy must be repeated"}};
       }
       return {"No member can tell whether the source's next transaction has been applied.",
               {"the last one that is known to be applied is " + view.status.position},
