@@ -34,6 +34,10 @@ AFTER_SWITCH = re.compile(
     r"variable (INIT_SLAVE|SLAVE_(DDL_EXEC_MODE|NET_TIMEOUT|PARALLEL_MODE)"
     r"|REPLICATE_WILD_IGNORE_TABLE) = |account skep_monitor_1@"
 )
+# The settings with which a member has followed the source of an import.
+AFTER_IMPORT = re.compile(
+    r"variable (SLAVE_(DDL_EXEC|PARALLEL)_MODE|REPLICATE_WILD_IGNORE_TABLE|GTID_SLAVE_POS) = "
+)
 # The processes of an SSH login, and what a node remembers from its first prune.
 EXPECTED = re.compile(r"process \(sd-pam\)|process systemd$|file .*/known-snapshots-")
 

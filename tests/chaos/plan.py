@@ -8,6 +8,7 @@ import random
 import typing
 
 import targets
+from live_import import SOURCES
 from operations import OPERATIONS, SWITCH, Operation
 
 ROLES = ("the writer", "the backup node", "the other reader")
@@ -63,6 +64,7 @@ class Plan(typing.NamedTuple):
     side_work: typing.Optional[str]
     restores: bool
     replica_fault: typing.Optional[Fault] = None
+    source: typing.Optional[str] = None  # Of a live import.
 
     @property
     def damages_repository(self):
@@ -80,6 +82,7 @@ class Plan(typing.NamedTuple):
             text += f", during `{self.operation.command}`"
             text += f" of {self.operation_role}" if "NODE" in self.operation.command else ""
             text += " there and back" if self.operation == SWITCH else ""
+        text += f", importing from {self.source}" if self.source else ""
         return text + (f", with {self.side_work}" if self.side_work else "")
 
 
@@ -112,8 +115,11 @@ def is_fair(plan):
     return len(losing_data) <= 1 and len(shared_targets) <= 1 and is_alone_if_needed
 
 
-def make_plan(seed, has_replica=True):
+def make_plan(seed, has_replica=True, imports=False):
+    """A paired cluster cannot import."""
     plan = make_plan_of_primary(seed)
+    if imports:
+        return plan._replace(source=random.Random(f"source of {seed}").choice(SOURCES))
     return add_replica(plan) if has_replica else plan
 
 

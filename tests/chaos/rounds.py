@@ -16,6 +16,8 @@ from application import BROKEN_SUMS, CLIENTS
 from checks import MAX_BAD_SECONDS
 from cluster import NODES, CommandFailed
 from fixes import apply_fix, first_fix
+from inventory import AFTER_IMPORT
+from live_import import LiveImport
 from machine import Absent
 from manners import inflict
 from operations import SWITCH, RunningCommand, RunningSwitch
@@ -95,6 +97,7 @@ class Round:
         self.involved = set()  # The nodes of the faults.
         self.command = None
         self.side_work = None
+        self.live_import = None
         self.last_trouble = time.time()
         self.disturbed_at = None
         self.has_history_changed = False  # The primary's, by a fix.
@@ -105,6 +108,10 @@ class Round:
             self.read_repository_every_minute()
         sleep(self.installation.quiet_since + QUIET_PERIOD - time.time())
         self.check_silence()
+        if self.plan.source:
+            self.live_import = LiveImport(self.plan.source, self.cluster, self.fork())
+            # A comparison is an operation, and would keep the plan's from starting.
+            self.live_import.start(compares=not self.plan.operation)
         self.disturb()
         if self.plan.damages_repository:
             self.wait_for_scheduled_read()
@@ -118,6 +125,8 @@ class Round:
         follows = has_healed and self.replica is not None and self.check_replica_follows()
         if self.plan.hits_only_replica:
             self.check_primary_was_spared()
+        if has_healed and self.live_import:
+            self.expect("(i) the import ends with the source's rows", *self.live_import.finish())
         if has_healed:
             self.dismiss_notices(of_replica=follows)
             self.check_data()
@@ -135,6 +144,10 @@ class Round:
         if has_healed:
             self.check_leftovers()
         self.installation.is_sound &= has_healed and not self.plan.damages_repository
+
+    def close(self):
+        if self.live_import:
+            self.live_import.close()
 
     def expect(self, description, *objections):
         """Passes unless one of the objections is a text."""
@@ -183,6 +196,8 @@ class Round:
         self.involved = set().union(*(target.involved for target in targets))
         if self.side_work:
             self.side_work.stop()
+        if self.live_import:
+            self.live_import.stop_comparing()
 
     def start_operation(self, node):
         if self.plan.operation == SWITCH:
@@ -453,6 +468,8 @@ class Round:
     def check_leftovers(self):
         """A backup or a probe is there for a moment. A leftover is there every time."""
         leftovers = self.installation.take_inventory() - self.installation.inventory
+        if self.live_import:
+            leftovers = {item for item in leftovers if not AFTER_IMPORT.match(item)}
 
         def are_gone():
             leftovers.intersection_update(self.installation.take_inventory())
