@@ -13,7 +13,7 @@ expect_success "the scrape configuration is valid" promtool check config "$packa
 expect_success "the dashboard has panels" jq -e '.panels | length > 0' "$packaged/dashboard.json"
 expect_eq "the rules and the dashboard use only metrics that Skep exports" \
   "$(grep -ohE 'skep_[a-z_]+' "$packaged/skep.rules.yml" "$packaged/dashboard.json" |
-    filter -vxFf <(grep -oP '^skep_\w+(?={)' "$metrics"))" ""
+    filter -vxFf <(grep -oP '^# TYPE \Kskep_\w+' "$metrics"))" ""
 
 install -D "$metrics" "$work/www/metrics"
 exporter_port=$(free_port) port=$(free_port)
