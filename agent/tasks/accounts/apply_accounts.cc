@@ -9,11 +9,23 @@
 #include "common/strings.h"
 
 namespace skep::agent::tasks::accounts {
+namespace {
+
+constexpr int kMaxAccountConflicts = 20;
+constexpr Duration kAccountConflictDelay{2'000};
+
+}  // namespace
 
 Result<Step> ApplyAccountsTask::next(const TaskInput& input) {
   const protocol::AccountsSpec& spec = input.context.spec.accounts;
   if (!input.result) {
     const Error& error = input.result.error();
+    // Galera reports DDL of another session, and the join of a member, as a deadlock.
+    if (contains(error.message, ": 1213 ") && ++conflicts_ <= kMaxAccountConflicts) {
+      awaiting_ = Awaiting::Nothing;
+      unread_.clear();
+      return Step{Sleep{"waiting to repeat a statement", kAccountConflictDelay}};
+    }
     if (error.reason != Reason::SqlTableMissing || std::exchange(table_created_, true))
       return statement_failure(error);
     return read(Awaiting::Nothing, create_grants_table());

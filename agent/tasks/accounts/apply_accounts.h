@@ -23,6 +23,7 @@ class ApplyAccountsTask : public Task {
 
   Awaiting awaiting_ = Awaiting::Nothing;
   bool table_created_ = false;
+  int conflicts_ = 0;
   Observed observed_;
   std::vector<AccountName> unread_;  // The accounts whose grants are still to be read.
   protocol::AccountsResult result_;

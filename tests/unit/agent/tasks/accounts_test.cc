@@ -33,7 +33,12 @@ class AccountsTest : public testing::Test {
       const auto step = task->next({.context = context, .result = result});
       if (!step) return step.error();
       if (const auto* done = std::get_if<Succeeded>(&*step)) return done->accounts;
-      result = server.perform(std::get<Execute>(*step).effect).value_or(Done{});
+      const auto* execute = std::get_if<Execute>(&*step);
+      if (execute != nullptr && conflicts-- > 0) {
+        result = Error{Code::Unavailable, "mysqld.sock: 1213 Deadlock found"};
+      } else {
+        result = execute != nullptr ? server.perform(execute->effect).value_or(Done{}) : Done{};
+      }
     }
   }
   /// Applies the spec, and checks that doing so again writes nothing.
@@ -47,6 +52,7 @@ class AccountsTest : public testing::Test {
 
   const Privileges all{{"`my\\_shop`.*", protocol::kAllPrivileges}};
   protocol::AccountsSpec spec;
+  int conflicts = 0;  // How many statements are still to fail.
   skep::fakes::FakeAccounts server;
 };
 
@@ -60,6 +66,13 @@ TEST_F(AccountsTest, RestoresADroppedOrAlteredUser) {
   EXPECT_EQ(app().max_connections, "0");
   EXPECT_FALSE(app().locked);
   EXPECT_EQ(app().held, all);
+}
+
+TEST_F(AccountsTest, StartsOverAfterAConflictButNotForever) {
+  conflicts = 1'000;
+  EXPECT_EQ(run().error().reason, Reason::AccountsNotApplied);
+  conflicts = 3;
+  converge();
 }
 
 TEST_F(AccountsTest, RequiresTlsUnlessTheUserOptsOut) {
