@@ -19,6 +19,8 @@ void add_method(Account& account, const SystemRow& source) {
   if (hash.empty()) hash = source["password"];
   constexpr std::size_t kOldHashLength = 16;
   if (plugin.empty() && hash.size() != kOldHashLength) plugin = "mysql_native_password";
+  // MySQL's roles have no password either. MariaDB's version of this plugin needs one.
+  if (plugin == kSha2Plugin && hash.empty()) plugin = "mysql_native_password";
   if (contains({"mysql_native_password", "ed25519", "unix_socket", kSha2Plugin}, plugin))
     account.methods.push_back({std::move(plugin), std::move(hash)});
 }
