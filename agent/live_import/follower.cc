@@ -98,7 +98,12 @@ std::vector<Effect> Follower::next(Tick now) {
   if (awaiting_ == Awaiting::Change) return std::exchange(change_, {});
   due_ = now +
          (standing_.site && standing_.site->finishing ? kFinishingInterval : kObservationInterval);
-  return observation_queries();
+  std::vector<Effect> effects = observation_queries();
+  // Every member does this, because the follower may be lost just after such a grant. If it fails,
+  // the next observation repeats it.
+  if (!is_paired_ && !spec_->has_ended() && seen_ && seen_->in_primary)
+    effects.push_back(lock_open_accounts());
+  return effects;
 }
 
 void Follower::on_results(std::span<const EffectResult> results, bool is_writer, Tick now) {

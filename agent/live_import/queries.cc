@@ -13,6 +13,7 @@
 #include "common/sql.h"
 #include "common/strings.h"
 #include "protocol/limits.h"
+#include "protocol/mariadb/open_accounts.h"
 #include "protocol/mariadb/replica_hold.h"
 
 namespace skep::agent::live_import {
@@ -272,6 +273,10 @@ std::vector<Effect> observation_queries() {
                           " ('wsrep_ready', 'wsrep_last_committed')"}),
           import_session({fmt::format(kSelectVersion, table), kSelectEngine, kSelectRecorded,
                           fmt::format(kSelectRow, table)})};
+}
+
+Effect lock_open_accounts() {
+  return import_session({protocol::lock_open_accounts_sql()});
 }
 
 Result<Observation> read_observation(std::span<const EffectResult> results) {

@@ -13,6 +13,9 @@ namespace skep::agent::live_import {
 /// Returns the queries for read_observation(), which must run in this order.
 std::vector<Effect> observation_queries();
 
+/// See protocol/mariadb/open_accounts.h.
+Effect lock_open_accounts();
+
 /// Fails unless the state of the replica and of the member is known. An unreadable row only clears
 /// Observation::row_is_known.
 Result<Observation> read_observation(std::span<const EffectResult> results);

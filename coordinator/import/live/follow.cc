@@ -15,8 +15,10 @@
 #include "coordinator/import/live/lost_position.h"
 #include "coordinator/import/live/sequences.h"
 #include "coordinator/import/live/server_facts.h"
+#include "coordinator/remote/commands.h"
 #include "protocol/encoding/codec.h"
 #include "protocol/mariadb/follower_table.h"
+#include "protocol/mariadb/open_accounts.h"
 
 namespace skep::coordinator::live_import {
 namespace {
@@ -73,6 +75,15 @@ Result<GtidPosition> stop_replica_of_skep_1_0(const Members& members) {
   std::string gtids;
   for (const SqlRow& row : rows) gtids += row.front() + ",";
   return GtidPosition::parse(gtids);
+}
+
+Result<void> remove_connection(const Member& member) {
+  const auto has_connection = [&] {
+    return read_connections(member).value_or(Connections{}).to_source;
+  };
+  if (!has_connection()) return {};
+  auto removed = member.execute(std::string(kStopReplica) + kRemoveReplica, kLongTimeout);
+  return removed || has_connection() ? removed : Result<void>{};
 }
 
 Error follower_row_is_lost(const std::string& evidence) {
@@ -140,9 +151,9 @@ Result<void> prepare_following(const Members& members, const SourcePosition& pos
     }
   }
   RETURN_IF_ERROR(members.front().execute(
-      kDropFollowerTable + fmt::format(kCreateFollowerTable, protocol::kFollowerTableDefinition,
-                                       kStateUuid, quote_string(position.text()),
-                                       quote_string(join(earlier, ",")))));
+      kDropFollowerTable + protocol::note_open_accounts_sql() +
+      fmt::format(kCreateFollowerTable, protocol::kFollowerTableDefinition, kStateUuid,
+                  quote_string(position.text()), quote_string(join(earlier, ",")))));
   record.copied = record.followed_by_agents = true;
   return write_record(members.front(), record);
 }
@@ -187,15 +198,9 @@ Result<void> stop_following(const Members& members, const Agents& agents) {
   RETURN_IF_ERROR(agents.publish({.id = new_import_id()}, ""));
   RETURN_IF_ERROR(members.front().execute(kDropFollowerTable));
   // The agents do this too, but those of Skep 1.0 do not, and the command must not end before them.
-  for (const Member& member : members) {
-    const auto has_connection = [&] {
-      return read_connections(member).value_or(Connections{}).to_source;
-    };
-    if (!has_connection()) continue;
-    const auto removed = member.execute(std::string(kStopReplica) + kRemoveReplica, kLongTimeout);
-    if (!removed && has_connection()) return removed.error();
-  }
-  return {};
+  for (const auto& removed : in_parallel(members, remove_connection)) RETURN_IF_ERROR(removed);
+  return members.front().execute(as_one_statement(protocol::lock_open_accounts_sql()) +
+                                 protocol::kDropKnownOpenAccounts);
 }
 
 Result<void> detach_source(const Members& members, const Agents& agents) {

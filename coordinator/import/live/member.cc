@@ -58,6 +58,10 @@ Result<Session> start_client(const Member& member, const Argv& client, const std
 
 }  // namespace
 
+std::string as_one_statement(const std::string& sql) {
+  return "DELIMITER //\n" + sql + "//\nDELIMITER ;\n";
+}
+
 Result<Session> Member::connect() const {
   return start_client(*this, {"mariadb", "--user=root", "--default-character-set=utf8mb4"},
                       std::string(kSettings) + "SET wsrep_sync_wait = 1");

@@ -24,6 +24,9 @@ using OnProgress = std::function<Result<void>(const std::string&)>;
 /// For statements whose duration depends on the data.
 inline constexpr Duration kLongTimeout = std::chrono::weeks(1);
 
+/// Returns input for the client, which would cut a compound statement at its first semicolon.
+std::string as_one_statement(const std::string& sql);
+
 /// All sessions use UTC and an empty sql_mode, and have no time limits.
 struct Member {
   NodeId name;

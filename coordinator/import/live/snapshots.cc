@@ -60,11 +60,6 @@ Result<void> list_tables(const Members& members, const Source& source, const Ser
   return {};
 }
 
-/// The client would cut a compound statement at its first semicolon.
-std::string as_one_statement(const std::string& sql) {
-  return "DELIMITER //\n" + sql + "//\nDELIMITER ;\n";
-}
-
 Result<void> check_held_at(SqlSession& holder, const FilePosition& position) {
   using namespace replica_hold::column;
   ASSIGN_OR_RETURN(const auto rows, holder.query("SHOW ALL SLAVES STATUS"));

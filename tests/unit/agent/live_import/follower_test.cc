@@ -82,6 +82,13 @@ TEST_F(FollowerTest, StartsAfterTheLastGtidThatThisImportHasLogged) {
   EXPECT_THAT(observe(), AllOf(HasSubstr("gtid_slave_pos = '0-1-8'"), HasSubstr("= 'it''s'")));
 }
 
+TEST_F(FollowerTest, EveryMemberLocksAccountsThatAGrantHasCreated) {
+  row[kInView] = "1";
+  observe();
+  const std::vector<Effect> effects = follower.next(now + 1s);
+  EXPECT_THAT(std::get<RunSql>(effects.back()).statements.back(), HasSubstr("ACCOUNT LOCK"));
+}
+
 TEST_F(FollowerTest, AHeldReplicaIsLeftAloneForAWhile) {
   set_replica("No");
   replicas.rows[0][25] = "None";
