@@ -11,6 +11,7 @@
 #include "coordinator/import/live/local_writes.h"
 #include "coordinator/import/live/outline.h"
 #include "coordinator/import/live/sequences.h"
+#include "coordinator/remote/commands.h"
 #include "coordinator/remote/scheduler.h"
 #include "protocol/mariadb/events.h"
 
@@ -24,9 +25,9 @@ constexpr const char* kEventsOfSource =
     "(SELECT EVENT_SCHEMA AS db, EVENT_NAME AS name, STATUS FROM information_schema.EVENTS) AS e";
 
 Result<void> require_all_serving(const Members& members) {
-  for (const Member& member : members) {
-    if (const auto serving = read_connections(member); !serving)
-      return not_serving(member, serving.error());
+  const auto serving = in_parallel(members, read_connections);
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (!serving[i]) return not_serving(members[i], serving[i].error());
   }
   return {};
 }
@@ -61,12 +62,15 @@ Result<void> compare_definitions(SqlSession& source, const Member& member, const
   ASSIGN_OR_RETURN(const auto ours, read_member_outline(member));
   std::vector<std::string> differences = outline_differences(theirs, ours, record.databases);
   if (differences.empty()) return {};
-  return refusal(Reason::ImportDataDiffers,
-                 "the definitions differ, so the cluster keeps following the source",
-                 {"Somebody changed them in the cluster, or on the source with sql_log_bin = 0.",
-                  std::move(differences),
-                  {"Correct them in the cluster, and repeat the command.",
-                   "Or keep using the source, and start over after `skep import abort`."}});
+  return refusal(
+      Reason::ImportDataDiffers,
+      "the definitions differ, so the cluster keeps following the source",
+      {"Somebody changed them in the cluster, or on the source with sql_log_bin = 0. Or the two "
+       "servers have other defaults for a statement that ran on both.",
+       std::move(differences),
+       {"Make them in the cluster as SHOW CREATE prints them on the source, and repeat the "
+        "command.",
+        "Or keep using the source, and start over after `skep import abort`."}});
 }
 
 /// Compares the rows that no earlier comparison stands for.
@@ -136,7 +140,9 @@ Result<FinalState> verify_final_state(const Members& members, Record& record, co
     return *view->problem;
   if (!view || view->problem)
     RETURN_IF_ERROR(start_following(members, record, agents, on_progress));
-  RETURN_IF_ERROR(catch_up(agents, state.position, on_progress));
+  const auto applied = SourcePosition::parse(view ? view->status.position : "");
+  if (!view || view->problem || !applied || !applied->remainder_to(state.position).empty())
+    RETURN_IF_ERROR(catch_up(agents, state.position, on_progress));
   ASSIGN_OR_RETURN(const auto rights, record.rights.empty() ? Rights() : read_rights(members));
   state.changed_accounts = accounts_with_new_rights(record.rights, rights);
   RETURN_IF_ERROR(check_unchanged(*source, facts, state.position));

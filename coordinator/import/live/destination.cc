@@ -14,6 +14,13 @@ Member import_member(const ClusterContext& context, const std::vector<Machine>& 
   return {node, in_member_container(context, machine == machines.end() ? Machine{} : *machine)};
 }
 
+bool is_switching_to_seed(const View& view) {
+  return std::ranges::any_of(view.operations, [](const OperationView& operation) {
+    const auto* restore = std::get_if<RestoreParams>(&operation.params);
+    return restore != nullptr && restore->received && !is_final(operation.state);
+  });
+}
+
 }  // namespace
 
 Result<Destination> find_destination(const ClusterContext& context, const View& view) {
@@ -23,7 +30,12 @@ Result<Destination> find_destination(const ClusterContext& context, const View& 
       .state_uuid = view.state_uuid,
       .server = view.server_settings.value_or(protocol::ServerSettings{}),
       .site = static_cast<protocol::SiteNumber>(ledger->facts().get(fact::kSiteNumber))};
-  ASSIGN_OR_RETURN(destination.writer, find_writer(context, view));
+  auto found = find_writer(context, view);
+  if (!found && is_switching_to_seed(view)) {
+    found.error().explanation.fix = {"skep operation resume  # finishes the switch to the seed",
+                                     "Then repeat `skep import --from URL`."};
+  }
+  ASSIGN_OR_RETURN(destination.writer, std::move(found));
   const NodeId writer = destination.writer.node;
   destination.members.push_back(import_member(context, machines, writer));
   for (const NodeConfig& node : context.roster) {

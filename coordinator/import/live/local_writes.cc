@@ -10,7 +10,8 @@
 namespace skep::coordinator::live_import {
 namespace {
 
-// The source's rows keep its server ID, so the tool skips them without decoding them.
+// The source's rows keep its server ID, so the tool skips them without decoding them. The tool's
+// own statements end with its delimiter on the same line.
 constexpr const char* kListLocalWrites = R"sh(
 set -eo pipefail
 cd "$1"
@@ -22,7 +23,9 @@ mariadb-binlog --no-defaults --server-id="$3" --base64-output=decode-rows \
     !is_later { next }
     /^#[0-9].*\tTable_map: / { sub(/^[^\t]*\tTable_map: /, ""); sub(/ mapped to number [0-9].*/, "")
                                if (!seen[$0]++) print }
-    tolower($0) ~ /^(\/\*.*\*\/)?[ \t]*truncate/ && !seen[$0]++ { print "!" $0 }'
+    /^#|\/\*!\*\/;$|^\/\*!\\C |^(BEGIN|START TRANSACTION|COMMIT)$/ { next }
+    /^DELIMITER ;$/ { is_later = 0; next }
+    !seen[$0]++ { print "!" $0 }'
 )sh";
 
 Result<LocalWrites> scan_binlogs(const Member& member, const std::string& directory,
@@ -48,18 +51,31 @@ Result<LocalWrites> scan_binlogs(const Member& member, const std::string& direct
   LocalWrites writes;
   for (const std::string& line : split_lines(result.out)) {
     if (line.starts_with("`skep`.") || contains(line, "skep_verify")) continue;
-    (line.starts_with('!') ? writes.truncations : writes.tables).insert(line);
+    (line.starts_with('!') ? writes.statements : writes.tables).insert(line);
   }
   return writes;
+}
+
+/// A name with a backtick is written with two.
+bool mentions_name(const std::string& statement, const std::string& name) {
+  const std::string text = " " + to_lower(statement) + " ";
+  if (contains(text, to_lower(quote_identifier(name)))) return true;
+  const std::string word = to_lower(name);
+  for (std::size_t at = text.find(word, 1); at != std::string::npos; at = text.find(word, at + 1)) {
+    if (!is_letter_digit_or("_", text[at - 1]) && !is_letter_digit_or("_", text[at + word.size()]))
+      return true;
+  }
+  return false;
 }
 
 }  // namespace
 
 bool LocalWrites::may_have_changed(const protocol::TableName& name) const {
-  return tables.contains(qualified_name(name)) ||
-         std::ranges::any_of(truncations, [&](const std::string& statement) {
-           return contains(to_lower(statement), to_lower(name.table));
-         });
+  const auto mentions_table = [&](const std::string& line) {
+    return mentions_name(line, name.table);
+  };
+  // A dropped database and its tables can come back only by statements that name those tables.
+  return tables.contains(qualified_name(name)) || std::ranges::any_of(statements, mentions_table);
 }
 
 Result<std::optional<LocalWrites>> find_local_writes(const Members& members,

@@ -10,7 +10,7 @@
 
 namespace skep::coordinator::live_import {
 
-/// One line for each table, column, index, view and stored program, in words that are the same for
+/// One line for each table, column, key, view and stored program, in words that are the same for
 /// all versions of MariaDB and MySQL. Each is "DATABASE\tKIND DESCRIPTION".
 using Outline = std::set<std::string>;
 

@@ -5,6 +5,7 @@
 #include "common/job_account.h"
 #include "common/sha256.h"
 #include "common/strings.h"
+#include "coordinator/remote/commands.h"
 
 namespace skep::coordinator::live_import {
 namespace {
@@ -26,10 +27,13 @@ Result<Rights> read_rights(const Members& members) {
   const std::string lasting =
       fmt::format("NOT (Host = 'localhost' AND User RLIKE '^{}$')", kJobUserPattern);
   Rights rights;
-  for (const Member& member : members) {
-    ASSIGN_OR_RETURN(const auto rows, member.query(fmt::format(kSelectRights, lasting)));
-    for (const SqlRow& row : rows) {
-      if (row.size() < 2) continue;
+  const std::string sql = fmt::format(kSelectRights, lasting);
+  for (const auto& rows :
+       in_parallel(members, [&](const Member& each) { return each.query(sql); })) {
+    RETURN_IF_ERROR(rows);
+    for (const SqlRow& row : *rows) {
+      // A replica that creates a role is recorded as its administrator, without a name.
+      if (row.size() < 2 || (row[0].empty() && row[1].empty())) continue;
       rights.insert(sha256(join(row, "\t")) + " " + row[0] + (row[1].empty() ? "" : "@" + row[1]));
     }
   }

@@ -27,13 +27,14 @@ std::string comparison_text(const Comparison& comparison) {
 }
 
 std::string final_checks_text(const Comparison& earlier, const FinalState& state) {
-  std::string text = comparison_text(earlier) +
-                     "The cluster has all later transactions, and the same definitions.\n";
+  std::string text =
+      comparison_text(earlier) +
+      "The cluster has all later transactions, and the source's tables, columns and keys.\n";
   if (state.misses_local_writes) {
     text += "Its binary logs no longer show whether anybody has written to it directly since.\n";
   } else if (state.compared.tables > 0) {
-    text += "Somebody has since written to " + plural(state.compared.tables, "table") +
-            " in the cluster, but the checksums are equal again.\n";
+    text += "Compared " + plural(state.compared.tables, "table") +
+            " again, because of later statements in the cluster. The checksums are equal.\n";
   }
   return text;
 }

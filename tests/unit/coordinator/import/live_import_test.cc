@@ -3,6 +3,7 @@
 #include "coordinator/import/live/checksums.h"
 #include "coordinator/import/live/compatibility.h"
 #include "coordinator/import/live/follow.h"
+#include "coordinator/import/live/local_writes.h"
 #include "coordinator/import/live/outline.h"
 #include "coordinator/import/live/rows.h"
 #include "coordinator/import/live/saved_seed.h"
@@ -156,6 +157,15 @@ TEST(LiveImportTest, TheClusterMayHaveMoreIndexesButNotMoreColumns) {
   EXPECT_THAT(outline_differences(source, cluster, {"a"}),
               ElementsAre("the cluster lacks the trigger a.log",
                           "only the cluster has the column a.t.more int"));
+}
+
+TEST(LiveImportTest, AnyStatementThatNamesATableMayHaveChangedIt) {
+  const LocalWrites writes{.tables = {"`a`.`rows`"},
+                           .statements = {"!RENAME TABLE a.ex TO tmp,", "!  `q``r` TO Ex2"}};
+  for (const char* table : {"rows", "ex", "tmp", "q`r", "ex2"})
+    EXPECT_TRUE(writes.may_have_changed({"a", table})) << table;
+  for (const char* table : {"e", "row", "mp"})
+    EXPECT_FALSE(writes.may_have_changed({"a", table})) << table;
 }
 
 TEST(LiveImportTest, ASavedSeedKeepsBytesThatAreNotUtf8) {
