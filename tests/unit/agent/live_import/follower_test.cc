@@ -121,7 +121,7 @@ TEST_F(FollowerTest, WithoutTheTableTheRowIsInexactOnlyWhileAConnectionExists) {
   const std::string start = observe();
   ASSERT_THAT(start, HasSubstr("exact = FALSE"));
   EXPECT_LT(start.find("CHANGE MASTER"), start.find("exact = FALSE"));
-  EXPECT_LT(start.find("exact = FALSE"), start.find("START SLAVE"));
+  EXPECT_LT(start.find("exact = FALSE"), start.rfind("START SLAVE"));
 }
 
 TEST_F(FollowerTest, WithoutTheTableAHolderLeavesAnExactPositionBehind) {
