@@ -22,13 +22,13 @@ constexpr int kMaxReadsOfTable = 3;
 /// Returns the source's tables, and those that members have in the imported databases.
 std::set<protocol::TableName> tables_to_compare(const Snapshots& snapshots,
                                                 const ComparisonRequest& request) {
+  if (!request.only.empty()) return request.only;
   std::set<std::string> databases = request.databases;
   for (const auto& [name, table] : snapshots.front().tables) databases.insert(name.database);
   std::set<protocol::TableName> names;
   for (const Snapshot& snapshot : snapshots) {
     for (const auto& [name, table] : snapshot.tables) {
-      if (databases.contains(name.database) && (!request.includes || request.includes(name)))
-        names.insert(name);
+      if (databases.contains(name.database)) names.insert(name);
     }
   }
   return names;

@@ -34,8 +34,8 @@ struct ComparisonRequest {
   /// A table that differs or cannot be read is also read again, because a snapshot does not cover
   /// DDL.
   bool is_source_in_use = false;
-  std::set<std::string> databases{};  // A member must have no other tables in these.
-  std::function<bool(const protocol::TableName&)> includes{};  // By default, all tables.
+  std::set<std::string> databases{};     // A member must have no other tables in these.
+  std::set<protocol::TableName> only{};  // If empty, all tables are compared.
 };
 
 /// Fails with Reason::ImportDataDiffers, naming the tables.

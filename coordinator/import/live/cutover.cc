@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <functional>
+#include <future>
 #include <utility>
 
 #include "common/explanation.h"
@@ -56,10 +58,8 @@ Result<void> copy_disabled_events(SqlSession& source, const Member& member) {
   return release_events(member.in_container, keys, false);
 }
 
-/// The members' definitions are compared with each other all the time, so one stands for all.
-Result<void> compare_definitions(SqlSession& source, const Member& member, const Record& record) {
+Result<void> compare_definitions(SqlSession& source, const Outline& ours, const Record& record) {
   ASSIGN_OR_RETURN(const auto theirs, read_source_outline(source));
-  ASSIGN_OR_RETURN(const auto ours, read_member_outline(member));
   std::vector<std::string> differences = outline_differences(theirs, ours, record.databases);
   if (differences.empty()) return {};
   return refusal(
@@ -73,23 +73,52 @@ Result<void> compare_definitions(SqlSession& source, const Member& member, const
         "Or keep using the source, and start over after `skep import abort`."}});
 }
 
-/// Compares the rows that no earlier comparison stands for.
-Result<void> compare_final_rows(const Members& members, const Record& record,
-                                const ServerFacts& facts, FinalState& state,
-                                const OnProgress& on_progress) {
+/// What the cutover needs to know from the cluster, once that has the source's last transaction.
+struct ClusterSide {
+  Outline outline{};
+  std::optional<LocalWrites> writes{};  // Since the comparison, if they are known.
+  Rights rights{};
+};
+
+Result<ClusterSide> read_cluster_side(const Members& members, const Record& record) {
+  // The members' definitions are compared with each other all the time, so one stands for all.
+  auto outline = std::async(std::launch::async, read_member_outline, std::cref(members.front()));
+  ClusterSide side;
+  if (!record.rights.empty()) {
+    ASSIGN_OR_RETURN(side.rights, read_rights(members));
+  }
+  if (record.comparison) {
+    ASSIGN_OR_RETURN(side.writes, find_local_writes(members, record.comparison->own_gtid));
+  }
+  ASSIGN_OR_RETURN(side.outline, outline.get());
+  return side;
+}
+
+/// Returns the tables that an earlier comparison no longer stands for.
+Result<std::set<protocol::TableName>> list_rewritten_tables(SqlSession& source,
+                                                            const LocalWrites& writes) {
+  ASSIGN_OR_RETURN(const auto rows, source.query(protocol::list_tables_sql(), kLongTimeout));
+  std::set<protocol::TableName> names;
+  for (const auto& [name, table] : protocol::parse_tables(rows)) {
+    if (writes.may_have_changed(name)) names.insert(name);
+  }
+  return names;
+}
+
+/// Compares what no earlier comparison stands for.
+Result<Compared> compare_final_state(SqlSession& source, const ServerFacts& facts,
+                                     const Members& members, const ClusterSide& cluster,
+                                     const Record& record, const OnProgress& on_progress) {
+  RETURN_IF_ERROR(compare_definitions(source, cluster.outline, record));
   ComparisonRequest request{
       .open_snapshots = [&] { return open_final_snapshots(members, record.source, facts); },
       .databases = record.databases};
-  state.earlier = record.comparison;
   if (record.comparison) {
-    RETURN_IF_ERROR(on_progress("Looking for writes in the cluster since the comparison"));
-    ASSIGN_OR_RETURN(const auto writes, find_local_writes(members, record.comparison->own_gtid));
-    state.misses_local_writes = !writes;
-    if (!writes || writes->empty()) return {};
-    request.includes = [writes](const auto& name) { return writes->may_have_changed(name); };
+    ASSIGN_OR_RETURN(request.only,
+                     list_rewritten_tables(source, cluster.writes.value_or(LocalWrites{})));
+    if (request.only.empty()) return Compared{};
   }
-  ASSIGN_OR_RETURN(state.compared, compare_with_source(request, on_progress));
-  return {};
+  return compare_with_source(request, on_progress);
 }
 
 }  // namespace
@@ -104,7 +133,7 @@ Result<void> compare_in_use(const Members& members, Record& record, const Agents
   Comparison comparison{.started_at = SystemClock().now().utc};
   ServerFacts facts;
   {
-    ASSIGN_OR_RETURN(const auto member, writer.connect());
+    ASSIGN_OR_RETURN(const auto member, writer.shared_session());
     ASSIGN_OR_RETURN(comparison.own_gtid, read_own_gtid(*member));
     ASSIGN_OR_RETURN(const auto source, writer.connect_to(record.source));
     ASSIGN_OR_RETURN(facts, read_settings(*source));
@@ -128,7 +157,7 @@ Result<FinalState> verify_final_state(const Members& members, Record& record, co
   const Member& writer = members.front();
   RETURN_IF_ERROR(
       on_progress("Checking that " + record.source.address() + " is no longer written"));
-  ASSIGN_OR_RETURN(const auto source, writer.connect_to(record.source));
+  ASSIGN_OR_RETURN(auto source, writer.connect_to(record.source));
   ASSIGN_OR_RETURN(const auto facts, read_settings(*source));
   FinalState state;
   ASSIGN_OR_RETURN(state.position, read_binlog_position(*source, facts));
@@ -143,20 +172,23 @@ Result<FinalState> verify_final_state(const Members& members, Record& record, co
   const auto applied = SourcePosition::parse(view ? view->status.position : "");
   if (!view || view->problem || !applied || !applied->remainder_to(state.position).empty())
     RETURN_IF_ERROR(catch_up(agents, state.position, on_progress));
-  ASSIGN_OR_RETURN(const auto rights, record.rights.empty() ? Rights() : read_rights(members));
-  state.changed_accounts = accounts_with_new_rights(record.rights, rights);
+  ASSIGN_OR_RETURN(const auto cluster, read_cluster_side(members, record));
+  state.changed_accounts = accounts_with_new_rights(record.rights, cluster.rights);
+  state.earlier = record.comparison;
+  state.misses_local_writes = record.comparison && !cluster.writes;
   RETURN_IF_ERROR(check_unchanged(*source, facts, state.position));
 
   RETURN_IF_ERROR(copy_sequences(*source, writer));
   RETURN_IF_ERROR(copy_disabled_events(*source, writer));
-  auto compared = compare_definitions(*source, writer, record);
-  if (compared) compared = compare_final_rows(members, record, facts, state, on_progress);
+  const auto compared = compare_final_state(*source, facts, members, cluster, record, on_progress);
   // A firewall may have dropped the idle connection during a long comparison.
-  ASSIGN_OR_RETURN(const auto fresh, writer.connect_to(record.source));
-  ASSIGN_OR_RETURN(const auto final_facts, read_settings(*fresh));
+  if (!compared || compared->tables > 0) {
+    ASSIGN_OR_RETURN(source, writer.connect_to(record.source));
+  }
+  ASSIGN_OR_RETURN(const auto final_facts, read_settings(*source));
   // This comes first, because a late write also explains a difference.
-  RETURN_IF_ERROR(check_unchanged(*fresh, facts, state.position));
-  RETURN_IF_ERROR(compared);
+  RETURN_IF_ERROR(check_unchanged(*source, facts, state.position));
+  ASSIGN_OR_RETURN(state.compared, compared);
   state.source_is_read_only = final_facts["read_only"] != "OFF";
   return state;
 }

@@ -50,7 +50,9 @@ Result<LocalWrites> scan_binlogs(const Member& member, const std::string& direct
   }
   LocalWrites writes;
   for (const std::string& line : split_lines(result.out)) {
-    if (line.starts_with("`skep`.") || contains(line, "skep_verify")) continue;
+    const bool is_of_skep = line.starts_with("`skep`.") || contains(line, "skep_verify") ||
+                            line.starts_with("!CREATE TABLE IF NOT EXISTS skep.");
+    if (is_of_skep) continue;
     (line.starts_with('!') ? writes.statements : writes.tables).insert(line);
   }
   return writes;
@@ -81,7 +83,7 @@ bool LocalWrites::may_have_changed(const protocol::TableName& name) const {
 Result<std::optional<LocalWrites>> find_local_writes(const Members& members,
                                                      const protocol::Gtid& own) {
   for (const Member& member : members) {
-    ASSIGN_OR_RETURN(const auto session, member.connect());
+    ASSIGN_OR_RETURN(const auto session, member.shared_session());
     // The snapshot waits until the member has applied what the others have committed.
     ASSIGN_OR_RETURN(const auto base,
                      session->query_value("START TRANSACTION WITH CONSISTENT SNAPSHOT; COMMIT;"

@@ -12,12 +12,10 @@
 
 namespace skep::coordinator::live_import {
 
-/// Skep's own tables are left out.
 struct LocalWrites {
   std::set<std::string> tables{};      // Those with changed rows, as in SQL: `shop`.`orders`.
   std::set<std::string> statements{};  // The lines of all DDL. That includes what MySQL has sent.
 
-  bool empty() const { return tables.empty() && statements.empty(); }
   /// Pure. For DDL, it is enough that it has the name of the table.
   bool may_have_changed(const protocol::TableName& name) const;
 };

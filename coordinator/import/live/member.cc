@@ -10,6 +10,7 @@ namespace skep::coordinator::live_import {
 namespace {
 
 constexpr Bytes kMaxDumpSize = mib(256);
+constexpr Duration kPingTimeout{5'000};
 
 // This must also work on MySQL, so that the compatibility check can explain the problem.
 constexpr const char* kSettings = R"(
@@ -75,8 +76,17 @@ Result<Session> Member::connect_as(const Grants& grants) const {
   return session;
 }
 
+Result<SqlSession*> Member::shared_session() const {
+  // An error has ended it, or the member has restarted.
+  if (*kept_session && !(*kept_session)->query("DO 0", kPingTimeout)) kept_session->reset();
+  if (!*kept_session) {
+    ASSIGN_OR_RETURN(*kept_session, connect());
+  }
+  return kept_session->get();
+}
+
 Result<std::vector<SqlRow>> Member::query(const std::string& statements, Duration timeout) const {
-  auto session = connect();
+  auto session = shared_session();
   if (!session) return std::move(session).error().within(name.value);
   auto rows = (*session)->query(statements, timeout);
   if (!rows) return std::move(rows).error().within(name.value);

@@ -31,12 +31,17 @@ std::string as_one_statement(const std::string& sql);
 struct Member {
   NodeId name;
   InContainer in_container;
+  /// See shared_session(). Copies of a member share it too.
+  std::shared_ptr<Session> kept_session = std::make_shared<Session>();
 
   /// Opens a session whose reads see all earlier commits of the cluster.
   Result<Session> connect() const;
   /// Like connect(), but with a job account instead of root.
   Result<Session> connect_as(const Grants& grants) const;
-  /// Runs statements in a new session. Errors start with the member's name.
+  /// Like connect(), but keeps the session for later calls, because a new one takes half a second.
+  /// The result is valid until the next call. Not thread-safe.
+  Result<SqlSession*> shared_session() const;
+  /// Runs statements in that session. Errors start with the member's name.
   Result<std::vector<SqlRow>> query(const std::string& statements,
                                     Duration timeout = SqlSession::kDefaultTimeout) const;
   /// Like query(), but discards the rows.

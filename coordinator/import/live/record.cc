@@ -20,11 +20,10 @@ constexpr const char* kFindRecordTable =
     "SELECT 1 FROM information_schema.TABLES"
     " WHERE TABLE_SCHEMA = 'skep' AND TABLE_NAME = 'live_import'";
 
-constexpr const char* kCreateRecordTable = R"(
-CREATE DATABASE IF NOT EXISTS skep;
-CREATE TABLE IF NOT EXISTS skep.live_import
-  (id INT PRIMARY KEY, record JSON NOT NULL, state_uuid BINARY(36) NOT NULL) ENGINE=InnoDB;
-)";
+// local_writes.cc recognizes the second statement by its start, so it must be one line.
+constexpr const char* kCreateRecordTable =
+    "CREATE DATABASE IF NOT EXISTS skep; CREATE TABLE IF NOT EXISTS skep.live_import"
+    " (id INT PRIMARY KEY, record JSON NOT NULL, state_uuid BINARY(36) NOT NULL) ENGINE=InnoDB;";
 
 // The index hint refuses a view before it is opened.
 constexpr const char* kSelectRecord =

@@ -1,11 +1,13 @@
 #include "coordinator/import/live/snapshots.h"
 
 #include <algorithm>
+#include <future>
 #include <utility>
 
 #include "common/explanation.h"
 #include "common/reasons/commands.h"
 #include "common/strings.h"
+#include "coordinator/remote/commands.h"
 #include "protocol/mariadb/replica_hold.h"
 
 namespace skep::coordinator::live_import {
@@ -20,16 +22,27 @@ constexpr const char* kStartSnapshot =
 constexpr Duration kMaxHeldCatchUp{5'000};
 constexpr int kMaxAlignmentAttempts = 8;
 
+/// Returns a session on the source, and then one with `grants` on each member.
+Result<std::vector<Session>> connect_to_all(const Members& members, const Source& source,
+                                            const Grants& grants) {
+  auto on_source = std::async(std::launch::async, &Member::connect_to, &members.front(), source);
+  auto on_members =
+      in_parallel(members, [&](const Member& each) { return each.connect_as(grants); });
+  std::vector<Session> sessions(1);
+  ASSIGN_OR_RETURN(sessions.front(), on_source.get());
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (!on_members[i]) return std::move(on_members[i]).error().within(members[i].name.value);
+    sessions.push_back(std::move(*on_members[i]));
+  }
+  return sessions;
+}
+
 /// Opens the sessions, but starts no snapshot. The readers open no view.
 Result<Snapshots> connect_readers(const Members& members, const Source& source) {
+  ASSIGN_OR_RETURN(auto sessions, connect_to_all(members, source, {"SELECT ON *.*"}));
   Snapshots snapshots;
-  ASSIGN_OR_RETURN(auto reader, members.front().connect_to(source));
-  snapshots.push_back({NodeId("source"), std::move(reader)});
-  for (const Member& member : members) {
-    auto session = member.connect_as({"SELECT ON *.*"});
-    if (!session) return std::move(session).error().within(member.name.value);
-    snapshots.push_back({member.name, std::move(*session)});
-  }
+  for (std::size_t i = 0; i < sessions.size(); ++i)
+    snapshots.push_back({i == 0 ? NodeId("source") : members[i - 1].name, std::move(sessions[i])});
   return snapshots;
 }
 
@@ -46,11 +59,10 @@ Result<void> start_member_snapshots(const Snapshots& snapshots) {
 /// On a member, the session that lists the tables opens views, so it can read no rows.
 Result<void> list_tables(const Members& members, const Source& source, const ServerFacts& facts,
                          Snapshots& snapshots) {
+  ASSIGN_OR_RETURN(const auto listers, connect_to_all(members, source, {kDescribeTables}));
   for (std::size_t i = 0; i < snapshots.size(); ++i) {
     Snapshot& snapshot = snapshots[i];
-    ASSIGN_OR_RETURN(const auto lister, i == 0 ? members.front().connect_to(source)
-                                               : members[i - 1].connect_as({kDescribeTables}));
-    auto rows = lister->query(protocol::list_tables_sql(), kLongTimeout);
+    auto rows = listers[i]->query(protocol::list_tables_sql(), kLongTimeout);
     if (!rows) return std::move(rows).error().within(snapshot.server.value);
     snapshot.tables = protocol::parse_tables(*rows);
     if (!facts.is_mysql()) continue;
