@@ -71,7 +71,7 @@ class LiveImport:
         for machine in self._cluster.machines():
             if (rows := sorted(machine.query(ROWS))) != expected:
                 self._objections.append(f"{machine.node} has {len(rows)} of {len(expected)} rows")
-        self._cluster.skep("sql", "-e", "DROP DATABASE imported")
+        self._cluster.machines()[0].query("DROP DATABASE imported")
         return self._objections
 
     def close(self):
