@@ -30,6 +30,7 @@ class LiveImport:
         self._cluster = cluster
         self._random = random
         self._objections = []
+        self._is_copied = False  # Skep refuses to copy while the source runs DDL.
         self._comparing = threading.Event()
         self._stopping = threading.Event()
         self._threads = []
@@ -50,6 +51,7 @@ class LiveImport:
         self._in_background(self._write)
         log("operator", f"imports from {self._kind}")
         self._import("--from", self._url, "--password-file", password_file)
+        self._is_copied = True
         if compares:
             self._comparing.set()
         self._in_background(self._attend)
@@ -101,7 +103,7 @@ class LiveImport:
                 number += 1
                 table = self._random.choice(["visit", "visit", "note"])
                 execute(source, f"INSERT INTO imported.{table} VALUES ({number})")
-                if number % 200 == 0:
+                if self._is_copied and number % 200 == 0:
                     execute(source, f"ALTER TABLE imported.note COMMENT '{number}'")
 
     def _attend(self):
