@@ -13,7 +13,7 @@ from timeline import log
 SOURCES = ("mariadb", "mysql")
 TIMEOUT = 600  # Seconds.
 WRITE_INTERVAL = 0.1
-# `visit` has no key, so a transaction that is applied twice causes no error, and only the rows tell.
+# `visit` has no key, so only its rows would show a transaction that is applied twice.
 SCHEMA = (
     "CREATE DATABASE imported",
     "CREATE TABLE imported.visit (n INT)",
@@ -119,6 +119,6 @@ class LiveImport:
     def _run_and_judge(self, *arguments):
         result = self._cluster.run("import", *arguments, timeout=TIMEOUT)
         output = " ".join((result.stdout + result.stderr).split())
-        log("operator", f"skep import {arguments[0]} exits with {result.returncode}: {output[-200:]}")
+        log("operator", f"import {arguments[0]} exits with {result.returncode}: {output[-200:]}")
         if "checksums differ" in output:
             self._objections.append(output)
