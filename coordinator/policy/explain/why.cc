@@ -18,7 +18,6 @@
 #include "coordinator/policy/explain/view_builder.h"
 #include "coordinator/policy/maintenance/permit.h"
 #include "coordinator/policy/maintenance/planned_maintenance.h"
-#include "coordinator/policy/maintenance/preconditions.h"
 
 namespace skep::coordinator {
 namespace {
@@ -139,7 +138,7 @@ std::vector<std::string> collect_evidence(const PolicyInput& input, const NodeSt
   if (permit_requester(node) != nullptr && !permit_for(input.state, node.name)) {
     const std::string obstacle = describe_permit_obstacle(input, node);
     if (!obstacle.empty()) evidence.push_back("restart not permitted yet: " + obstacle);
-    if (const auto unmet = find_restart_obstacle(input, node, RestartKind::Host))
+    if (const auto unmet = find_permit_precondition(input, node))
       evidence.push_back("restart not permitted yet: " + unmet->error.message);
   }
   return evidence.empty() ? connection_evidence(node, view) : evidence;

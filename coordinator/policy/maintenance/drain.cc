@@ -59,7 +59,7 @@ std::optional<Decision> continue_permit_drain(const PolicyInput& input, const No
     // The checks of the grant are as old as the drain, and another node may have failed since.
     // Revoking is harmless: the node has not seen the permit, and keeps asking for one.
     const bool can_spare_node =
-        describe_disruption_obstacle(input, node).empty() && !is_held_by_precondition(input, node);
+        describe_disruption_obstacle(input, node).empty() && !find_permit_precondition(input, node);
     if (!can_spare_node) {
       return decide({{fact::kRevokedPermit, state.get(fact::kLastPermit)}},
                     "the cluster can no longer spare the node");

@@ -23,7 +23,6 @@
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/maintenance/drain.h"
-#include "coordinator/policy/maintenance/preconditions.h"
 #include "coordinator/policy/maintenance/zone_risk.h"
 #include "coordinator/policy/recovery/resync.h"
 #include "coordinator/policy/swarm/swarm.h"
@@ -85,6 +84,11 @@ bool is_for_hung_docker(const ReconcilerStatus& requester) {
 bool is_for_failed_swarm(const NodeState& node, const ReconcilerStatus& requester) {
   return requester.report.reconciler.value == protocol::reconciler::kSwarm && node.health &&
          node.health->swarm_role == protocol::SwarmRole::None;
+}
+
+bool is_for_overlay(const ReconcilerStatus& requester) {
+  const std::string& name = requester.report.reconciler.value;
+  return name == protocol::reconciler::kSwarm || name == protocol::reconciler::kNetwork;
 }
 
 /// Returns whether the node asks for its permit to repair a hung Docker daemon or a failed swarm.
@@ -258,11 +262,14 @@ std::string describe_disruption_obstacle(const PolicyInput& input, const NodeSta
   return "";
 }
 
-bool is_held_by_precondition(const PolicyInput& input, const NodeState& node) {
+std::optional<RestartObstacle> find_permit_precondition(const PolicyInput& input,
+                                                        const NodeState& node) {
   const ReconcilerStatus* requester = permit_requester(node);
   // A hung Docker daemon keeps the agent from repairing anything else.
-  if (requester != nullptr && is_for_hung_docker(*requester)) return false;
-  return find_restart_obstacle(input, node, RestartKind::Host).has_value();
+  if (requester != nullptr && is_for_hung_docker(*requester)) return std::nullopt;
+  const bool repairs_overlay = requester != nullptr && is_for_overlay(*requester);
+  return find_restart_obstacle(input, node,
+                               repairs_overlay ? RestartKind::Overlay : RestartKind::Host);
 }
 
 const NodeState* next_permit_holder(const PolicyInput& input) {
@@ -270,7 +277,7 @@ const NodeState* next_permit_holder(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || permit_requester(node) == nullptr) continue;
     if (!describe_permit_obstacle(input, node).empty()) continue;
-    if (is_held_by_precondition(input, node)) continue;
+    if (find_permit_precondition(input, node)) continue;
     // A writer that went first could hand over to a node that restarts next, and move twice.
     const bool moves_writer = needs_drain_for_permit(input, node) &&
                               current_writer(input.fleet, input.now.tick) == node.name;

@@ -12,6 +12,7 @@
 
 #include "common/time.h"
 #include "coordinator/model/policy_input.h"
+#include "coordinator/policy/maintenance/preconditions.h"
 
 namespace skep::coordinator {
 
@@ -32,8 +33,9 @@ bool is_known_serving(const PolicyInput& input, const NodeState& node);
 /// Returns whether this run brings the cluster up, and has yet to replace the node's agent.
 bool awaits_agent_upgrade(const PolicyInput& input, const NodeState& node);
 
-/// Returns whether the node gets no permit because its member might not come back.
-bool is_held_by_precondition(const PolicyInput& input, const NodeState& node);
+/// Returns why the node's member might not come back, if that keeps it from getting its permit.
+std::optional<RestartObstacle> find_permit_precondition(const PolicyInput& input,
+                                                        const NodeState& node);
 
 /// Returns why the node may not be disrupted now, or "" if it may. Operations use the same rule.
 std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& node);

@@ -25,11 +25,14 @@ bool prevents_restart(const UnmetPrecondition& unmet, RestartKind kind) {
   // The operation may be the remedy: a rollout pulls its image, and a resync replaces all files.
   const ReasonCode reason = unmet.reason;
   if (kind == RestartKind::Changed && reason == Reason::ImageMissing) return false;
+  // A node that has lost the swarm does not learn the overlay addresses of restarted members.
+  if (kind == RestartKind::Overlay && reason == Reason::GaleraPortsBlocked) return false;
   const bool in_data = reason == Reason::AgentLockedOut || reason == Reason::BinaryLogDeleted ||
                        reason == Reason::DataFileDeleted;
   if (kind == RestartKind::Resync && in_data) return false;
   // Prevents is ordered: whatever prevents a restart of the member also prevents a reboot.
-  return unmet.prevents >= (kind == RestartKind::Host ? Prevents::Reboot : Prevents::Restart);
+  const bool restarts_docker = kind == RestartKind::Host || kind == RestartKind::Overlay;
+  return unmet.prevents >= (restarts_docker ? Prevents::Reboot : Prevents::Restart);
 }
 
 RestartObstacle obstacle_from(const UnmetPrecondition& unmet, const std::string& prefix) {

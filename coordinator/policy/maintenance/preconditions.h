@@ -12,6 +12,7 @@ namespace skep::coordinator {
 enum class RestartKind : std::uint8_t {
   Member,
   Host,     // A reboot, or a restart of Docker.
+  Overlay,  // A restart of Docker that repairs the node's place in the swarm and its overlay.
   Changed,  // The member returns with another image or other settings.
   Resync,   // The member returns with the data of a donor.
 };

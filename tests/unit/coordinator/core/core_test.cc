@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "common/reasons/policy.h"
+#include "common/reasons/preconditions.h"
 #include "common/reasons/storage.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/fleet.h"
@@ -414,6 +415,20 @@ TEST_F(CoreTest, LastUsableMemberGetsNoPermit) {
   harness.agent(1).request_permit("engine");
   EXPECT_THAT(failure(harness.up()), HasSubstr("needs a permit"));
   EXPECT_THAT(harness.ledger().intents(IntentKind::Permit), SizeIs(0));
+}
+
+TEST_F(CoreTest, ABrokenOverlayHoldsBackOnlyRestartsThatCannotRepairIt) {
+  harness.up();
+  harness.agent(2).preconditions.unmet = {
+      {.reason = Reason::GaleraPortsBlocked, .prevents = protocol::Prevents::Restart}};
+  harness.agent(3).preconditions = harness.agent(2).preconditions;
+  harness.run(UpRequest{}, Duration(10'000));
+  harness.agent(2).request_permit("consul");
+  harness.agent(3).request_permit("swarm");
+  harness.run(UpRequest{}, Duration(20'000));
+  const auto permits = harness.ledger().intents(IntentKind::Permit);
+  ASSERT_THAT(permits, SizeIs(1));
+  EXPECT_EQ(permits[0].node, node(3));
 }
 
 TEST_F(CoreTest, UpFailsWithoutAUsableWriter) {
