@@ -9,6 +9,7 @@
 #include "agent/effects/results.h"
 #include "common/job_account.h"
 #include "common/strings.h"
+#include "protocol/mariadb/server_settings.h"
 
 namespace skep::agent::catalog {
 namespace {
@@ -16,6 +17,7 @@ namespace {
 constexpr Duration kQuickQueryTimeout{10'000};
 constexpr Duration kScanTimeout{300'000};
 constexpr std::size_t kMaxTableNames = 20;
+constexpr std::size_t kMaxVersionBytes = 64;
 /// Raise the number when the same schemas get another checksum. Skep 1.0 has no suffix.
 constexpr const char* kQueryRevision = "/2";
 
@@ -29,7 +31,7 @@ constexpr const char* kMarker = R"sql(SELECT @seqno,
   EXISTS (SELECT 1 FROM information_schema.PROCESSLIST WHERE LEFT(INFO, 1000) RLIKE
     '(?s)^(?!(/\\* skep \\d+ \\*/)?\\s*(SELECT|INSERT|UPDATE))'
     '.*\\b(CREATE|ALTER|DROP|RENAME)\\b(?! TEMPORARY)'),
-  SUBSTRING_INDEX(VERSION(), '.', 2)
+  VERSION()
 FROM information_schema.GLOBAL_STATUS
 WHERE VARIABLE_NAME RLIKE '^COM_(CREATE|ALTER|DROP|RENAME|GRANT|REVOKE)(?!_TEMPORARY)')sql";
 
@@ -174,7 +176,9 @@ std::optional<Marker> read_marker(const EffectResult& result) {
   const auto rows = rows_with_columns(result, 5);
   if (!rows || rows->rows.size() != 1) return std::nullopt;
   const auto& row = rows->rows[0];
-  Marker marker{.ddl_running = row[3] != "0", .series = row[4] + kQueryRevision};
+  Marker marker{.ddl_running = row[3] != "0",
+                .series = protocol::series_of_version(row[4]) + kQueryRevision,
+                .version = truncated(row[4], kMaxVersionBytes)};
   const bool valid = parse_integer_into(row[0], marker.seqno) &&
                      parse_integer_into(row[1], marker.account_statements) &&
                      parse_integer_into(row[2], marker.schema_statements);

@@ -23,6 +23,7 @@ struct Marker {
   std::uint64_t schema_statements = 0;
   bool ddl_running = false;
   std::string series;  // As in protocol::Catalog.
+  std::string version;
 };
 
 /// Waits until the member has applied all earlier writes of the cluster.

@@ -116,6 +116,7 @@ void Scanner::on_scan(const Marker& before, std::span<const EffectResult> result
   run_.schemas.update(*std::move(digest), before.seqno, after.seqno,
                       quiet ? std::optional(after.schema_statements) : std::nullopt);
   run_.rest.series = after.series;
+  run_.rest.server_version = after.version;
   run_.rest.not_innodb = *std::move(not_innodb);
   if (results.size() > 4) run_.sequences = read_tables(results[4]).value_or(run_.sequences);
   // A table that is dropped during the query seems to have no key.

@@ -103,6 +103,8 @@ REASON(ClusterNotServing)  // Alert: no member accepts clients.
 REASON(NodeLost)  // Alert: a node's machine is off or its agent is silent.
 REASON(NodeRefused)  // Alert: a node cannot proceed until the operator acts.
 REASON(NodeNotServing)  // Alert: a node is not serving for another reason.
+REASON(ServerVulnerable)  // This release of MariaDB has a known critical security flaw.
+REASON(ServerEndOfLife)  // This release series of MariaDB gets no more fixes.
 // clang-format on
 
 }  // namespace skep::Reason::inline health_codes

@@ -16,6 +16,7 @@
 #include "coordinator/health/machines.h"
 #include "coordinator/health/member.h"
 #include "coordinator/health/outcomes.h"
+#include "coordinator/health/release.h"
 #include "coordinator/health/reports.h"
 #include "coordinator/health/rotation.h"
 #include "coordinator/health/services.h"
@@ -188,6 +189,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_flapping(input, node, conditions);
     check_slow_member(input, node, conditions);
     check_distant_member(input, node, conditions);
+    check_server_release(node, input.now.utc, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.add(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
       continue;

@@ -539,6 +539,7 @@ void fields(M& m, F&& f) {
   f("not_innodb", m.not_innodb);
   f("without_primary_key", m.without_primary_key);
   f("age_ms", m.age);
+  f("server_version", m.server_version);
 }
 
 template <Is<ManagedEngine> M, typename F>

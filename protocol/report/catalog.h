@@ -44,7 +44,8 @@ struct Catalog {
   CatalogDigest schemas{};
   TableList not_innodb{};
   TableList without_primary_key{};
-  Duration age{0};  // The time since all of this was last known to be current.
+  Duration age{0};               // The time since all of this was last known to be current.
+  std::string server_version{};  // "11.8.10-MariaDB-log"
   bool operator==(const Catalog&) const = default;
 };
 

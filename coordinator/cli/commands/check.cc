@@ -13,6 +13,7 @@
 #include "coordinator/cluster/applied_config.h"
 #include "coordinator/cluster/provider_factory.h"
 #include "coordinator/cluster/state_directory.h"
+#include "coordinator/health/release.h"
 #include "coordinator/inputs/account_inputs.h"
 #include "coordinator/inputs/certificate_inputs.h"
 #include "coordinator/inputs/image_inputs.h"
@@ -76,6 +77,10 @@ CheckResult check_image_inputs(const ClusterContext& context) {
 Result<CheckResults> run_all_checks(const ClusterContext& context) {
   RETURN_IF_ERROR(read_account_inputs(context.config.accounts));
   CheckResults results{check_configuration(context)};
+  for (const Error& problem : find_image_problems(context.config.galera, SystemClock().now().utc)) {
+    results.push_back(
+        CheckResult::warn(Check::Images, problem.reason, problem.message, problem.explanation));
+  }
   if (const auto access = check_state_access(context); !access) {
     results.push_back(
         CheckResult::warn(Check::Ssh, access.error().reason, "only skep.yaml was checked",

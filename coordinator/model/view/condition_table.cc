@@ -76,6 +76,10 @@ const std::vector<ConditionRule>& condition_table() {
     {TransferInProgress,          Usual,  never,   never,   "members"},
     {TransferStalled,             Usual,  0s,      5min,    "members"},
 
+    // MariaDB's release (release.cc).
+    {ServerVulnerable,            Usual,  0s,      never,   "members"},
+    {ServerEndOfLife,             Usual,  0s,      never,   "members"},
+
     // What clients experience (outcomes.cc, stall.cc). The agents have already seen it last.
     {CommitsInterrupted,          Usual,  0s,      never,   "performance",
                                                             OwnAlert | KnownAtStart | NeverPlanned},
