@@ -33,6 +33,8 @@ Probes probe_attachment(const Node& node);
 Finding check_attachment(const Node& node, Results results);
 
 // firewall_rules.cc and network.cc
+Probes probe_address(const Node& node);
+Finding check_address(const Node& node, Results results);
 Probes probe_firewall(const Node& node);
 Finding check_firewall(const Node& node, Results results);
 Probes probe_forwarding(const Node& node);

@@ -10,6 +10,7 @@
 #include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
+#include "agent/reconcilers/shared/local_addresses.h"
 #include "agent/routing/tables.h"
 #include "common/reasons/galera.h"
 #include "common/strings.h"
@@ -233,6 +234,17 @@ Finding check_galera_ports(const Node& node, Results results) {
                                "to rejoin or to receive a state transfer.",
                       .fix = {"Allow UDP 4789 and 7946 between all nodes, and TCP 4444, 4567 and "
                               "4568 within the overlay network."}}};
+}
+
+Probes probe_address(const Node& /*node*/) {
+  return {probe_local_addresses()};
+}
+
+Finding check_address(const Node& node, Results results) {
+  auto present = check_own_address(node.spec.node.value, node.spec.self().private_address,
+                                   read_local_addresses(results[0]));
+  if (present) return std::nullopt;
+  return Problem{.message = present.error().message, .explanation = present.error().explanation};
 }
 
 }  // namespace skep::agent::preconditions

@@ -4,6 +4,7 @@
 #include "agent/preconditions/checks.h"
 #include "common/reasons/certificates.h"
 #include "common/reasons/clients.h"
+#include "common/reasons/commands.h"
 #include "common/reasons/galera.h"
 #include "common/reasons/host.h"
 #include "common/reasons/preconditions.h"
@@ -35,6 +36,7 @@ std::span<const Precondition> table() {
     {SwarmAutolockEnabled, Reboot,   DockerRuns,    0s, probe_autolock,     check_autolock},
     {MemberDetached,       Restart,  DockerRuns,    4s, probe_attachment,   check_attachment},
     // The network.
+    {PrivateAddressMissing, Restart, Always,       10s, probe_address,      check_address},
     {FirewallRulesMissing, Nothing,  Always,        2s, probe_firewall,     check_firewall},
     {IpForwardingDisabled, Restart,  DockerRuns,    0s, probe_forwarding,   check_forwarding},
     {ConnectionLimitTooLow, Nothing, DockerRuns,    0s, probe_net_limits,   check_net_limits},

@@ -7,6 +7,7 @@
 #include "agent/reconcilers/docker/engine/damage.h"
 #include "agent/reconcilers/docker/engine/drop_in.h"
 #include "agent/reconcilers/docker/engine/rollback.h"
+#include "agent/reconcilers/shared/local_addresses.h"
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/reasons/docker.h"
 #include "common/reasons/storage.h"
@@ -215,6 +216,9 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
     return Error{Code::Unavailable, "nothing is mounted at " + desired.docker_path,
                  Reason::VolumeNotMounted};
   }
+  // Docker would fail to listen there, which must not count against its settings or its state.
+  if (is_stopped(facts.service))
+    RETURN_IF_ERROR(check_own_address(desired.node, desired.address, facts.addresses));
   auto decision = converge(facts, desired);
   // If Docker is down, every step toward starting it must run even with `drift: report`.
   const bool died = is_stopped(facts.service) || (!facts.info && desired.hung);

@@ -6,6 +6,7 @@
 #include "agent/clients/tls_files.h"
 #include "agent/effects/results.h"
 #include "agent/reconcilers/shared/disk_claim.h"
+#include "agent/reconcilers/shared/local_addresses.h"
 #include "common/strings.h"
 
 namespace skep::agent::engine {
@@ -29,7 +30,8 @@ std::vector<Effect> probes(const std::string& docker_path) {
       RunTool{.argv = {"findmnt", "--noheadings", "--output", "FSTYPE", docker_path}},
       probe_claim(),
       docker::get_info(),
-      probe_routes()};
+      probe_routes(),
+      probe_local_addresses()};
   std::ranges::move(docker::suspect_layer_probes(), std::back_inserter(all));
   return all;
 }
@@ -58,6 +60,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
   // An unresponsive daemon is an observation, not an error.
   if (auto info = docker::read_info(results[next++]); info) facts.info = std::move(*info);
   facts.routes = read_routes(results[next++]);
+  facts.addresses = read_local_addresses(results[next++]);
   ASSIGN_OR_RETURN(facts.suspect_layers, docker::find_suspect_layers(results.subspan(next)));
   return facts;
 }

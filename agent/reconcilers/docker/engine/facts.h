@@ -56,6 +56,7 @@ struct Facts {
   /// From the disk claim, not the spec: another driver would hide all images and containers.
   protocol::StorageDriver storage_driver = protocol::StorageDriver::Overlay2;
   std::vector<HostRoute> routes;
+  std::vector<std::string> addresses{};  // Of the host. Empty if they are unknown.
   /// Why Docker has failed or finds new options invalid (rollback.h). read() leaves it empty.
   std::string complaint;
   /// Consul's container, if Docker can inspect it although GET /info fails (cluster_store.h).

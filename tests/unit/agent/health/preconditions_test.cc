@@ -9,6 +9,7 @@
 #include "agent/preconditions/monitor.h"
 #include "common/reasons/certificates.h"
 #include "common/reasons/clients.h"
+#include "common/reasons/commands.h"
 #include "common/reasons/galera.h"
 #include "common/reasons/host.h"
 #include "common/reasons/storage.h"
