@@ -209,6 +209,7 @@ void Core::State::send_health(Now now) {
   health.instance = persistent_state.instance;
   health.stage = loop.stage();
   health.clock_offset = loop.clock_offset();
+  health.time = now.utc;
   send(std::move(health));
 }
 

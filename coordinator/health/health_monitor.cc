@@ -6,6 +6,7 @@
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
 #include "coordinator/config/period.h"
+#include "coordinator/health/clock.h"
 #include "coordinator/health/data.h"
 #include "coordinator/health/data_check.h"
 #include "coordinator/health/expiry.h"
@@ -189,6 +190,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_flapping(input, node, conditions);
     check_slow_member(input, node, conditions);
     check_distant_member(input, node, conditions);
+    check_clock(input, node, conditions);
     check_server_release(node, input.now.utc, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.add(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));

@@ -23,8 +23,6 @@ constexpr Duration kTimeToFullCritical{std::chrono::hours(4)};
 /// The threshold is from galera.md 4.2, I2.
 constexpr std::uint32_t kVolumeWarningPercent = 85;
 constexpr std::uint32_t kVolumeCriticalPercent = 95;
-/// Raft and leases tolerate a few seconds.
-constexpr Duration kCriticalClockOffset{5'000};
 constexpr std::size_t kMaxDriftConditions = 8;
 
 /// Rounds down to the hour, as in "14:00 UTC on 2026-11-25".
@@ -79,13 +77,6 @@ void check_reconciler_warnings(const NodeState& node, Conditions& conditions) {
   }
 }
 
-void check_clock_offset(const protocol::Health& health, Conditions& conditions) {
-  const Duration offset = std::chrono::abs(health.clock_offset);
-  if (offset <= kMaxClockOffset) return;
-  const std::string message = fmt::format("the clock is off by {} ms", health.clock_offset.count());
-  conditions.add(Reason::ClockSkew, message, severe_if(offset > kCriticalClockOffset));
-}
-
 /// Without a time server, nothing else would reveal that the clock drifts.
 void check_time_sync(const NodeState& node, Conditions& conditions) {
   const ReconcilerStatus* time = node.reconciler(protocol::reconciler::kTime);
@@ -104,7 +95,6 @@ void check_host_in_maintenance(const NodeState& node, const Trend& trend, Now no
   if (!node.health->engine_responsive)
     conditions.add(Reason::DockerUnresponsive, "Docker is not responding", Grade::Mild);
   check_volumes(*node.health, trend, now, conditions);
-  check_clock_offset(*node.health, conditions);
 }
 
 void check_host_health(const NodeState& node, const Trend& trend, Now now, Conditions& conditions) {
@@ -126,7 +116,6 @@ void check_host_health(const NodeState& node, const Trend& trend, Now now, Condi
     conditions.add(Reason::DockerUnresponsive, "Docker is not responding");
   check_preconditions(health, conditions);
   check_volumes(health, trend, now, conditions);
-  check_clock_offset(health, conditions);
   check_reconciler_warnings(node, conditions);
   check_time_sync(node, conditions);
   for (std::size_t i = 0; i < std::min(health.drift.size(), kMaxDriftConditions); ++i) {

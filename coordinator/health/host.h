@@ -1,5 +1,5 @@
-// Health checks for everything on a node except the database: agent, Docker, volumes, clock and
-// drift (changes that moved the machine away from its desired state).
+// Health checks for everything on a node except the database: agent, Docker, volumes, time
+// service and drift (changes that moved the machine away from its desired state).
 
 #pragma once
 
@@ -9,10 +9,6 @@
 #include "coordinator/model/view/condition.h"
 
 namespace skep::coordinator {
-
-/// The largest acceptable error of a node's clock. More raises a warning and fails `skep verify`.
-/// A synchronized clock is within milliseconds, and Consul and certificates tolerate seconds.
-inline constexpr Duration kMaxClockOffset{500};
 
 /// Adds the conditions that currently apply to `node`. Ignores the samples of a silent agent.
 void check_host_health(const NodeState& node, const Trend& trend, Now now, Conditions& conditions);

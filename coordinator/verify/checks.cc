@@ -8,7 +8,7 @@
 #include <set>
 
 #include "common/strings.h"
-#include "coordinator/health/host.h"
+#include "coordinator/health/clock.h"
 #include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/servers.h"
 #include "coordinator/render/text.h"

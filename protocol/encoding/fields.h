@@ -578,6 +578,7 @@ void fields(M& m, F&& f) {
   f("swarm_leader", m.swarm_leader);
   f("disk_percent", m.disk_percent);
   f("clock_offset_ms", m.clock_offset);
+  f("time", m.time);
   f("good_samples", m.good_samples);
   f("volumes", m.volumes);
   f("engine_responsive", m.engine_responsive);

@@ -194,6 +194,7 @@ struct Health {
   InstanceId instance{};
   Outcomes outcomes{};
   std::vector<TableCheck> table_checks{};  // Since the server started. Usually empty.
+  std::optional<Utc> time{};               // When the sample was sent, by the node's own clock.
   bool operator==(const Health&) const = default;
 };
 

@@ -314,6 +314,7 @@ void update_node(NodeState& node, const protocol::Health& health, Tick now) {
   // The agent kills a member whose shutdown has stalled.
   if (is_shutting_down(node)) node.history.join_progress_at = now;
   ++node.history.samples;
+  node.history.sample_at = now;
   const bool primary = health.galera.answered && health.galera.cluster_status == "Primary";
   const bool maybe_primary = primary || health.galera.may_serve;
   if (maybe_primary) node.history.non_primary_since.reset();

@@ -131,6 +131,8 @@ struct ProvisioningState {
 struct NodeHistory {
   /// The number of health samples since the agent connected.
   std::uint32_t samples = 0;
+  /// When the newest one arrived.
+  Tick sample_at;
   /// The boot ID that the health samples had before their current one.
   std::string previous_boot_id;
   /// When the health samples began to alternate between two boot IDs.

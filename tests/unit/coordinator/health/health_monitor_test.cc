@@ -131,6 +131,29 @@ TEST_F(HealthMonitorTest, HealthyClusterHasNoConditions) {
   EXPECT_EQ(node_health(1).age, Duration{0});
 }
 
+TEST_F(HealthMonitorTest, NamesTheClockThatDiffersFromTheOthers) {
+  const auto report_leads = [&](std::array<Duration, 3> leads) {
+    for (int i = 1; const Duration lead : leads) health(i++).time = now.utc + lead;
+    report_all();
+    return node_health(1).message + "|" + node_health(2).message + "|" + node_health(3).message;
+  };
+  const Duration step = hours(9 * 24);
+  const std::string healthy = report_leads({seconds(-50), seconds(0), seconds(1)});
+  EXPECT_THAT(healthy, testing::Not(HasSubstr("clock")));
+  EXPECT_EQ(report_leads({step, step, step}), healthy) << "the coordinator's own clock is wrong";
+  report_leads({Duration{0}, step, -hours(5)});
+  EXPECT_EQ(node_health(1).severity, Severity::Ok);
+  EXPECT_THAT(node_health(2).message, HasSubstr("9 days ahead of the others"));
+  EXPECT_THAT(node_health(3).message, HasSubstr("5 hours behind the others"));
+}
+
+TEST_F(HealthMonitorTest, WarnsOfAServerWithAKnownFlaw) {
+  health(2).catalog = protocol::Catalog{.server_version = "11.4.5-MariaDB-log"};
+  report_all();
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
+  EXPECT_THAT(node_health(2).message, HasSubstr("CVE-2026-49261"));
+}
+
 TEST_F(HealthMonitorTest, ReservingANodeIsMaintenanceOnlyAfterAnotherStepOnIt) {
   request = WatchRequest{};
   member(2) = {};
