@@ -332,6 +332,7 @@ Member Observer::assess(const Target& target) const {
   // An older "off" proves nothing: the previous writer may have started its scheduler since.
   const bool is_current = target.answered && tracker.sample() && is_newer_than_record;
   if (is_current) member.runs_events = tracker.sample()->runs_events;
+  if (target.answered && tracker.sample()) member.clock = tracker.sample()->clock;
   if (tracker.sample()) {
     member.role = tracker.sample()->role;
     member.role_is_current = is_current;
@@ -376,6 +377,7 @@ std::optional<Snapshot> Observer::snapshot(const protocol::NodeSpec& spec, Tick 
   result.spec_outdated = view != nullptr && in_view < view->view_hosts.size();
   avoid_corrupt_members(spec, result);
   detect_isolation(spec, result);
+  mark_wrong_clocks(result);
   mark_short_binlogs(spec, result);
   return result;
 }

@@ -47,7 +47,7 @@ RunRemoteSql probe_member(const protocol::NodeSpec& spec, const protocol::Peer& 
       "SELECT @@global.read_only OR @@global.tx_read_only, @@global.wsrep_on,"
       " @@global.wsrep_reject_queries, @@global.proxy_protocol_networks, USER(),"
       " @@global.event_scheduler, @@global.wsrep_sync_wait, " +
-      role_expression() + ", " + std::string(kIsGateShut));
+      role_expression() + ", " + std::string(kIsGateShut) + ", UNIX_TIMESTAMP()");
   sql.statements.push_back(select_tables(spec));
   sql.statements.push_back(select_catalogs(spec));
   sql.statements.push_back(select_handovers(spec));
@@ -78,6 +78,9 @@ Result<Sample> read_sample(const EffectResult& result) {
   parse_integer_into(variables[0][6], sample.sync_wait);
   sample.role = parse_role(variables[0][7]);
   sample.proxies = variables[0][3];
+  if (std::uint32_t seconds = 0;
+      variables[0].size() > 9 && parse_integer_into(variables[0][9], seconds))
+    sample.clock = Utc(std::chrono::seconds(seconds));
   // The probe comes from the proxy's address, and USER() shows that address as the member sees it.
   const std::string& user = variables[0][4];
   for (const std::string& network : split(sample.proxies, ',')) {

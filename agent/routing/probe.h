@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,7 @@ struct Sample {
   bool runs_events = false;
   MemberRole role = MemberRole::None;
   std::uint32_t sync_wait = 0;
+  std::optional<Utc> clock{};
   Result<Tables> tables;
 };
 

@@ -39,6 +39,8 @@ struct Member {
   bool differs = false;       // Its accounts, schemas or rows are known to differ from the others'.
   std::int64_t cached_write_sets = 0;  // In Galera's cache, as of the latest probe.
   bool has_short_binlog = false;       // See mark_short_binlogs().
+  std::optional<Utc> clock{};          // As of the latest probe, if that has worked.
+  bool has_wrong_clock = false;        // See mark_wrong_clocks().
   /// Whether its event scheduler is on. Unset unless a probe that is newer than the writer record
   /// has succeeded.
   std::optional<bool> runs_events{};

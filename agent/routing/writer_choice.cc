@@ -24,12 +24,15 @@ namespace {
 
 /// Another node may have chosen the writer under a newer spec, in which it is no longer drained.
 constexpr Duration kSpecDeliveryTime{2'000};
+/// Far more than the time between the probes of two members.
+constexpr Duration kMaxClockDifference = std::chrono::minutes(2);
 
 /// How well a member would do as the writer. The best is first, so `<` means "better than".
 enum class WriterClass : std::uint8_t {
   Usable,
   ShortBinlog,  // Consumers of the binlog that are behind could not continue on it.
   Desynced,     // It is exempt from flow control, as a donor is, and may lag.
+  WrongClock,   // It would store wrong times, and run events early or late.
   Differs,      // Its accounts, schemas or rows are not those of the other members.
   Drained,      // Planned work is about to stop it.
   Unfit,
@@ -39,6 +42,7 @@ WriterClass writer_class(const Member& member) {
   const bool usable = member.usability == Usability::Usable;
   if (!usable && member.usability != Usability::Desynced) return WriterClass::Unfit;
   if (member.peer.drained) return WriterClass::Drained;
+  if (member.has_wrong_clock) return WriterClass::WrongClock;
   return usable ? WriterClass::Usable : WriterClass::Desynced;
 }
 
@@ -98,6 +102,22 @@ void mark_short_binlogs(const protocol::NodeSpec& spec, Snapshot& snapshot) {
   }
   for (Member& member : snapshot.members)
     member.has_short_binlog = member.cached_write_sets < longest / 2;
+}
+
+void mark_wrong_clocks(Snapshot& snapshot) {
+  const auto count_agreeing = [&](const Member& member) -> std::size_t {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(snapshot.members, [&](const Member& other) {
+          return member.clock && other.clock &&
+                 abs(*member.clock - *other.clock) <= kMaxClockDifference;
+        }));
+  };
+  const auto has_majority = [&](const Member& member) {
+    return 2 * count_agreeing(member) > snapshot.members.size();
+  };
+  if (std::ranges::none_of(snapshot.members, has_majority)) return;
+  for (Member& member : snapshot.members)
+    member.has_wrong_clock = member.clock && !has_majority(member);
 }
 
 std::optional<WriterRecord> propose_writer(const Snapshot& snapshot,

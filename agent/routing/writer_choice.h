@@ -12,6 +12,10 @@ namespace skep::agent::routing {
 /// far as that of a usable successor of the writer. The best such successor is thus never marked.
 void mark_short_binlogs(const protocol::NodeSpec& spec, Snapshot& snapshot);
 
+/// Sets Member::has_wrong_clock on the members whose clock is minutes away from one on which more
+/// than half of all members agree. With two data members, neither can be blamed.
+void mark_wrong_clocks(Snapshot& snapshot);
+
 /// Returns the next version of the writer record, or nullopt if the current one should stay.
 ///
 /// The writer moves on `request`, or to a member of a strictly better class: usable, then with a

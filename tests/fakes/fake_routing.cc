@@ -89,10 +89,11 @@ Result<agent::Rows> run_routing_statement(const std::string& statement,
   if (statement.starts_with("SET ")) return agent::Rows{};
   if (statement.starts_with("SHOW ")) return client_port_status(member, ready);
   if (statement.starts_with("SELECT @@")) {
-    return agent::Rows{{{member.read_only ? "1" : "0", member.wsrep_on ? "1" : "0",
-                         member.rejects_queries ? "ALL" : "NONE", member.proxy_networks,
-                         "skep_monitor@" + member.client_address, member.runs_events ? "ON" : "OFF",
-                         std::to_string(member.role.sync_wait), member.role.name}}};
+    return agent::Rows{
+        {{member.read_only ? "1" : "0", member.wsrep_on ? "1" : "0",
+          member.rejects_queries ? "ALL" : "NONE", member.proxy_networks,
+          "skep_monitor@" + member.client_address, member.runs_events ? "ON" : "OFF",
+          std::to_string(member.role.sync_wait), member.role.name, "0", member.clock}}};
   }
   if (!ready || member.rejects_queries)
     return Error{Code::Unavailable, "1047 WSREP is not ready", Reason::SqlServerError};

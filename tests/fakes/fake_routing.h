@@ -64,6 +64,7 @@ struct FakeClientPort {
   std::string certificate{};     // See fake_certificates.h. If empty, every client trusts it.
   Duration round_trip{0};
   std::int64_t oldest_cached = -1;  // -1 if the write-set cache is empty.
+  std::string clock{};              // UNIX_TIMESTAMP(), or empty if it is not modeled.
 };
 
 /// Runs `sql` on `member`. Only a writable member of the Primary component changes `tables`.
