@@ -239,6 +239,9 @@ std::vector<std::string> suggest_fix(const PolicyInput& input, const NodeState& 
   if (view.condition == NodeCondition::Paused) fix.push_back("skep resume " + name);
   if (view.condition == NodeCondition::Lost) {
     fix.emplace_back("skep up  # bring the node back");
+    // The agent connects through SSH, so it cannot report a change of the address that SSH uses.
+    if (!input.config.capabilities.manages_machines)
+      fix.emplace_back("If the host has another address now, set that in skep.yaml first.");
   }
   if (!fix.empty()) return fix;
   fix.push_back("skep events " + name + "  # show what happened");
